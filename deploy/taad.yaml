@@ -36,11 +36,12 @@ listen:
   # To serve time to devices by NTP (docs/guides/ntp.md), add a UDP address such as "ntp: 192.0.2.1:7405". The node then writes their
   # keys into its key directory. If that is read-only, name another file under "keys", such as "ntpFile: /var/lib/taad/keys/ntp-keys".
 
-# The address that TSAs learn for this node, if it is not "listen.clients", for example behind NAT.
-#advertise: { clients: 192.0.2.1:7402 }
+# The addresses that TSAs and the other nodes learn for this node, if they are not those of "listen", for example behind NAT.
+#advertise: { clients: 192.0.2.1:7402, peers: 192.0.2.1:7401 }
 
 # Where "listen.peers" of each member is reached. The node's own entry is ignored, so that all sites can have the same list. A
-# member that was added later needs no entry: its address is in the order that added it. An entry here takes precedence.
+# member that was added later needs no entry: its address is in the order that added it. An entry here takes precedence. When an
+# address fails, the one that the member has announced is tried.
 peers:
   - { node: tokyo, address: 192.0.2.1:7401 }
   - { node: osaka, address: 198.51.100.1:7401 }

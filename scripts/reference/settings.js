@@ -191,6 +191,10 @@ const configKeys = {
       'The address that [TSAs learn](../guides/members.md#tsas-follow-the-members) for this node. Set it if they reach the node through NAT, or on another network than its peers do.',
       '`listen.clients`; for `0.0.0.0` or `[::]`, the host at which the peers reach this node',
     ],
+    'advertise.peers': [
+      'The address that this node announces to its peers, which dial it when the address that they know fails. Set it behind NAT, or if `listen.peers` is `0.0.0.0` or `[::]`.',
+      '`listen.peers`; none for `0.0.0.0` or `[::]`, and in a laboratory',
+    ],
     'peers[].node': [
       "The name of a member. The node's own entry is ignored, and a member that was added by an order needs none.",
       'required',

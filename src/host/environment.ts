@@ -11,7 +11,8 @@ import { nodeVerifier } from '../base/crypto.js';
 import { addressText } from '../wire/host-port.js';
 import { NodeCore, type NodeCoreOptions } from '../node/node.js';
 import type { Environment } from '../node/environment.js';
-import { connectClockPeers } from './timekeeping/peers.js';
+import { announcementOf, PeerAddressesFile } from './peer-addresses-file.js';
+import { connectClockPeers, type ClockPeers } from './timekeeping/peers.js';
 import type { StoreMaintenance } from './config/index.js';
 import { readIssuingFiles } from './keys/credentials.js';
 import { KnownCertificatesFile } from './keys/known-certificates.js';
@@ -58,6 +59,7 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
   const { genesis, tls, keys, store, clock, leapList } = bootstrap;
   const peerWatch = new PeerMonitor(() => network.statistics().map(({ peer }) => peer), logger);
   const knownCertificates = new KnownCertificatesFile(config.dataDirectory);
+  const announcements = new PeerAddressesFile(config.dataDirectory);
   const network = createPeerNetwork({
     node: config.node,
     clusterId: genesis.clusterId,
@@ -67,8 +69,13 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
     tls,
     administration: addressText(config.listen.administration),
     clients: addressText(config.advertise.clients),
+    announcement: announcementOf(config),
+    announcements,
     knownCertificates,
-    onEvent: (event) => peerWatch.onEvent(event),
+    onEvent: (event) => {
+      peerWatch.onEvent(event);
+      if (event.kind === 'opened' && event.lane === 'control') clockPeers.followAddresses();
+    },
   });
   const links = new LinkMonitor({
     node: config.node,
@@ -84,14 +91,16 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
   });
   const signingKeys = new SigningKeys(config);
   const names = { cluster: genesis.clusterId, node: config.node, peers: config.peers };
+  const clockPeers: ClockPeers = connectClockPeers(network, clock, names, (peer) => network.announcedClockOf(peer));
   return {
     ...bootstrap,
+    announcements,
     knownCertificates,
     spool: new SpoolFile(join(store.directory.spool, 'records')),
     documents: await DocumentFiles.open(store.directory.documents, (hash) =>
       bootstrap.suspicions.add({ kind: 'document', hash }),
     ),
-    clockPeers: connectClockPeers(network, clock, names),
+    clockPeers,
     /** The leap-second list in use; it may be replaced while the node runs. */
     usedLeapList: () => leapList,
     network,
@@ -173,6 +182,7 @@ export async function closeHostEnvironment({ lastEnd }: HostOptions, host: HostE
   host.tsaClient.close();
   host.network.close();
   await host.knownCertificates.close();
+  await host.announcements.close();
   await host.clock.stop();
   await host.spool.close();
   await host.documents.close();

@@ -7,7 +7,21 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomically } from '../files/atomic-file.js';
 import type { Announcement, Announcements } from '../rpc/peers/peer-addresses.js';
+import { isWildcard } from '../wire/announced-address.js';
 import { addressText, parseHostPort } from '../wire/host-port.js';
+import type { NodeConfig } from './config/index.js';
+
+/** What this node announces. Its clock is at the same address, unless that listens on a port or a host of its own. */
+export function announcementOf({ listen, advertise }: NodeConfig): Announcement | null {
+  const { peers: address } = advertise;
+  if (address === null) return null;
+  const { host, port } = listen.peerClock;
+  const clock = {
+    host: host === listen.peers.host || isWildcard(host) ? address.host : host,
+    port: port === listen.peers.port ? address.port : port,
+  };
+  return { address, clock };
+}
 
 export class PeerAddressesFile implements Announcements {
   readonly #path: string;

@@ -1,4 +1,4 @@
-/** The addresses of a node's listeners for people and for TSAs, which it announces to a peer when it accepts a subscription. */
+/** The addresses of a node's listeners, which it announces to its peers with each subscription. */
 
 import { addressText, parseHostPort } from './host-port.js';
 
@@ -7,10 +7,14 @@ export const ADMINISTRATION_KEY = 'taa-administration';
 /** Metadata with `advertise.clients` of the sending node, or else its `listen.clients`. Older programs send none. */
 export const CLIENTS_KEY = 'taa-clients';
 
+/** Metadata of a subscription's request: `advertise.peers` of the dialling node, and the address of its clock. Older programs send none. */
+export const PEERS_KEY = 'taa-peers';
+export const PEER_CLOCK_KEY = 'taa-peer-clock';
+
 /** A name of DNS has at most 253 characters; metadata can only carry ASCII. */
 export const canBeAnnounced = (address: string): boolean => /^[!-~]{1,259}$/.test(address);
 
-const isWildcard = (host: string): boolean => /^(0\.0\.0\.0|[0:]+)$/.test(host);
+export const isWildcard = (host: string): boolean => /^(0\.0\.0\.0|[0:]+)$/.test(host);
 const isLoopback = (host: string): boolean => /^(127\.[\d.]+|[0:]+:1|localhost)$/i.test(host);
 
 /**

@@ -10,6 +10,7 @@ import {
   type ClientDuplexStream,
   type ClientOptions,
   type ClientReadableStream,
+  type Metadata,
   type ServiceClientConstructor,
 } from '@grpc/grpc-js';
 import { serviceDefinition } from './descriptor.js';
@@ -32,7 +33,7 @@ export interface Clients {
   'taa.v1.SubscriberService': SubscriberServiceClient;
   'taa.v1.ConsensusService': Client & {
     /** `null` is a message of a kind that this version does not know. */
-    Subscribe(request: SubscribeRequest): ClientReadableStream<PeerMessage | null>;
+    Subscribe(request: SubscribeRequest, metadata?: Metadata): ClientReadableStream<PeerMessage | null>;
   };
   'taa.v1.LabService': Client & { Append(): ClientDuplexStream<LabAppend, LabAcknowledgement> };
   'grpc.health.v1.Health': HealthClient;

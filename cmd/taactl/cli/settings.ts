@@ -12,7 +12,7 @@ import type { Connection, Endpoint, ClusterAccess } from '../../../src/client/co
 import type { Credentials } from '../../../src/client/credentials.js';
 import { hostPortFault, parseHostPort } from '../../../src/wire/host-port.js';
 import { HOUR_MS } from '../../../src/time/types.js';
-import { ANY_NODE, discoverEndpoints } from './endpoints.js';
+import { ANY_NODE, discoverEndpoints, RememberedEndpoints } from './endpoints.js';
 import {
   outputFormats,
   printDocument,
@@ -315,9 +315,13 @@ export async function withConnection<T>(
   };
   let renewalTimer: NodeJS.Timeout | undefined;
   try {
+    // Addresses on the command line or in the environment are meant for this once.
+    const isFromContext = given.endpoints === undefined && (session.environment['TAACTL_ENDPOINTS'] ?? '') === '';
+    const memory = isFromContext && !isOfSubscriber ? new RememberedEndpoints(own.directory, flags.endpoints ?? '') : null;
     const learnt = endpoints.some(({ node }) => node === ANY_NODE)
-      ? await discoverEndpoints(connect, endpoints, watching?.learnt)
+      ? await discoverEndpoints(connect, endpoints, watching?.learnt ?? memory?.endpoints, memory !== null)
       : null;
+    if (learnt !== null) await memory?.keep(learnt);
     if (watching !== undefined && learnt !== null) watching.learnt = learnt;
     const connection = connect(learnt ?? endpoints);
     if (!credentials.isKeyEncrypted && !(await connection.call('GetStatus', {})).value.laboratory)

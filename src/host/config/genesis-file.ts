@@ -60,9 +60,6 @@ export function requireConfigFitsGenesis(config: NodeConfig, { genesis }: Verifi
       `node ${config.node} is not a member; the genesis names ${names.join(', ')} (key "node"). For a member that an administrator adds later (taactl node add), set "join: true"`,
     );
   }
-  if (config.peers.length === 0) {
-    throw new ConfigError('no member to join is configured; name members with their addresses in "peers"');
-  }
 }
 
 /**

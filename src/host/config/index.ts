@@ -3,6 +3,7 @@
  * policy, and have no key in this file.
  */
 
+import { isWildcard } from '../../wire/announced-address.js';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { fileKinds, NamedFileError, readNamedText } from '../../files/named-file.js';
@@ -67,7 +68,11 @@ export interface NodeConfig {
     readonly ntp: HostPort | null;
   };
   /** The addresses that this node announces. Default: those of `listen`. */
-  readonly advertise: { readonly clients: HostPort };
+  readonly advertise: {
+    readonly clients: HostPort;
+    /** Null if this node cannot tell where its peers reach it. */
+    readonly peers: HostPort | null;
+  };
   readonly peers: readonly {
     readonly node: string;
     readonly address: HostPort;
@@ -132,14 +137,16 @@ export function parseConfig(file: string, text: string): NodeConfig {
     notices: readNotices(root.has('notices') ? root.section('notices') : null),
     tsaAccess: readTsaAccess(root),
   };
-  return { ...config, advertise: readAdvertise(root, config.listen) };
+  return { ...config, advertise: readAdvertise(root, config) };
 }
 
-function readAdvertise(root: Section, listen: NodeConfig['listen']): NodeConfig['advertise'] {
-  if (!root.has('advertise')) return { clients: listen.clients };
-  const advertise = root.section('advertise');
-  advertise.allow(['clients']);
-  return { clients: advertise.hostPort('clients') };
+function readAdvertise(root: Section, { listen, lab }: Pick<NodeConfig, 'listen' | 'lab'>): NodeConfig['advertise'] {
+  const advertise = root.has('advertise') ? root.section('advertise') : null;
+  advertise?.allow(['clients', 'peers']);
+  const given = (key: string): HostPort | null => (advertise?.has(key) === true ? advertise.hostPort(key) : null);
+  // A laboratory cuts links at relays, which its nodes must not go around.
+  const own = lab || isWildcard(listen.peers.host) ? null : listen.peers;
+  return { clients: given('clients') ?? listen.clients, peers: given('peers') ?? own };
 }
 
 function readPeer(peer: Section): NodeConfig['peers'][number] {

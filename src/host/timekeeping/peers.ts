@@ -3,9 +3,10 @@
  * The agreed keys go only to the clock's thread.
  *
  * The clock compares itself with the configured peers until this node is a member, and then only with the members. A member that is not in
- * the configuration is reached at the address in its order.
+ * the configuration is reached at the address in its order, and one that has moved at the address that it has announced.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { PeerKeyAgreement, type ClockService } from '../../clock/index.js';
 import { parseHostPort, type HostPort } from '../../wire/host-port.js';
 import type { PeerDirectory, PeerNetwork } from '../../node/peer-network.js';
@@ -13,6 +14,8 @@ import type { PeerDirectory, PeerNetwork } from '../../node/peer-network.js';
 export interface ClockPeers {
   /** The peer network for all other messages. */
   readonly network: PeerNetwork;
+  /** To be called when a peer has been reached, which may have been at a new address. */
+  followAddresses(): void;
   close(): void;
 }
 
@@ -25,6 +28,7 @@ export function connectClockPeers(
     /** The configured peers, with their UDP addresses. */
     readonly peers: readonly ConfiguredPeer[];
   },
+  announcedClockOf: (peer: string) => HostPort | null = () => null,
 ): ClockPeers {
   const agreement = new PeerKeyAgreement({
     cluster: names.cluster,
@@ -33,7 +37,18 @@ export function connectClockPeers(
     send: (to, offer) => network.send(to, 'control', 'clockKeys', offer),
     onKeys: (peer, keys) => clock.setPeerKeys(peer, keys),
   });
+  let latest: PeerDirectory | null = null;
+  let inUse: ReturnType<typeof clockPeersOf> = [];
+  const setPeers = (directory: PeerDirectory): void => {
+    latest = directory;
+    inUse = clockPeersOf(directory, names.peers, announcedClockOf);
+    agreement.setPeers(inUse.map(({ name }) => name));
+    clock.setPeers({ peers: inUse, votes: directory.votes });
+  };
   return {
+    followAddresses: () => {
+      if (latest !== null && !isDeepStrictEqual(inUse, clockPeersOf(latest, names.peers, announcedClockOf))) setPeers(latest);
+    },
     network: {
       send: (to, lane, kind, bytes) => network.send(to, lane, kind, bytes),
       onMessage: (handler) =>
@@ -44,9 +59,7 @@ export function connectClockPeers(
       onPeerLost: (handler) => network.onPeerLost(handler),
       setDirectory: (directory) => {
         network.setDirectory(directory);
-        const peers = clockPeersOf(directory, names.peers);
-        agreement.setPeers(peers.map(({ name }) => name));
-        clock.setPeers({ peers, votes: directory.votes });
+        setPeers(directory);
       },
       onRefused: (handler) => network.onRefused(handler),
       onHistory: (handler) => network.onHistory(handler),
@@ -68,10 +81,11 @@ export interface ConfiguredPeer {
 export function clockPeersOf(
   { members, complete }: PeerDirectory,
   configured: readonly ConfiguredPeer[],
+  announcedClockOf: (peer: string) => HostPort | null = () => null,
 ): readonly ({ readonly name: string; readonly votes: boolean } & HostPort)[] {
-  if (!complete) return configured.map(({ node, clock }) => ({ name: node, votes: true, ...clock }));
+  if (!complete) return configured.map(({ node, clock }) => ({ name: node, votes: true, ...(announcedClockOf(node) ?? clock) }));
   return members.flatMap(({ node, votes, address }) => {
-    const known = configured.find((peer) => peer.node === node)?.clock ?? parseHostPort(address);
+    const known = announcedClockOf(node) ?? configured.find((peer) => peer.node === node)?.clock ?? parseHostPort(address);
     return known === null ? [] : [{ name: node, votes, ...known }];
   });
 }

@@ -1,7 +1,7 @@
 /** A person's renewed certificate, which `taactl` fetches into its state directory and presents instead of the configured one. */
 
 import { homedir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { posixLabel } from '../../base/calendar.js';
 import { parseCertificate, type Certificate } from '../../base/x509.js';
 import { renews, storeRenewal, withRenewal } from '../../files/renewed-certificate.js';
@@ -35,6 +35,11 @@ export class OwnCertificate {
       name,
     );
     this.#use(withRenewal(tls.chain, this.#file, tls.trustAnchors));
+  }
+
+  /** Where taactl keeps what it learns about this cluster. */
+  get directory(): string {
+    return dirname(this.#file);
   }
 
   get credentials(): Credentials {

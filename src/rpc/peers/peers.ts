@@ -11,17 +11,18 @@ import type { TLSSocket } from 'node:tls';
 import { channelOptions, type TlsMaterial } from '../../pki/tls.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { PosixSeconds } from '../../base/calendar.js';
-import { parseHostPort } from '../../wire/host-port.js';
+import { addressText, parseHostPort, type HostPort } from '../../wire/host-port.js';
 import { MalformedMessage } from '../../wire/malformed.js';
 import type { SubscribeRequest__Output } from '../../wire/gen/taa/v1/SubscribeRequest.js';
 import { encodePeerMessage } from '../../wire/peer-message.js';
-import { ADMINISTRATION_KEY, CLIENTS_KEY, canBeAnnounced } from '../../wire/announced-address.js';
+import { ADMINISTRATION_KEY, CLIENTS_KEY, PEER_CLOCK_KEY, PEERS_KEY, canBeAnnounced } from '../../wire/announced-address.js';
 import type { Caller } from '../backend.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { inMemoryCertificates, MemberCertificates, type KnownCertificates } from './member-certificates.js';
 import { MemberChannelCredentials } from './member-credentials.js';
 import { PeerAdmission, type PeerRefusal } from './admission.js';
 import { PeerLink, type PeerLaneStatistics, type SubscribeCall } from './link.js';
+import { PeerAddresses, type Announcement, type Announcements } from './peer-addresses.js';
 import { PeerLocation } from './location.js';
 import {
   defaultTiming,
@@ -55,6 +56,10 @@ export interface PeerNetworkOptions {
   readonly administration?: string;
   /** host:port at which TSAs reach this node, which the peers pass on to their own. */
   readonly clients?: string;
+  /** Where the peers can reach this node if the address that they know fails. */
+  readonly announcement?: Announcement | null;
+  /** What the peers have announced. Default: kept in memory only. */
+  readonly announcements?: Announcements;
   /** Default: kept in memory only. */
   readonly knownCertificates?: KnownCertificates;
   readonly timing?: SubscriptionTiming;
@@ -98,6 +103,8 @@ export interface PeerTransport extends PeerNetwork {
   administrationOf(peer: string): string | null;
   /** The same for its listener for TSAs. */
   clientAddressOf(peer: string): string | null;
+  /** The address of a peer's clock if the peer is dialled where it has announced itself; otherwise null. */
+  announcedClockOf(peer: string): HostPort | null;
 }
 
 const lanes: readonly PeerLane[] = ['control', 'append', 'bulk'];
@@ -111,6 +118,8 @@ class GrpcPeerNetwork implements PeerTransport {
   readonly #links = new Map<string, PeerLink>();
   readonly #admission: PeerAdmission;
   readonly #certificates: MemberCertificates;
+  readonly #announcements: Announcements;
+  readonly #addresses: PeerAddresses;
   #tls: TlsMaterial;
   /** By host and port. */
   readonly #locations = new Map<string, PeerLocation>();
@@ -128,6 +137,8 @@ class GrpcPeerNetwork implements PeerTransport {
   constructor(options: PeerNetworkOptions) {
     this.#options = options;
     this.#admission = new PeerAdmission(options.peers.map(({ node }) => node));
+    this.#announcements = options.announcements ?? new Map<string, Announcement>();
+    this.#addresses = new PeerAddresses(this.#announcements, (peer) => this.#addressOf(peer));
     this.#tls = options.tls;
     this.#certificates = new MemberCertificates({
       clusterId: options.clusterId,
@@ -215,6 +226,7 @@ class GrpcPeerNetwork implements PeerTransport {
       raw === undefined
         ? null
         : this.#certificates.noteAdmitted(name, new Uint8Array(raw), Date.now() / 1000);
+    this.#noteAnnouncement(name, call.metadata);
     const link = this.#linkTo(name, lane);
     link.end(new RpcError('CANCELLED', 'a newer subscription took its place'));
     link.sendOn(call, incarnation);
@@ -226,6 +238,36 @@ class GrpcPeerNetwork implements PeerTransport {
     call.sendMetadata(metadata);
     link.subscription?.skipBackoff();
     this.#options.onEvent?.({ kind: 'subscribed', peer: link.peer, lane, expired });
+  }
+
+  #noteAnnouncement(peer: string, metadata: Metadata): void {
+    const [address = null, clock = null] = [PEERS_KEY, PEER_CLOCK_KEY].map((key) => {
+      const [text] = metadata.get(key);
+      return typeof text === 'string' && canBeAnnounced(text) ? parseHostPort(text) : null;
+    });
+    if (address === null || clock === null) return;
+    const hadNoAddress = this.#addresses.of(peer) === null;
+    this.#announcements.set(peer, { address, clock });
+    if (!hadNoAddress) return;
+    // Links that were made without an address never dial.
+    for (const lane of lanes) {
+      this.#links.get(linkName(peer, lane))?.end(new RpcError('CANCELLED'));
+      this.#links.delete(linkName(peer, lane));
+    }
+    this.#connect();
+  }
+
+  #ownAnnouncement(): Metadata {
+    const metadata = new Metadata();
+    const { announcement = null } = this.#options;
+    const [address = '', clock = ''] = announcement === null ? [] : [announcement.address, announcement.clock].map((each) => addressText(each));
+    if (canBeAnnounced(address)) metadata.set(PEERS_KEY, address);
+    if (canBeAnnounced(clock)) metadata.set(PEER_CLOCK_KEY, clock);
+    return metadata;
+  }
+
+  announcedClockOf(peer: string): HostPort | null {
+    return this.#addresses.announcementInUse(peer)?.clock ?? null;
   }
 
   refusalOf(caller: TLSSocket): Error | null {
@@ -274,9 +316,9 @@ class GrpcPeerNetwork implements PeerTransport {
   }
 
   #link(peer: string, lane: PeerLane): PeerLink {
-    const address = this.#addressOf(peer);
+    const address = this.#addresses.of(peer);
     const subscribe = (received: (bytes: Uint8Array) => void) =>
-      this.#subscription(address as PeerAddress, lane, received);
+      this.#subscription({ ...(address as HostPort), node: peer }, lane, received);
     return new PeerLink(peer, lane, address === null ? null : subscribe);
   }
 
@@ -301,9 +343,16 @@ class GrpcPeerNetwork implements PeerTransport {
     const tlsKey = this.#admission.member(peer.node)?.tlsKey ?? null;
     const expected = { ...identity, ...(tlsKey === null ? {} : { spki: tlsKey }) };
     const verifyPeer = (server: TLSSocket): Error | null => this.#certificates.refusal(server, 'server');
+    const address = (): PeerAddress => ({ ...peer, ...this.#addresses.of(peer.node) });
+    const location = (): PeerLocation => this.#locationOf(address());
     return new PeerSubscription({
-      peer,
-      location: this.#locationOf(peer),
+      get peer() {
+        return address();
+      },
+      get location() {
+        return location();
+      },
+      metadata: () => this.#ownAnnouncement(),
       lane,
       request: { cluster: clusterId, genesisHash, incarnation },
       credentials: () => new MemberChannelCredentials(this.#tls, expected, verifyPeer),
@@ -325,6 +374,7 @@ class GrpcPeerNetwork implements PeerTransport {
       onLost: (error, wasOpen) => {
         onEvent?.({ kind: 'lost', peer: peer.node, lane, wasOpen, error });
         if (lane === 'control' && wasOpen) this.#peerLost(peer.node);
+        if (lane === 'control' && !wasOpen) this.#addresses.tryOther(peer.node);
         if (refusals.has(error.reason)) this.#refused(peer.node, error.reason);
       },
     });

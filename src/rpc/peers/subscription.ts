@@ -37,9 +37,12 @@ export const defaultTiming: SubscriptionTiming = {
 };
 
 export interface SubscriptionOptions {
+  /** Read at each dial, like `location`, because a peer may move. */
   readonly peer: PeerAddress;
   /** Shared by the lanes of the peer. */
   readonly location: PeerLocation;
+  /** Sent with each request. */
+  readonly metadata: () => Metadata;
   readonly lane: PeerLane;
   readonly request: {
     readonly cluster: string;
@@ -168,7 +171,7 @@ export class PeerSubscription {
       incarnation: request.incarnation,
       lane: laneNames[lane],
       members: this.#options.history(),
-    });
+    }, this.#options.metadata());
     const attempt: Attempt = { client, call };
     const timer = setTimeout(() => {
       this.#onLost(attempt, new RpcError('DEADLINE_EXCEEDED', `${addressText(peer)} did not answer in time`));
