@@ -91,7 +91,9 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
   });
   const signingKeys = new SigningKeys(config);
   const names = { cluster: genesis.clusterId, node: config.node, peers: config.peers };
-  const clockPeers: ClockPeers = connectClockPeers(network, clock, names, (peer) => network.announcedClockOf(peer));
+  const clockPeers: ClockPeers = connectClockPeers(network, clock, names, (peer) =>
+    network.announcedClockOf(peer),
+  );
   return {
     ...bootstrap,
     announcements,

@@ -42,7 +42,9 @@ export class PeerAddressesFile implements Announcements {
     const text = format(this.#known.set(peer, announcement));
     if (text === before) return;
     // A failed write is ignored: a full disk is reported elsewhere.
-    this.#written = this.#written.then(() => writeFileAtomically(this.#path, Buffer.from(text))).catch(() => undefined);
+    this.#written = this.#written
+      .then(() => writeFileAtomically(this.#path, Buffer.from(text)))
+      .catch(() => undefined);
   }
 
   /** Resolves when all pending writes are done. */
@@ -52,7 +54,9 @@ export class PeerAddressesFile implements Announcements {
 }
 
 const format = (known: ReadonlyMap<string, Announcement>): string =>
-  [...known].map(([peer, { address, clock }]) => `${peer} ${addressText(address)} ${addressText(clock)}\n`).join('');
+  [...known]
+    .map(([peer, { address, clock }]) => `${peer} ${addressText(address)} ${addressText(clock)}\n`)
+    .join('');
 
 function read(path: string): Map<string, Announcement> {
   const known = new Map<string, Announcement>();

@@ -60,7 +60,9 @@ export function makeGenesis(request: GenesisRequest): {
   readonly file: Uint8Array;
   readonly made: VerifiedGenesis;
 } {
-  const members = request.members.map((file) => genesisMemberOf(file, readMemberFile(file, request.clusterId, '')));
+  const members = request.members.map((file) =>
+    genesisMemberOf(file, readMemberFile(file, request.clusterId, '')),
+  );
   const roots = readRoots([request.authority]);
   const administrators = request.administrators.map((file) => readAdministrator(file, request, roots));
   const file = signGenesis(draftGenesis(request, { members, administrators, roots }), request.signer);
@@ -69,7 +71,10 @@ export function makeGenesis(request: GenesisRequest): {
 
 /** @returns the signed genesis file */
 export function signGenesis(document: Uint8Array, { name, signer }: Person): Uint8Array {
-  return encodeSignedGenesis({ document, signatures: [{ name, signature: signer.signNow(genesisToBeSigned(document)) }] });
+  return encodeSignedGenesis({
+    document,
+    signatures: [{ name, signature: signer.signNow(genesisToBeSigned(document)) }],
+  });
 }
 
 interface Founders {
@@ -79,7 +84,10 @@ interface Founders {
 }
 
 /** The document that an administrator signs. @throws GenesisInputError, GenesisError, AuthorityError */
-export function draftGenesis(request: GenesisSettings, { members, administrators, roots }: Founders): Uint8Array {
+export function draftGenesis(
+  request: GenesisSettings,
+  { members, administrators, roots }: Founders,
+): Uint8Array {
   requireVoters(members);
   const majority = Math.floor(members.length / 2) + 1;
   const sites = new Set(members.map(({ site }) => site)).size;
@@ -127,7 +135,9 @@ function requireVoters(members: readonly GenesisMember[]): void {
 
 /** The roots of a genesis are final: none can be removed or added later. @throws GenesisInputError, IssueRefusedError */
 export function readRoots(files: readonly string[]): readonly Certificate[] {
-  const found = files.flatMap((file) => certificatesIn(file).map((der) => ({ file, root: parseCertificate(der) })));
+  const found = files.flatMap((file) =>
+    certificatesIn(file).map((der) => ({ file, root: parseCertificate(der) })),
+  );
   const roots = found.map(({ root }) => root);
   for (const [i, { file, root }] of found.entries()) {
     const name = subjectOf(root.der);
@@ -161,12 +171,19 @@ export function readMemberFile(file: string, clusterId: string, address: string 
   const map = readYamlMap(file);
   const chosen = address ?? map['address'];
   if (typeof chosen !== 'string' || (address === null && parseHostPort(chosen) === null))
-    throw new GenesisInputError(`--address is missing: ${file} does not say where the other nodes reach this one`);
+    throw new GenesisInputError(
+      `--address is missing: ${file} does not say where the other nodes reach this one`,
+    );
   return memberOf(file, map, clusterId, chosen);
 }
 
 /** @param map the fields of a `member.yaml` @throws GenesisInputError */
-export function memberOf(file: string, map: Readonly<Record<string, unknown>>, clusterId: string, address: string): Member {
+export function memberOf(
+  file: string,
+  map: Readonly<Record<string, unknown>>,
+  clusterId: string,
+  address: string,
+): Member {
   const text = (key: string): string => {
     const value = map[key];
     if (typeof value === 'string' && value !== '') return value;

@@ -230,7 +230,8 @@ function writeNode(
 
 /** What `member.yaml` holds. The keys are given as DER SubjectPublicKeyInfo. */
 export const memberFields = (
-  node: Pick<NodeRequest, 'identity' | 'site' | 'kind'> & Readonly<Record<'tlsKey' | 'logKey' | 'issuingCertificate', Uint8Array>>,
+  node: Pick<NodeRequest, 'identity' | 'site' | 'kind'> &
+    Readonly<Record<'tlsKey' | 'logKey' | 'issuingCertificate', Uint8Array>>,
 ): Readonly<Record<string, string>> => ({
   identity: formatIdentity(node.identity),
   site: node.site,

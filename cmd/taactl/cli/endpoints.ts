@@ -67,7 +67,9 @@ export class RememberedEndpoints {
   }
 
   async keep(endpoints: readonly Endpoint[]): Promise<void> {
-    const text = [this.#configured, ...endpoints.map(({ node, address }) => `${node}=${address}`), ''].join('\n');
+    const text = [this.#configured, ...endpoints.map(({ node, address }) => `${node}=${address}`), ''].join(
+      '\n',
+    );
     if (text === this.#text) return;
     await makeDirectory(this.#directory)
       .then(() => writeFileAtomically(join(this.#directory, 'endpoints'), Buffer.from(text)))

@@ -316,8 +316,10 @@ export async function withConnection<T>(
   let renewalTimer: NodeJS.Timeout | undefined;
   try {
     // Addresses on the command line or in the environment are meant for this once.
-    const isFromContext = given.endpoints === undefined && (session.environment['TAACTL_ENDPOINTS'] ?? '') === '';
-    const memory = isFromContext && !isOfSubscriber ? new RememberedEndpoints(own.directory, flags.endpoints ?? '') : null;
+    const isFromContext =
+      given.endpoints === undefined && (session.environment['TAACTL_ENDPOINTS'] ?? '') === '';
+    const memory =
+      isFromContext && !isOfSubscriber ? new RememberedEndpoints(own.directory, flags.endpoints ?? '') : null;
     const learnt = endpoints.some(({ node }) => node === ANY_NODE)
       ? await discoverEndpoints(connect, endpoints, watching?.learnt ?? memory?.endpoints, memory !== null)
       : null;

@@ -140,10 +140,14 @@ export function parseConfig(file: string, text: string): NodeConfig {
   return { ...config, advertise: readAdvertise(root, config) };
 }
 
-function readAdvertise(root: Section, { listen, lab }: Pick<NodeConfig, 'listen' | 'lab'>): NodeConfig['advertise'] {
+function readAdvertise(
+  root: Section,
+  { listen, lab }: Pick<NodeConfig, 'listen' | 'lab'>,
+): NodeConfig['advertise'] {
   const advertise = root.has('advertise') ? root.section('advertise') : null;
   advertise?.allow(['clients', 'peers']);
-  const given = (key: string): HostPort | null => (advertise?.has(key) === true ? advertise.hostPort(key) : null);
+  const given = (key: string): HostPort | null =>
+    advertise?.has(key) === true ? advertise.hostPort(key) : null;
   // A laboratory cuts links at relays, which its nodes must not go around.
   const own = lab || isWildcard(listen.peers.host) ? null : listen.peers;
   return { clients: given('clients') ?? listen.clients, peers: given('peers') ?? own };

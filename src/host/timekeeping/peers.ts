@@ -47,7 +47,8 @@ export function connectClockPeers(
   };
   return {
     followAddresses: () => {
-      if (latest !== null && !isDeepStrictEqual(inUse, clockPeersOf(latest, names.peers, announcedClockOf))) setPeers(latest);
+      if (latest !== null && !isDeepStrictEqual(inUse, clockPeersOf(latest, names.peers, announcedClockOf)))
+        setPeers(latest);
     },
     network: {
       send: (to, lane, kind, bytes) => network.send(to, lane, kind, bytes),
@@ -83,9 +84,17 @@ export function clockPeersOf(
   configured: readonly ConfiguredPeer[],
   announcedClockOf: (peer: string) => HostPort | null = () => null,
 ): readonly ({ readonly name: string; readonly votes: boolean } & HostPort)[] {
-  if (!complete) return configured.map(({ node, clock }) => ({ name: node, votes: true, ...(announcedClockOf(node) ?? clock) }));
+  if (!complete)
+    return configured.map(({ node, clock }) => ({
+      name: node,
+      votes: true,
+      ...(announcedClockOf(node) ?? clock),
+    }));
   return members.flatMap(({ node, votes, address }) => {
-    const known = announcedClockOf(node) ?? configured.find((peer) => peer.node === node)?.clock ?? parseHostPort(address);
+    const known =
+      announcedClockOf(node) ??
+      configured.find((peer) => peer.node === node)?.clock ??
+      parseHostPort(address);
     return known === null ? [] : [{ name: node, votes, ...known }];
   });
 }

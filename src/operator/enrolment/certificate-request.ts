@@ -67,7 +67,8 @@ function decode(der: Uint8Array) {
   if (fields.integer() !== 0n) throw new DerError('only version 1 requests are read');
   const subject = commonNameIn(fields.into(Tag.sequence));
   const spki = fields.element(Tag.sequence).bytes;
-  const attributes = fields.nextTag === context(0, true) ? fields.element(context(0, true)).content : new Uint8Array(0);
+  const attributes =
+    fields.nextTag === context(0, true) ? fields.element(context(0, true)).content : new Uint8Array(0);
   const units = valuesOf(attributes, oids.userCertificate, Tag.sequence).map(({ bytes }) => bytes);
   const joinDetails = valuesOf(attributes, taaOids.joinDetails, Tag.octetString)[0]?.content ?? null;
   return { info: info.bytes, subject, spki, units, joinDetails, algorithm, signature };
@@ -75,10 +76,10 @@ function decode(der: Uint8Array) {
 
 function valuesOf(attributes: Uint8Array, type: string, tag: number): readonly DerElement[] {
   const found: DerElement[] = [];
-  for (const reader = new DerReader(attributes); !reader.done; ) {
+  for (const reader = new DerReader(attributes); !reader.done;) {
     const attribute = reader.into(Tag.sequence);
     if (attribute.oid() !== type) continue;
-    for (const values = attribute.into(Tag.set); !values.done; ) found.push(values.element(tag));
+    for (const values = attribute.into(Tag.set); !values.done;) found.push(values.element(tag));
   }
   return found;
 }

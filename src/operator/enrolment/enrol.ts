@@ -47,7 +47,9 @@ export function readApplicant(file: string, clusterId: string, name: string | un
   const request = certificateRequestIn(file, bytes);
   if (request !== null) {
     if (request.joinDetails !== null)
-      throw usageError(`${file} is the request of a node or a person, not of a TSA; give it to taactl ca enrol`);
+      throw usageError(
+        `${file} is the request of a node or a person, not of a TSA; give it to taactl ca enrol`,
+      );
     const chosen = name ?? request.commonName ?? '';
     if (!isIdentityName(chosen))
       throw usageError(

@@ -24,7 +24,10 @@ export function firstNodeConfiguration(node: NodeDetails, { join, peers, passphr
     listen: { peers: node.address, clients, administration: node.administration, metrics: '127.0.0.1:7404' },
     peers,
     timing: 'wan',
-    clock: { profile: 'public-nict', sources: [{ name: 'UTC(NICT)', address: 'ntp.nict.jp:123', role: 'reference' }] },
+    clock: {
+      profile: 'public-nict',
+      sources: [{ name: 'UTC(NICT)', address: 'ntp.nict.jp:123', role: 'reference' }],
+    },
   };
   return `# /usr/lib/taad/deploy/taad.yaml explains every key.\n${stringify(configuration)}`;
 }

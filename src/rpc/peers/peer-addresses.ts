@@ -41,12 +41,15 @@ export class PeerAddresses {
     const announced = this.#announcements.get(peer);
     const configured = this.#configuredOf(peer);
     if (announced === undefined || configured === null) return announced ?? null;
-    return this.#moved.has(peer) && addressText(announced.address) !== addressText(configured) ? announced : null;
+    return this.#moved.has(peer) && addressText(announced.address) !== addressText(configured)
+      ? announced
+      : null;
   }
 
   /** A dial has failed, so the next one goes to the other address, if there are two. */
   tryOther(peer: string): void {
-    if (this.announcementInUse(peer) === null && this.#announcements.get(peer) !== undefined) this.#moved.add(peer);
+    if (this.announcementInUse(peer) === null && this.#announcements.get(peer) !== undefined)
+      this.#moved.add(peer);
     else this.#moved.delete(peer);
   }
 }

@@ -15,7 +15,13 @@ import { addressText, parseHostPort, type HostPort } from '../../wire/host-port.
 import { MalformedMessage } from '../../wire/malformed.js';
 import type { SubscribeRequest__Output } from '../../wire/gen/taa/v1/SubscribeRequest.js';
 import { encodePeerMessage } from '../../wire/peer-message.js';
-import { ADMINISTRATION_KEY, CLIENTS_KEY, PEER_CLOCK_KEY, PEERS_KEY, canBeAnnounced } from '../../wire/announced-address.js';
+import {
+  ADMINISTRATION_KEY,
+  CLIENTS_KEY,
+  PEER_CLOCK_KEY,
+  PEERS_KEY,
+  canBeAnnounced,
+} from '../../wire/announced-address.js';
 import type { Caller } from '../backend.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { inMemoryCertificates, MemberCertificates, type KnownCertificates } from './member-certificates.js';
@@ -260,7 +266,10 @@ class GrpcPeerNetwork implements PeerTransport {
   #ownAnnouncement(): Metadata {
     const metadata = new Metadata();
     const { announcement = null } = this.#options;
-    const [address = '', clock = ''] = announcement === null ? [] : [announcement.address, announcement.clock].map((each) => addressText(each));
+    const [address = '', clock = ''] =
+      announcement === null
+        ? []
+        : [announcement.address, announcement.clock].map((each) => addressText(each));
     if (canBeAnnounced(address)) metadata.set(PEERS_KEY, address);
     if (canBeAnnounced(clock)) metadata.set(PEER_CLOCK_KEY, clock);
     return metadata;

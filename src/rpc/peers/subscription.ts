@@ -165,13 +165,16 @@ export class PeerSubscription {
       'grpc-node.flow_control_window': 4 * 1024 * 1024,
       'grpc.max_receive_message_length': 64 * 1024 * 1024,
     });
-    const call = client.Subscribe({
-      cluster: request.cluster,
-      genesisHash: request.genesisHash,
-      incarnation: request.incarnation,
-      lane: laneNames[lane],
-      members: this.#options.history(),
-    }, this.#options.metadata());
+    const call = client.Subscribe(
+      {
+        cluster: request.cluster,
+        genesisHash: request.genesisHash,
+        incarnation: request.incarnation,
+        lane: laneNames[lane],
+        members: this.#options.history(),
+      },
+      this.#options.metadata(),
+    );
     const attempt: Attempt = { client, call };
     const timer = setTimeout(() => {
       this.#onLost(attempt, new RpcError('DEADLINE_EXCEEDED', `${addressText(peer)} did not answer in time`));

@@ -93,5 +93,7 @@ function existingKey(file: string, passphrase: string | undefined): KeyObject {
 /** The units are a signed attribute, so the fingerprint of the key vouches for them too. */
 function certificateRequest(name: string, key: KeyObject, units: Units): Uint8Array {
   const attribute = { type: oids.userCertificate, values: units };
-  return encodeCertificateRequest({ commonName: name, spki: spkiOf(key), attribute }, (info) => sign('sha256', info, key));
+  return encodeCertificateRequest({ commonName: name, spki: spkiOf(key), attribute }, (info) =>
+    sign('sha256', info, key),
+  );
 }

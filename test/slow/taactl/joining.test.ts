@@ -1,6 +1,16 @@
 /** Nodes and people join by request: every party has a directory of its own, and only public files pass between them. */
 
-import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
@@ -33,20 +43,26 @@ const authority = '--authority @ca --authority-passphrase-file @ca.pass';
 const requestOfTokyo = 'node request --name tokyo --address 192.0.2.1 --directory @tokyo';
 let fingerprints: readonly unknown[];
 
-test.serial('the root shows the fingerprints that the senders saw, also after a journey through Windows', async (t) => {
-  const tokyo = await succeed(requestOfTokyo);
-  const yamada = await succeed('person request --name yamada --out @requests');
-  fingerprints = [tokyo['fingerprint'], yamada['fingerprint']];
-  const mailed = `\uFEFFDear root,\n\n${textAt('tokyo', 'tokyo.csr')}`.replaceAll('\n', '\r\n');
-  writeFileSync(at('requests', 'TOKYO.CSR.txt'), mailed);
-  writeFileSync(at('requests', 'yamada.csr'), `\uFEFF${textAt('requests', 'yamada.csr')}`, 'utf16le');
-  writeFileSync(at('requests', 'Thumbs.db'), Uint8Array.of(0xd0, 0xcf, 0x11, 0xe0));
-  writeFileSync(at('requests', '._yamada.csr'), Uint8Array.of(0, 5, 0x16, 7));
-  const listed = await run('ca enrol @requests --list -o json');
-  const requests = listed.json()['requests'] as readonly { fingerprint: string }[];
-  t.deepEqual(requests.map(({ fingerprint }) => fingerprint), fingerprints);
-  t.regex(listed.err, /Thumbs\.db" is no request/);
-});
+test.serial(
+  'the root shows the fingerprints that the senders saw, also after a journey through Windows',
+  async (t) => {
+    const tokyo = await succeed(requestOfTokyo);
+    const yamada = await succeed('person request --name yamada --out @requests');
+    fingerprints = [tokyo['fingerprint'], yamada['fingerprint']];
+    const mailed = `\uFEFFDear root,\n\n${textAt('tokyo', 'tokyo.csr')}`.replaceAll('\n', '\r\n');
+    writeFileSync(at('requests', 'TOKYO.CSR.txt'), mailed);
+    writeFileSync(at('requests', 'yamada.csr'), `\uFEFF${textAt('requests', 'yamada.csr')}`, 'utf16le');
+    writeFileSync(at('requests', 'Thumbs.db'), Uint8Array.of(0xd0, 0xcf, 0x11, 0xe0));
+    writeFileSync(at('requests', '._yamada.csr'), Uint8Array.of(0, 5, 0x16, 7));
+    const listed = await run('ca enrol @requests --list -o json');
+    const requests = listed.json()['requests'] as readonly { fingerprint: string }[];
+    t.deepEqual(
+      requests.map(({ fingerprint }) => fingerprint),
+      fingerprints,
+    );
+    t.regex(listed.err, /Thumbs\.db" is no request/);
+  },
+);
 
 test.serial('a repeated request changes nothing, and another node does not get the same keys', async (t) => {
   const before = textAt('tokyo', 'tokyo.csr');
@@ -79,10 +95,15 @@ for (const [what, contents, cause] of spoilers)
 
 test.serial('a node takes the genesis only after an administrator has signed it', async (t) => {
   await succeed('ca init --out @ca --name root --passphrase-file @ca.pass --new-passphrase');
-  const { genesisHash } = await succeed(`ca enrol @requests --cluster taa.example.jp ${authority} --out @answers`);
+  const { genesisHash } = await succeed(
+    `ca enrol @requests --cluster taa.example.jp ${authority} --out @answers`,
+  );
   const enrol = 'node enrol @answers/tokyo.enrolment --directory @tokyo';
   t.regex((await run(enrol)).err, /no administrator has signed/);
-  t.regex((await run(`person enrol @answers --genesis-hash ${'a'.repeat(64)}`)).err, /not that of --genesis-hash/);
+  t.regex(
+    (await run(`person enrol @answers --genesis-hash ${'a'.repeat(64)}`)).err,
+    /not that of --genesis-hash/,
+  );
   t.regex((await run(enrol)).err, /no administrator has signed/);
   t.false(existsSync(at('tokyo', 'genesis')));
 

@@ -55,7 +55,9 @@ const init = command(
   async (flags, session) => {
     const rootKey = tokenChoice('--root-key', flags.rootKey, flags.existingKeys);
     if (flags.newPassphrase && flags.passphraseFile !== undefined && rootKey === undefined)
-      (await import('../../../../src/operator/enrolment/own-files.js')).ensurePassphrase(flags.passphraseFile);
+      (await import('../../../../src/operator/enrolment/own-files.js')).ensurePassphrase(
+        flags.passphraseFile,
+      );
     const passphrase = rootKey === undefined ? await readNewKeyPassphrase(flags, session) : null;
     const { initAuthority } = await import('../../../../src/operator/issuing.js');
     const made = initAuthority({

@@ -130,7 +130,8 @@ const withAddress = <T>(cli: Argv<T>) =>
     .option('address', optionalString('host:port of its peers listener; by default the one in its request'))
     .check(
       ({ address }) =>
-        address === undefined || isAddress(address) ||
+        address === undefined ||
+        isAddress(address) ||
         `--address: ${JSON.stringify(address)} is not host:port of its peers listener, e.g. 192.0.2.40:7401`,
     );
 
