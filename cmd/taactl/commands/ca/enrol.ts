@@ -20,7 +20,17 @@ import { authorityKeyOption } from './token-keys.js';
 
 export const enrolCommand = command(
   'enrol <requests>',
-  'Sign a folder of requests of nodes and people, for a new cluster (--cluster) or a running one (--genesis)',
+  {
+    summary: 'Answer the requests of nodes and people with certificates',
+    details:
+      'With --cluster, it also makes the genesis of a new cluster. With --genesis, the nodes and people join a running one.',
+    examples: [
+      'taactl ca enrol requests --list',
+      'taactl ca enrol requests --cluster taa.example.jp --authority ca --authority-passphrase-file ca.pass --spare-root ca2/ca.crt --policy policy.yaml --out answers',
+      'taactl ca enrol requests --genesis genesis --authority ca --authority-passphrase-file ca.pass --out answers',
+    ],
+    offline: ['genesis'],
+  },
   (sub) =>
     sub
       .positional(
@@ -29,7 +39,7 @@ export const enrolCommand = command(
       )
       .option('list', flag('only show the requests with their fingerprints'))
       .option('authority', optionalString('directory of taactl ca init'))
-      .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('authority-passphrase-file', optionalString("file with the passphrase of the authority's key"))
       .option('authority-key', authorityKeyOption)
       .option(
         'cluster',
@@ -41,7 +51,11 @@ export const enrolCommand = command(
         describe: 'new cluster: ca.crt of each further root',
       })
       .option('policy', optionalString('new cluster: YAML with what differs from the default policy'))
-      .option('days', { type: 'number', describe: 'validity (1095 for a node, 365 for a person)' })
+      .option('days', {
+        type: 'number',
+        describe:
+          'number of days for which a certificate is valid (default: 1095 for a node, 365 for a person)',
+      })
       .option('out', optionalString('directory for the enrolment files')),
   async (flags, session) => {
     const { readRequestFolder } = await import('../../../../src/operator/enrolment/request-folder.js');
@@ -51,7 +65,10 @@ export const enrolCommand = command(
     const lines = listed
       .map(({ name, description, fingerprint }) => `${name}: ${description}\n  ${fingerprint}\n`)
       .join('');
-    if (flags.list) return print(session, flags, { requests: listed }, () => lines);
+    if (flags.list) {
+      print(session, flags, { requests: listed }, () => lines);
+      return;
+    }
 
     const { authority, out } = flags;
     if (authority === undefined || out === undefined)
@@ -80,7 +97,7 @@ export const enrolCommand = command(
           }),
     };
     const json = { requests: listed, files: files.map(({ file }) => file), ...summary };
-    return print(session, flags, json, () => `${lines}\n${renderFields(Object.entries(summary))}`);
+    print(session, flags, json, () => `${lines}\n${renderFields(Object.entries(summary))}`);
   },
 );
 

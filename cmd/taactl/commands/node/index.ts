@@ -122,7 +122,9 @@ const promote = command(
 );
 
 const nodeName = requiredString('name of the member');
-const memberFile = requiredString('the NAME.member.yaml of taactl ca enrol, or the member.yaml of taactl ca issue');
+const memberFile = requiredString(
+  'the NAME.member.yaml of taactl ca enrol, or the member.yaml of taactl ca issue',
+);
 
 /** Validates the address early: the order cannot be changed, and a node at a mistyped address would never be found. */
 const withAddress = <T>(cli: Argv<T>) =>

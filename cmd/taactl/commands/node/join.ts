@@ -27,7 +27,12 @@ function addressOf(option: string, text: string, defaultPort: number): HostPort 
 
 export const requestCommand = command(
   'request',
-  "Make a new node's keys at its site, and a request for the certificate authority",
+  {
+    summary: "Create a new node's keys at its site, and its request",
+    details: 'The request is a public file for taactl ca enrol. Keys that exist are kept.',
+    examples: ['taactl node request --name tokyo --address 192.0.2.1'],
+    offline: ['passphrase-file'],
+  },
   (sub) =>
     sub
       .option('name', requiredString('name of the node, which is never reused'))
@@ -78,7 +83,12 @@ export const requestCommand = command(
 
 export const enrolCommand = command(
   'enrol <path>',
-  "Install the certificate authority's answer at a new node's site",
+  {
+    summary: "Install the answer to a node's request at its site",
+    details: 'It writes the certificate and the genesis, and taad.yaml unless that exists.',
+    examples: ['taactl node enrol answers/tokyo.enrolment'],
+    offline: ['passphrase-file'],
+  },
   (sub) =>
     sub
       .positional('path', requiredString('the enrolment file, or the folder of taactl ca enrol'))

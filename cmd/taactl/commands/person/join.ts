@@ -15,7 +15,12 @@ const defaultDirectory = ({ environment }: Session): string =>
 
 export const requestCommand = command(
   'request',
-  'Make your key on your own machine, and a request for the certificate authority',
+  {
+    summary: 'Create your key on your own machine, and your request',
+    details: 'The request is a public file for taactl ca enrol. A key that exists is kept.',
+    examples: ['taactl person request --name yamada --role admin'],
+    offline: ['passphrase-file'],
+  },
   (sub) =>
     sub
       .option('name', requiredString('your name in the cluster, which is never reused'))
@@ -42,7 +47,16 @@ export const requestCommand = command(
 
 export const enrolCommand = command(
   'enrol <path>',
-  "Install the certificate authority's answer on your machine, and sign a new cluster's genesis",
+  {
+    summary: 'Install the answer to your request on your own machine',
+    details:
+      'The first administrator of a new cluster also signs its genesis, in every enrolment file of the folder.',
+    examples: [
+      'taactl person enrol answers',
+      'taactl person enrol sato.enrolment --endpoints 192.0.2.1:7403',
+    ],
+    offline: ['passphrase-file', 'endpoints'],
+  },
   (sub) =>
     sub
       .positional('path', requiredString('your enrolment file, or the folder of taactl ca enrol'))
