@@ -33,7 +33,7 @@ import {
   type KeyPlace,
 } from './make-request.js';
 import { firstNodeConfiguration } from './node-configuration.js';
-import { updatePublicFile } from './own-files.js';
+import { requireOwnDirectory, updatePublicFile } from './own-files.js';
 import { pathsAt } from './request-folder.js';
 
 export interface EnrolOptions extends KeyPlace {
@@ -63,6 +63,7 @@ export async function enrolNode(
   options: EnrolOptions,
 ): Promise<Enrolled & { readonly join: boolean; readonly fingerprint: string }> {
   const { directory } = options;
+  requireOwnDirectory(directory);
   const requestFile = (name: string): string => join(directory, name + REQUEST_SUFFIX);
   const answer = ownAnswer(readAnswers(options.path), options, 'node', requestFile);
   const request = savedRequest(requestFile(answer.identity.name));
@@ -99,6 +100,7 @@ export async function enrolPerson(
   addresses: readonly string[] | undefined,
 ): Promise<Enrolled & { readonly signed: readonly string[] }> {
   const { directory } = options;
+  requireOwnDirectory(directory);
   const keyFile = (name: string): string => join(directory, `${name}.key`);
   const answers = readAnswers(options.path);
   const found = ownAnswer(answers, options, 'person', keyFile);

@@ -18,7 +18,7 @@ import {
   type NodeDetails,
   type PersonDetails,
 } from './join-request.js';
-import { ensurePassphrase, updatePublicFile } from './own-files.js';
+import { ensurePassphrase, requireOwnDirectory, updatePublicFile } from './own-files.js';
 
 export interface MadeRequest {
   /** Path of the public file that goes to the certificate authority. */
@@ -48,6 +48,7 @@ export function requestAsNode(
   tokens: Readonly<Record<'issuing' | 'log', TokenChoice | undefined>>,
 ): Promise<MadeRequest> {
   const { directory } = place;
+  requireOwnDirectory(directory);
   const other = nodesIn(directory).find((name) => name !== details.name);
   if (other !== undefined)
     throw usageError(
@@ -65,6 +66,7 @@ export function requestAsNode(
 
 /** @param out the folder for the request @throws CliError usage, and the errors of keys */
 export function requestAsPerson(details: PersonDetails, place: KeyPlace, out: string): Promise<MadeRequest> {
+  requireOwnDirectory(place.directory);
   const keyFile = join(place.directory, `${details.name}.key`);
   const key = ensureKey(
     keyFile,

@@ -1,11 +1,21 @@
 /** The files that a node or a person keeps while joining. Every step can be repeated, also after it was interrupted. */
 
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { writeFileAtomically } from '../../files/atomic-file.js';
 import { makeDirectorySync } from '../../files/new-file.js';
 import { readPassphrase, writeSecretFile } from '../../pki/key-store.js';
+import { usageError } from '../../client/errors.js';
+
+/** Root could write there, but would leave keys that their holder cannot read. @throws CliError usage */
+export function requireOwnDirectory(directory: string): void {
+  const owner = statSync(directory, { throwIfNoEntry: false })?.uid ?? 0;
+  if (owner !== 0 && owner !== (process.getuid?.() ?? owner))
+    throw usageError(
+      `${directory} belongs to user ${owner}; run this as that user, which for a node is "sudo -u taad taactl …"`,
+    );
+}
 
 /** Reads the passphrase in a file. If there is no such file, a random passphrase is written to it first. */
 export function ensurePassphrase(file: string): Uint8Array {

@@ -38,7 +38,7 @@ test('a documented command that does not exist is found', async (t) => {
     [
       'Compare `taactl audit search`, `taactl audit\nget LEAF` and `taactl node list --colour`; see `taactl clock release`.',
       '```sh',
-      'taactl node add nodes/nagoya/member.yaml # without its address',
+      'taactl node replace osaka nagoya.member.yaml # without its reason',
       'taactl node remove fukuoka \\',
       "  --reason 'the site; closes' > answer",
       '```',
@@ -49,7 +49,7 @@ test('a documented command that does not exist is found', async (t) => {
       found.map(async (command) => [command.args.join(' '), (await refusalOf(command)) === null]),
     ),
     [
-      ['node add nodes/nagoya/member.yaml', false],
+      ['node replace osaka nagoya.member.yaml', false],
       ['node remove fukuoka --reason the site; closes', true],
       ['audit search', false],
       ['audit get LEAF', true],

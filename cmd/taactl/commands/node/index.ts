@@ -60,7 +60,7 @@ const add = command(
     summary: 'Add a node to the cluster',
     details:
       'The node becomes a voter as soon as it has the whole log. A standby waits for "taactl node promote".',
-    examples: ['taactl node add nodes/nagoya/member.yaml --address 192.0.2.40:7401'],
+    examples: ['taactl node add answers/nagoya.member.yaml'],
   },
   (sub) => withAddress(withDryRun(sub).positional('member', memberFile)),
   (flags, session) =>
@@ -75,10 +75,8 @@ const replace = command(
   {
     summary: 'Replace a member with a new node, as when a site is lost or moves',
     details:
-      'The old member leaves for good. Before this order, the new node needs its keys and its member.yaml: see "taactl ca issue --help". The guide docs/guides/members.md has all steps.',
-    examples: [
-      'taactl node replace fukuoka nodes/nagoya/member.yaml --address 192.0.2.40:7401 --reason "the site closes"',
-    ],
+      'The old member leaves for good. Before this order, the new node makes a request with "taactl node request", which "taactl ca enrol" answers. The guide docs/guides/troubleshooting.md has all steps.',
+    examples: ['taactl node replace fukuoka answers/nagoya.member.yaml --reason "the site closes"'],
   },
   (sub) =>
     withForce(
