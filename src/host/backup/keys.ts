@@ -156,7 +156,7 @@ export async function nodesWithKeys(path: string): Promise<readonly string[]> {
   return nodes;
 }
 
-const votersAmong = (membership: Membership, nodes: readonly string[]): readonly Member[] =>
+export const votersAmong = (membership: Membership, nodes: readonly string[]): readonly Member[] =>
   membership.members.filter(({ id, kind }) => kind !== 'standby' && nodes.includes(id));
 
 /** Whether the log keys of these nodes suffice for a recovery. */

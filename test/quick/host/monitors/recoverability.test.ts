@@ -1,0 +1,40 @@
+/** The warnings about too few copies of log keys name only the copies that can sign a recovery. */
+
+import test from 'ava';
+import { tooFewCopiesWarning } from '../../../../src/host/backup/keys.js';
+import { recoverabilityWarnings } from '../../../../src/host/monitors/recoverability.js';
+import type { NodeCore } from '../../../../src/node/node.js';
+import type { Membership } from '../../../../src/verify/members/membership.js';
+
+/** Osaka has been replaced by osaka-2. */
+const current = {
+  quorum: 2,
+  distinctSites: 2,
+  members: [
+    { id: 'tokyo', site: 'tokyo', kind: 'full' },
+    { id: 'osaka-2', site: 'osaka', kind: 'full' },
+    { id: 'fukuoka', site: 'fukuoka', kind: 'witness' },
+    { id: 'nagoya', site: 'nagoya', kind: 'standby' },
+  ],
+} as unknown as Membership;
+
+const statusWarnings = (copied: readonly string[]): readonly string[] =>
+  recoverabilityWarnings({
+    signer: { status: () => [{ key: 'log' }] },
+    authority: {
+      membership: () => ({ current }),
+      backups: () => new Map(copied.map((node) => [node, { keysCopied: true }])),
+    },
+  } as unknown as NodeCore);
+
+test('the key copies of former and standby members are neither counted nor named', (t) => {
+  const copied = ['osaka', 'tokyo', 'nagoya'];
+  t.regex(statusWarnings(copied).join(), /copies are on record only for tokyo;/);
+  t.regex(tooFewCopiesWarning(current, copied) ?? '', /only that of tokyo is known/);
+  t.regex(statusWarnings(['osaka']).join(), /no copy is on record/);
+});
+
+test('the key copies of a quorum of present members end the warnings', (t) => {
+  t.deepEqual(statusWarnings(['tokyo', 'osaka-2']), []);
+  t.is(tooFewCopiesWarning(current, ['tokyo', 'osaka-2']), null);
+});
