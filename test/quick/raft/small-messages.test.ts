@@ -91,5 +91,7 @@ test('a preferred site takes over only after its links pass large messages again
   world.run(90_000);
   t.is(world.leader()?.term, term);
   world.narrow.clear();
+  world.run(2_000);
+  t.is(world.leader()?.term, term, 'a link that has only just healed is not trusted yet');
   t.notThrows(() => world.until(() => world.leader() === preferred, 30_000, 'it leads again'));
 });
