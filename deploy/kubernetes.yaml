@@ -1,8 +1,8 @@
 # One node, in the Kubernetes of its site. Sites must not share a Kubernetes: they would share its failures and its administrators.
-# Change what is marked CHANGE, and with the archive of the site from new-cluster.sh:
+# Change what is marked CHANGE. Make the node's keys and configuration as docs/guides/operator.md says, but without sudo, and
+# give "taactl node request" and "taactl node enrol" the option "--directory site". Then:
 #
 #   kubectl apply -f kubernetes.yaml
-#   mkdir -m 0700 site && tar -xf tokyo.tar -C site
 #   kubectl -n taa create secret generic taad --from-file=site --from-file=site/keys && rm -r site
 #
 # Have Kubernetes encrypt its secrets: this one holds the keys and their passphrase.

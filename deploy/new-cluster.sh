@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Makes, in the current directory, all that a new cluster needs: two roots, the keys and certificates of nodes and people, the
-# signed genesis, an archive for each site, and the configuration of taactl. docs/guides/operator.md says what becomes of them.
+# For trials: makes, in the current directory, all that a new cluster needs: two roots, the keys and certificates of nodes and
+# people, the signed genesis, an archive for each site, and the configuration of taactl. Whoever can read that directory can sign
+# as every administrator and node. docs/guides/operator.md shows how each of them makes their own keys instead.
 #
 # Copy this file, change what stands above the line, and run it ("bash new-cluster.sh") on a machine without a network. Nothing
 # that exists is overwritten: if it ended early, begin in an empty directory.
@@ -95,7 +96,10 @@ for site in $sites; do
   configuration "$name" "${site#*=}" >"nodes/$name/taad.yaml"
   cp genesis "nodes/$name/"
   cp "keys-$name.pass" "nodes/$name/keys.pass"
-  taad --check-config "nodes/$name/taad.yaml"
+  # The data directory is the site's. If this machine has one, it is another node's, and closed to this user.
+  sed 's/^dataDirectory:.*/dataDirectory: absent/' "nodes/$name/taad.yaml" >"nodes/$name/check.yaml"
+  taad --check-config "nodes/$name/check.yaml" | sed 's/check\.yaml/taad.yaml/'
+  rm "nodes/$name/check.yaml"
   tar -cf "$name.tar" -C "nodes/$name" taad.yaml genesis tls.crt keys keys.pass
 done
 
@@ -115,3 +119,16 @@ contexts:
     genesis: genesis
 CONTEXT
 done
+
+cat <<NEXT
+
+At each site:            sudo -u taad tar -xf - -C /etc/taad < SITE.tar
+For each administrator:  install -d -m 0700 ~/.config/taactl && cp taactl/NAME/* ~/.config/taactl/
+
+$PWD keeps every private key with its passphrase:
+  the roots            ca/, ca2/, ca.pass, ca2.pass
+  the nodes            nodes/, SITE.tar, keys-SITE.pass
+  the administrators   people/, taactl/, NAME.pass
+Only keys on tokens are elsewhere. Whoever can read this directory can sign as every administrator and node, so one person can
+approve their own orders. Hand the files out, put the roots into safes, and delete all other keys here.
+NEXT

@@ -34,6 +34,7 @@ test.serial('deploy/new-cluster.sh makes a genesis that a node accepts', (t) => 
   const script = readFileSync(join(findPackageRoot(), 'deploy', 'new-cluster.sh'), 'utf8');
   const made = runInShell(script, directory);
   t.is(made.code, 0, made.err);
+  t.regex(made.out, /keeps every private key with its passphrase/);
   t.regex(made.out, /the loss of any one site leaves the service running/);
   const { genesis } = verifyGenesis(new Uint8Array(readFileSync(file('genesis'))), nodeVerifier);
   t.false(genesis.lab);
@@ -380,18 +381,6 @@ test.serial('a person or a node whose certificate ends gets another one over the
     t.true(Date.parse(renewed.validTo) > Date.parse(old.validTo));
   }
 });
-
-test.serial(
-  'the commands of docs/guides/troubleshooting.md make a node that can take the place of another',
-  async (t) => {
-    const [block = ''] = runnableBlocks('guides/troubleshooting.md');
-    const ran = runInShell(block, directory);
-    t.is(ran.code, 0, ran.err);
-    const made = file('nodes', 'osaka-2');
-    t.true(existsSync(file('osaka-2.tar')) && existsSync(join(made, 'member.yaml')));
-    t.regex(await checkConfiguration(join(made, 'taad.yaml')), /node osaka-2 of cluster taa\.example\.jp/);
-  },
-);
 
 test.serial('the second root issues beyond the end of the first, and a node runs with that', async (t) => {
   const osaka = new X509Certificate(readFileSync(file('nodes', 'osaka', 'tls.crt')));

@@ -1,6 +1,7 @@
 /**
- * Follows docs/guides/operator.md as a new operator would: packs the release, installs it, makes an authority and a genesis, takes each site its
- * archive, starts the nodes, and looks at the cluster. The blocks run as written, except for addresses and the source of time.
+ * Follows docs/guides/operator.md as a new operator would: packs the release, installs it, makes the roots, answers the requests of
+ * sites and people, starts the nodes, and looks at the cluster.
+ * The blocks run as written, except for addresses and the source of time.
  * Tokyo has the Debian package, in a root of its own; Osaka and Fukuoka have the image, as deploy/kubernetes.yaml says.
  * No systemd runs: what it is told is written down, and the node is started by the command and under the account of its unit.
  */
@@ -58,12 +59,16 @@ anyTest.after.always(() => {
 /** Each site has an address of its own on the loopback interface. */
 const network = `127.${1 + (process.pid % 250)}.${Math.floor(process.pid / 250) % 250}`;
 const sites = ['tokyo', 'osaka', 'fukuoka'] as const;
-const documented = ['192.0.2.1', '198.51.100.1', '203.0.113.1'];
-const [install = '', arrive = ''] = runnableBlocks('guides/operator.md', 'run-as-root');
+const [install = '', nodeRequest = '', nodeEnrol = '', start = ''] = runnableBlocks(
+  'guides/operator.md',
+  'run-as-root',
+);
+const [roots = '', personRequest = '', answer = '', personEnrol = ''] = runnableBlocks('guides/operator.md');
 const MACHINE_ID = '0123456789abcdef0123456789abcdef';
 
 let tokyo: OwnRoot;
 let image: Image;
+let referencePort: number;
 let osaka: Pod;
 let services: Readonly<Record<(typeof sites)[number], Service>>;
 
@@ -200,22 +205,46 @@ async function allReady(): Promise<void> {
   if (ended !== undefined) throw new Error(`a node ended with ${String(ended.code)}: ${ended.said}`);
 }
 
+/** The first administrator is the account that runs the other blocks. */
+const asPerson = (name: string, block: string): string =>
+  atOffice(`NAME=${name}; [ $NAME = yamada ] || HOME=/home/$NAME\n${block}`);
+
+/** Takes the place of the operator's editor. */
+const adaptConfiguration = (file: string, host: string): string =>
+  atOffice(`sed -i -e 's/metrics: 127.0.0.1/metrics: ${host}/' -e 's/ntp.nict.jp:123/127.0.0.1:${referencePort}/' \\
+    -e 's/profile: public-nict/profile: leased\\n  hostClock: { chronyd: "${host}:7409" }/' ${file}`);
+
+function joinByRequest(): void {
+  const people = ['yamada', 'suzuki'];
+  const pods = sites.slice(1).map((site, i) => ({ site, host: `${network}.${i + 2}` }));
+  atOffice(`${roots}ADDRESS=${network}.1\n${nodeRequest}`);
+  for (const { site, host } of pods)
+    atOffice(`taactl node request --name ${site} --address ${host} --directory ${site}`);
+  for (const name of people) asPerson(name, personRequest);
+  const [, hash = ''] =
+    /^genesis ?hash +(\w+)$/im.exec(
+      atOffice(`mkdir requests; cp *.csr {osaka,fukuoka}/*.csr requests\n${answer}`),
+    ) ?? [];
+  for (const name of people) asPerson(name, `HASH=${hash}\n${personEnrol}`);
+  atOffice(`HASH=${hash}\n${nodeEnrol}cp ~/.config/taactl/genesis .`);
+  adaptConfiguration('/etc/taad/taad.yaml', `${network}.1`);
+  for (const { site, host } of pods) {
+    atOffice(`taactl node enrol answers --directory ${site}`);
+    adaptConfiguration(`${site}/taad.yaml`, host);
+    atOffice(`tar -cf ${site}.tar -C ${site} .`);
+  }
+}
+
 test('installed as docs/guides/operator.md says, a site with the package and two with the image are a cluster', async (t) => {
   const reference = await startReferenceServer();
   ends.push(() => void reference.stop());
-  atOffice(
-    documented
-      .reduce(
-        (script, address, i) => script.replaceAll(address, `${network}.${i + 1}`),
-        tokyo.run('cat /usr/lib/taad/deploy/new-cluster.sh'),
-      )
-      .replace('metrics: 127.0.0.1', 'metrics: $2')
-      .replace('profile: public-nict', 'profile: leased')
-      .replace('ntp.nict.jp:123', `127.0.0.1:${reference.port}`),
-  );
-  atOffice(arrive);
+  referencePort = reference.port;
+  t.throws(() => atOffice('sudo taactl node request --name tokyo --address 192.0.2.1'), {
+    message: /sudo -u taad/,
+  });
+  joinByRequest();
+  atOffice(start);
   t.deepEqual(toldSystemd(), ['enable --now taad']);
-  atOffice(runnableBlocks('guides/operator.md')[0] ?? '');
   osaka = newPod('osaka');
   services = {
     tokyo: watched(startAsItsUnitSays()),
@@ -235,7 +264,7 @@ test('installed as docs/guides/operator.md says, a site with the package and two
   });
   t.deepEqual(
     nodes.map(({ node, reachable }) => [node, reachable]),
-    sites.map((site) => [site, true]),
+    [...sites].sort().map((site) => [site, true]),
   );
 });
 
@@ -279,6 +308,28 @@ test('an upgrade restarts nothing, and says so', async (t) => {
   t.regex(atOffice(install), /the node was not restarted/);
   t.deepEqual(toldSystemd(), ['--system daemon-reload']);
   await allReady();
+});
+
+test('the blocks of docs/guides/troubleshooting.md replace a node on its own machine', async (t) => {
+  const blocksOf = (mark: 'run' | 'run-as-root'): readonly string[] =>
+    runnableBlocks('guides/troubleshooting.md', mark).map((block) =>
+      block.replaceAll('osaka', 'tokyo').replace('198.51.100.1', `${network}.1`),
+    );
+  const [[request = '', enrol = ''], [certify = '', order = '']] = [blocksOf('run-as-root'), blocksOf('run')];
+  services.tokyo.child.kill();
+  await services.tokyo.ended;
+  atOffice(request + certify);
+  // Exit code 7 says that the order waits.
+  const [, number] = /approval show (\d+)/.exec(atOffice(`${order.trim()} || [ $? = 7 ]`)) ?? [];
+  const [approval = 'false'] =
+    /taactl approval approve .*/.exec(asPerson('suzuki', `taactl approval show ${number}`)) ?? [];
+  asPerson('suzuki', approval);
+  atOffice(`${enrol}rm -r /etc/taad.old /var/lib/taad.old`);
+  adaptConfiguration('/etc/taad/taad.yaml', `${network}.1`);
+  atOffice(start);
+  services = { ...services, tokyo: watched(startAsItsUnitSays()) };
+  await allReady();
+  await t.notThrowsAsync(until('a new voter', () => /^tokyo-2 .*voter/m.test(tokyo.run('taactl node list'))));
 });
 
 test('a pod that is deleted ends cleanly', async (t) => {
