@@ -1,0 +1,37 @@
+# Files that the inventory names are on the machine that runs Ansible. Their relative paths start at the directory of the inventory.
+
+# Required: the Debian package that every site shall run.
+#taad_package: taad_0.4.0+node24.24.0_amd64.deb
+
+# The names of the site and of its node, and the kind of member: full, witness or standby.
+taad_site: '{{ inventory_hostname }}'
+taad_node: '{{ taad_site }}'
+taad_kind: full
+# The node that this one replaces. If it is still installed at the site, it is stopped and its directories are moved aside.
+taad_replaces: ''
+# Further flags of "taactl node request", such as [--log-key, URI].
+taad_request_flags: []
+
+# The address on which the node listens, and at which the other sites and the TSAs reach it.
+taad_address: '{{ ansible_host }}'
+
+# Where the role puts the request of each new node, and where it expects the answers. Both hold only public files.
+taad_requests: requests
+taad_answers: answers
+
+# Keys of taad.yaml that are added to those of the role, or replace them. Maps are merged, and lists are replaced.
+taad_settings: {}
+# Files that taad_settings names, such as the key of a time source. They are copied into /etc/taad, and only the node can read them.
+taad_files: []
+
+# The lines that take the place of the "server" line in the supplied chrony.conf. By default that line stays.
+taad_chrony_sources: []
+
+# Set this for one run, to let the role overwrite a taad.yaml or a chrony.conf that it did not write and that has other settings.
+taad_overwrite: false
+
+# Whether the role makes a first backup into /var/backups/taad, and enables the daily one.
+taad_backup: true
+
+# How long the role waits for a node's /readyz before it gives up.
+taad_ready_seconds: 600

@@ -1,0 +1,277 @@
+/** A new cluster is installed by the Ansible guide, and then meets broken links, a failed backup, a move and a replacement. */
+
+import test from 'ava';
+import { parse } from 'yaml';
+import { until } from '../support/cluster/until.js';
+import {
+  changesOf,
+  leader,
+  outputOf,
+  playbook,
+  readyz,
+  startTimes,
+  untilCertified,
+  untilOutput,
+  untilReady,
+} from './support/cluster.js';
+import { block, guideText } from './support/guides.js';
+import {
+  Typist,
+  editInventory,
+  installCluster,
+  joinTsa,
+  orderHash,
+  orderNumber,
+} from './support/installation.js';
+import { HOME, type Machine } from './support/machine.js';
+import {
+  addSecondMember,
+  copyKeys,
+  loseEverySite,
+  releaseDevices,
+  replaceLostIssuingKey,
+  restore,
+} from './support/recovery.js';
+import { copiesOf, privateKeyFiles } from './support/secrets.js';
+import {
+  administrators,
+  authority,
+  endTestbed,
+  fukuoka,
+  office,
+  osaka,
+  setFaults,
+  sites,
+  startTestbed,
+  tokyo,
+} from './support/testbed.js';
+import { moveToToken } from './support/tokens.js';
+
+test.before(startTestbed);
+test.after.always(endTestbed);
+
+const othersThan = (site: Machine): readonly Machine[] => sites.filter((other) => other !== site);
+const metrics = (site: Machine): Promise<string> => site.run('curl -sS http://127.0.0.1:7404/metrics');
+const promised = (words: string): number =>
+  Number(new RegExp(`${words} takes\\s+\\*\\*(\\d+)`).exec(guideText('ansible.md'))?.[1]);
+
+async function heal(): Promise<void> {
+  await setFaults();
+  await untilOutput('taactl doctor', /^cluster +ok[^]*^links +ok/m);
+  await untilReady();
+}
+
+test.serial('at most 15 commands make a cluster of three sites and three administrators', async (t) => {
+  const { count, omitted } = await installCluster();
+  t.deepEqual(omitted, []);
+  t.is(count, promised('administrators'));
+  t.true(count <= 15);
+  t.deepEqual(await Promise.all(sites.map(readyz)), ['ok', 'ok', 'ok']);
+  await untilOutput('taactl doctor', /^backups +ok/m);
+});
+
+test.serial('a second run changes nothing', async (t) => {
+  const before = await startTimes();
+  t.is(changesOf(await playbook()), 0);
+  t.is(changesOf(await playbook('--check')), 0);
+  t.deepEqual(await startTimes(), before);
+});
+
+test.serial('a TSA joins as an ordinary user, and gets certificates (case 258)', async (t) => {
+  await joinTsa();
+  await t.notThrowsAsync(untilCertified());
+});
+
+const nodeKeys = (site: Machine, folder = '/etc/taad/keys'): readonly string[] =>
+  ['issuing', 'log', 'tls'].map((key) => `${site.name}:${folder}/${key}.key`);
+const firstKeys = [
+  ...['ca', 'ca2'].map((root) => `authority:${HOME}/${root}/ca.key`),
+  ...Object.entries(administrators).map(
+    ([person, { name }]) => `${name}:${HOME}/.config/taactl/${person}.key`,
+  ),
+  ...sites.flatMap((site) => nodeKeys(site)),
+  `tsa:${HOME}/unit-1.key`,
+  'tsa:/var/lib/taa-agent/tsa.key',
+];
+
+test.serial('keys and passphrases are only on the machines that made them (case 254)', (t) => {
+  t.deepEqual(privateKeyFiles(), firstKeys.toSorted());
+  const passphrases = [
+    [authority, `${HOME}/ca.pass`],
+    [office, `${HOME}/.config/taactl/yamada.pass`],
+    ...sites.map((site) => [site, '/etc/taad/keys.pass'] as const),
+  ] as const;
+  for (const [machine, file] of passphrases)
+    t.deepEqual(copiesOf(machine, file), [`${machine.name}:${file}`]);
+});
+
+test.serial('the search finds a key in each format that the product reads, and no public file', async (t) => {
+  const { suzuki } = administrators;
+  await suzuki.run(`
+    mkdir planted && cd planted
+    for curve in P-256 P-384; do
+      openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:$curve -out $curve.pem
+      openssl pkcs8 -topk8 -nocrypt -in $curve.pem -outform DER -out $curve.der
+      openssl ec -in $curve.pem -outform DER -out $curve.sec1
+    done
+    openssl genpkey -algorithm ED25519 -outform DER -out ed25519.der
+    openssl pkcs8 -topk8 -in P-256.pem -passout pass:planted -outform DER -out encrypted.der
+    openssl req -x509 -key P-256.pem -subj /CN=planted -out ../public.crt
+    openssl pkcs12 -export -legacy -inkey P-256.pem -in ../public.crt -passout pass:planted -out legacy.p12
+    /usr/lib/taad/bin/node -p 'JSON.stringify(crypto.createPrivateKey(fs.readFileSync(0)).export({ format: "jwk" }))' <P-256.pem >jwk
+    base64 ~/.config/taactl/suzuki.key >base64
+    tar -cf archive.tar ed25519.der`);
+  const planted = (await suzuki.run('ls planted')).trim().split('\n');
+  const found = privateKeyFiles().filter((file) => !firstKeys.includes(file));
+  await suzuki.run('rm -r planted');
+  t.deepEqual(found, planted.map((file) => `suzuki:${HOME}/planted/${file}`).toSorted());
+});
+
+test.serial('another node leads when large packets do not reach the leader (case 250)', async (t) => {
+  const first = await leader();
+  const probing = (value: number): Promise<unknown> =>
+    Promise.all(sites.map((site) => site.run(`sudo sysctl net.ipv4.tcp_mtu_probing=${value}`)));
+  t.is(await first.run('cat /proc/sys/net/ipv4/tcp_mtu_probing'), '1\n');
+  await probing(0);
+  const begun = performance.now();
+  await setFaults(...['saddr', 'daddr'].map((end) => `ip ${end} ${first.address} meta length > 1400 drop`));
+  await untilCertified();
+  const seconds = (performance.now() - begun) / 1000;
+  t.log(`two more certificates after ${seconds.toFixed(1)} s`);
+  t.true(seconds < 20);
+  t.not(await leader(), first);
+  await until('the former leader not to be ready', async () => (await readyz(first)) !== 'ok');
+  await untilOutput(
+    'taactl doctor',
+    new RegExp(`^\\[links\\] .*link from ${first.name} .* not large ones`, 'm'),
+  );
+  await probing(1);
+  await heal();
+});
+
+test.serial(
+  'a broken link between the followers is named, and no longer may any site fail (case 251)',
+  async (t) => {
+    const [one, other] = othersThan(await leader()) as [Machine, Machine];
+    t.regex(await outputOf('taactl node list'), /one site may fail +yes, any/);
+    await setFaults(
+      `ip saddr { ${one.address}, ${other.address} } ip daddr { ${one.address}, ${other.address} } drop`,
+    );
+    await untilOutput('taactl doctor', new RegExp(`link from ${one.name} to ${other.name} passes nothing`));
+    await untilOutput('taactl node list', /one site may fail +no/);
+    t.regex(await metrics(one), /^taa_link_broken.* 1$/m);
+    await untilCertified();
+    await heal();
+  },
+);
+
+test.serial('a silent site delays no exit of taactl, and leaves few sockets (case 252)', async (t) => {
+  const silent = await leader();
+  await setFaults(`ip saddr ${silent.address} drop`, `ip daddr ${silent.address} drop`);
+  await untilCertified();
+  // The kernel gives up a connection after two minutes. The limit is far from both that and a normal run.
+  const { code, output } = await office.attempt('timeout 60 taactl status');
+  t.not(code, 124);
+  t.regex(output, new RegExp(`^${silent.name} .*DEADLINE_EXCEEDED`, 'm'));
+  await untilOutput('taactl doctor', new RegExp(`link from ${silent.name} to \\w+ passes nothing`));
+  for (const site of othersThan(silent)) {
+    const sockets = await site.run(
+      `ss --no-header --tcp --numeric state syn-sent dst ${silent.address} | wc -l`,
+    );
+    t.true(Number(sockets) < 10, `${site.name} has ${sockets} half-open sockets`);
+  }
+  await heal();
+});
+
+test.serial(
+  'a failed backup shows in status, doctor and metrics until one succeeds (case 255)',
+  async (t) => {
+    await tokyo.run('sudo systemctl start taad-backup && sudo chown root /var/backups/taad');
+    t.not((await tokyo.attempt('sudo systemctl start taad-backup')).code, 0);
+    await untilOutput('taactl status', /tokyo: BACKUP_FAILED/);
+    t.regex(await outputOf('taactl doctor'), /^\[backups\] tokyo: BACKUP_FAILED/m);
+    t.regex(await metrics(tokyo), /^taa_storage_backup_failed.* 1$/m);
+    await tokyo.run('sudo chown taad /var/backups/taad && sudo systemctl start taad-backup');
+    await untilOutput('taactl doctor', /^backups +ok/m);
+  },
+);
+
+test.serial('an ordinary user copies the keys for the safe (case 258)', async (t) => {
+  for (const site of sites) await copyKeys(site);
+  const copies = sites.flatMap((site) => nodeKeys(site, `/mnt/safe/${site.name}/keys/${site.name}`));
+  t.deepEqual(privateKeyFiles(), [...firstKeys, ...copies].toSorted());
+});
+
+test.serial('a site gets a new address without a restart of the others (case 253)', async (t) => {
+  const before = await startTimes(othersThan(fukuoka));
+  const address = `${fukuoka.network}.2`;
+  await fukuoka.run(`sudo ip address add ${address}/24 dev eth0`);
+  await editInventory({}, { fukuoka: { ansible_host: address } });
+  t.true(changesOf(await playbook()) > 0);
+  await heal();
+  t.regex(await fukuoka.run('ss --listening --tcp --numeric'), new RegExp(`${address}:7401`));
+  t.regex(await office.run('taactl status'), /^fukuoka .* ok$/m);
+  t.deepEqual(await startTimes(othersThan(fukuoka)), before);
+});
+
+test.serial(
+  'at most 8 commands replace a site, and the new node reaches the moved one (case 253)',
+  async (t) => {
+    const before = await startTimes(othersThan(osaka));
+    const typist = new Typist('Replacing a site', () =>
+      editInventory({}, parse(block('ansible.md', 'taad_replaces', 'yaml'))),
+    );
+    await typist.type(office, 'nano');
+    await office.carry('.', 'requests-2 -C .config/taactl genesis', authority, '.');
+    await typist.type(authority, 'ca enrol');
+    await authority.carry('.', 'answers-2', office, '.');
+    const number = orderNumber(await typist.type(office, 'node replace'));
+    await typist.type(administrators.suzuki, 'approval', (shown) => ({
+      NUMBER: number,
+      HASH: orderHash(shown),
+    }));
+    await typist.type(office, 'taad_answers');
+    t.deepEqual(typist.omitted, []);
+    t.is(typist.count, promised('a site'));
+    t.true(typist.count <= 8);
+    await untilOutput('taactl node list', /^osaka-2 .*voter/m);
+    await heal();
+    await untilCertified();
+    t.deepEqual(await startTimes(othersThan(osaka)), before);
+    t.is(changesOf(await playbook()), 0);
+    const elsewhere = privateKeyFiles().filter(
+      (file) => !firstKeys.includes(file) && !file.includes('/mnt/safe/'),
+    );
+    t.deepEqual(elsewhere, nodeKeys(osaka, '/etc/taad.osaka/keys'));
+  },
+);
+
+test.serial('the keys of a running site move to a token as the guide says (case 256)', async (t) => {
+  const minutes = await moveToToken(tokyo);
+  t.regex(minutes, /keys were imported/);
+  t.notRegex(minutes, /earlier/);
+  await untilReady();
+  for (const key of ['issuing', 'log'])
+    t.regex(await tokyo.run(`sudo head -n 1 /etc/taad/keys/${key}.key`), /^pkcs11:token=tokyo;/);
+  // With osaka away, no checkpoint is published unless the token signs.
+  await osaka.run('sudo systemctl stop taad');
+  await untilCertified();
+  await osaka.run('sudo systemctl start taad');
+  await untilReady();
+  const tokens = privateKeyFiles().filter((file) => file.endsWith('.object'));
+  t.deepEqual([...new Set(tokens.map((file) => file.split(':')[0]))], ['tokyo']);
+  t.is(changesOf(await playbook()), 0);
+});
+
+test.serial('a cluster that lost every site and a token goes on from the safes (case 257)', async (t) => {
+  await loseEverySite(tokyo, fukuoka);
+  await restore(tokyo, fukuoka);
+  for (const unit of ['taad', 'taad-backup.timer'])
+    t.is(await tokyo.run(`systemctl is-enabled ${unit}`), 'enabled\n');
+  await addSecondMember(tokyo, osaka);
+  await replaceLostIssuingKey(tokyo);
+  t.regex(await office.run('taactl audit tail --type keyLost'), /keyLost/);
+  await releaseDevices();
+  await untilReady([tokyo, osaka]);
+  await untilCertified();
+});

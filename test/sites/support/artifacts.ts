@@ -1,0 +1,74 @@
+/** What the machines boot and install. All but the packages of this checkout is made once, and kept outside the checkout. */
+
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { RELEASES } from '../../support/cluster/released-program.js';
+import { bash, run } from './shell.js';
+
+export const CACHE = process.env['TAA_SITES_CACHE'] ?? '/var/cache/taa-sites';
+const checkout = findPackageRoot();
+
+/** A folder that exists only once `make` has filled it. */
+async function cached(name: string, make: (folder: string) => Promise<unknown>): Promise<string> {
+  const folder = join(CACHE, name);
+  if (existsSync(folder)) return folder;
+  const unfinished = `${folder}.new`;
+  rmSync(unfinished, { recursive: true, force: true });
+  mkdirSync(unfinished, { recursive: true });
+  await make(unfinished);
+  renameSync(unfinished, folder);
+  return folder;
+}
+
+export const rootFileSystem = (): Promise<string> =>
+  cached('rootfs', (folder) =>
+    run(['bash', join(checkout, 'test/sites/support/root-file-system.sh'), folder]),
+  );
+
+/** npm has the official binaries of Node as packages. */
+async function node24(): Promise<string> {
+  const name = `node-linux-${process.arch}`;
+  const folder = await cached('node', (prefix) =>
+    run(['npm', 'install', '--prefix', prefix, '--ignore-scripts', '--no-audit', `${name}@24`]),
+  );
+  return join(folder, 'node_modules', name);
+}
+
+async function pack(source: string, folder: string, ...flags: readonly string[]): Promise<void> {
+  const script = join(source, 'scripts/pack-release.js');
+  // Compressing and unpacking would take most of the test's time.
+  await run([
+    'env',
+    'DPKG_DEB_COMPRESSOR_TYPE=zstd',
+    process.execPath,
+    script,
+    '--deb',
+    '--node',
+    await node24(),
+    ...flags,
+    folder,
+  ]);
+}
+
+const packageIn = (folder: string): string =>
+  join(folder, readdirSync(folder).find((name) => name.endsWith('.deb')) ?? 'no package');
+
+export async function releasedPackage(): Promise<string> {
+  const folder = await cached(RELEASES[7], async (destination) => {
+    const source = join(destination, 'source');
+    const unpack = 'mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3" && cp -a "$1/node_modules" "$3"';
+    await run(bash(unpack, checkout, RELEASES[7], source));
+    await pack(source, destination);
+    rmSync(source, { recursive: true });
+  });
+  return packageIn(folder);
+}
+
+/** Makes the next call of `currentPackage` pack the checkout as it is now. */
+export function discardCurrentPackages(): void {
+  for (const name of ['taad', 'taa-agent']) rmSync(join(CACHE, name), { recursive: true, force: true });
+}
+
+export const currentPackage = async (name: 'taad' | 'taa-agent'): Promise<string> =>
+  packageIn(await cached(name, (folder) => pack(checkout, folder, ...(name === 'taad' ? [] : ['--agent']))));

@@ -1,0 +1,88 @@
+/** What the tests do at the office, and what they observe of the cluster. */
+
+import { stringify } from 'yaml';
+import { until } from '../../support/cluster/until.js';
+import { block } from './guides.js';
+import type { Machine } from './machine.js';
+import type { Result } from './shell.js';
+import { REFERENCE, office, sites, tsa } from './testbed.js';
+
+/** The router is the only time source that the machines can reach. */
+export const TIME_SOURCE = {
+  clock: {
+    profile: 'leased',
+    sources: [{ name: 'UTC(NICT)', address: `${REFERENCE}:123`, role: 'reference' }],
+  },
+};
+export const CHRONY_SOURCE = `server ${REFERENCE} minpoll 0 maxpoll 2`;
+
+export const install = async (machine: Machine, file: string): Promise<string> =>
+  machine.run(`sudo dpkg -i ./${await machine.receive(file)}`);
+
+/** Sets up the clock of a site by hand. */
+export async function startChrony(site: Machine): Promise<void> {
+  await site.run(`
+    sudo systemctl mask chrony # until it has the server of the test
+    sudo apt-get install -y chrony
+    sed 's/^server .*/${CHRONY_SOURCE}/' /usr/lib/taad/deploy/chrony.conf | sudo tee /etc/chrony/chrony.conf >/dev/null
+    sudo systemctl unmask chrony
+    sudo systemctl enable --now chrony
+    chronyc waitsync 0 0 1 2`);
+}
+
+/** Runs the playbook as the guide does. */
+export const playbook = (flags = ''): Promise<Result> =>
+  office.attempt(
+    `${block('ansible.md', 'ansible-playbook').match(/^ansible-playbook[^#\n]*/m)?.[0] ?? 'false'} ${flags}`,
+  );
+
+/** How many tasks a run changed at all sites together. @throws if the run failed */
+export function changesOf({ code, output }: Result): number {
+  const counts = [...output.matchAll(/^\S+ +: ok=\d+ +changed=(\d+)/gm)];
+  if (code !== 0 || counts.length === 0) throw new Error(`the playbook failed:\n${output}`);
+  return counts.reduce((sum, [, count]) => sum + Number(count), 0);
+}
+
+export const writeYaml = (machine: Machine, file: string, value: unknown): Promise<void> =>
+  machine.write(file, stringify(value));
+
+export const readyz = async (site: Machine): Promise<string> =>
+  (await site.attempt('curl -sS --max-time 5 http://127.0.0.1:7404/readyz')).output.trim();
+
+export const untilReady = (awaited: readonly Machine[] = sites): Promise<void> =>
+  until('every site to be ready', async () =>
+    (await Promise.all(awaited.map(readyz))).every((answer) => answer === 'ok'),
+  );
+
+/** When systemd last started the node at each site. */
+export const startTimes = (awaited: readonly Machine[] = sites): Promise<readonly string[]> =>
+  Promise.all(
+    awaited.map((site) => site.run('systemctl show taad --value --property=ExecMainStartTimestampMonotonic')),
+  );
+
+/** The output of a command at the office, whatever its exit code. */
+export const outputOf = async (command: string): Promise<string> => (await office.attempt(command)).output;
+
+/** The number of the last audit whose certificate the TSA has received. */
+export const lastAudit = async (): Promise<number> =>
+  Number(
+    (JSON.parse(await tsa.run('curl -sS http://127.0.0.1:7410/status')) as { sequence?: string }).sequence ??
+      0,
+  );
+
+/** Waits for two more certificates, because the first may have been on its way. */
+export async function untilCertified(): Promise<void> {
+  const seen = new Set([0, await lastAudit()]);
+  const wanted = seen.size + 2;
+  await until('the TSA to get certificates', async () => seen.add(await lastAudit()).size >= wanted);
+}
+
+export async function leader(): Promise<Machine> {
+  const name = /^leader +([a-z]+)/m.exec(await outputOf('taactl status'))?.[1];
+  const site = sites.find((each) => each.name === name);
+  if (site === undefined) throw new Error('the cluster has no leader');
+  return site;
+}
+
+export const untilOutput = (command: string, pattern: RegExp): Promise<void> =>
+  until(`${command} to print ${pattern.source}`, async () => pattern.test(await outputOf(command)));

@@ -1,0 +1,37 @@
+/** The commands of the guides, which the tests type as they are written. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+
+export const guideText = (guide: string): string =>
+  readFileSync(join(findPackageRoot(), 'docs/guides', guide), 'utf8');
+
+/** The text from a heading to the next one of the second level. */
+export function section(guide: string, heading: string): string {
+  const found = guideText(guide)
+    .split(/^## /m)
+    .find((text) => text.startsWith(`${heading}\n`));
+  if (found === undefined) throw new Error(`${guide} has no section "${heading}"`);
+  return found;
+}
+
+/** The code blocks of a text that are in this language. */
+export function blocksOf(text: string, language = 'sh'): readonly string[] {
+  const blocks = text.matchAll(new RegExp(`^( *)\`\`\`${language}\\b.*\\n([^]*?)^ *\`\`\``, 'gm'));
+  return [...blocks].map(([, indent = '', code = '']) => code.replaceAll(new RegExp(`^${indent}`, 'gm'), ''));
+}
+
+/** The first block of a guide that contains `words`. */
+export function block(guide: string, words: string, language = 'sh'): string {
+  const found = blocksOf(guideText(guide), language).find((code) => code.includes(words));
+  if (found === undefined) throw new Error(`no block of ${guide} contains "${words}"`);
+  return found;
+}
+
+/** The commands of a block, each on one line. */
+export const commandsOf = (code: string): readonly string[] =>
+  code
+    .replaceAll(/\\\n\s*/g, '')
+    .split('\n')
+    .filter((line) => /^[^#\s]/.test(line));

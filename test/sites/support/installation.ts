@@ -1,0 +1,125 @@
+/** A new cluster and its TSA, installed by typing what the guides say. */
+
+import { parse } from 'yaml';
+import { currentPackage } from './artifacts.js';
+import { CHRONY_SOURCE, TIME_SOURCE, install, untilOutput, writeYaml } from './cluster.js';
+import { block, blocksOf, commandsOf, section } from './guides.js';
+import type { Machine } from './machine.js';
+import { administrators, authority, office, tsa } from './testbed.js';
+
+const { suzuki } = administrators;
+
+interface Inventory {
+  taa_sites: { vars: object; hosts: Record<string, object> };
+}
+
+export const readInventory = async (): Promise<Inventory> => parse(await office.run('cat inventory.yaml'));
+
+/** What a person does in the editor. */
+export async function editInventory(vars: object, hosts: Record<string, object> = {}): Promise<void> {
+  const { taa_sites: before } = await readInventory();
+  await writeYaml(office, 'inventory.yaml', {
+    taa_sites: { vars: { ...before.vars, ...vars }, hosts: { ...before.hosts, ...hosts } },
+  });
+}
+
+/** Types the blocks of one section of ansible.md, and counts the commands. */
+export class Typist {
+  count = 0;
+  readonly #blocks: readonly string[];
+  readonly #edit: () => Promise<void>;
+  readonly #typed = new Set<string>();
+
+  /** @param edit takes the place of the editor */
+  constructor(heading: string, edit: () => Promise<void>) {
+    this.#blocks = blocksOf(section('ansible.md', heading));
+    this.#edit = edit;
+  }
+
+  /** The commands of the section that nobody has typed. */
+  get omitted(): readonly string[] {
+    return this.#blocks.filter((code) => !this.#typed.has(code));
+  }
+
+  /** @param values for the guide's placeholders, computed from the output so far @returns that output */
+  async type(
+    machine: Machine,
+    words: string,
+    values: (output: string) => Readonly<Record<string, string>> = () => ({}),
+  ): Promise<string> {
+    const code = this.#blocks.find((each) => each.includes(words));
+    if (code === undefined) throw new Error(`the section has no block with "${words}"`);
+    this.#typed.add(code);
+    let output = '';
+    for (const command of commandsOf(code)) {
+      this.count += 1;
+      if (command.startsWith('nano ')) await this.#edit();
+      else output += await machine.runOrWait(filled(command, values(output)));
+    }
+    return output;
+  }
+}
+
+export const filled = (text: string, values: Readonly<Record<string, string>>): string =>
+  Object.entries(values).reduce((result, [word, value]) => result.replaceAll(word, value), text);
+
+export const orderNumber = (output: string): string => /approval show (\d+)/.exec(output)?.[1] ?? 'none';
+export const orderHash = (output: string): string => /--sha256 (\w+)/.exec(output)?.[1] ?? 'none';
+
+/** Gives an order at the office. If it waits, a second administrator approves it. */
+export async function order(command: string): Promise<string> {
+  const output = await office.runOrWait(command);
+  const number = orderNumber(output);
+  if (number === 'none') return output;
+  const hash = orderHash(await suzuki.run(`taactl approval show ${number}`));
+  await suzuki.run(`taactl approval approve ${number} --sha256 ${hash}`);
+  return output;
+}
+
+export async function installCluster(): Promise<Typist> {
+  const file = await currentPackage('taad');
+  await Promise.all([authority, ...Object.values(administrators)].map((machine) => install(machine, file)));
+  const typist = new Typist('A new cluster', async () =>
+    editInventory({
+      taad_package: await office.receive(file),
+      taad_settings: { ...TIME_SOURCE, listen: { ntp: '{{ taad_address }}:7405' } },
+      taad_chrony_sources: [CHRONY_SOURCE],
+    }),
+  );
+  const people = Object.entries(administrators);
+  for (const [name, machine] of people)
+    await typist.type(machine, 'person request', () => ({ yamada: name }));
+  await typist.type(office, 'nano');
+  for (const [name, machine] of people) await machine.carry('.', `${name}.csr`, office, 'requests');
+  await office.carry('.', 'requests', authority, '.');
+  await typist.type(authority, 'ca enrol');
+  await authority.carry('.', 'answers', office, '.');
+  for (const [, machine] of people) {
+    if (machine !== office) await office.carry('.', 'answers', machine, '.');
+    await typist.type(machine, 'person enrol');
+  }
+  await typist.type(office, 'taactl status');
+  return typist;
+}
+
+/** Follows joining.md for a root that is offline. The TSA is audited every two seconds, so that a pause shows at once. */
+export async function joinTsa(): Promise<void> {
+  await install(tsa, await currentPackage('taa-agent'));
+  await tsa.run(`
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -keyout unit-1.key -out unit-1.crt -days 400 \\
+      -subj '/CN=Unit 1' -addext extendedKeyUsage=critical,timeStamping -addext basicConstraints=CA:false
+    ${block('tsa/joining.md', 'taa-agent request')}`);
+  await tsa.carry('.', 'tsa.csr', authority, '.');
+  await authority.run(`taactl ca issue --authority ca --authority-passphrase-file ca.pass --cluster taa.example.jp \\
+    --role client --name tsa-1 --public-key tsa.csr --out clients`);
+  await authority.carry('clients', 'tsa-1.crt', office, '.');
+  const enrolled = await order('taactl client enrol tsa-1.crt --subscriber s-0001 --out tsa-1.enrolment');
+  await writeYaml(office, 'change.yaml', { audit: { interval: '2s' } });
+  await order('taactl policy change change.yaml --based-on 1');
+  await office.carry('.', 'tsa-1.enrolment', tsa, '.');
+  await tsa.run(`
+    sudo taa-agent enrol tsa-1.enrolment --genesis-hash ${/^genesis +(\w+)/m.exec(enrolled)?.[1]}
+    sudo sed -i 's/^#status:/status:/' /etc/taa-agent/agent.yaml
+    sudo systemctl enable --now taa-agent`);
+  await untilOutput('taactl client list', /tsa-1 +active .* pass/);
+}

@@ -1,0 +1,107 @@
+/** The loss of every site, and the way back as troubleshooting.md and recovery.md describe it. */
+
+import { currentPackage } from './artifacts.js';
+import { changesOf, install, playbook, startChrony, untilOutput, writeYaml } from './cluster.js';
+import { block, commandsOf } from './guides.js';
+import { filled, order, readInventory } from './installation.js';
+import type { Machine } from './machine.js';
+import { authority, deliver, office, sites, tsa } from './testbed.js';
+import { until } from '../../support/cluster/until.js';
+
+/** Makes the backup for the safe, with a new passphrase unless the site has one. */
+export async function copyKeys(site: Machine): Promise<void> {
+  const [newPassphrase, ...rest] = commandsOf(
+    block('backup.md', '/mnt/safe/osaka').replaceAll('osaka', site.name),
+  );
+  await site.run([`[ -e safe.pass ] || ${newPassphrase}`, ...rest].join('\n'));
+}
+
+/** The office stands in for the safes of these sites. The hosting companies then deliver empty machines. */
+export async function loseEverySite(...withSafes: readonly Machine[]): Promise<void> {
+  for (const site of withSafes) {
+    await copyKeys(site);
+    await site.run(
+      `sudo cp -r /mnt/safe/${site.name} copy && sudo cp /etc/taad/taad.yaml . && sudo chown -R $USER copy`,
+    );
+    await site.carry('.', 'copy safe.pass taad.yaml', office, `safe/${site.name}`);
+  }
+  await Promise.all(sites.map((site) => site.destroy()));
+  await Promise.all(sites.map(deliver));
+}
+
+/** Splits a block of a guide at the comments that say on which machine it goes on. */
+const partsOf = (code: string): readonly string[] => code.split(/^# (?:on|at) .*\n/m).slice(1);
+
+/** @param cosigner the member whose log key from the safe completes the quorum */
+export async function restore(survivor: Machine, cosigner: Machine): Promise<void> {
+  const { name } = survivor;
+  await install(survivor, await currentPackage('taad'));
+  await startChrony(survivor);
+  await office.carry(`safe/${name}`, '.', survivor, '.');
+  await office.carry('.config/taactl', 'genesis', survivor, '.');
+  await survivor.run(
+    `sudo mkdir /mnt/safe && sudo cp -r copy /mnt/safe/${name} && sudo cp -r copy /mnt/copy`,
+  );
+  await survivor.run(block('troubleshooting.md', 'cp -r /mnt/safe').replaceAll('osaka', name));
+  // The test has no auditor whose checkpoints it could give.
+  await survivor.run(block('troubleshooting.md', '--checkpoint kept').replace(/ --checkpoint .*/, ''));
+
+  const [outline = '', sign = '', recover = ''] = partsOf(
+    block('troubleshooting.md', 'taactl recovery order'),
+  );
+  await survivor.run(outline);
+  await survivor.carry('.', 'outline.yaml', office, '.');
+  await office.run(
+    sign
+      .replaceAll('osaka', cosigner.name)
+      .replaceAll(/safe\/(\w+)\/keys/g, 'safe/$1/copy/keys/$1')
+      .replaceAll(/keys-(\w+)\.pass/g, 'safe/$1/safe.pass'),
+  );
+  await office.carry('.', 'recovery.taa', survivor, '.');
+  await survivor.run(recover);
+  await survivor.run(block('backup.md', 'enable --now taad-backup.timer'));
+}
+
+/** Follows the Ansible guide with an inventory of these two sites. */
+export async function addSecondMember(survivor: Machine, site: Machine): Promise<void> {
+  const node = `${site.name}-3`;
+  const { vars } = (await readInventory()).taa_sites;
+  const hosts = {
+    [survivor.name]: { ansible_host: survivor.address },
+    [site.name]: { ansible_host: site.address, taad_node: node },
+  };
+  await writeYaml(office, 'inventory.yaml', { taa_sites: { vars, hosts } });
+  await office.run('rm .ssh/known_hosts');
+  changesOf(await playbook('-e taad_requests=requests-3'));
+  await office.carry('.', 'requests-3', authority, '.');
+  await authority.run(block('ansible.md', 'ca enrol requests-2').replaceAll('-2', '-3'));
+  await authority.carry('.', 'answers-3', office, '.');
+  await order(`taactl node add answers-3/${node}.member.yaml`);
+  changesOf(await playbook('-e taad_answers=answers-3'));
+  await untilOutput('taactl node list', new RegExp(`^${node} .*voter`, 'm'));
+}
+
+export async function replaceLostIssuingKey(site: Machine): Promise<void> {
+  const code = block('recovery.md', 'ca renew-issuing').replaceAll('osaka', site.name);
+  const [issue = '', installKey = '', renew = ''] = partsOf(code);
+  await office.carry(`safe/${site.name}`, 'safe.pass', authority, '.');
+  await authority.run(issue);
+  await authority.carry('renewed', `${site.name}-issuing.key`, site, '.');
+  await authority.carry('renewed', `${site.name}-issuing.crt`, office, '.');
+  await site.run(installKey);
+  await order(renew);
+  const logged = (alarm: string): Promise<string> =>
+    site.run(`sudo journalctl -u taad -o cat | grep ${alarm}`);
+  await until('the node to name the old key', async () => (await logged('ISSUING_KEY_NOT_REPLACED')) !== '');
+  const hash = /[\da-f]{64}/.exec(await logged('ISSUING_KEY_NOT_REPLACED'))?.[0] ?? 'none';
+  await order(filled(block('recovery.md', 'taactl key lost'), { $SHA256: hash }));
+  await until('the rotation to end', async () => (await logged('ISSUING_KEY_REPLACED')) !== '');
+}
+
+export async function releaseDevices(): Promise<void> {
+  await tsa.run('sudo cp -r /var/lib/taa-agent/store . && sudo chown -R $USER store');
+  await tsa.carry('.', 'store', office, 'stores/tsa-1');
+  const { output } = await office.attempt(block('recovery.md', 'taactl recovery review'));
+  const release = commandsOf(block('recovery.md', 'release --all')).at(-1) ?? 'false';
+  await order(filled(release, { '7c1e-90ab': /--confirm (\S+)/.exec(output)?.[1] ?? 'none' }));
+}

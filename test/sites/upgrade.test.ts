@@ -1,0 +1,144 @@
+/** A cluster of the last release, installed by hand as its guide said, is taken over and upgraded by the role. */
+
+import test from 'ava';
+import { setTimeout as delay } from 'node:timers/promises';
+import { stringify } from 'yaml';
+import { currentPackage, releasedPackage } from './support/artifacts.js';
+import {
+  CHRONY_SOURCE,
+  TIME_SOURCE,
+  changesOf,
+  install,
+  outputOf,
+  playbook,
+  readyz,
+  startChrony,
+  startTimes,
+  untilReady,
+  writeYaml,
+} from './support/cluster.js';
+import type { Machine } from './support/machine.js';
+import {
+  authority,
+  endTestbed,
+  fukuoka,
+  office,
+  osaka,
+  sites,
+  startTestbed,
+  tokyo,
+} from './support/testbed.js';
+
+test.before(startTestbed);
+test.after.always(endTestbed);
+
+async function writeInventory(variables: object = {}): Promise<void> {
+  const vars = {
+    taad_package: await office.receive(await currentPackage('taad')),
+    taad_settings: TIME_SOURCE,
+    taad_chrony_sources: [CHRONY_SOURCE],
+    ...variables,
+  };
+  const hosts = Object.fromEntries(sites.map(({ name, address }) => [name, { ansible_host: address }]));
+  await writeYaml(office, 'inventory.yaml', { taa_sites: { vars, hosts } });
+}
+
+const versions = (): Promise<readonly string[]> =>
+  Promise.all(sites.map(async (site) => (await site.run('taad --version')).trim()));
+
+async function startByHand(site: Machine): Promise<void> {
+  await authority.carry('cluster', `${site.name}.tar`, site, '.');
+  await startChrony(site);
+  await site.run(`
+    sudo -u taad tar -xf - -C /etc/taad < ${site.name}.tar
+    sudo systemctl enable --now taad`);
+}
+
+test.serial('three sites run the last release', async (t) => {
+  const released = await releasedPackage();
+  await Promise.all([authority, office, ...sites].map((machine) => install(machine, released)));
+  const script = await authority.run('cat /usr/lib/taad/deploy/new-cluster.sh');
+  await authority.write(
+    'cluster/new-cluster.sh',
+    script.replace(/^clock:\n(?: .*\n)+/m, stringify(TIME_SOURCE)),
+  );
+  await authority.run('cd cluster && bash new-cluster.sh');
+  await authority.carry('cluster/taactl/yamada', '.', office, '.config/taactl');
+  await Promise.all(sites.map(startByHand));
+  await untilReady();
+  t.deepEqual(await versions(), ['0.3.0', '0.3.0', '0.3.0']);
+  await install(office, await currentPackage('taad'));
+});
+
+test.serial('the role refuses to drop settings that were made by hand', async (t) => {
+  const before = await startTimes();
+  await writeInventory({ taad_settings: { ...TIME_SOURCE, timing: 'lan' } });
+  const refused = await playbook();
+  t.not(refused.code, 0);
+  t.regex(refused.output, /has settings that the inventory lacks/);
+  t.regex((await playbook('--check --diff -e taad_overwrite=true')).output, /^\+timing: lan/m);
+  t.deepEqual(await startTimes(), before);
+  t.regex(await tokyo.run('sudo cat /etc/taad/taad.yaml'), /^timing: wan/m);
+});
+
+test.serial('the role stops no node while another one is not ready', async (t) => {
+  await writeInventory({ taad_ready_seconds: 5 });
+  const before = await startTimes();
+  await fukuoka.run('sudo systemctl kill --signal=STOP taad');
+  const refused = await playbook();
+  await fukuoka.run('sudo systemctl kill --signal=CONT taad');
+  t.not(refused.code, 0);
+  t.regex(refused.output, /fukuoka is not ready/);
+  t.deepEqual(await startTimes(), before);
+  t.deepEqual(await versions(), ['0.3.0', '0.3.0', '0.3.0']);
+});
+
+test.serial('the role upgrades one node at a time, and does not raise the version', async (t) => {
+  await writeInventory();
+  await untilReady();
+  const upgrade = playbook();
+  const readyCounts = new Set<number>();
+  while ((await Promise.race([upgrade, delay(1000, null)])) === null)
+    readyCounts.add((await Promise.all(sites.map(readyz))).filter((answer) => answer === 'ok').length);
+  t.true(changesOf(await upgrade) > 0);
+  // While a new leader is elected, no node is ready, so the order is judged by the stops themselves.
+  t.log(`sites that were ready at once: ${[...readyCounts].join(', ')}`);
+  const stopped = await Promise.all(sites.map((site) => timeOf(site, 'InactiveEnterTimestampMonotonic')));
+  const started = await Promise.all(sites.map((site) => timeOf(site, 'ActiveEnterTimestampMonotonic')));
+  t.true(started.slice(0, -1).every((start, at) => start < (stopped[at + 1] ?? 0)));
+  const current = (await office.run('taactl --version')).trim();
+  t.deepEqual(await versions(), [current, current, current]);
+  t.deepEqual(await Promise.all(sites.map(readyz)), ['ok', 'ok', 'ok']);
+  t.regex(await outputOf('taactl node raise-version 8 --dry-run'), /7/);
+  await office.run('taactl audit verify');
+});
+
+const timeOf = async (site: Machine, property: string): Promise<number> =>
+  Number(await site.run(`systemctl show taad --value --property=${property}`));
+
+test.serial('a second run after the upgrade changes nothing', async (t) => {
+  t.is(changesOf(await playbook()), 0);
+});
+
+test.serial('a mistake in the settings stops no node', async (t) => {
+  const before = await startTimes();
+  await writeInventory({ taad_settings: { ...TIME_SOURCE, timming: 'wan' } });
+  const refused = await playbook();
+  t.not(refused.code, 0);
+  t.regex(refused.output, /timming/);
+  t.deepEqual(await startTimes(), before);
+});
+
+test.serial('the role refuses an older package, and a node of another name', async (t) => {
+  await writeInventory({ taad_package: await office.receive(await releasedPackage()) });
+  t.regex((await playbook()).output, /holds taad \w+ 0\.3\.0.* but this site needs .* or newer/);
+  await writeInventory({ taad_node: 'nagoya' });
+  t.regex((await playbook()).output, /has the node osaka, but the inventory says nagoya/);
+});
+
+test.serial('the next run starts a node that an interrupted run left stopped', async (t) => {
+  await writeInventory();
+  await osaka.run('sudo systemctl stop taad');
+  t.true(changesOf(await playbook()) > 0);
+  t.is(await readyz(osaka), 'ok');
+});
