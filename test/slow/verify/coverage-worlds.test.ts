@@ -5,5 +5,7 @@ test('an evidence file gives no Yes that the bracket does not give, and 99 % of 
   t.timeout(900_000);
   const comparison = new CoverageComparison();
   for (let seed = 1; seed <= 12; seed++) await comparison.addWorld(seed);
+  // This world crosses midnight.
+  await comparison.addWorld(8_100_091);
   t.deepEqual(comparison.failures, [], comparison.report());
 });

@@ -5,6 +5,7 @@ import { coverageLogOf } from '../../../src/auditor/coverage/records.js';
 import { doubtsFileFromLog } from '../../../src/auditor/evidence/doubts-from-log.js';
 import { deriveCoverage } from '../../../src/report/coverage/derive.js';
 import { evidenceJudge, type EvidenceJudge } from '../../../src/verify/coverage/judge.js';
+import { dueAt } from '../../../src/verify/coverage/statement.js';
 import { isCovered } from '../../../src/verify/documents/rows.js';
 import { readTimeStampToken } from '../../../src/verify/time-stamp-token.js';
 import { S } from '../simulation/units.js';
@@ -75,20 +76,21 @@ async function runUntilCovered(world: World): Promise<LogCopy> {
   const { time, cluster } = world;
   time.start(optIn(world));
   time.run(history(world));
-  const log = coverageLogOf(time.run(pause(world)));
+  let log = time.run(pause(world));
   for (let due = cluster.authority.dueCoverage(); due !== null; due = cluster.authority.dueCoverage()) {
     const { day } = due;
-    const statements = await deriveCoverage(log, due, trust, verifier);
+    const statements = await deriveCoverage(coverageLogOf(log), due, trust, verifier);
     for (const { core } of cluster.nodes) core.nodeCommands.coverage(statements, () => undefined);
-    time.run(awaitRecord(world, day));
+    log = time.run(awaitRecord(world, day));
   }
-  return time.run(cluster.copyLog());
+  return log;
 }
 
-/** A further day becomes due only with a later entry, which records the standing of the devices. */
-function* awaitRecord({ time, cluster }: World, day: number): Story {
+/** A further day becomes due only with an entry in a later minute. Copying the log commits one. */
+function* awaitRecord({ time, cluster }: World, day: number): Story<LogCopy> {
   yield* time.expect('the day is recorded', () => cluster.authority.dueCoverage()?.day !== day);
-  yield 8 * S;
+  if (time.tai() >= dueAt(day + 1)) yield 60 * S;
+  return yield* cluster.copyLog();
 }
 
 function* optIn(world: World): Story {
