@@ -27,6 +27,7 @@ export async function loseEverySite(...withSafes: readonly Machine[]): Promise<v
   }
   await Promise.all(sites.map((site) => site.destroy()));
   await Promise.all(sites.map(deliver));
+  await office.run('rm -f .ssh/known_hosts');
 }
 
 /** Splits a block of a guide at the comments that say on which machine it goes on. */
@@ -71,9 +72,8 @@ export async function addSecondMember(survivor: Machine, site: Machine): Promise
     [site.name]: { ansible_host: site.address, taad_node: node },
   };
   await writeYaml(office, 'inventory.yaml', { taa_sites: { vars, hosts } });
-  await office.run('rm .ssh/known_hosts');
   changesOf(await playbook('-e taad_requests=requests-3'));
-  await office.carry('.', 'requests-3', authority, '.');
+  await office.carry('.', 'requests-3 -C .config/taactl genesis', authority, '.');
   await authority.run(block('ansible.md', 'ca enrol requests-2').replaceAll('-2', '-3'));
   await authority.carry('.', 'answers-3', office, '.');
   await order(`taactl node add answers-3/${node}.member.yaml`);

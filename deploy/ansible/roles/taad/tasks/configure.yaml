@@ -15,9 +15,10 @@
     { src: taad.yaml.j2, dest: '{{ taad_destination }}', owner: taad, group: taad, mode: '0644' }
   register: taad_written
 
+# The check makes each key sign. A survivor that has lost its token would fail it, although only its list of peers changes.
 - name: Check the configuration
   ansible.builtin.command:
     argv: '{{ taad_as_node + ["taad", "--check-config", taad_destination] }}'
     chdir: /
-  when: taad_written is changed
+  when: taad_written is changed and (taad_settings_differ or not taad_state.is_running)
   changed_when: false

@@ -16,7 +16,7 @@
   ansible.builtin.debug:
     msg: >-
       {{ taad_request_file }} has the fingerprint {{ (taad_request.stdout | from_json).fingerprint }}.
-      Have it certified, and run this playbook again when {{ taad_answer_file }} exists.
+      Have it certified, and run this playbook again with {{ taad_node }}.enrolment in the folder that taad_answers names.
   when: taad_answer_file is not file
 
 - name: Enrol the node
