@@ -82,6 +82,7 @@ for (const engine of diskEngines) {
         { size: 500, note: Uint8Array.of(5) },
       ],
       image,
+      kept: Uint8Array.of(1, 2, 3),
     });
     await asked((done) => node.ledger.sync(done));
     await node.close();
@@ -89,6 +90,7 @@ for (const engine of diskEngines) {
     node = await openNode(path, engine);
     const { ledger } = node;
     t.deepEqual(await imageOf(ledger), image);
+    t.deepEqual([...((await asked<Uint8Array | null>((done) => ledger.loadKept(done))) ?? [])], [1, 2, 3]);
     const bundle = await bundleOf(ledger, 1);
     t.deepEqual(
       bundle?.map((leaf) => Uint8Array.from(leaf)),
