@@ -21,6 +21,9 @@ import { readCredentials } from '../../../src/client/credentials.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
+import { tokenKeyAt } from '../../../src/pki/signers/index.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { hasSoftHsm, SoftHsm } from '../../support/hsm/softhsm.js';
 import { needs } from '../../support/needs.js';
 import { marks, runInShell, runnableBlocks } from '../../support/taactl/documents.js';
 import { isOneSentence, taactl, type Ran } from '../../support/taactl/run.js';
@@ -53,6 +56,30 @@ test.serial('deploy/new-cluster.sh makes a genesis that a node accepts', (t) => 
     ],
   );
   t.not(runInShell(script, directory).code, 0, 'a second run changes nothing');
+});
+
+const withSoftHsm = hasSoftHsm ? test.serial : needs('SoftHSM', test.serial.skip);
+
+withSoftHsm('new-cluster.sh and ca renew-issuing generate keys on the token that they are given', (t) => {
+  const place = directoryFor(t, 'taactl-ca-token-');
+  const token = new SoftHsm(join(place, 'hsm')).initToken('trial');
+  const script = readFileSync(join(findPackageRoot(), 'deploy', 'new-cluster.sh'), 'utf8')
+    .replace(/^sites=.*/m, "sites='tokyo=192.0.2.1'")
+    .replace('key_uri() { :; }', () => `key_uri() { echo "${token.uri('$1')}"; }`);
+  const renew = `taactl ca renew-issuing --authority ca --cluster taa.example.jp --name tokyo --out renewed --issuing-key '${token.uri('next')}'`;
+  const made = runInShell(script + renew, place, { SOFTHSM2_CONF: process.env['SOFTHSM2_CONF'] ?? '' });
+  t.is(made.code, 0, made.err);
+  const keys = [
+    'ca/ca',
+    'ca2/ca',
+    'nodes/tokyo/keys/issuing',
+    'nodes/tokyo/keys/log',
+    'renewed/tokyo-issuing',
+  ];
+  t.deepEqual(
+    keys.map((key) => tokenKeyAt(join(place, `${key}.key`))?.uri.object),
+    ['root', 'root2', 'tokyo-issuing', 'tokyo-log', 'next'],
+  );
 });
 
 test.serial('each site gets a passphrase of its own', (t) => {
