@@ -126,7 +126,7 @@ export const reasons = {
     meaning:
       'The key with which this node signs certificates was reported as compromised, or the node does not have the new one.',
     remedy:
-      'Connect to another node; give this one a new key (taactl ca renew-issuing), or put the file that is missing into its key directory.',
+      'Connect to another node; give this one a new key (taactl node request-issuing), or put the file that is missing into its key directory.',
   }),
   STORAGE_FAILED: call('UNAVAILABLE', 'retry', {
     meaning: 'The node could not write to its disk, or read from it.',

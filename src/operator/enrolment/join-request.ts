@@ -92,7 +92,7 @@ export function joinRequestIn(file: string, bytes: Uint8Array): JoinRequest | nu
   const { spki, commonName, joinDetails } = request;
   if (joinDetails === null)
     throw usageError(
-      `${file} was not made by taactl node request or taactl person request; a TSA's request is for taactl client enrol`,
+      `${file} was not made by taactl node request or taactl person request; a TSA's request is for taactl client enrol, and that of an issuing key for taactl ca renew-issuing`,
     );
   try {
     const found = decodeMap(joinDetails, 'request', (reader) => readDetails(reader, commonName ?? '', spki));

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { KeyKind, SynchronousSigner } from '../../pki/signer.js';
 import { openSigner, tokenKeyAt } from '../../pki/signers/index.js';
+import { keyName, parseTokenUri } from '../../pki/signers/pkcs11/uri.js';
 import { readCertificateFile } from '../../client/credentials.js';
 import { CliError, usageError } from '../../client/errors.js';
 import { withNewKeys, type TokenChoice } from '../keys/new-keys.js';
@@ -87,7 +88,7 @@ function nodesIn(directory: string): readonly string[] {
 }
 
 /** A new passphrase could not open a key that exists. */
-function passphraseOf(keyFile: string, passphraseFile: string): Uint8Array {
+export function passphraseOf(keyFile: string, passphraseFile: string): Uint8Array {
   if (existsSync(keyFile) && !existsSync(passphraseFile))
     throw usageError(
       `${keyFile} exists, but ${passphraseFile} does not; name its passphrase with --passphrase-file`,
@@ -95,16 +96,15 @@ function passphraseOf(keyFile: string, passphraseFile: string): Uint8Array {
   return ensurePassphrase(passphraseFile);
 }
 
-function ensureKey(
+/** Opens the key in a file, or makes it if there is none. */
+export function ensureKey(
   file: string,
   kind: KeyKind,
   passphrase: Uint8Array,
   token?: TokenChoice,
 ): SynchronousSigner {
   if (existsSync(file)) {
-    // Otherwise the operator would believe that the key is on the token.
-    if (token !== undefined && tokenKeyAt(file) === null)
-      throw usageError(`${file} exists and is not on a token; move it there with taactl key import`);
+    if (token !== undefined) requireOnToken(file, token);
     return openSigner(file, passphrase);
   }
   return withNewKeys(passphrase, (newKey) => {
@@ -112,6 +112,17 @@ function ensureKey(
     writeTogether([made.file], dirname(file));
     return made.signer;
   });
+}
+
+/** Otherwise the operator would believe that an earlier key is on the token that they have named now. */
+function requireOnToken(file: string, { uri }: TokenChoice): void {
+  const present = tokenKeyAt(file);
+  if (present === null)
+    throw usageError(`${file} exists and is not on a token; move it there with taactl key import`);
+  if (keyName(present.uri) !== keyName(parseTokenUri(uri)))
+    throw usageError(
+      `${file} exists and refers to ${keyName(present.uri)}; give that URI, or remove the file if its key was never certified`,
+    );
 }
 
 /** Signatures differ each time, so a request that says the same is kept as it is. */

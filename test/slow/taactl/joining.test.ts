@@ -16,9 +16,18 @@ import { join } from 'node:path';
 import test from 'ava';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { checkConfiguration } from '../../../src/host/config/check.js';
+import { readConfig } from '../../../src/host/config/index.js';
+import { openKeys, readIssuingFiles } from '../../../src/host/keys/credentials.js';
+import { readCertificateFile } from '../../../src/client/credentials.js';
 import { readMemberFile } from '../../../src/operator/genesis-making.js';
 import { decodePem, encodePem } from '../../../src/pki/pem.js';
+import { readPassphrase } from '../../../src/pki/key-store.js';
+import { generateKey, softwareSigner, type KeyKind } from '../../../src/pki/signer.js';
+import { openSigner } from '../../../src/pki/signers/index.js';
+import { formatEnrolment, parseEnrolment } from '../../../src/files/enrolment-file.js';
+import { encodeNodeRequest } from '../../../src/operator/enrolment/join-request.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
+import '../../support/pki/decryption-cache.js';
 import { isOneSentence, taactl, type Ran } from '../../support/taactl/run.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taactl-joining-'));
@@ -77,10 +86,46 @@ function withOtherAddress(pem: string): string {
   return encodePem('CERTIFICATE REQUEST', der);
 }
 
+const signerOf = (kind: KeyKind) => softwareSigner(generateKey(kind));
+const keyOfTokyo = (name: string) =>
+  openSigner(at('tokyo', 'keys', `${name}.key`), readPassphrase(at('tokyo', 'keys.pass')));
+
+/** A request that its sender's program has signed, whatever it says. */
+const requestOfOsaka = (details = {}, keys = {}): string =>
+  encodeNodeRequest(
+    {
+      role: 'node',
+      name: 'osaka',
+      site: 'osaka',
+      kind: 'full',
+      address: '192.0.2.2:7401',
+      administration: '192.0.2.2:7403',
+      ...details,
+    },
+    { tls: signerOf('ecdsa-p256'), issuing: signerOf('ecdsa-p256'), log: signerOf('ed25519'), ...keys },
+  );
+const withoutPrivateKey = (kind: KeyKind) => ({ ...signerOf(kind), spki: signerOf(kind).spki });
+
 const spoilers: readonly (readonly [string, () => string, RegExp])[] = [
   ['a private key', () => textAt('tokyo', 'keys', 'tls.key'), /more\.csr holds a private key/],
   ['a name twice', () => textAt('tokyo', 'tokyo.csr'), /have the same name tokyo/],
   ['an altered request', () => withOtherAddress(textAt('tokyo', 'tokyo.csr')), /so it was changed/],
+  ['an address twice', () => requestOfOsaka({ address: '192.0.2.1:7401' }), /the same address/],
+  ['a path as a name', () => requestOfOsaka({ name: '../osaka' }), /not valid/],
+  ['an address without a port', () => requestOfOsaka({ administration: 'osaka' }), /not valid/],
+  ['a TLS key twice', () => requestOfOsaka({}, { tls: keyOfTokyo('tls') }), /the same key/],
+  ['an issuing key twice', () => requestOfOsaka({}, { issuing: keyOfTokyo('issuing') }), /the same key/],
+  ['a log key twice', () => requestOfOsaka({}, { log: keyOfTokyo('log') }), /the same key/],
+  [
+    'a log key that its sender lacks',
+    () => requestOfOsaka({}, { log: withoutPrivateKey('ed25519') }),
+    /not signed by the log key/,
+  ],
+  [
+    'an issuing key that its sender lacks',
+    () => requestOfOsaka({}, { issuing: withoutPrivateKey('ecdsa-p256') }),
+    /not signed by the issuing key/,
+  ],
   ['half a request', () => textAt('tokyo', 'tokyo.csr').slice(0, 300), /cut short/],
 ];
 for (const [what, contents, cause] of spoilers)
@@ -138,4 +183,108 @@ test.serial('a later node gets a file for its order, and only its own keys accep
 
   await succeed(`${request} @elsewhere`);
   t.regex((await run('node enrol @later-answers --directory @elsewhere')).err, /is for other keys/);
+});
+
+test.serial('a genesis needs a node and an administrator, and takes no subscriber', async (t) => {
+  const found = (path: string) =>
+    run(`ca enrol ${path} --cluster taa.example.jp ${authority} --out @refused`);
+  t.regex((await found('@requests/yamada.csr')).err, /no request of a node/);
+  t.regex((await found('@later')).err, /no request of an administrator/);
+  await succeed('person request --name acme --role subscriber --directory @acme --out @acme');
+  t.regex((await found('@acme/acme.csr')).err, /can only join a running cluster/);
+  t.false(existsSync(at('refused')));
+});
+
+test.serial('a running cluster admits no name of its genesis, and nobody through another root', async (t) => {
+  const later = '--genesis @tokyo/genesis --out @refused';
+  t.regex((await run(`ca enrol @tokyo/tokyo.csr ${later} ${authority}`)).err, /names are never reused/);
+  await succeed('ca init --out @other-ca --name other --passphrase-file @ca.pass');
+  const other = authority.replace('@ca ', '@other-ca ');
+  t.regex((await run(`ca enrol @later ${later} ${other}`)).err, /not a root of the cluster/);
+  t.false(existsSync(at('refused')));
+});
+
+test.serial('an auditor cannot sign a genesis, and an enrolled node takes no second one', async (t) => {
+  await succeed('person request --name sven --role auditor --directory @sven --out @requests');
+  const other = authority.replace('@ca ', '@other-ca ');
+  await succeed(`ca enrol @requests --cluster taa.example.jp ${other} --out @second`);
+  t.regex((await run('person enrol @second --directory @sven')).err, /no administrator has signed/);
+  cpSync(at('home/.config/taactl'), at('laptop'), {
+    recursive: true,
+    filter: (path) => !/genesis|\.crt$/.test(path),
+  });
+  await succeed('person enrol @second --directory @laptop');
+  const before = textAt('tokyo', 'genesis');
+  t.regex((await run('node enrol @second --directory @tokyo')).err, /is another genesis/);
+  t.is(textAt('tokyo', 'genesis'), before);
+});
+
+test.serial('an answer is refused if its certificate is from another root', async (t) => {
+  const { certificate } = parseEnrolment(textAt('second', 'tokyo.enrolment'));
+  const mixed = formatEnrolment({ ...parseEnrolment(textAt('answers', 'tokyo.enrolment')), certificate });
+  writeFileSync(at('mixed.enrolment'), mixed);
+  t.regex(
+    (await run('node enrol @mixed.enrolment --directory @tokyo')).err,
+    /not from a root of its genesis/,
+  );
+});
+
+test.serial('an answer is refused if its holder has made a key anew since the request', async (t) => {
+  cpSync(at('tokyo'), at('new-log-key'), { recursive: true, filter: (path) => !path.endsWith('log.key') });
+  await succeed(requestOfTokyo.replace('@tokyo', '@new-log-key'));
+  t.regex((await run('node enrol @answers --directory @new-log-key')).err, /is for other keys/);
+  await succeed('person request --name yamada --directory @new-laptop --out @new-laptop');
+  t.regex((await run('person enrol @answers --directory @new-laptop')).err, /is for other keys/);
+});
+
+test.serial('a later person must be told the address of a node', async (t) => {
+  await succeed(`ca enrol @requests/sven.csr --genesis @tokyo/genesis ${authority} --out @for-sven`);
+  t.regex((await run('person enrol @for-sven --directory @sven')).err, /--endpoints is missing/);
+  await succeed('person enrol @for-sven --directory @sven --endpoints 192.0.2.1:7403');
+  t.regex(textAt('sven', 'config.yaml'), /endpoints: 192\.0\.2\.1:7403/);
+});
+
+test.serial('a repeated enrolment keeps a certificate that has been renewed since', async (t) => {
+  await succeed(
+    `ca renew @tokyo/tls.crt --genesis @tokyo/genesis ${authority} --days 2000 --out @renewed-tls`,
+  );
+  copyFileSync(at('renewed-tls', 'node-tokyo.crt'), at('tokyo', 'tls.crt'));
+  await succeed('node enrol @answers --directory @tokyo');
+  t.is(textAt('tokyo', 'tls.crt'), textAt('renewed-tls', 'node-tokyo.crt'));
+});
+
+test.serial('keys that exist get no new passphrase, and do not pass for keys on a token', async (t) => {
+  t.regex((await run(`${requestOfTokyo} --passphrase-file @absent.pass`)).err, /name its passphrase/);
+  t.false(existsSync(at('absent.pass')));
+  const uri = 'pkcs11:token=tokyo;object=log?module-path=/absent.so';
+  t.regex((await run(`${requestOfTokyo} --log-key ${uri}`)).err, /exists and is not on a token/);
+});
+
+const nextKey = at('tokyo', 'keys', 'issuing.next.key');
+
+test.serial(
+  'a next issuing key is made only for an enrolled node, and only with its passphrase',
+  async (t) => {
+    t.regex((await run('node request-issuing --directory @elsewhere')).err, /holds no node/);
+    const { code, err } = await run('node request-issuing --directory @tokyo --passphrase-file @ca.pass');
+    t.not(code, 0);
+    t.regex(err, /passphrase/);
+    t.false(existsSync(nextKey));
+  },
+);
+
+test.serial('the next issuing key stays at the site, and the root certifies that key', async (t) => {
+  const { fingerprint, changed } = await succeed('node request-issuing --directory @tokyo');
+  t.true(changed);
+  t.like(await succeed('node request-issuing --directory @tokyo'), { fingerprint, changed: false });
+  const renew = `ca renew-issuing @tokyo/tokyo-issuing.csr ${authority} --cluster taa.example.jp --out @renewed`;
+  t.like(await succeed(`${renew} --name tokyo`), { fingerprint });
+  t.deepEqual(readdirSync(at('renewed')), ['tokyo-issuing.crt']);
+  const { next } = readIssuingFiles(openKeys(readConfig(at('tokyo', 'taad.yaml'))));
+  t.deepEqual(readCertificateFile(at('renewed', 'tokyo-issuing.crt')).certificate.spki, next?.spki);
+
+  t.regex((await run(`${renew} --name osaka`)).err, /the request of "tokyo", not of osaka/);
+  const ofJoining = `${renew.replace('tokyo-issuing.csr', 'tokyo.csr')} --name tokyo`;
+  t.regex((await run(ofJoining)).err, /is a request to join/);
+  t.regex((await run('ca enrol @tokyo/tokyo-issuing.csr --list')).err, /taactl ca renew-issuing/);
 });

@@ -382,15 +382,15 @@ const renewIssuing = command(
   {
     summary: "Issue a new certificate for a node's issuing key, or for a new key",
     details:
-      'Without a public key, a new key is generated here. "taactl node renew-issuing" puts the certificate in force.',
+      'The request comes from "taactl node request-issuing". Without one, a new key is generated here and must be carried to the site. "taactl node renew-issuing" puts the certificate in force.',
     examples: [
-      'taactl ca renew-issuing issuing.pub --authority ca --authority-passphrase-file root.pass --cluster taa.example.jp --name tokyo --out renewed',
+      'taactl ca renew-issuing tokyo-issuing.csr --authority ca --authority-passphrase-file root.pass --cluster taa.example.jp --name tokyo --out renewed',
     ],
     offline: ['passphrase-file'],
   },
   (sub) =>
     sub
-      .positional('public-key', optionalString('the present key: openssl pkey -in keys/issuing.key -pubout'))
+      .positional('public-key', optionalString("the node's request, or a public key in PEM"))
       .option('authority', requiredString('directory of taactl ca init'))
       .option('authority-passphrase-file', optionalString("file with the passphrase of the authority's key"))
       .option('authority-key', authorityKeyOption)
@@ -414,6 +414,9 @@ const renewIssuing = command(
       throw usageError('give --issuing-key or a public key, not both');
     const authorityPassphrase = await readAuthorityPassphrase(flags);
     const passphrase = (publicKey ?? token) === undefined ? await readNewKeyPassphrase(flags, session) : null;
+    const { issuingKeyIn } = await import('../../../../src/operator/enrolment/issuing-request.js');
+    const { requestFingerprint } = await import('../../../../src/operator/enrolment/join-request.js');
+    const spki = publicKey === undefined ? null : issuingKeyIn(publicKey, flags.name);
     const { key, ...files } = issuing.issueIssuer(
       {
         authority: issuing.openAuthorityDirectory(flags.authority, authorityPassphrase, flags.authorityKey),
@@ -421,11 +424,12 @@ const renewIssuing = command(
         out: flags.out,
         days: wholeNumber('--days', flags.days, 1, 3653),
         passphrase,
-        spki: publicKey === undefined ? null : issuing.publicKeyIn(publicKey),
+        spki,
       },
       token,
     );
-    printFields(session, flags, key === null ? files : { ...files, key, next: NEXT });
+    const more = spki === null ? { key, next: NEXT } : { fingerprint: requestFingerprint({ spki }) };
+    printFields(session, flags, { ...files, ...more });
   },
 );
 

@@ -155,7 +155,7 @@ function printResult(
         ...files.map((file) => ['for the authority', file] as const),
         [
           'next',
-          'give whoever used it another key: taactl client add-key, person rotate, ca renew-issuing; for a root, key distrust-root',
+          'give whoever used it another key: taactl client add-key, person rotate, node request-issuing; for a root, key distrust-root',
         ],
         ...(found?.doubts ?? []).map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
         ...(other === undefined

@@ -4,7 +4,7 @@ import type { Argv } from 'yargs';
 import type { MembershipOrder } from '../../../../src/verify/members/membership-orders.js';
 import type { Member } from '../../../../src/verify/members/membership.js';
 import { inspectCommand } from './inspect.js';
-import { enrolCommand, requestCommand } from './join.js';
+import { enrolCommand, requestCommand, requestIssuingCommand } from './join.js';
 import { listCommand } from './list.js';
 import { checkBeforeProposing, printDryRun, submitOrder } from '../../order/submit.js';
 import {
@@ -267,7 +267,7 @@ const preferSite = command(
 export const nodeCommands = group(
   'node',
   'List, add, replace and remove the nodes at the sites',
-  'list, request, enrol, add, replace, remove, promote, renew-issuing, transfer-leader, prefer-site, raise-version, inspect',
+  'list, request, enrol, add, replace, remove, promote, request-issuing, renew-issuing, transfer-leader, prefer-site, raise-version, inspect',
   [
     inspectCommand,
     listCommand,
@@ -277,6 +277,7 @@ export const nodeCommands = group(
     replace,
     remove,
     promote,
+    requestIssuingCommand,
     renewIssuing,
     transfer,
     preferSite,

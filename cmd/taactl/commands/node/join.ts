@@ -1,4 +1,4 @@
-/** `taactl node request` and `taactl node enrol`: what a new node does at its own site. Neither connects to the cluster. */
+/** `taactl node request`, `enrol` and `request-issuing`: what a node does at its own site. None of them connects to the cluster. */
 
 import { usageError } from '../../../../src/client/errors.js';
 import { addressText, parseHostPort, type HostPort } from '../../../../src/wire/host-port.js';
@@ -97,5 +97,26 @@ export const enrolCommand = command(
   async (flags, session) => {
     const { enrolNode } = await import('../../../../src/operator/enrolment/install-enrolment.js');
     printFields(session, flags, { ...(await enrolNode(flags)) });
+  },
+);
+
+export const requestIssuingCommand = command(
+  'request-issuing',
+  {
+    summary: "Create a node's next issuing key at its site, and its request",
+    details:
+      'The request is a public file for taactl ca renew-issuing. The key waits as keys/issuing.next.key, and is kept if it exists.',
+    examples: ['taactl node request-issuing'],
+    offline: ['passphrase-file'],
+  },
+  (sub) =>
+    sub
+      .option('issuing-key', tokenKeyOption('key'))
+      .option('existing-keys', existingKeysFlag)
+      .option('directory', directoryOption),
+  async (flags, session) => {
+    const { requestIssuingKey } = await import('../../../../src/operator/enrolment/issuing-request.js');
+    const token = tokenChoice('--issuing-key', flags.issuingKey, flags.existingKeys);
+    printFields(session, flags, { ...(await requestIssuingKey(flags, token)) });
   },
 );

@@ -34,8 +34,8 @@ test('the ceremony of the guide is entered, and the criteria list the keys of a 
     const order = { command: 'registerPerson', name, role: 'admin', spki: signer.spki } as const;
     await signAndSubmit(cluster.operator, cluster.files.administrator, order);
   }
-  // The keys of a laboratory's people have no passphrase.
-  const script = blocks.join('\n').replaceAll(/ --passphrase-file (yamada|suzuki)\.pass/g, '');
+  const [generate, sign] = blocks;
+  const script = `${generate}for NAME in yamada suzuki; do export TAACTL_KEY=people/$NAME.key\n${sign}done`;
   writeFileSync(join(directory, 'ca.pass'), 'n5Vq0sKx8LrT2eWz7YhB4mCd\n', { mode: 0o600 });
   const held = runInShell(script, directory);
   t.is(held.code, 0, held.err);

@@ -15,7 +15,6 @@ import { join, relative } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { findPackageRoot } from '../../../../src/files/package-root.js';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { startReferenceServer, type ReferenceServer } from '../../../../src/lab/reference-server.js';
 import { TaadProcess } from '../../../../src/lab/taad-process.js';
@@ -78,6 +77,7 @@ function shell(script: string, site = ''): string {
     ...environment,
     SITE: site,
     NODE: `nodes/${site}`,
+    ADDRESS: `${network}.${sites.indexOf(site) + 1}`,
   });
   if (code !== 0) throw new Error(`${script}\n${out}${err}`);
   return out;
@@ -122,6 +122,16 @@ async function enterMinutes(file: string): Promise<void> {
 }
 
 const journal = (site: string): string => readFileSync(at(`${site}.log`), 'utf8');
+
+/** Certifies and orders the key that the site has requested. */
+const renewIssuing = (site: string, request: string): string =>
+  shell(
+    `${request}
+    rm -rf renewed
+    taactl ca renew-issuing $NODE/$SITE-issuing.csr --authority ca --cluster taa.example.jp --name $SITE --out renewed
+    taactl node renew-issuing renewed/$SITE-issuing.crt`,
+    site,
+  );
 
 async function certified(by: (node: string) => boolean = () => true): Promise<void> {
   const before = certificates.length;
@@ -170,8 +180,10 @@ function contentsOf(file: string): Buffer {
 /** A private key that this passphrase does not open fails the test. */
 function passphraseFileOf(file: string): string {
   const site = sites.find((name) => file.includes(name));
-  if (site !== undefined) return file.startsWith('backup-') ? `backup-${site}.pass` : `keys-${site}.pass`;
-  return `${['ca2', 'suzuki'].find((name) => file.includes(name)) ?? 'yamada'}.pass`;
+  if (site !== undefined)
+    return file.startsWith('backup-') ? `backup-${site}.pass` : `nodes/${site}/keys.pass`;
+  if (file.includes('suzuki')) return 'taactl/suzuki/suzuki.pass';
+  return file.includes('ca2') ? 'ca2.pass' : 'yamada.pass';
 }
 
 /** Every file outside the tokens that holds a key which is on a token: in the clear, or encrypted. */
@@ -213,30 +225,34 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
   t.timeout(400_000);
   Object.assign(process.env, ofTokens);
   reference = await startReferenceServer();
-  const script = ['192.0.2.1', '198.51.100.1', '203.0.113.1']
-    .reduce(
-      (text, address, i) => text.replaceAll(address, `${network}.${i + 1}`),
-      readFileSync(join(findPackageRoot(), 'deploy/new-cluster.sh'), 'utf8'),
-    )
-    .replace('key_uri() { :; }', () => block('new_token()') + block('key_uri()'))
-    .replace('yamada suzuki tanaka', people.join(' '))
-    .replace('approvals: { permits: 2 }\n', '')
-    .replace('/var/lib/taad', 'data')
-    .replace('profile: public-nict', 'profile: leased')
-    .replace('ntp.nict.jp:123', `127.0.0.1:${reference.port}`);
-  writeFileSync(at('new-cluster.sh'), script);
-  const made = shell(['SOFTHSM2_CONF', 'for token in', 'ceremony generate'].map(block).join(''));
+  shell(
+    `${block('SOFTHSM2_CONF')}${block('roots.sh')}for token in osaka fukuoka spare; do new_token $token; done`,
+  );
+  const made = shell(block('cat > request-'), 'tokyo');
   t.regex(made, /^kept +pkcs11:token=tokyo;object=tokyo-log .*generated there, not extractable$/m);
-
-  shell('mkdir .config && ln -s ../taactl/yamada .config/taactl');
+  for (const site of ['osaka', 'fukuoka'])
+    shell('taactl node request --name $SITE --address $ADDRESS --directory $NODE', site);
+  shell(`
+    mkdir requests .config && cp nodes/*/*.csr requests && ln -s ../taactl/yamada .config/taactl
+    for name in ${people.join(' ')}; do taactl person request --name $name --directory taactl/$name --out requests; done
+    taactl ca enrol requests --cluster taa.example.jp --authority ca --spare-root ca2/ca.crt --out answers
+    for name in ${people.join(' ')}; do taactl person enrol answers --directory taactl/$name; done
+    for node in nodes/*; do taactl node enrol answers --directory $node; done
+    cp taactl/yamada/{genesis,roots.crt,yamada.pass} .`);
 
   const ports = await freePorts(sites.length);
   for (const [i, site] of sites.entries()) {
     metricsPorts.set(site, ports[i] ?? 0);
-    edit(`nodes/${site}/taad.yaml`, (text) => text.replace(':7404', `:${ports[i]}`));
+    edit(`nodes/${site}/taad.yaml`, (text) =>
+      text
+        .replace(':7404', `:${ports[i]}`)
+        .replace('/var/lib/taad', 'data')
+        .replace('profile: public-nict', 'profile: leased')
+        .replace('ntp.nict.jp:123', `127.0.0.1:${reference?.port}`),
+    );
   }
   await Promise.all(sites.map((site) => launch(site).ready()));
-  await enterMinutes('cluster.minutes');
+  for (const file of ['roots.minutes', 'tokyo-keys.minutes']) await enterMinutes(file);
   t.deepEqual(
     sites.map((site) => childrenOf(nodeOf(site).pid).length),
     [1, 0, 0],
@@ -244,11 +260,11 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
   for (const site of sites)
     t.notRegex(readFileSync(`/proc/${nodeOf(site).pid}/maps`, 'utf8'), /koffi|softhsm/);
 
-  const [ca, cert, passphraseFile] = [at('roots.crt'), at('people/yamada.crt'), at('yamada.pass')];
+  const [ca, cert, passphraseFile] = [at('roots.crt'), at('taactl/yamada/yamada.crt'), at('yamada.pass')];
   connection = new Connection({
     cluster: 'taa.example.jp',
     endpoints: [{ node: 'tokyo', address: `${network}.1:7403` }],
-    tls: readCredentials({ ca, cert, key: at('people/yamada.key'), passphraseFile }).tls,
+    tls: readCredentials({ ca, cert, key: at('taactl/yamada/yamada.key'), passphraseFile }).tls,
   });
 
   const holder = [
@@ -273,7 +289,7 @@ scene('the other nodes move to tokens one after the other, while certificates go
   const noteSecret = (site: string, name: string): void => {
     const key = readKeyFile(
       at('nodes', site, 'keys', `${name}.key`),
-      readPassphrase(at(`keys-${site}.pass`)),
+      readPassphrase(at('nodes', site, 'keys.pass')),
     );
     importedSecrets.push(Buffer.from(key.export({ format: 'jwk' }).d ?? '', 'base64url'));
   };
@@ -290,12 +306,12 @@ scene('the other nodes move to tokens one after the other, while certificates go
   });
   t.regex(shell(move, 'osaka'), /^log key: .*imported, not extractable$/m);
   t.notRegex(await run('ceremony', 'show', at('osaka.minutes'), '-o', 'json'), /"earlier": *true/);
-  shell('shred -u osaka.tar');
   await restart('osaka');
 
-  // Fukuoka moves only its log key, without a ceremony, and keeps its archive. Its token signs only short messages.
+  // Fukuoka moves only its log key, without a ceremony, and keeps a copy. Its token signs only short messages.
+  shell('tar -cf fukuoka.tar nodes/fukuoka/keys');
   noteSecret('fukuoka', 'log');
-  const file = [at('nodes/fukuoka/keys/log.key'), '--key-passphrase-file', at('keys-fukuoka.pass')];
+  const file = [at('nodes/fukuoka/keys/log.key'), '--key-passphrase-file', at('nodes/fukuoka/keys.pass')];
   await run('key', 'import', ...file, '--to', uri('spare', 'fukuoka-log'), '--keep-file');
   await run(
     'key',
@@ -400,7 +416,11 @@ scene(
 
 scene('a new issuing key is generated on the token, and the old one is destroyed there', async (t) => {
   t.timeout(200_000);
-  shell(block('renew-issuing'), 'tokyo');
+  shell(block('request-issuing'), 'tokyo');
+  t.throws(() => shell(block('request-issuing').replace('issuing-2', 'issuing-3'), 'tokyo'), {
+    message: /exists and refers to pkcs11:token=tokyo;object=tokyo-issuing-2/,
+  });
+  renewIssuing('tokyo', block('request-issuing'));
   await until('the replacement', () => journal('tokyo').includes('ISSUING_KEY_REPLACED'));
   t.throws(() => shell('taactl key show "$(uri tokyo tokyo-issuing)"'), { message: /PKCS11_KEY_MISSING/ });
   await nodeOf('tokyo').ready();
@@ -460,8 +480,8 @@ scene('with URIs in taad.yaml, a key of another type and a missing library are n
   t.timeout(300_000);
   const startWith = async (issuing: string, log: string): Promise<() => void> => {
     await nodeOf('osaka').stop();
-    const keys = `keys: { issuing: '${issuing}', log: '${log}',`;
-    const restore = edit('nodes/osaka/taad.yaml', (text) => text.replace('keys: {', () => keys));
+    const keys = `keys:\n  issuing: '${issuing}'\n  log: '${log}'\n`;
+    const restore = edit('nodes/osaka/taad.yaml', (text) => text.replace('keys:\n', () => keys));
     launch('osaka');
     return restore;
   };
@@ -485,12 +505,16 @@ withOtherTokens(
     t.timeout(300_000);
     const onNss = nssToken(directory);
     await tpm.start();
-    const file = [at('nodes/fukuoka/keys/issuing.key'), '--key-passphrase-file', at('keys-fukuoka.pass')];
+    const file = [
+      at('nodes/fukuoka/keys/issuing.key'),
+      '--key-passphrase-file',
+      at('nodes/fukuoka/keys.pass'),
+    ];
     await run('key', 'import', ...file, '--to', onNss('issuing'));
     await until('a signer process for NSS', () => childrenOf(nodeOf('fukuoka').pid).length === 2);
     await connectTsa(['fukuoka']);
     await certified();
-    shell(`uri() { echo '${tpm.uri('issuing')}'; }\n${block('renew-issuing')}`, 'fukuoka');
+    renewIssuing('fukuoka', `uri() { echo '${tpm.uri('issuing')}'; }\n${block('request-issuing')}`);
     await until('the replacement', () => replacements('fukuoka') === 1);
     await t.throwsAsync(run('key', 'show', onNss('issuing')), { message: /PKCS11_KEY_MISSING/ });
     await certified();
@@ -507,9 +531,7 @@ scene(
     renameSync(at('tokens', readdirSync(at('tokens')).find(isOsakas) ?? ''), at('burnt'));
     shell('cp backup-osaka/keys/osaka/log.key nodes/osaka/keys/');
     launch('osaka');
-    shell(`taactl ca renew-issuing --authority ca --cluster taa.example.jp --name osaka --out renewed --passphrase-file keys-osaka.pass
-    cp renewed/osaka-issuing.key nodes/osaka/keys/issuing.next.key`);
-    await run('node', 'renew-issuing', at('renewed/osaka-issuing.crt'));
+    renewIssuing('osaka', 'taactl node request-issuing --directory $NODE');
     const named = (): string | undefined => /taactl key lost (\w{64})/.exec(journal('osaka'))?.[1];
     await until('the remedy', () => named() !== undefined);
     t.is(replacements('osaka'), 0);
