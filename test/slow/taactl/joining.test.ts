@@ -1,6 +1,8 @@
 /** Nodes and people join by request: every party has a directory of its own, and only public files pass between them. */
 
+import { X509Certificate } from 'node:crypto';
 import {
+  chownSync,
   copyFileSync,
   cpSync,
   existsSync,
@@ -27,6 +29,7 @@ import { openSigner } from '../../../src/pki/signers/index.js';
 import { formatEnrolment, parseEnrolment } from '../../../src/files/enrolment-file.js';
 import { encodeNodeRequest } from '../../../src/operator/enrolment/join-request.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
+import { needs } from '../../support/needs.js';
 import '../../support/pki/decryption-cache.js';
 import { isOneSentence, taactl, type Ran } from '../../support/taactl/run.js';
 
@@ -106,6 +109,14 @@ const requestOfOsaka = (details = {}, keys = {}): string =>
   );
 const withoutPrivateKey = (kind: KeyKind) => ({ ...signerOf(kind), spki: signerOf(kind).spki });
 
+/** A key that can only repeat the proof which it gave in the request for another TLS key. */
+function withCopiedProof() {
+  const log = signerOf('ed25519');
+  let proof: Uint8Array;
+  requestOfOsaka({}, { log: { ...log, signNow: (message: Uint8Array) => (proof = log.signNow(message)) } });
+  return { ...log, signNow: () => proof };
+}
+
 const spoilers: readonly (readonly [string, () => string, RegExp])[] = [
   ['a private key', () => textAt('tokyo', 'keys', 'tls.key'), /more\.csr holds a private key/],
   ['a name twice', () => textAt('tokyo', 'tokyo.csr'), /have the same name tokyo/],
@@ -125,6 +136,11 @@ const spoilers: readonly (readonly [string, () => string, RegExp])[] = [
     'an issuing key that its sender lacks',
     () => requestOfOsaka({}, { issuing: withoutPrivateKey('ecdsa-p256') }),
     /not signed by the issuing key/,
+  ],
+  [
+    'the proof of another request',
+    () => requestOfOsaka({}, { log: withCopiedProof() }),
+    /not signed by the log key/,
   ],
   ['half a request', () => textAt('tokyo', 'tokyo.csr').slice(0, 300), /cut short/],
 ];
@@ -160,6 +176,16 @@ test.serial('a node takes the genesis only after an administrator has signed it'
   for (const file of readdirSync(at('answers'))) t.notRegex(textAt('answers', file), /PRIVATE/);
 });
 
+test.serial('a node gets the addresses for peers and three years, a person those for people and one', (t) => {
+  const answerOf = (name: string) => {
+    const { endpoints, certificate } = parseEnrolment(textAt('answers', `${name}.enrolment`));
+    const { validFrom, validTo } = new X509Certificate(certificate);
+    return [endpoints[0]?.address, Math.round((Date.parse(validTo) - Date.parse(validFrom)) / 86_400_000)];
+  };
+  t.deepEqual(answerOf('tokyo'), ['192.0.2.1:7401', 1095]);
+  t.deepEqual(answerOf('yamada'), ['192.0.2.1:7403', 365]);
+});
+
 test.serial('a repeated enrolment keeps the configuration that the operator has edited', async (t) => {
   const edited = `${textAt('tokyo', 'taad.yaml')}# edited\n`;
   writeFileSync(at('tokyo', 'taad.yaml'), edited);
@@ -189,7 +215,9 @@ test.serial('a genesis needs a node and an administrator, and takes no subscribe
   const found = (path: string) =>
     run(`ca enrol ${path} --cluster taa.example.jp ${authority} --out @refused`);
   t.regex((await found('@requests/yamada.csr')).err, /no request of a node/);
-  t.regex((await found('@later')).err, /no request of an administrator/);
+  await succeed('person request --name olga --role operator --directory @olga --out @no-admin');
+  copyFileSync(at('tokyo', 'tokyo.csr'), at('no-admin', 'tokyo.csr'));
+  t.regex((await found('@no-admin')).err, /no request of an administrator/);
   await succeed('person request --name acme --role subscriber --directory @acme --out @acme');
   t.regex((await found('@acme/acme.csr')).err, /can only join a running cluster/);
   t.false(existsSync(at('refused')));
@@ -213,10 +241,27 @@ test.serial('an auditor cannot sign a genesis, and an enrolled node takes no sec
     recursive: true,
     filter: (path) => !/genesis|\.crt$/.test(path),
   });
+  copyFileSync(at('later-answers', 'tokyo-2.enrolment'), at('second', 'stray.enrolment'));
   await succeed('person enrol @second --directory @laptop');
+  t.is(textAt('second', 'stray.enrolment'), textAt('later-answers', 'tokyo-2.enrolment'));
   const before = textAt('tokyo', 'genesis');
   t.regex((await run('node enrol @second --directory @tokyo')).err, /is another genesis/);
   t.is(textAt('tokyo', 'genesis'), before);
+});
+
+test.serial('a folder with two answers for one node is refused', async (t) => {
+  cpSync(at('answers'), at('both'), { recursive: true });
+  copyFileSync(at('second', 'tokyo.enrolment'), at('both', 'tokyo (2).enrolment'));
+  t.regex((await run('node enrol @both --directory @tokyo')).err, /may be meant; name one of them/);
+});
+
+const asRoot = process.getuid?.() === 0 ? test.serial : needs('the root account', test.serial.skip);
+
+asRoot('root makes no keys in the directory of another user, who could not read them', async (t) => {
+  mkdirSync(at('foreign'));
+  chownSync(at('foreign'), 4242, 4242);
+  t.regex((await run(requestOfTokyo.replace('@tokyo', '@foreign'))).err, /belongs to user 4242/);
+  t.deepEqual(readdirSync(at('foreign')), []);
 });
 
 test.serial('an answer is refused if its certificate is from another root', async (t) => {
