@@ -274,4 +274,12 @@ test.serial('a cluster that lost every site and a token goes on from the safes (
   await releaseDevices();
   await untilReady([tokyo, osaka]);
   await untilCertified();
+  // The office holds what the safes held, and the survivor holds the copy from which it was restored.
+  const isFromSafe = /^office:.*\/safe\/|^tokyo:(\/mnt|\/home\/\w+\/copy)\//;
+  const made = firstKeys.filter((file) => !sites.some(({ name }) => file.startsWith(`${name}:`)));
+  const present = [...nodeKeys(osaka), ...nodeKeys(tokyo)];
+  t.deepEqual(
+    privateKeyFiles().filter((file) => !isFromSafe.test(file)),
+    [...made, ...present].toSorted(),
+  );
 });

@@ -3,6 +3,7 @@
 import test from 'ava';
 import { setTimeout as delay } from 'node:timers/promises';
 import { stringify } from 'yaml';
+import { until } from '../support/cluster/until.js';
 import { currentPackage, releasedPackage } from './support/artifacts.js';
 import {
   CHRONY_SOURCE,
@@ -93,9 +94,19 @@ test.serial('the role stops no node while another one is not ready', async (t) =
   t.deepEqual(await versions(), ['0.3.0', '0.3.0', '0.3.0']);
 });
 
-test.serial('the role upgrades one node at a time, and does not raise the version', async (t) => {
+test.serial('a run that is killed during an upgrade leaves the other sites as they were', async (t) => {
   await writeInventory();
   await untilReady();
+  const before = await startTimes([osaka, fukuoka]);
+  const { stdout: pid } = await playbook('</dev/null >killed.log 2>&1 & echo $!');
+  await until('tokyo to stop', async () => (await tokyo.attempt('systemctl is-active taad')).code !== 0);
+  await office.run(`kill -KILL ${pid}`);
+  await untilReady([osaka, fukuoka]);
+  t.not(await readyz(tokyo), 'ok');
+  t.deepEqual(await startTimes([osaka, fukuoka]), before);
+});
+
+test.serial('the next run upgrades one node at a time, and does not raise the version', async (t) => {
   const upgrade = playbook();
   const readyCounts = new Set<number>();
   while ((await Promise.race([upgrade, delay(1000, null)])) === null)
@@ -109,7 +120,7 @@ test.serial('the role upgrades one node at a time, and does not raise the versio
   const current = (await office.run('taactl --version')).trim();
   t.deepEqual(await versions(), [current, current, current]);
   t.deepEqual(await Promise.all(sites.map(readyz)), ['ok', 'ok', 'ok']);
-  t.regex(await outputOf('taactl node raise-version 8 --dry-run'), /7/);
+  t.regex(await outputOf('taactl node list'), /^state machine +version 7; every member knows 8/m);
   await office.run('taactl audit verify');
 });
 
@@ -134,11 +145,4 @@ test.serial('the role refuses an older package, and a node of another name', asy
   t.regex((await playbook()).output, /holds taad \w+ 0\.3\.0.* but this site needs .* or newer/);
   await writeInventory({ taad_node: 'nagoya' });
   t.regex((await playbook()).output, /has the node osaka, but the inventory says nagoya/);
-});
-
-test.serial('the next run starts a node that an interrupted run left stopped', async (t) => {
-  await writeInventory();
-  await osaka.run('sudo systemctl stop taad');
-  t.true(changesOf(await playbook()) > 0);
-  t.is(await readyz(osaka), 'ok');
 });

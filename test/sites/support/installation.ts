@@ -2,7 +2,15 @@
 
 import { parse } from 'yaml';
 import { currentPackage } from './artifacts.js';
-import { CHRONY_SOURCE, TIME_SOURCE, install, untilOutput, writeYaml } from './cluster.js';
+import {
+  CHRONY_SOURCE,
+  TIME_SOURCE,
+  changesOf,
+  install,
+  playbook,
+  untilOutput,
+  writeYaml,
+} from './cluster.js';
 import { block, blocksOf, commandsOf, section } from './guides.js';
 import type { Machine } from './machine.js';
 import { administrators, authority, office, tsa } from './testbed.js';
@@ -76,15 +84,19 @@ export async function order(command: string): Promise<string> {
   return output;
 }
 
-export async function installCluster(): Promise<Typist> {
+/** @param hosts replace those of the supplied inventory */
+export async function installCluster(hosts: Record<string, object> = {}): Promise<Typist> {
   const file = await currentPackage('taad');
   await Promise.all([authority, ...Object.values(administrators)].map((machine) => install(machine, file)));
   const typist = new Typist('A new cluster', async () =>
-    editInventory({
-      taad_package: await office.receive(file),
-      taad_settings: { ...TIME_SOURCE, listen: { ntp: '{{ taad_address }}:7405' } },
-      taad_chrony_sources: [CHRONY_SOURCE],
-    }),
+    editInventory(
+      {
+        taad_package: await office.receive(file),
+        taad_settings: { ...TIME_SOURCE, listen: { ntp: '{{ taad_address }}:7405' } },
+        taad_chrony_sources: [CHRONY_SOURCE],
+      },
+      hosts,
+    ),
   );
   const people = Object.entries(administrators);
   for (const [name, machine] of people)
@@ -100,6 +112,16 @@ export async function installCluster(): Promise<Typist> {
   }
   await typist.type(office, 'taactl status');
   return typist;
+}
+
+/** Adds a node that the inventory has gained. @param round numbers the folders of its request and its answer */
+export async function addNode(node: string, round: number): Promise<void> {
+  changesOf(await playbook(`-e taad_requests=requests-${round}`));
+  await office.carry('.', `requests-${round} -C .config/taactl genesis`, authority, '.');
+  await authority.run(block('ansible.md', 'ca enrol requests-2').replaceAll('-2', `-${round}`));
+  await authority.carry('.', `answers-${round}`, office, '.');
+  await order(`taactl node add answers-${round}/${node}.member.yaml`);
+  changesOf(await playbook(`-e taad_answers=answers-${round}`));
 }
 
 /** Follows joining.md for a root that is offline. The TSA is audited every two seconds, so that a pause shows at once. */

@@ -1,9 +1,9 @@
 /** The loss of every site, and the way back as troubleshooting.md and recovery.md describe it. */
 
 import { currentPackage } from './artifacts.js';
-import { changesOf, install, playbook, startChrony, untilOutput, writeYaml } from './cluster.js';
+import { install, startChrony, untilOutput, writeYaml } from './cluster.js';
 import { block, commandsOf } from './guides.js';
-import { filled, order, readInventory } from './installation.js';
+import { addNode, filled, order, readInventory } from './installation.js';
 import type { Machine } from './machine.js';
 import { authority, deliver, office, sites, tsa } from './testbed.js';
 import { until } from '../../support/cluster/until.js';
@@ -72,23 +72,17 @@ export async function addSecondMember(survivor: Machine, site: Machine): Promise
     [site.name]: { ansible_host: site.address, taad_node: node },
   };
   await writeYaml(office, 'inventory.yaml', { taa_sites: { vars, hosts } });
-  changesOf(await playbook('-e taad_requests=requests-3'));
-  await office.carry('.', 'requests-3 -C .config/taactl genesis', authority, '.');
-  await authority.run(block('ansible.md', 'ca enrol requests-2').replaceAll('-2', '-3'));
-  await authority.carry('.', 'answers-3', office, '.');
-  await order(`taactl node add answers-3/${node}.member.yaml`);
-  changesOf(await playbook('-e taad_answers=answers-3'));
+  await addNode(node, 3);
   await untilOutput('taactl node list', new RegExp(`^${node} .*voter`, 'm'));
 }
 
 export async function replaceLostIssuingKey(site: Machine): Promise<void> {
-  const code = block('recovery.md', 'ca renew-issuing').replaceAll('osaka', site.name);
-  const [issue = '', installKey = '', renew = ''] = partsOf(code);
-  await office.carry(`safe/${site.name}`, 'safe.pass', authority, '.');
+  const code = block('certificates.md', 'node request-issuing').replaceAll('tokyo', site.name);
+  const [request = '', issue = '', renew = ''] = partsOf(code);
+  await site.run(request);
+  await site.carry('.', `${site.name}-issuing.csr`, authority, '.');
   await authority.run(issue);
-  await authority.carry('renewed', `${site.name}-issuing.key`, site, '.');
   await authority.carry('renewed', `${site.name}-issuing.crt`, office, '.');
-  await site.run(installKey);
   await order(renew);
   const logged = (alarm: string): Promise<string> =>
     site.run(`sudo journalctl -u taad -o cat | grep ${alarm}`);

@@ -1,23 +1,37 @@
-/** The move of a running site to SoftHSM2, typed as hsm.md says. */
+/** Keys on SoftHSM2 at a site, typed as hsm.md says. */
 
+import { currentPackage } from './artifacts.js';
+import { install } from './cluster.js';
 import { block, commandsOf } from './guides.js';
 import type { Machine } from './machine.js';
 
-/** @returns the minutes of the ceremony, as text */
-export async function moveToToken(site: Machine): Promise<string> {
+/** Gives the node access to tokens, and types these lines into the shell of its account. @returns their output */
+function inNodeShell(site: Machine, ...lines: readonly string[]): Promise<string> {
   const preparation = commandsOf(block('hsm.md', 'sudo adduser taad').replaceAll('osaka', site.name));
-  const inShell = [
-    'set -e',
-    block('hsm.md', 'new_token()'),
-    'new_token $SITE',
-    'new_token spare',
-    block('hsm.md', 'cat > move-'),
-    block('hsm.md', 'ceremony import --script'),
-  ];
-  // The last command opens a shell, and reads what a person would type into it.
-  await site.run(
-    `sudo apt-get install -y softhsm2\n${preparation.join('\n')} <<'TYPED'\n${inShell.join('\n')}\nTYPED`,
+  const typed = ['set -e', block('hsm.md', 'new_token()'), ...lines];
+  return site.run(
+    `sudo apt-get install -y softhsm2\n${preparation.join('\n')} <<'TYPED'\n${typed.join('\n')}\nTYPED`,
   );
+}
+
+/** Prepares a site that has no node yet. @returns the function that gives the URI of a key */
+export async function newToken(site: Machine): Promise<(object: string) => string> {
+  await install(site, await currentPackage('taad'));
+  const uri = /^pkcs11:.*/m.exec(await inNodeShell(site, 'new_token $SITE', 'uri $SITE OBJECT'))?.[0] ?? '';
+  return (object) => uri.replace('OBJECT', object);
+}
+
+/** Makes the keys of a new node in a ceremony. @returns the file of the minutes */
+export async function requestOnToken(site: Machine): Promise<Uint8Array> {
+  await install(site, await currentPackage('taad'));
+  await inNodeShell(site, `ADDRESS=${site.address}`, block('hsm.md', 'cat > request-'));
+  return Buffer.from(await site.run(`sudo base64 /etc/taad/${site.name}-keys.minutes`), 'base64');
+}
+
+/** Moves the keys of a running node. @returns the minutes of the ceremony, as text */
+export async function moveToToken(site: Machine): Promise<string> {
+  const move = [block('hsm.md', 'cat > move-'), block('hsm.md', 'ceremony import --script')];
+  await inNodeShell(site, 'new_token $SITE', 'new_token spare', ...move);
   await site.run('sudo systemctl restart taad');
   return site.run(`sudo cat /etc/taad/${site.name}.minutes.txt`);
 }
