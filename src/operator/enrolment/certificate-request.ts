@@ -32,17 +32,18 @@ const hashes: Readonly<Record<string, TokenHash>> = {
  * @throws CliError usage for a request that is damaged
  */
 export function certificateRequestIn(file: string, bytes: Uint8Array): CertificateRequest | null {
-  const [block, another] = decodePem(textOf(bytes)).filter(({ label }) =>
-    label.endsWith('CERTIFICATE REQUEST'),
-  );
+  const text = textOf(bytes);
+  const [block, another] = decodePem(text).filter(({ label }) => label.endsWith('CERTIFICATE REQUEST'));
   if (another !== undefined) throw usageError(`${file} holds several certificate requests; leave one in it`);
   let request: ReturnType<typeof decode>;
   try {
     request = decode(block?.der ?? bytes);
   } catch (cause) {
     if (!(cause instanceof DerError)) throw cause;
-    if (block === undefined) return null;
-    throw usageError(`${file} holds a damaged certificate request; have it sent again`, { cause });
+    if (!text.includes('CERTIFICATE REQUEST')) return null;
+    throw usageError(`${file} holds a certificate request that is cut short or damaged; have it sent again`, {
+      cause,
+    });
   }
   const { info, subject, spki, algorithm, signature, units, joinDetails } = request;
   const hash = hashes[algorithm];

@@ -47,17 +47,13 @@ function requestIn(file: string): JoinRequest | null {
   const found = statSync(file, { throwIfNoEntry: false });
   if (found?.isFile() !== true || found.size > fileKinds.pem.most) return null;
   const bytes = readNamedFile(file, fileKinds.pem);
-  const text = textOf(bytes);
-  if (/-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/.test(text))
+  if (/-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/.test(textOf(bytes)))
     throw usageError(
       `${file} holds a private key, which must never leave its machine; delete it, and have its owner make a new key and request`,
     );
   const request = joinRequestIn(file, bytes);
   // To pass over it would leave somebody out of a genesis that can never be changed.
-  if (
-    request === null &&
-    (file.toLowerCase().endsWith(REQUEST_SUFFIX) || text.includes('CERTIFICATE REQUEST'))
-  )
+  if (request === null && file.toLowerCase().endsWith(REQUEST_SUFFIX))
     throw usageError(`${file} is empty, cut short or damaged; have the request sent again`);
   return request;
 }

@@ -142,6 +142,7 @@ const spoilers: readonly (readonly [string, () => string, RegExp])[] = [
     () => requestOfOsaka({}, { log: withCopiedProof() }),
     /not signed by the log key/,
   ],
+  ['an empty request', () => '', /is empty/],
   ['half a request', () => textAt('tokyo', 'tokyo.csr').slice(0, 300), /cut short/],
 ];
 for (const [what, contents, cause] of spoilers)
@@ -329,6 +330,8 @@ test.serial('the next issuing key stays at the site, and the root certifies that
   t.deepEqual(readCertificateFile(at('renewed', 'tokyo-issuing.crt')).certificate.spki, next?.spki);
 
   t.regex((await run(`${renew} --name osaka`)).err, /the request of "tokyo", not of osaka/);
+  writeFileSync(at('half.csr'), textAt('tokyo', 'tokyo-issuing.csr').slice(0, 200));
+  t.regex((await run(`${renew.replace('tokyo/tokyo-issuing', 'half')} --name tokyo`)).err, /cut short/);
   const ofJoining = `${renew.replace('tokyo-issuing.csr', 'tokyo.csr')} --name tokyo`;
   t.regex((await run(ofJoining)).err, /is a request to join/);
   t.regex((await run('ca enrol @tokyo/tokyo-issuing.csr --list')).err, /taactl ca renew-issuing/);
