@@ -208,19 +208,19 @@ needsJava(
   async (t) => {
     t.timeout(300_000);
     const { pem } = await cluster.register('gated', { lease: durNs(600_000n * MS) });
-    const [gate, tsa] = [`127.0.0.1:${(await freePorts(1))[0]}`, `${bouncyCastle.url}gated?milliseconds`];
+    const [listen, clientPath] = [`127.0.0.1:${(await freePorts(1))[0]}`, 'gated?milliseconds'];
+    // The probes ask a clock that stays right. One that found the planted offset first would close the gate, which then judges no token.
+    const gate = { listen, tsa: bouncyCastle.url, probe: { path: '/probed?milliseconds' } };
     const identity = { trust: cluster.files.genesis, tls: pem, endpoints: cluster.clientEndpoints() };
-    const agent = new AgentProcess(
-      writeAgentFiles(join(directory, 'agent'), identity, { gate: { listen: gate, tsa } }),
-    );
+    const agent = new AgentProcess(writeAgentFiles(join(directory, 'agent'), identity, { gate }));
     t.teardown(() => agent.kill());
     await agent.logged('OPEN');
-    const shell = shellFor('gated', `http://${gate}/`);
+    const shell = shellFor('gated', `http://${listen}/${clientPath}`);
     const stamp = runnableBlocks(GUIDE)[2] ?? '';
     const verify = 'openssl ts -verify -queryfile contract.tsq -in contract.tsr -CAfile unit.pem';
     // After a stall the gate is closed for a moment, and then refuses a request without judging any token.
     await until('a token through the gate', () => shell(`${stamp}${verify}`).includes('Verification: OK'));
-    await plantOffset(tsa, 5_000);
+    await plantOffset(`${bouncyCastle.url}${clientPath}`, 5_000);
     const hasFoundWrongTime = (): boolean => agent.events.some(({ code }) => code === 'TOKEN_TIME_WRONG');
     t.false(hasFoundWrongTime(), 'a right token was withheld for its time');
     await until('a token that is withheld for its time', () => {
