@@ -72,7 +72,7 @@ new_root() {
   if [[ $uri ]]; then place=(--root-key "$uri"); else new_passphrase "$out.pass"; fi
   taactl ca init --out "$out" --organization "$organization" "${place[@]}" "${@:3}"
 }
-new_root ca root --name "$organization TAA root"
+new_root ca root --name "$organization TAA root" --years 30
 new_root ca2 root2 --name "$organization TAA root 2" --years 30
 cat ca/ca.crt ca2/ca.crt >roots.crt
 

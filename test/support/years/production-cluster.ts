@@ -201,6 +201,8 @@ export class ProductionCluster {
       },
     });
     const [, fixedPart = ''] = readFileSync('deploy/new-cluster.sh', 'utf8').split(/^# -{20,}$/m);
+    // The first root lasts ten years, so that the test sees it end.
+    const script = fixedPart.replace('--years 30', '--years 10').replace(':7403', `:${administration}`);
     writeFileSync(this.path('chrony.conf'), 'maxslewrate 7\n');
     await this.succeed(`
       cluster=taa.example.jp organization=Example witnesses='' administrators='${ADMINISTRATORS.join(' ')}'
@@ -208,7 +210,7 @@ export class ProductionCluster {
       key_uri() { :; }
       policy() { echo '{ audit: { interval: 3s }, approvals: { permits: 2 } }'; }
       configuration() { echo "${configuration}"; }
-      ${fixedPart.replace(':7403', `:${administration}`)}`);
+      ${script}`);
     this.#gatePort = gate;
     const chrony = { configuration: 'chrony.conf', commandPort: 0 };
     writeFileSync(

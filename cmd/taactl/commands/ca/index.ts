@@ -35,7 +35,7 @@ const init = command(
   'init',
   {
     summary: 'Create a root key and its certificate',
-    examples: ['taactl ca init --out ca --name "Example TAA Root" --passphrase-file root.pass'],
+    examples: ['taactl ca init --out ca --name "Example TAA Root" --years 30 --passphrase-file root.pass'],
     offline: ['passphrase-file'],
   },
   (sub) =>
