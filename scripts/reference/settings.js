@@ -75,6 +75,10 @@ const policyKeys = {
     'The URLs of the outside RFC 3161 services that [time-stamp a checkpoint each day](../guides/anchoring.md). A change replaces the whole list.',
     'at most 8',
   ],
+  keyLife: [
+    'The age at which a TLS key, or an NTP key of a device, is [due for replacement](../guides/certificates.md#old-keys). A TLS key counts from its oldest certificate on record. An NTP key from before version 9 is listed once it is used, and counts from the genesis.',
+    '90 to 3,653 days',
+  ],
 };
 
 const units = { d: 86_400_000_000_000n, s: 1_000_000_000n, ms: 1_000_000n, ns: 1n };
@@ -86,7 +90,7 @@ function valueText(value) {
 }
 
 export async function policy() {
-  const { DEFAULT_REPORT_DAY, encodeChange, noticePeriods, policyOfGenesis } =
+  const { DEFAULT_REPORT_DAY, encodeChange, keyLifeOf, noticePeriods, policyOfGenesis } =
     await compiled('authority/policy.js');
   const first = policyOfGenesis(new Map(), false);
   const { tokenPolicyOf } = await compiled('authority/token-audits/policy.js');
@@ -95,6 +99,7 @@ export async function policy() {
     approvals: {},
     tokenAudit: tokenPolicyOf(first),
     anchors: '',
+    keyLife: keyLifeOf(first),
   });
   const within = (name, map) => Object.entries(map).map(([key, value]) => [`${name}.${key}`, value]);
   const defaults = {
@@ -133,7 +138,7 @@ approvals: { permits: 2 }
 ${table(['Key', 'Meaning', 'Default', 'Range'], rows)}
 
 \`taactl client set-policy\` overrides values of \`audit\` and \`maxTokens\` for one device. The keys from \`approvals\` on need state machine
-version 6, and \`tokenAudit\` and \`anchors\` need version 7.
+version 6, \`tokenAudit\` and \`anchors\` version 7, and \`keyLife\` version 9.
 `;
 }
 

@@ -1,7 +1,6 @@
 /** The replicated state of a new cluster, and the first leaf of its log. */
 
 import { taiNs } from '../time/types.js';
-import { hasFeature } from '../verify/features.js';
 import { genesisDocument, genesisHash, type Genesis } from '../verify/genesis.js';
 import { membershipOfGenesis } from '../verify/members/membership.js';
 import { initialDoubts } from './doubts.js';
@@ -9,7 +8,7 @@ import { AuthorityError, newerVersion, olderVersion } from './errors.js';
 import { initialMembers } from './members/members.js';
 import { emptyOutbox } from './subscribers/outbox.js';
 import { initialPeople } from './members/people.js';
-import { encodePolicy, partSince6, policyOfGenesis } from './policy.js';
+import { encodePolicy, newestKeyOf, policyOfGenesis } from './policy.js';
 import { encodeRecord, leafRandom, type RecordFields } from './records.js';
 import { RegisterState } from './entries/register-state.js';
 import { initialReports } from './subscribers/reports.js';
@@ -21,13 +20,12 @@ export function initialState(genesis: Genesis): { readonly state: State; readonl
   const version = genesis.stateMachineVersion ?? 1;
   if (version > SUPPORTED_VERSION) throw newerVersion(version);
   if (version < OLDEST_VERSION) throw olderVersion(version);
-  const newer = hasFeature(version, 'approvals') ? undefined : partSince6(policy);
-  if (newer !== undefined)
-    throw new AuthorityError('POLICY_MALFORMED', `${newer} in the policy needs state machine version 6`);
-  if (!hasFeature(version, 'anchors') && policy.anchors !== undefined)
-    throw new AuthorityError('POLICY_MALFORMED', 'anchors in the policy needs state machine version 7');
-  if (!hasFeature(version, 'tokenAudits') && policy.tokenAudit !== undefined)
-    throw new AuthorityError('POLICY_MALFORMED', 'tokenAudit in the policy needs state machine version 7');
+  const newest = newestKeyOf(policy);
+  if (newest !== undefined && newest.version > version)
+    throw new AuthorityError(
+      'POLICY_MALFORMED',
+      `${newest.key} in the policy needs state machine version ${newest.version}`,
+    );
   const state: State = {
     version,
     policy,

@@ -92,6 +92,8 @@ export interface ClusterPolicy extends PolicyTerms {
   readonly tokenAudit?: Partial<TokenPolicy>;
   /** From state machine version 7 on: the URLs of the outside services that time-stamp checkpoints. */
   readonly anchors?: readonly string[];
+  /** From state machine version 9 on. See `keyLifeOf`. */
+  readonly keyLife?: DurNs;
 }
 
 /**

@@ -5,6 +5,7 @@ import type { CborReader } from '../base/cbor-reader.js';
 import { DAY, NS_PER_S, type DurNs, type TaiNs } from '../time/types.js';
 import type { ApplyContext } from './apply-context.js';
 import { readDevice, readInstant, readLength } from './commands/values.js';
+import { noteNtpKey } from './expiry/key-life.js';
 import { accept, refuse, type CommandOutcome } from './refusals.js';
 import { markReportsAffectedSince } from './subscribers/reports.js';
 
@@ -50,7 +51,9 @@ export function readNtpSummary(reader: CborReader): NtpSummary {
 export function applyNtpKeyIssued(context: ApplyContext, issue: NtpKeyIssue): CommandOutcome {
   const { device, keyId, identity, fresh } = issue;
   if (!context.state.devices.has(device)) return refuse('DEVICE_UNKNOWN');
-  return accept(context.record('ntpKeyIssued', { device, keyId, identity, fresh }));
+  const leaf = context.record('ntpKeyIssued', { device, keyId, identity, fresh });
+  noteNtpKey(context, device, leaf, fresh);
+  return accept(leaf);
 }
 
 /** Each summary is a record of its own, so that showing one to a subscriber reveals nobody else. */
@@ -59,6 +62,7 @@ export function applyNtpServed(context: ApplyContext, summaries: readonly NtpSum
     return refuse('MALFORMED', 'a summary is ahead of cluster time');
   const leaves = summaries.map(({ device, first, last, responses, bound }) => {
     const leaf = context.record('ntpServed', { device, first, last, responses, bound });
+    noteNtpKey(context, device, leaf, false);
     // The device may have been deregistered since. A node that was down may send its summary after the month's report.
     const subscriber = context.state.devices.get(device)?.device.subscriber;
     if (subscriber !== undefined) markReportsAffectedSince(context, leaf, [subscriber], first);

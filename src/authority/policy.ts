@@ -10,6 +10,7 @@ import { isOid } from '../base/der.js';
 import { taaOids } from '../base/oids.js';
 import { DRILL_DAYS, drills, type DrillDays } from '../register/drills.js';
 import { AuthorityError } from './errors.js';
+import { firstVersionWith } from '../verify/features.js';
 import { personRoles } from '../verify/members/person-orders.js';
 import type { Approval, Approvals, AuditPolicy, ClusterPolicy, ConfirmBy, TokenPolicy } from './model.js';
 import type { RecordFields } from './records.js';
@@ -17,6 +18,8 @@ import { readTokenPolicy } from './token-audits/policy.js';
 import { readAnchorUrls } from './anchor-policy.js';
 
 const MAX_LENGTH = 3_653n * DAY;
+/** Warnings begin 60 days before the end, so with much less a new key would be due at once. */
+const MIN_KEY_LIFE = 90n * DAY;
 /** The most signatures that a policy can require for one order. */
 const MAX_SIGNATURES = 8;
 
@@ -60,13 +63,28 @@ export interface PolicyChange {
   readonly tokenAudit?: Partial<TokenPolicy>;
   /** Replaces the whole list. */
   readonly anchors?: readonly string[];
+  readonly keyLife?: DurNs;
 }
 
-const since6 = ['approvals', 'reportDay', 'suspensionNotice', 'terminationNotice', 'drillDays'] as const;
+/** The keys that later versions have added, the newest first. */
+const laterKeys = [
+  ['keyLife', 'keyLife'],
+  ['anchors', 'anchors'],
+  ['tokenAudit', 'tokenAudits'],
+  ['approvals', 'approvals'],
+  ['reportDay', 'approvals'],
+  ['suspensionNotice', 'approvals'],
+  ['terminationNotice', 'approvals'],
+  ['drillDays', 'approvals'],
+] as const;
 
-/** The name of a field that needs state machine version 6; undefined if there is none. */
-export const partSince6 = (policy: PolicyChange | ClusterPolicy): (typeof since6)[number] | undefined =>
-  since6.find((part) => policy[part] !== undefined);
+/** The key that needs the highest state machine version; undefined if every version knows all that are set. */
+export function newestKeyOf(
+  policy: PolicyChange,
+): { readonly key: string; readonly version: number } | undefined {
+  const found = laterKeys.find(([key]) => policy[key] !== undefined);
+  return found && { key: found[0], version: firstVersionWith[found[1]] };
+}
 
 /** How far in advance subscribers are notified of an interruption (by default 7 days) and of termination (by default 91 days). */
 export const noticePeriods = ({
@@ -76,6 +94,9 @@ export const noticePeriods = ({
   suspension: suspensionNotice,
   termination: terminationNotice,
 });
+
+/** The age at which a TLS or NTP key is due for replacement; by default five years. */
+export const keyLifeOf = ({ keyLife = durNs(1_826n * DAY) }: ClusterPolicy): DurNs => keyLife;
 
 /** The first policy of a cluster: the defaults, changed as its genesis says. @throws AuthorityError POLICY_MALFORMED */
 export function policyOfGenesis(map: CborMap, lab: boolean): ClusterPolicy {
@@ -123,8 +144,8 @@ export function changePolicy(policy: ClusterPolicy, change: PolicyChange): Clust
       ? {}
       : { approvals: { ...policy.approvals, ...change.approvals } }),
     ...optionalReportDay(change.reportDay ?? policy.reportDay),
-    ...noticePeriodFields(policy),
-    ...noticePeriodFields(change),
+    ...optionalDurations(policy),
+    ...optionalDurations(change),
     ...(change.drillDays === undefined && policy.drillDays === undefined
       ? {}
       : { drillDays: { ...policy.drillDays, ...change.drillDays } }),
@@ -137,17 +158,23 @@ export function changePolicy(policy: ClusterPolicy, change: PolicyChange): Clust
 }
 
 /** Copies only the fields that are set, so that an unset field stays absent. */
-const noticePeriodFields = ({
+const optionalDurations = ({
   suspensionNotice,
   terminationNotice,
-}: PolicyChange | ClusterPolicy): Pick<ClusterPolicy, 'suspensionNotice' | 'terminationNotice'> => ({
+  keyLife,
+}: PolicyChange | ClusterPolicy): Pick<
+  ClusterPolicy,
+  'suspensionNotice' | 'terminationNotice' | 'keyLife'
+> => ({
   ...(suspensionNotice === undefined ? {} : { suspensionNotice }),
   ...(terminationNotice === undefined ? {} : { terminationNotice }),
+  ...(keyLife === undefined ? {} : { keyLife }),
 });
 
 /** Why the values of a policy do not go together, or null. The range of each value was checked when it was read. */
 export function policyFault(policy: ClusterPolicy, lab: boolean): string | null {
   if (policy.taaAlarm > policy.taaStop) return 'taaAlarm must not exceed taaStop';
+  if (keyLifeOf(policy) < MIN_KEY_LIFE) return `keyLife must be at least ${MIN_KEY_LIFE / DAY} days`;
   const { permits, routine } = policy.approvals ?? {};
   if ((routine?.signatures ?? 1) > (permits?.signatures ?? 1))
     return 'approvals: routine must not ask for more signatures than permits';
@@ -176,6 +203,7 @@ export function readChange(reader: CborReader): PolicyChange {
     ...(reader.has('drillDays') ? { drillDays: reader.map('drillDays', readDrillDays) } : {}),
     ...(reader.has('tokenAudit') ? { tokenAudit: reader.map('tokenAudit', readTokenPolicy) } : {}),
     ...(reader.has('anchors') ? { anchors: readAnchorUrls(reader) } : {}),
+    ...readOptionalDuration(reader, 'keyLife'),
   };
   if (change.reportDay === 0) throw new CborError('outOfRange', 'reportDay', 'days begin with 1');
   requireOid('policyOid', change.policyOid, false);
@@ -224,7 +252,7 @@ export function readClusterPolicy(reader: CborReader): ClusterPolicy {
     sourceName,
     ...(approvals === undefined ? {} : { approvals }),
     ...optionalReportDay(reportDay),
-    ...noticePeriodFields(change),
+    ...optionalDurations(change),
     ...(change.drillDays === undefined ? {} : { drillDays: change.drillDays }),
     ...(change.tokenAudit === undefined ? {} : { tokenAudit: change.tokenAudit }),
     ...(change.anchors === undefined ? {} : { anchors: change.anchors }),
@@ -260,6 +288,7 @@ export function encodeChange(change: PolicyChange): RecordedChange {
     drillDays: change.drillDays && { ...change.drillDays },
     tokenAudit: change.tokenAudit && { ...change.tokenAudit },
     anchors: change.anchors,
+    keyLife: change.keyLife,
   };
 }
 

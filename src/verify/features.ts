@@ -82,6 +82,8 @@ export const firstVersionWith = {
   unitRetention: 9,
   /** Devices record the hashes of their tokens. */
   tokenLog: 9,
+  /** The policy can set the lifetime of keys, and the state keeps the age of NTP keys. */
+  keyLife: 9,
   /** Programs that support this version check that their writes finish. The state machine is not concerned. */
   progressChecks: 9,
 } as const;

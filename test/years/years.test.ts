@@ -21,6 +21,8 @@ const BIRTH = Number(builtinLeapTable.expiresPosix) - 20 * DAY_S + 3 * 3600;
 const MAX_COMMANDS_A_YEAR = 20;
 /** Real leap lists come twice a year. The second takes a look at the status, the order, and two commands of the approver. */
 const SECOND_LEAP_LIST = 4;
+/** This operator never replaces a key, which must not end the service. */
+const OLD_KEYS = /the TLS keys of .* keyLife.*/;
 const SUPERSEDED = /another root of the genesis lasts longer|\(unit\)/;
 
 async function firstDay(t: ExecutionContext) {
@@ -66,8 +68,9 @@ test('a cluster outlives its first root on at most 20 printed commands a year', 
     await cluster.stamp('before.tsr');
     t.regex(await cluster.metrics(), /^taa_compliance_expiry_entries\{kind="tsa",urgency="soon"\} 1$/m);
     operator.beginYear();
-    warnings += await operator.followWarnings();
-    await operator.awaitQuiet(SUPERSEDED);
+    warnings += `${await operator.followWarnings()}\n`;
+    t.is(OLD_KEYS.test(warnings), visit >= 5, 'keys are due after five years');
+    await operator.awaitQuiet(SUPERSEDED, OLD_KEYS);
     await checkService(t, cluster);
     const commands = operator.commands.filter((line) => !line.includes('add-unit'));
     const visits = commands.flatMap((line) => /--authority (\w+)/.exec(line)?.[1] ?? []);
@@ -79,8 +82,12 @@ test('a cluster outlives its first root on at most 20 printed commands a year', 
   }
   for (const announced of ['admin/tanaka', 'client/tsa-1 (unit)', 'root/', 'leap-second list'])
     t.true(warnings.includes(announced), announced);
-  t.notRegex(warnings, /node\/|expired/, 'nodes are renewed with the others, before they are due');
-  await operator.awaitQuiet();
+  t.notRegex(
+    warnings.split(OLD_KEYS).join(''),
+    /node\/|expired/,
+    'nodes are renewed with the others, before they are due',
+  );
+  await operator.awaitQuiet(OLD_KEYS);
   t.is(await cluster.succeed(configuredFiles), configured);
   await cluster.succeed('taactl audit verify');
 

@@ -10,6 +10,8 @@ export const expiryKinds = [
   'issuing',
   'unit',
   'root',
+  'tlsKey',
+  'ntpKey',
   'leapList',
   'cap',
   'approvers',

@@ -14,6 +14,7 @@ import { capUsage } from './caps.js';
 import { hasTrustedRoot, rootsInForce, type ExpiryContext } from './commands.js';
 import { newExpiry, type Expiry } from './expiry.js';
 import { certificatesOf, deviceHolder, peopleAndNodes, type Holder } from './holders.js';
+import { ntpKeyExpiry, tlsKeyExpiries } from './key-life.js';
 
 /** What one node knows beyond the replicated state. It fills the gaps before version 8, and under an intermediate CA. */
 export interface LocalDates {
@@ -32,11 +33,16 @@ export function listExpiries(context: ExpiryContext, local?: LocalDates): readon
   const devices = Array.from(state.devices.values(), ({ device }) => device).sort((a, b) =>
     a.identity < b.identity ? -1 : 1,
   );
-  return [
+  const certificates = [
     ...peopleAndNodes(state).flatMap((holder) => tlsExpiries(context, holder, local)),
     ...issuingExpiries(context),
     ...rootExpiries(context),
     ...devices.flatMap((device) => deviceExpiries(context, device, local)),
+  ];
+  return [
+    ...certificates,
+    ...tlsKeyExpiries(state, certificates),
+    ...devices.flatMap((device) => ntpKeyExpiry(state, device)),
     // A laboratory makes up its leap seconds, and has one administrator.
     ...(context.genesis.lab ? [] : [...leapExpiry(context, local), approvers(context)]),
     ...Object.entries(capUsage(state)).map(([name, [used, limit]]) =>

@@ -26,10 +26,19 @@ export interface TlsCertificate {
   readonly leaf: number;
 }
 
+/** The NTP key that one node shares with a device. */
+export interface NtpKeyAge {
+  readonly node: string;
+  readonly keySince: PosixSeconds;
+  readonly leaf: number;
+}
+
 export interface HolderCertificates {
   readonly tls: readonly TlsCertificate[];
   /** When the device's subscriber was last told that a certificate of the device or its units ends. */
   readonly notifiedAt?: PosixSeconds | undefined;
+  /** From version 9 on. */
+  readonly ntpKeys?: readonly NtpKeyAge[] | undefined;
 }
 
 /** By `Holder.id`. */
@@ -43,9 +52,10 @@ export function updateHolder(
   state.set(id, { tls: [], ...state.get(id), ...change });
 }
 
-const holderBody = encodedOnce(({ tls, notifiedAt }: HolderCertificates) => ({
+const holderBody = encodedOnce(({ tls, notifiedAt, ntpKeys }: HolderCertificates) => ({
   tls: tls.map((certificate) => ({ ...certificate })),
   notifiedAt,
+  ntpKeys: ntpKeys?.map((key) => ({ ...key })),
 }));
 
 /** Undefined while nothing is on record, as always before version 8. */
@@ -73,4 +83,11 @@ const readHolder = (reader: CborReader): HolderCertificates => ({
     leaf: tls.uint('leaf'),
   })),
   notifiedAt: reader.has('notifiedAt') ? reader.int('notifiedAt') : undefined,
+  ntpKeys: reader.has('ntpKeys')
+    ? reader.maps('ntpKeys', (key) => ({
+        node: key.text('node'),
+        keySince: key.int('keySince'),
+        leaf: key.uint('leaf'),
+      }))
+    : undefined,
 });

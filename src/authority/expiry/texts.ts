@@ -135,6 +135,20 @@ const remedies = {
     },
     commands: [],
   },
+  tlsKey: {
+    advice: {
+      en: 'a renewal keeps the key, so replace it as docs/guides/certificates.md says',
+      ja: '証明書を更新しても鍵は変わりません。docs/ja/certificates.md の手順で鍵を交換してください',
+    },
+    commands: [],
+  },
+  ntpKey: {
+    advice: {
+      en: 'agree on a time with the subscriber, because new keys end the old ones at once',
+      ja: '新しい鍵を作ると古い鍵はすぐに使えなくなるため、加入者と日時を調整してください',
+    },
+    commands: ['taactl client ntp-keys DEVICE --renew'],
+  },
   leapList: {
     advice: {
       en: 'without a newer list, certification pauses at the end of each month',
@@ -148,7 +162,7 @@ function remedyOf(
   { kind, source, hasSuccessor, until, renewedUntil }: Expiry,
   now: PosixSeconds,
 ): keyof typeof remedies {
-  if (kind === 'unit' || kind === 'leapList') return kind;
+  if (kind === 'unit' || kind === 'leapList' || kind === 'tlsKey' || kind === 'ntpKey') return kind;
   if (kind === 'root') return hasSuccessor ? 'root' : 'lastRoot';
   if (source !== 'log') return source === 'none' ? 'unknown' : 'byHand';
   if (daysLeft(renewedUntil, now) < WARNING_DAYS) return 'renew';
@@ -180,6 +194,13 @@ function endText(entries: readonly [Expiry, ...Expiry[]], now: PosixSeconds): Te
       ? [`expired on ${date}`, `${date} に期限が切れました`]
       : [`expires on ${date}`, `${date} に期限が切れます`];
   if (kind === 'leapList') return { en: `the leap-second list ${ends}`, ja: `うるう秒表は ${endsJa}` };
+  if (kind === 'tlsKey' || kind === 'ntpKey') {
+    const protocol = kind === 'tlsKey' ? 'TLS' : 'NTP';
+    return {
+      en: `the ${protocol} keys of ${en} are due under the policy's keyLife, and the oldest ${ends}`,
+      ja: `${ja}の ${protocol} 鍵は、ポリシーの keyLife による交換時期です。最も古い鍵は ${endsJa}`,
+    };
+  }
   return entries.length === 1
     ? { en: `the certificate of ${en} ${ends}`, ja: `${ja}の証明書は ${endsJa}` }
     : {

@@ -1,11 +1,10 @@
-import { firstVersionWith } from '../../verify/features.js';
 import { orderFormat, uint, type Field } from '../../verify/order-fields.js';
 import { canApprove } from '../approval/approvals.js';
 import {
   changePolicy,
   encodeChange,
   encodePolicy,
-  partSince6,
+  newestKeyOf,
   policyFault,
   readChange,
   type PolicyChange,
@@ -29,12 +28,7 @@ export const setClusterPolicy = orderKind(
   {
     notes: { basedOn: 'version seen' },
     roles: ['admin'],
-    requiredVersion: ({ change }) =>
-      (change.tokenAudit ?? change.anchors) !== undefined
-        ? firstVersionWith.tokenAudits
-        : partSince6(change) === undefined
-          ? 0
-          : firstVersionWith.approvals,
+    requiredVersion: ({ change }) => newestKeyOf(change)?.version ?? 0,
     approval: 'permits',
     record: 'clusterPolicy',
     // The record holds the whole new policy instead; auditors check it by applying the change to the previous one

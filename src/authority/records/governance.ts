@@ -42,6 +42,7 @@ const policy = map('The whole policy of the cluster.', {
     7,
   ),
   anchors: optional(array(text('The URL of an outside service that time-stamps checkpoints.')), 7),
+  keyLife: optional(int64('The lifetime of TLS and NTP keys, in ns; 1,826 days if absent.'), 9),
 });
 
 export const governanceRecords = {

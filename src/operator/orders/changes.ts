@@ -99,7 +99,7 @@ export function policyChanges(now: GetPolicyResponse__Output, change: PolicyChan
   const { taaAlarm, taaStop, approvals } = change;
   add('taaAlarm', formatNs(BigInt(now.taaAlarmNs)), taaAlarm === undefined ? undefined : formatNs(taaAlarm));
   add('taaStop', formatNs(BigInt(now.taaStopNs)), taaStop === undefined ? undefined : formatNs(taaStop));
-  for (const name of ['suspensionNotice', 'terminationNotice'] as const) {
+  for (const name of ['suspensionNotice', 'terminationNotice', 'keyLife'] as const) {
     const to = change[name];
     add(name, formatSpan(BigInt(now[`${name}Ns`])), to === undefined ? undefined : formatSpan(to));
   }

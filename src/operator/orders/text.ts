@@ -25,6 +25,7 @@ const lengths = [
   'taaStop',
   'suspensionNotice',
   'terminationNotice',
+  'keyLife',
 ];
 const instants = ['expires', 'from', 'until', 'since', 'expected', 'reported', 'retired'];
 /** In an entry of the register, these fields are days instead of instants. */

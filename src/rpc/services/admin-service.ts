@@ -1,7 +1,7 @@
 /** taa.v1.AdminService: status and signed commands. A command is authorised by its signature, not by who submits it. */
 
 import { maxBodyOf } from '../../authority/file-rules.js';
-import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
+import { DEFAULT_REPORT_DAY, keyLifeOf, noticePeriods } from '../../authority/policy.js';
 import type { WaitingView } from '../../authority/api.js';
 import type { Approval, ClusterPolicy } from '../../authority/model.js';
 import { noticeTime } from '../../authority/subscribers/outbox.js';
@@ -209,6 +209,7 @@ const policyToProto = (policy: ClusterPolicy): GetPolicyResponse => ({
   maxTokens: tokenPolicyOf(policy).maxTokens,
   tokenMaxDelayNs: tokenPolicyOf(policy).maxDelay.toString(),
   anchors: [...(policy.anchors ?? [])],
+  keyLifeNs: keyLifeOf(policy).toString(),
   confirmBy: policy.confirmBy,
   policyOid: policy.policyOid,
   sourceOid: policy.sourceOid,

@@ -23,3 +23,25 @@ test('the criteria show an expired certificate, the age of its key, and a cap th
   t.regex(text, /^O10.3 green age of the keys of TSAs.*d-1 900 days/m);
   t.regex(text, /^S4 amber the cluster has 3277 of at most 4096 devices/m);
 });
+
+test('the criteria state the lifetime of keys, and turn amber and red as a key reaches it', async (t) => {
+  const story = new Story();
+  const [{ facts, find }, { time }] = [await story.look(), await story.table()];
+  for (const kind of ['tlsKey', 'ntpKey'] as const)
+    for (const [daysLeft, colours] of [
+      [61, ['green']],
+      [59, ['amber', 'green']],
+      [-1, ['red']],
+    ] as const) {
+      const until = time + daysLeft * DAY_S;
+      const expiries = [newExpiry(kind, 'client/acme', { until, keySince: until - 730 * DAY_S })];
+      const rows = rowsOf(await gatherTable(schemes['japan-taa'], { ...facts, expiries }, find));
+      const findings = rows
+        .find(({ id }) => id === 'O10.3')
+        ?.findings.filter(({ says }) => /keyLife|lifetime of 730 days/.test(says.en));
+      t.deepEqual(
+        findings?.map(({ colour }) => colour),
+        [...colours],
+      );
+    }
+});

@@ -51,13 +51,13 @@ export class Operator {
   }
 
   /** Waits for the holders that fetch by themselves. It only looks, so it is not counted. @param lasting warnings that may remain */
-  async awaitQuiet(lasting = /^$/): Promise<void> {
+  async awaitQuiet(...lasting: readonly RegExp[]): Promise<void> {
     let warnings: readonly string[] = [];
     await until('the end of all warnings', async () => {
       ({ warnings } = JSON.parse(await this.#cluster.succeed('taactl expiry -o json')) as {
         warnings: string[];
       });
-      return warnings.every((warning) => lasting.test(warning));
+      return warnings.every((warning) => lasting.some((pattern) => pattern.test(warning)));
     }).catch((cause: unknown) => {
       throw new Error(`warnings remain: ${warnings.join('\n')}`, { cause });
     });

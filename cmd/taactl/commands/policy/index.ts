@@ -57,7 +57,10 @@ const show = command(
             `signatures: ${orders}`,
             signaturesText(signatures, roles),
           ]),
-          // A node of an earlier release does not send this field.
+          // A node of an earlier release does not send these fields.
+          ...(value.keyLifeNs === '0'
+            ? []
+            : [['life of TLS and NTP keys', formatSpan(BigInt(value.keyLifeNs))] as const]),
           ...(value.reportDay === 0
             ? []
             : [['monthly reports', `on day ${value.reportDay} of the next month`] as const]),
@@ -112,7 +115,7 @@ async function readPolicyChange(file: string): Promise<PolicyChange> {
 // ---- the file ------------------------------------------------------------------------------------------------------
 
 const auditLengths = ['limit', 'interval', 'maxDelay', 'certificateLife', 'lease', 'voidAfter'];
-const lengths = ['taaAlarm', 'taaStop', 'suspensionNotice', 'terminationNotice'];
+const lengths = ['taaAlarm', 'taaStop', 'suspensionNotice', 'terminationNotice', 'keyLife'];
 const classes = ['permits', 'routine'];
 const texts = ['confirmBy', 'policyOid', 'sourceOid', 'sourceName'];
 

@@ -26,7 +26,16 @@ const nothingDue =
       ),
     );
 
-export const certificatesRenewed = nothingDue(['person', 'node', 'tsa', 'issuing', 'unit', 'root']);
+export const certificatesRenewed = nothingDue([
+  'person',
+  'node',
+  'tsa',
+  'issuing',
+  'unit',
+  'root',
+  'tlsKey',
+  'ntpKey',
+]);
 
 export const reservesLeft = nothingDue(['leapList', 'cap', 'approvers']);
 
@@ -49,6 +58,7 @@ const keyTitles = [
   ['node', 'TLS keys of nodes', 'ノードの TLS 鍵'],
   ['person', 'TLS keys of people', '担当者の TLS 鍵'],
   ['tsa', 'keys of TSAs', 'TSA の鍵'],
+  ['ntpKey', 'NTP keys', 'NTP 鍵'],
 ] as const;
 
 /** The oldest keys of each kind that the row names. `taactl expiry` lists all. */
@@ -78,3 +88,17 @@ export const keyAges: Check = (context) =>
       },
     );
   });
+
+/** States the lifetime while every key keeps to it. `certificatesRenewed` names those that do not. */
+export const keyLifeKept: Check = (context) => {
+  const [oldest] = recorded(context, ['tlsKey', 'ntpKey']).toSorted((a, b) => a.until - b.until);
+  if (oldest === undefined || oldest.until < context.now) return [];
+  const [days, date] = [Math.floor((oldest.until - oldest.keySince) / DAY_S), dateOf(oldest.until)];
+  return [
+    green(
+      `the policy gives TLS and NTP keys a lifetime of ${days} days, which the oldest on record reaches on ${date}`,
+      `ポリシーが定める TLS 鍵と NTP 鍵の有効期間は ${days} 日で、記録にある最も古い鍵の期限は ${date} です`,
+      { records: [oldest] },
+    ),
+  ];
+};

@@ -318,6 +318,7 @@ export const japanTaa: Scheme = {
           '鍵の有効期間',
           'keysInTime',
           'certificatesRenewed',
+          'keyLifeKept',
           'keyAges',
         ),
         row('O10.4', 'performs', 'Keys that ended are destroyed', '鍵の廃棄', 'endedKeysDestroyed'),

@@ -10,7 +10,7 @@ import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
 import { detailsOf } from '../../../../src/operator/submit-order.js';
 import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
 import { generateKey, spkiOf } from '../../../../src/pki/signer.js';
-import { DAY_S } from '../../../../src/time/types.js';
+import { DAY, DAY_S, durNs, taiNs } from '../../../../src/time/types.js';
 import { parseIdentity } from '../../../../src/verify/identity.js';
 import { encodeUnits } from '../../../../src/verify/moment/units.js';
 import {
@@ -241,5 +241,65 @@ test('a cap warns from 80 % on, and suspended keys count', (t) => {
   t.deepEqual(
     [79, 80, 95, 100].map((used) => urgencyOf(newExpiry('cap', 'devices', { used, limit: 100 }), 0)),
     ['ok', 'soon', 'urgent', 'over'],
+  );
+});
+
+const keyLife = (days: bigint): Order => ({
+  command: 'setClusterPolicy',
+  basedOn: 1,
+  change: { audit: {}, keyLife: durNs(days * DAY) },
+});
+
+test('a TLS key is due after five years however often it was renewed, until it is replaced', (t) => {
+  const { present, warnings } = setUp();
+  present(certificateOf('node/n1', otherKey, 0, 365));
+  present(certificateOf('node/n1', otherKey, 1700, 2100));
+  t.is(warnings('tlsKey', 1765), '');
+  t.regex(warnings('tlsKey', 1767), /TLS keys of node\/n1 are due .* expires on/);
+  t.regex(warnings('tlsKey', 1827), /expired on/);
+  present(certificateOf('node/n1', newKey(), 1827, 2200));
+  t.is(warnings('tlsKey', 1827), '');
+});
+
+test('the policy sets the lifetime of keys from version 9 on, to at least 90 days', (t) => {
+  for (const [version, days, isAccepted] of [
+    [8, 90n, false],
+    [9, 89n, false],
+    [9, 90n, true],
+  ] as const) {
+    const { cluster, present, warnings } = setUp(version);
+    present(certificateOf('client/tsa', tsaKey, 0, 365));
+    t.is(typesOf(cluster.order('ada', keyLife(days))).includes('clusterPolicy'), isAccepted);
+    cluster.restart();
+    t.is(warnings('tlsKey', 91).includes('client/tsa'), isAccepted);
+  }
+});
+
+test('the NTP keys of a device are as old as the oldest, and one of unknown age is as old as the cluster', (t) => {
+  const { cluster, device, list, noticesOn, warnings } = setUp(9);
+  const since = () =>
+    list()
+      .filter(({ kind }) => kind === 'ntpKey')
+      .map(({ keySince }) => Math.round((keySince - born) / DAY_S));
+  const issue = (node: string, days: number, fresh: boolean) => {
+    noticesOn(days);
+    cluster.propose(node, { kind: 'ntpKeyIssued', device, keyId: 7, identity: 'ada', fresh });
+    return since();
+  };
+  t.deepEqual(since(), []);
+  t.deepEqual(issue('n1', 100, true), [100]);
+  t.deepEqual(issue('n2', 200, true), [100]);
+  t.deepEqual(issue('n1', 300, false), [100]);
+  t.deepEqual(issue('n1', 400, true), [200]);
+  t.is(warnings('ntpKey', 1965), '');
+  t.regex(warnings('ntpKey', 1967), /NTP keys of client\/tsa .*: taactl client ntp-keys DEVICE --renew/);
+  const first = taiNs(cluster.now - S);
+  cluster.propose('n3', {
+    kind: 'ntpServed',
+    summaries: [{ device, first, last: first, responses: 1, bound: durNs(1n) }],
+  });
+  t.like(
+    list().find(({ kind }) => kind === 'ntpKey'),
+    { keySince: Number(genesisOf(false).createdAt / S) - 37 },
   );
 });

@@ -7,7 +7,7 @@ import type { Long } from '@grpc/proto-loader';
  */
 export interface Expiry {
   /**
-   * person, node, tsa (their TLS certificates), issuing, unit, root, leapList, cap or approvers.
+   * person, node, tsa (their TLS certificates), issuing, unit, root, tlsKey, ntpKey (the lifetimes of keys), leapList, cap or approvers.
    */
   'kind'?: (string);
   /**
@@ -15,7 +15,7 @@ export interface Expiry {
    */
   'name'?: (string);
   /**
-   * The id of the device, for the kinds tsa and unit.
+   * The id of the device, if the entry concerns one.
    */
   'device'?: (string);
   /**
@@ -39,7 +39,7 @@ export interface Expiry {
    */
   'key'?: (Buffer | Uint8Array | string);
   /**
-   * The start of the key's oldest known certificate. Unit: POSIX seconds.
+   * The start of the key's oldest known certificate, or when an NTP key was made. Unit: POSIX seconds.
    */
   'keySince'?: (number | string | Long);
   /**
@@ -61,7 +61,7 @@ export interface Expiry {
  */
 export interface Expiry__Output {
   /**
-   * person, node, tsa (their TLS certificates), issuing, unit, root, leapList, cap or approvers.
+   * person, node, tsa (their TLS certificates), issuing, unit, root, tlsKey, ntpKey (the lifetimes of keys), leapList, cap or approvers.
    */
   'kind': (string);
   /**
@@ -69,7 +69,7 @@ export interface Expiry__Output {
    */
   'name': (string);
   /**
-   * The id of the device, for the kinds tsa and unit.
+   * The id of the device, if the entry concerns one.
    */
   'device': (string);
   /**
@@ -93,7 +93,7 @@ export interface Expiry__Output {
    */
   'key': (Buffer);
   /**
-   * The start of the key's oldest known certificate. Unit: POSIX seconds.
+   * The start of the key's oldest known certificate, or when an NTP key was made. Unit: POSIX seconds.
    */
   'keySince': (string);
   /**

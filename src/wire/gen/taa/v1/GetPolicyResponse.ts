@@ -70,6 +70,10 @@ export interface GetPolicyResponse {
    * The URLs of the outside services that time-stamp checkpoints.
    */
   'anchors'?: (string)[];
+  /**
+   * The age at which a TLS or NTP key is due for replacement; 0 from a node that knows no such age. Unit: ns.
+   */
+  'keyLifeNs'?: (number | string | Long);
 }
 
 export interface GetPolicyResponse__Output {
@@ -137,4 +141,8 @@ export interface GetPolicyResponse__Output {
    * The URLs of the outside services that time-stamp checkpoints.
    */
   'anchors': (string)[];
+  /**
+   * The age at which a TLS or NTP key is due for replacement; 0 from a node that knows no such age. Unit: ns.
+   */
+  'keyLifeNs': (string);
 }
