@@ -87,7 +87,10 @@ export const keyRecords = {
     ongoing: bool(
       'True while the run lasts. Both ends then lie ahead, and a later record replaces this one. From version 9 on they are 2^62.',
     ),
-    unit: optional(bytes('For audits by token, the SHA-256 hash of the key of the unit.'), 9),
+    unit: optional(
+      bytes('For audits by token, the SHA-256 hash of the key of the unit; zeros for a wrong signer.'),
+      9,
+    ),
     unconfirmed: optional(
       bool('True if it rests on the word of one site, and so only proposes the doubt.'),
       9,

@@ -17,6 +17,7 @@ import {
   areFarApart,
   max,
   min,
+  NO_UNIT,
   widened,
   writtenUntil,
   type ClockChange,
@@ -25,9 +26,6 @@ import {
   type UnitClock,
   type WrittenTimes,
 } from './written-times.js';
-
-/** Such an audit measures a host, whatever units it has. */
-const NO_UNIT = new Uint8Array(32);
 
 /** @param clocks empty, or the one clock of the device while it fails */
 export function afterAuditWithLease(

@@ -14,9 +14,10 @@
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap, CborValue } from '../../base/cbor.js';
 import { MINUTE } from '../../time/types.js';
-import { integerOf } from '../log/audit-records.js';
+import { integerOf, measurementIn } from '../log/audit-records.js';
+import { reachOf } from '../moment/audits.js';
 import { MAX_UNITS } from '../moment/units.js';
-import { instantIn, listOf, storable } from './causes.js';
+import { instantIn, listOf, mapIn, storable } from './causes.js';
 import { OPEN_END } from './doubt.js';
 import {
   areFarApart,
@@ -25,6 +26,7 @@ import {
   findingIn,
   max,
   min,
+  NO_UNIT,
   widened,
   writtenUntil,
   type ClockChange,
@@ -154,7 +156,7 @@ export function afterDelayedFailure(
   origin: ClusterOrigin,
 ): ClockChange {
   const finding = findingIn(asRecordedAtOnce(record), origin);
-  if (finding?.isWrong !== true) return { clocks, records: [] };
+  if (finding?.isWrong !== true) return { clocks, records: aroundWrongSigner(leaf, record) };
   const { unit, session, sequence, audited, time, interval, low, high } = finding;
   const last = clocks.find((clock) => isSameClock(clock, finding) && !isDelayed(clock));
   const expected = EXPECTED_INTERVALS * interval;
@@ -173,6 +175,26 @@ export function afterDelayedFailure(
     clocks: bounded([...clocks, { unit, session, sequence, audited, run: withPeriod(run, times) }]),
     records: [times],
   };
+}
+
+/**
+ * A *wrong signer* is a key that answers an audit and is not registered. Another host may have answered, so the passes around it vouch for
+ * nothing between them. If it is delayed, no audit number tells verifiers so. It shows no clock wrong, and therefore begins no run.
+ *
+ * Invariant: the proposal holds every time that would have lost its yes if the wrong signer had been recorded at once.
+ *
+ *   true time    ─ pass ── pass ── wrong signer, node ends ── pass ── pass ── … ── node starts, record
+ *   proposed        [── three intervals ──┼── three intervals ──]          passes further apart vouch for nothing
+ */
+function aroundWrongSigner(leaf: number, record: CborMap): readonly WrittenTimes[] {
+  const audit = measurementIn(asRecordedAtOnce(record));
+  if (audit?.tokenAudit?.isWrongSigner !== true) return [];
+  const recorded = instantIn(record, 'time') ?? 0n;
+  const seen = (bound: string): bigint =>
+    min(instantIn(mapIn(record, 'happened'), bound) ?? recorded, recorded);
+  const began = storable(seen('earliest') - reachOf(audit));
+  const run = { doubt: leaf, began, low: 0n, high: 0n, isDelayed: true };
+  return [timesOf(run, { device: audit.device, unit: NO_UNIT }, max(began, seen('latest') + reachOf(audit)))];
 }
 
 /** A `delayedFailure` record as the `measurement` that it would have been, dated by its node. */

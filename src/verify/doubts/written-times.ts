@@ -31,6 +31,9 @@ const MAX_ERROR_SPREAD = HOUR;
 /** Each change of a doubt rebuilds the tree of lists, so the doubt of a lasting failure is lengthened in advance, by at most this. */
 const MAX_ADVANCE = 3n * HOUR;
 
+/** Stands for the hash of a key where an audit measured no registered unit, but a host with a lease or a wrong signer. */
+export const NO_UNIT = new Uint8Array(32);
+
 /** TAI ns. */
 interface Period {
   readonly since: bigint;

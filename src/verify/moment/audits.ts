@@ -22,7 +22,7 @@ export const endOf = ({ number, measured, recorded }: DatedAudit): bigint =>
   number !== null && recorded < measured.latest ? recorded : measured.latest;
 
 /** How long after an audit by token the next one may come, in ns. */
-export const reachOf = ({ tokenAudit }: DatedAudit): bigint =>
+export const reachOf = ({ tokenAudit }: Pick<DatedAudit, 'tokenAudit'>): bigint =>
   MAX_INTERVALS_APART * (tokenAudit?.interval ?? 0n);
 
 export interface AuditsAround<A = PassedAudit> {

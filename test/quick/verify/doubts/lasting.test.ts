@@ -6,7 +6,7 @@ import { encode, type CborValue } from '../../../../src/base/cbor.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
 import { earlierWrongTimes } from '../../../../src/procedures/earlier-wrong-times.js';
 import { lostReports } from '../../../../src/procedures/recovery/lost-reports.js';
-import { HOUR, taiNs } from '../../../../src/time/types.js';
+import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
 import { amendmentKindOf, type Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
 import { S, typesOf } from '../../../support/authority/cluster.js';
@@ -186,6 +186,36 @@ test('a failure is recorded although its unit was removed meanwhile', (t) => {
   const { story } = delayed(({ tsa }) => tsa.units([other.certificate]));
   t.deepEqual(story.proposed, [[30, 110]]);
   t.deepEqual(faultsOfLog(story.source), []);
+});
+
+/** A node sees a wrong signer at 100 s, and records it after `meanwhile`. @param margin the uncertainty of the date that it states */
+function delayedSigner(meanwhile: (story: WrongClockStory) => unknown, margin = 0n): WrongClockStory {
+  const story = new WrongClockStory(9).audits(10);
+  const [{ cluster }, facts] = [story.tsa, story.tsa.failureFacts('TSA_WRONG_SIGNER', 'n2')];
+  const happened = { earliest: taiNs(cluster.now - margin), latest: taiNs(cluster.now + margin) };
+  meanwhile(story.audits(20));
+  cluster.propose('n2', { kind: 'tokenFailure', facts }, happened);
+  return story;
+}
+
+test('a wrong signer that waited on disk takes the yes from the time around it, and from no other', async (t) => {
+  const story = delayedSigner(() => undefined).audits(1);
+  t.deepEqual([story.periods, story.proposed], [[], [[70, 130]]]);
+  story.settle();
+  t.is(await story.answer(103), 'inDoubt');
+  for (const time of [63, 143]) t.is(await story.answer(time), 'yesWithoutInterlock');
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('a doubt that covers only a part of its time does not hide a delayed wrong signer', (t) => {
+  t.deepEqual(delayedSigner((story) => story.audits(1, -180).audits(1)).proposed, [[70, 130]]);
+});
+
+test('whatever date a node gives a wrong signer, it suspends neither old times nor future ones', async (t) => {
+  const story = delayedSigner(({ source }) => source.wait(8n * DAY), 1_000n * DAY).audits(10);
+  story.settle();
+  for (const time of [103, 8 * 86_400 + 353]) t.is(await story.answer(time), 'yesWithoutInterlock');
+  t.is(await story.answer(8 * 86_400 + 313), 'inDoubt');
 });
 
 test('only a failure with signed tokens of the device may be delayed', (t) => {
