@@ -76,6 +76,8 @@ export const firstVersionWith = {
   proposedDoubts: 9,
   /** A device states what it checks before a token leaves. */
   interlockReports: 9,
+  /** Coverage statements say roughly how far off the audits of the day found the clock. */
+  errorClasses: 9,
   /** A node's report names the operator of each time source. */
   sourceOperators: 9,
   /** Approving a unit never drops one that is in use. */

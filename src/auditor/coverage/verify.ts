@@ -42,8 +42,16 @@ async function faultsOf(
 ): Promise<readonly string[]> {
   const recorded = decodeDayStatements(await bodyOf(log, record.lists));
   const { statements } = recorded;
-  const devices = statements.map((statement) => decodeCoverageStatement(statement).device);
-  const derived = await deriveCoverage(coverageLogOf(log), { day: record.day, devices }, trust, nodeVerifier);
+  const decoded = statements.map(decodeCoverageStatement);
+  const devices = decoded.map(({ device }) => device);
+  // A day without classes claims less, so either form is true at any version.
+  const withErrorClasses = decoded.some(({ units }) => units.some((unit) => 'errorClass' in unit));
+  const derived = await deriveCoverage(
+    coverageLogOf(log),
+    { day: record.day, devices, withErrorClasses },
+    trust,
+    nodeVerifier,
+  );
   const faults = devices
     .filter((_, i) => !equalBytes(statements[i] as Uint8Array, derived[i] as Uint8Array))
     .map((device) => `the statement of ${device} does not follow from the log`);

@@ -34,7 +34,7 @@ import { listFileOfToken } from './token-lists.js';
 const MAX_CACHED_DAYS = 4_096;
 const ROOTS_PER_CALL = 32;
 
-/** The judge gives a final yes or null, because a statement cannot tell why a token is not covered. */
+/** The judge gives a final yes or null, because a statement cannot tell why a token is not covered, or when its clock was how far off. */
 export function statementJudge(
   log: BracketSource,
   fetchDoubts: EvidenceParts['fetchDoubts'],
@@ -81,7 +81,8 @@ export function statementJudge(
       if (file.ok) lists.push(file);
       verdict = judge();
     }
-    return verdict?.answer === 'yes' || verdict?.answer === 'yesWithoutInterlock' ? verdict : null;
+    if (verdict === null || verdict.isAccuracyDisproved || verdict.isAccuracyUnchecked) return null;
+    return verdict.answer === 'yes' || verdict.answer === 'yesWithoutInterlock' ? verdict : null;
   };
 }
 

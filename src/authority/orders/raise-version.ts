@@ -6,6 +6,7 @@ import { newerVersion } from '../errors.js';
 import { viewOf } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
 import { SUPPORTED_VERSION, type State } from '../state.js';
+import { dropOutdatedDerivations } from '../subscribers/coverage.js';
 import { orderKind } from './kind.js';
 import { summariseAudits } from '../audits/apply.js';
 
@@ -39,6 +40,7 @@ export const raiseVersion = orderKind(orderFormat('raiseVersion', { version: uin
     const leaf = record();
     state.version = version;
     if (introducesFeature(version, 'auditSummaries')) state.devices.forEach(summariseAudits);
+    dropOutdatedDerivations(state);
     beginLeases(context);
     beginDoubts(context, leaf);
     return accept(leaf);

@@ -15,7 +15,7 @@ import {
   hasRecordingUnit,
   type CoverageTask,
 } from '../../verify/coverage/statement.js';
-import { hasFeature } from '../../verify/features.js';
+import { hasFeature, introducesFeature } from '../../verify/features.js';
 import {
   digestOfStatements,
   encodeDayStatements,
@@ -62,9 +62,19 @@ export function optOut(state: State, id: string): void {
   else state.coverage = { devices, derivations: [] };
 }
 
-function nextTask({ devices }: CoverageState): CoverageTask {
+/** Call it after a raise. A day that was derived in the earlier form would look as if two nodes disagreed. */
+export function dropOutdatedDerivations(state: State): void {
+  if (state.coverage !== undefined && introducesFeature(state.version, 'errorClasses'))
+    state.coverage = { ...state.coverage, derivations: [] };
+}
+
+function nextTask({ devices }: CoverageState, version: number): CoverageTask {
   const day = Math.min(...devices.map((one) => one.day));
-  return { day, devices: devices.filter((one) => one.day === day).map(({ device }) => device) };
+  return {
+    day,
+    devices: devices.filter((one) => one.day === day).map(({ device }) => device),
+    withErrorClasses: hasFeature(version, 'errorClasses'),
+  };
 }
 
 const unsettledDevices = (state: State, { day, devices }: CoverageTask): readonly DeviceState[] =>
@@ -75,7 +85,7 @@ const unsettledDevices = (state: State, { day, devices }: CoverageTask): readonl
 /** Null until the log holds all records from which the next day is derived. */
 export function dueCoverage(state: State): DueCoverage | null {
   if (state.coverage === undefined) return null;
-  const task = nextTask(state.coverage);
+  const task = nextTask(state.coverage, state.version);
   return unsettledDevices(state, task).length > 0
     ? null
     : { ...task, derivations: state.coverage.derivations };
@@ -84,7 +94,7 @@ export function dueCoverage(state: State): DueCoverage | null {
 /** Records the standing of devices that have had no audit since the next day became due, so that they delay nobody's statement. */
 export function settleCoveredDevices(context: ApplyContext): void {
   const { state, time } = context;
-  const task = state.coverage && nextTask(state.coverage);
+  const task = state.coverage && nextTask(state.coverage, state.version);
   if (task === undefined || time < dueAt(task.day)) return;
   for (const entry of unsettledDevices(state, task)) recordStanding(context, entry, false);
 }

@@ -40,10 +40,11 @@ export interface CoverageLog {
 /** @returns the encoded statements, in the order of the devices @throws what `log` throws */
 export async function deriveCoverage(
   log: CoverageLog,
-  { day, devices }: CoverageTask,
+  task: CoverageTask,
   trust: BundleTrust,
   verifier: SignatureVerifier,
 ): Promise<readonly Uint8Array[]> {
+  const { day, devices } = task;
   const histories = new Map(
     devices.map((device) => [device, new DeviceHistory(device, day, trust, verifier)]),
   );
@@ -52,7 +53,7 @@ export async function deriveCoverage(
   for (const history of histories.values()) {
     const group = new Set(history.wholeEvidence().standings.flatMap((standing) => standing.group));
     const others = [...group].flatMap((device) => histories.get(device) ?? []);
-    statements.push(encodeWithinLimit(await statementOf(log, day, history.device, [history, ...others])));
+    statements.push(encodeWithinLimit(await statementOf(log, task, history.device, [history, ...others])));
   }
   return statements;
 }
@@ -85,7 +86,7 @@ async function readLog(
 
 async function statementOf(
   log: CoverageLog,
-  day: number,
+  { day, withErrorClasses }: CoverageTask,
   device: string,
   histories: readonly DeviceHistory[],
 ): Promise<CoverageStatement> {
@@ -103,11 +104,11 @@ async function statementOf(
     const withKey = lists.filter(({ certificates }) => certificates.some(isOfKey));
     const isRegisteredIn = ({ units: hash }: Standing): boolean =>
       hash !== null && withKey.some((list) => equalBytes(list.hash, hash));
-    const { periods: found, bases } = await coveredPeriods(
-      { device, histories, unit, isRegisteredIn },
-      slices,
-      log.pause,
-    );
+    const {
+      periods: found,
+      bases,
+      errorClass,
+    } = await coveredPeriods({ device, histories, unit, isRegisteredIn }, slices, log.pause);
     const registrations = registrationsIn(withKey, isOfKey);
     const isRecording = evidence.some(({ standings }) => isRecordingKey(standings, sha256(unit.spki)));
     const grounds = isRecording ? ({ recording: true, bases: [] } as const) : { bases };
@@ -119,6 +120,7 @@ async function statementOf(
         group: kind.group,
         periods,
         ...grounds,
+        ...(withErrorClasses && { errorClass }),
       });
     }
   }

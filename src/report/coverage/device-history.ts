@@ -125,10 +125,12 @@ export class DeviceHistory {
     if (certificate === null || source === undefined) return;
     const statement = verifyExceptSignature(certificate.der, this.#trust, this.#verifier)?.statement;
     if (statement === undefined || isBackdated(statement.measuredAt, source.time, source.time)) return;
-    const { auditor, clock, limits, measuredAt, tokenAudit, validity } = statement;
+    const { auditor, clock, limits, measuredAt, result, tokenAudit, validity } = statement;
     const pass: Pass = {
       // The rules read only these parts of a bundle. The rest are proofs, which the reader of a whole log does not need.
-      bundle: { statement: { auditor, clock, limits, measuredAt, tokenAudit, validity } } as VerifiedBundle,
+      bundle: {
+        statement: { auditor, clock, limits, measuredAt, result, tokenAudit, validity },
+      } as VerifiedBundle,
       sequence: statement.sequence,
       number: certificate.number,
       leaf: source.index,

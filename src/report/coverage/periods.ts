@@ -5,6 +5,7 @@
 
 import { taiNs, type TaiInterval } from '../../time/types.js';
 import type { DoubtSources } from '../../verify/answer/findings.js';
+import { errorClassOf } from '../../verify/coverage/error-class.js';
 import { auditsAround, endOf, reachOf } from '../../verify/moment/audits.js';
 import { weakestBasis, type Basis } from '../../verify/moment/basis.js';
 import { judgeDevice, reliedAudits, type DeviceCase } from '../../verify/moment/device.js';
@@ -32,7 +33,7 @@ export interface Subject {
 }
 
 type FinalYes = Pick<UnitCoverage, 'withoutInterlock' | 'group'> &
-  Pick<CoveredPeriod, 'distance'> & { readonly basis: Basis };
+  Pick<CoveredPeriod, 'distance'> & { readonly basis: Basis; readonly errorClass: number };
 export type FoundPeriod = FinalYes & TaiInterval;
 
 export const kindOf = ({ withoutInterlock, group }: FinalYes): string => [withoutInterlock, ...group].join();
@@ -79,9 +80,14 @@ export async function coveredPeriods(
   subject: Subject,
   slices: readonly TaiInterval[],
   pause: () => Promise<void>,
-): Promise<{ readonly periods: readonly FoundPeriod[]; readonly bases: readonly BasisChange[] }> {
+): Promise<{
+  readonly periods: readonly FoundPeriod[];
+  readonly bases: readonly BasisChange[];
+  readonly errorClass: number;
+}> {
   const periods: FoundPeriod[] = [];
   const bases: BasisChange[] = [];
+  let errorClass = 0;
   // The slices of the last period in which a moment may begin that ends in the present slice.
   let starts: FoundPeriod[] = [];
   for (const slice of slices) {
@@ -102,8 +108,9 @@ export async function coveredPeriods(
     starts = [...starts.filter(({ earliest }) => earliest >= longest.earliest), { ...slice, ...own }];
     const distance = [continued ?? own, longest, ...starts].map((one) => one.distance).reduce(greater);
     periods.push({ ...(continued ?? longest), latest, distance });
+    errorClass = Math.max(errorClass, own.errorClass, longest.errorClass);
   }
-  return { periods, bases: withinLimit(bases) };
+  return { periods, bases: withinLimit(bases), errorClass };
 }
 
 /** A device that keeps changing its basis must not crowd the periods out of its statement. */
@@ -179,6 +186,7 @@ function finalYes(subject: Subject, moment: TaiInterval): FinalYes | null {
     withoutInterlock: judged.withoutInterlock,
     group: linked.filter((device) => device !== subject.device),
     distance: distances.reduce(greater, 0n),
+    errorClass: errorClassOf(judged),
     // Audits by token need no entry, and the statements of earlier versions must keep their bytes.
     basis: judged.withoutInterlock && judged.basis === 'sampled' ? 'unknown' : weakestBasis([judged.basis]),
   };

@@ -86,6 +86,15 @@ export const accuracyDisproved = bilingual(
   '記載された精度は監査の結果と矛盾します',
 );
 
+/** What a coverage statement can say about it. */
+export const accuracyOfDay = {
+  disproved: bilingual(
+    'the stated accuracy is disproved by an audit of that day',
+    '記載された精度は、その日の監査の結果と矛盾します',
+  ),
+  unchecked: bilingual('the stated accuracy is not checked', '記載された精度は確認していません'),
+} as const;
+
 export type Grounds = Pick<JudgedMoment, 'answer' | 'basis' | 'record' | 'leapTable' | 'disprovedAccuracy'>;
 
 /** The clauses that follow the reason in a first line or a row. */

@@ -6,10 +6,10 @@ import { builtinLeapTable, taiMinusUtcAtPosix } from '../../time/leap-table.js';
 import { beginningOf, monthAt } from '../../time/month.js';
 import { NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
 import { conclude, recordAnswer } from '../answer/answer.js';
-import { recordReason } from '../answer/basis-messages.js';
+import { accuracyOfDay, recordReason } from '../answer/basis-messages.js';
 import { findingsOf, type Findings } from '../answer/findings.js';
 import { doubtReason } from '../answer/findings-messages.js';
-import { bilingual, type Bilingual } from '../answer/text.js';
+import { bilingual, joinClauses, type Bilingual } from '../answer/text.js';
 import { unitName } from '../answer/tsa-name.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import {
@@ -25,6 +25,7 @@ import { hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-fi
 import { judgeRecord, keyAtRisk, type RecordAnswer } from '../moment/recording.js';
 import { matchUnit, type UnitMatch } from '../moment/unit-match.js';
 import { checkSignature, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
+import { judgeAccuracy } from './error-class.js';
 import { verifyEvidenceFile, type EvidenceFileRefusal, type VerifiedEvidence } from './file.js';
 import {
   dayOf,
@@ -102,6 +103,8 @@ interface CoverageContext {
   readonly now: TaiNs;
   readonly cluster: string;
   readonly lists: readonly VerifiedTokenLists[];
+  /** The caller has a bracket that says more exactly whether the token's accuracy is disproved. */
+  readonly isAccuracyJudged?: boolean;
 }
 
 /** @returns null if no unit in the file signed the token */
@@ -121,7 +124,7 @@ export function judgeByCoverage(
   return {
     ...(cover === null
       ? notShown(gapOf(token, spanOf(evidence)), context.cluster)
-      : answerWithin(cover, query)),
+      : withAccuracy(answerWithin(cover, query), cover, query)),
     tsa: unitName(unit),
     device: evidence.device,
     knownAt: knownAtOf(evidence),
@@ -238,6 +241,16 @@ function answerWithin(cover: Cover, query: Query): Outcome {
     .filter((id) => !lists.some(({ device, hour }) => device === id && hour === hourOf(token)))
     .map((id) => listFileName(id, hourOf(token)));
   return { ...outcome(recordReason(record, leapTable)), ...(missingLists.length > 0 && { missingLists }) };
+}
+
+function withAccuracy(outcome: Outcome, { unit }: Cover, { token, isAccuracyJudged }: Query): Outcome {
+  const finding = judgeAccuracy(token.accuracy, unit.errorClass);
+  if (finding === null || outcome.basis === undefined || isAccuracyJudged === true) return outcome;
+  return {
+    ...outcome,
+    reason: joinClauses(outcome.reason, accuracyOfDay[finding]),
+    ...(finding === 'disproved' ? { isAccuracyDisproved: true } : { isAccuracyUnchecked: true }),
+  };
 }
 
 /** In a group, the findings that speak most against a yes decide. */

@@ -9,6 +9,7 @@ import { asBytes, asText, asUint, decodeMap, type CborReader } from '../../base/
 import { DAY, HOUR, NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
 import type { Basis } from '../moment/basis.js';
 import { STOPS_SETTLE_AFTER } from '../moment/restriction.js';
+import { MAX_ERROR_CLASS } from './error-class.js';
 
 /** With its record and its proofs, a year of statements then stays below 2 MB. */
 export const MAX_STATEMENT_BYTES = 3_400;
@@ -54,6 +55,8 @@ export interface UnitCoverage {
   readonly periods: readonly CoveredPeriod[];
   /** Oldest first. Before the first, the basis is unknown. */
   readonly bases: readonly BasisChange[];
+  /** See ./error-class.ts. Statements from before state machine version 9 have none. */
+  readonly errorClass?: number;
   /** Present if the key records its tokens, so that a yes also needs the token's record. */
   readonly recording?: true;
 }
@@ -70,6 +73,7 @@ export interface CoverageTask {
   readonly day: number;
   /** Sorted. A device in a group is covered only if all members are among them. */
   readonly devices: readonly string[];
+  readonly withErrorClasses: boolean;
 }
 
 const roundDown = (ns: bigint): number => Number(ns / NS_PER_MS);
@@ -84,6 +88,8 @@ export const hasRecordingUnit = ({ units }: CoverageStatement): boolean =>
  * older verifiers pass over it, whereas a new key would make them refuse the file.
  */
 const basisCodes: readonly Basis[] = ['unknown', 'hostClock', 'sampled', 'sdk', 'gate'];
+/** The error class comes last, as the empty period `[1, 0, FIRST_CLASS_CODE + class]`. */
+const FIRST_CLASS_CODE = 16;
 
 /** Times become milliseconds, each rounded in the direction that gives fewer tokens a yes. */
 export function encodeCoverageStatement(statement: CoverageStatement): Uint8Array {
@@ -94,7 +100,7 @@ export function encodeCoverageStatement(statement: CoverageStatement): Uint8Arra
     device,
     day,
     offsets,
-    units: units.map(({ bases, ...unit }) => ({
+    units: units.map(({ bases, errorClass, ...unit }) => ({
       ...unit,
       registrations: unit.registrations.map(({ earliest, latest, certificates }) => ({
         from: roundDown(earliest - start),
@@ -108,6 +114,7 @@ export function encodeCoverageStatement(statement: CoverageStatement): Uint8Arra
           roundUp(distance),
         ]),
         ...bases.map(({ since, basis }) => [roundDown(since - start) + 1, 0, basisCodes.indexOf(basis)]),
+        ...(errorClass === undefined ? [] : [[1, 0, FIRST_CLASS_CODE + errorClass]]),
       ],
     })),
   });
@@ -146,7 +153,9 @@ function readUnit(reader: CborReader, start: TaiNs): UnitCoverage {
     );
     return { earliest: at(from), latest: at(until), distance: BigInt(distance) * NS_PER_MS };
   };
-  const entries = reader.array('periods', readPeriod);
+  const stored = reader.array('periods', readPeriod);
+  const errorClass = errorClassIn(stored.at(-1), start);
+  const entries = errorClass === null ? stored : stored.slice(0, -1);
   const basisIn = ({ earliest, latest, distance }: CoveredPeriod): Basis | undefined =>
     latest === start && earliest > start ? basisCodes[Number(distance / NS_PER_MS)] : undefined;
   const periods = entries.slice(0, entries.findLastIndex((entry) => basisIn(entry) === undefined) + 1);
@@ -164,6 +173,13 @@ function readUnit(reader: CborReader, start: TaiNs): UnitCoverage {
     bases: entries
       .slice(periods.length)
       .map((entry) => ({ since: taiNs(entry.earliest - NS_PER_MS), basis: basisIn(entry) as Basis })),
+    ...(errorClass !== null && { errorClass }),
     ...(recording && { recording }),
   };
+}
+
+function errorClassIn(entry: CoveredPeriod | undefined, start: TaiNs): number | null {
+  if (entry?.earliest !== start + NS_PER_MS || entry.latest !== start) return null;
+  const errorClass = Number(entry.distance / NS_PER_MS) - FIRST_CLASS_CODE;
+  return errorClass >= 0 && errorClass <= MAX_ERROR_CLASS ? errorClass : null;
 }

@@ -31,6 +31,8 @@ export interface TokenVerdict {
   /** It is in doubt only by a proposal, about which people have yet to decide. */
   readonly awaitsDecision?: true;
   readonly isAccuracyDisproved?: true;
+  /** The token states an accuracy about which its coverage statement is too coarse to decide. A bracket can. */
+  readonly isAccuracyUnchecked?: true;
   /** When the registered certificate of its unit ends. */
   readonly certificateEnds?: PosixSeconds;
   /** The hourly list files that could show its record, and are not given. Empty if no evidence file says that there may be any. */

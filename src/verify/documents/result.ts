@@ -66,7 +66,8 @@ function remarkOn({ row }: JudgedFinding, { row: deciding }: JudgedFinding): rea
   const isSame =
     row.answer === deciding.answer &&
     row.clock === deciding.clock &&
-    row.isAccuracyDisproved === deciding.isAccuracyDisproved;
+    row.isAccuracyDisproved === deciding.isAccuracyDisproved &&
+    row.isAccuracyUnchecked === deciding.isAccuracyUnchecked;
   if (isSame) return [];
   if (row.time === null) return [row.reason];
   const { en, ja } = timeText(row.time);

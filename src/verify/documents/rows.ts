@@ -86,6 +86,7 @@ export interface CheckRow extends Outcome {
   readonly askAgainAt?: TaiNs | null;
   readonly awaitsDecision?: boolean;
   readonly isAccuracyDisproved?: boolean;
+  readonly isAccuracyUnchecked?: boolean;
   /** The lists of tokens that were needed, but not given. */
   readonly missingLists?: readonly string[] | null;
 }

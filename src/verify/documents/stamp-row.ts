@@ -131,6 +131,7 @@ export function rowOf(
     askAgainAt: clock?.askAgainAt ?? null,
     awaitsDecision: clock?.awaitsDecision === true,
     isAccuracyDisproved: clock?.isAccuracyDisproved === true,
+    isAccuracyUnchecked: clock?.isAccuracyUnchecked === true,
     missingLists: clock?.missingLists ?? null,
   };
   return { row, remarks };

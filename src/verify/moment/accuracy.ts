@@ -10,6 +10,7 @@
  */
 
 import { taiNs, type TaiInterval } from '../../time/types.js';
+import type { VerifiedBundle } from '../certificate/bundle.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 import { widestLimit } from './facts.js';
 import type { JudgedMoment } from './index.js';
@@ -31,17 +32,22 @@ export const disprovesAccuracy = (
   { low, high }: Pick<DisprovedAccuracy, 'low' | 'high'>,
 ): boolean => low > accuracy || high < -accuracy;
 
-/** Widens the moment by the limit if the audits of any device that may have made the token disprove its accuracy. */
-export function withProvenAccuracy(
-  judged: JudgedMoment,
-  { accuracy: stated, resolution }: TimeStampToken,
-): JudgedMoment {
+/** Those of every device that may have made the token. */
+export function vouchingAudits(judged: JudgedMoment): readonly VerifiedBundle[] {
   const open = judged.group.flatMap((member) => (member.state === 'closed' ? [] : (member.judged ?? [])));
-  const audits = [judged, ...open]
+  return [judged, ...open]
     .flatMap(({ clock, before, after }) =>
       clock.vouched ? [before, clock.by === 'bracket' ? after : null] : [],
     )
     .filter((audit) => audit !== null);
+}
+
+/** Widens the moment by the limit if an audit that vouches for it disproves the token's accuracy. */
+export function withProvenAccuracy(
+  judged: JudgedMoment,
+  { accuracy: stated, resolution }: TimeStampToken,
+): JudgedMoment {
+  const audits = vouchingAudits(judged);
   const disproof = audits.find(({ statement }) => disprovesAccuracy(stated || resolution, statement.result));
   if (disproof === undefined) return judged;
   const { sequence, result } = disproof.statement;

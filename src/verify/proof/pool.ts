@@ -274,7 +274,8 @@ export class EvidencePool {
   /** A settled bracket knows more than a statement. A statement knows more than a bracket that was fetched before its day was settled. */
   #decide(token: TimeStampToken, sources: readonly Source[]): Candidate | BracketCandidate | null {
     const all = joined(sources);
-    const [exact, published] = [this.#byBrackets(token, sources, all), this.#byCoverage(token, all)];
+    const exact = this.#byBrackets(token, sources, all);
+    const published = this.#byCoverage(token, all, exact?.verdict.isAccuracyDisproved === true);
     if (exact === null || published === null) return exact ?? published;
     const { judged, verdict } = exact;
     const isUnsettled = judged.ok && judged.missing.some((missing) => missing !== 'doubts');
@@ -288,11 +289,12 @@ export class EvidencePool {
   #byCoverage(
     token: TimeStampToken,
     { coverage, lists }: Source,
+    isAccuracyJudged: boolean,
   ): (Candidate & { readonly hasStatement: boolean }) | null {
     const context = { lists, now: this.#now, verifier: this.#tokenVerifier, cluster: this.#trust.clusterId };
     const candidates = coverage.flatMap((evidence) => {
       const doubts = evidence.doubts.map((own) => this.#doubtsOf(own.device) ?? own);
-      const verdict = judgeByCoverage({ ...evidence, doubts }, token, context);
+      const verdict = judgeByCoverage({ ...evidence, doubts }, token, { ...context, isAccuracyJudged });
       if (verdict === null) return [];
       const devices = doubts.map(({ device }) => device);
       const files = () => [excerptOfEvidence(evidence, token.made)];

@@ -3,7 +3,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { DAY, HOUR } from '../../../src/time/types.js';
+import { DAY, HOUR, NS_PER_MS } from '../../../src/time/types.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { taactl } from '../../support/taactl/run.js';
@@ -105,6 +105,29 @@ test('the documents of a covered TSA take calls for each day, and a bracket says
   t.deepEqual((await check(join(folder, 'stopped'), auditor)).answers, ['no']);
   backend.doubts.file = () => Promise.reject(new RpcError('OUTCOME_UNKNOWN'));
   t.deepEqual((await check(join(folder, 'good', '0-0.txt'), auditor)).answers, ['provisional']);
+});
+
+test('for a covered TSA, exactly those stamps have a remark whose own audits disprove their accuracy', async (t) => {
+  const [log, folder] = [new LongLog(), directoryFor(t)];
+  log.registerUnit();
+  optIn(log);
+  for (const [name, offset, accuracyMs] of [
+    ['a', 280n, 10],
+    ['b', 280n, 250],
+    ['c', 280n, 400],
+    ['d', 0n, 10],
+  ] as const) {
+    log.profile = { accuracyMs };
+    log.audits(2, offset * NS_PER_MS);
+    log.stamp(join(folder, 'in'), name);
+    log.audits(2, offset * NS_PER_MS);
+  }
+  await publishedEvidence(log);
+  const { rows } = await check(join(folder, 'in'), (await log.listen(t, folder)).auditor);
+  t.deepEqual(
+    rows.map(({ reason }) => reason.split('the stated accuracy is ')[1]),
+    ['disproved', 'disproved', undefined, undefined],
+  );
 });
 
 test('hourly lists are published only with their consent, once, and when they are settled', async (t) => {

@@ -7,6 +7,7 @@ import { deriveCoverage } from '../../../src/report/coverage/derive.js';
 import { dueAt } from '../../../src/verify/coverage/statement.js';
 import { isCovered } from '../../../src/verify/documents/rows.js';
 import { kindOfEvidence } from '../../../src/verify/file-kinds.js';
+import type { JudgedMoment, TokenVerdict } from '../../../src/verify/index.js';
 import { EvidencePool } from '../../../src/verify/proof/pool.js';
 import { readTimeStampToken } from '../../../src/verify/time-stamp-token.js';
 import { S } from '../simulation/units.js';
@@ -61,8 +62,9 @@ export class CoverageComparison {
       const bracket = judge(world.cluster, files, bytes);
       const lists = files.filter((file) => kindOfEvidence(file) === 'lists');
       const token = readTimeStampToken(bytes);
-      const answer = (token && pool.judge(token, bytes, lists))?.answer ?? 'noEvidence';
-      const isSame = bracket.ok && bracket.answer === answer;
+      const verdict = token && pool.judge(token, bytes, lists);
+      const answer = verdict?.answer ?? 'noEvidence';
+      const isSame = bracket.ok && bracket.answer === answer && !omitsDisproof(verdict, bracket);
       const line = `seed ${seed}: the token made at ${formatInstant(madeAt)} gets ${answer}, and from its bracket ${summarise(bracket)}`;
       this.#tokens += 1;
       if ((isCovered(answer) || answer === 'altered') && !isSame)
@@ -73,6 +75,9 @@ export class CoverageComparison {
     }
   }
 }
+
+const omitsDisproof = (verdict: TokenVerdict | null, { disprovedAccuracy }: JudgedMoment): boolean =>
+  (disprovedAccuracy?.stated ?? 0n) > 0n && verdict?.reason.en.includes('the stated accuracy is') !== true;
 
 async function runUntilCovered(world: World): Promise<LogCopy> {
   const { time, cluster } = world;

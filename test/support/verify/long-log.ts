@@ -14,7 +14,7 @@ import { SEGMENT_LEAVES, SegmentBuilder, type Segment } from '../../../src/histo
 import { readSegmentOutline, StoredSegment } from '../../../src/history/stored-segment.js';
 import { searchRecords } from '../../../src/host/backends/history-searches.js';
 import { answerTurn } from '../../../src/host/backends/history-turn.js';
-import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { answerTimeStampRequest, type TokenProfile } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
 import { encodePem } from '../../../src/pki/pem.js';
 import { FILES_PER_TURN } from '../../../src/store/history-files/history.js';
@@ -69,16 +69,18 @@ export class LongLog extends TwoSubscribers {
     this.#gaps.push({ first, end: leaves.length, since: now, until: this.cluster.now });
   }
 
-  audits(count: number): void {
+  audits(count: number, offset = 0n): void {
     for (let i = 0; i < count; i++) {
       this.wait(MINUTE);
-      this.audit();
+      this.audit(offset);
     }
     this.wait(5n * NS_PER_S);
   }
 
+  profile: TokenProfile = {};
+
   readonly ask = (request: Uint8Array, time = this.cluster.now): Uint8Array =>
-    answerTimeStampRequest(request, this.unit, time - BigInt(this.taiMinusUtc) * NS_PER_S);
+    answerTimeStampRequest(request, this.unit, time - BigInt(this.taiMinusUtc) * NS_PER_S, this.profile);
 
   /** Writes NAME.txt and its token. @returns the token */
   stamp(folder: string, name: string, time?: bigint): Uint8Array {

@@ -7,16 +7,18 @@ import {
   EvidencePool,
   judgeMoment,
   nodeVerifier,
+  readTimeStampToken,
   verdictOfMoment,
   type Asked,
   type JudgedMoment,
   type TokenVerdict,
 } from '../../../../src/verify/index.js';
+import { verifyCoverage } from '../../../../src/auditor/coverage/verify.js';
 import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
 import { MS, S } from '../../../support/authority/cluster.js';
 import { made, thefts, unitKey } from '../../../support/verify/answer-stories.js';
-import { DAY } from '../../../support/verify/audited-device.js';
-import { publishedEvidence } from '../../../support/verify/coverage.js';
+import { AuditedDevice, DAY } from '../../../support/verify/audited-device.js';
+import { optIn, publishedEvidence } from '../../../support/verify/coverage.js';
 import {
   basisStories,
   GATE,
@@ -26,6 +28,7 @@ import {
   settledScene,
 } from '../../../support/verify/recording-stories.js';
 import { inBer } from '../../../support/verify/token-maker.js';
+import { Scene } from '../../../support/verify/token-stories.js';
 
 function judge(
   { tsa, token }: RecordingScene,
@@ -188,4 +191,29 @@ for (const [offset, accuracyMs, says] of [
     t.regex(lineOf(judged, 'accuracy'), says);
     for (const { en } of [describeMoment(judged).title, verdictOfMoment(judged).reason])
       t.is(en.includes('the stated accuracy is disproved'), says.source.includes('disproved'));
+  });
+
+for (const [version, offset, accuracyMs, remark] of [
+  [9, 280n, 100, 'disproved by an audit of that day'],
+  [9, -30n, 10, 'disproved by an audit of that day'],
+  [9, 280n, 250, 'not checked'],
+  [9, 280n, 500, undefined],
+  [9, 280n, undefined, undefined],
+  [9, 8n, 10, undefined],
+  [8, 280n, 10, 'not checked'],
+] as const)
+  test(`by a statement of version ${version}, an accuracy of ${accuracyMs} ms with an error of ${offset} ms is ${remark ?? 'not remarked on'}`, async (t) => {
+    const scene = new Scene(new AuditedDevice(version)).signWith(unitKey, {
+      accuracySeconds: undefined,
+      accuracyMs,
+    });
+    const [{ tsa }, token] = [scene, readTimeStampToken(scene.token)];
+    optIn(tsa);
+    for (const time of [-90, -30, 30, 90, 150]) scene.at(time).audit(time === 30 ? offset * MS : 0n);
+    const file = await publishedEvidence(tsa);
+    const pool = new EvidencePool(tsa.trust, nodeVerifier, taiNs(tsa.cluster.now));
+    const verdict = token && pool.judge(token, scene.token, [file]);
+    t.is(verdict?.answer, 'yes');
+    t.is(verdict?.reason.en.split('the stated accuracy is ')[1], remark);
+    for await (const { faults } of verifyCoverage(tsa.log(), tsa.trust)) t.deepEqual(faults, []);
   });

@@ -111,7 +111,7 @@ test('a statement that settles a proof keeps the finding that the accuracy is di
   for (const time of [-30, 30]) scene.at(time).audit(280n * MS);
   t.regex(
     answerOf(scene, await proofOf(scene), await publishedEvidence(scene.tsa)),
-    /^yes: .*accuracy is disproved/,
+    /^yes: .*each token was checked; the stated accuracy is disproved$/,
   );
 });
 

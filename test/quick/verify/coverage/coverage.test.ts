@@ -215,6 +215,14 @@ test('a day of coverage is recorded once, when two nodes agree, whatever a third
   t.deepEqual(await auditedDays(), [[]]);
 });
 
+test('a raise that changes the form of statements lets the nodes derive an unconfirmed day anew', async (t) => {
+  const { tsa, propose, statements } = await dueStory();
+  propose('n1', statements);
+  tsa.raiseVersion(9);
+  t.deepEqual(tsa.cluster.authority.dueCoverage()?.derivations, []);
+  t.notDeepEqual(await dueStatements(tsa), statements);
+});
+
 test('an auditor finds a coverage statement that two nodes have forged', async (t) => {
   const { tsa, propose, auditedDays, statements } = await dueStory();
   for (const node of ['n1', 'n2']) propose(node, forged(statements));
