@@ -64,6 +64,10 @@ export function hexOf(bytes: Uint8Array): string {
   return text;
 }
 
+/** The inverse of `hexOf`. It does not check the text. */
+export const fromHex = (text: string): Uint8Array =>
+  Uint8Array.from(text.match(/../g) ?? [], (byte) => parseInt(byte, 16));
+
 const SLOT_BITS = 13;
 /** Short texts that were decoded last, in the slot of their hash. Keys and names recur in every record. */
 const recentTexts = new Array<string>(1 << SLOT_BITS).fill('');

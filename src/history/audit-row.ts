@@ -4,7 +4,7 @@
  */
 
 import { durNs, taiNs, type DurNs, type TaiInterval, type TaiNs } from '../time/types.js';
-import { hexOf } from '../base/bytes.js';
+import { fromHex, hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { CborError, type CborMap } from '../base/cbor.js';
 import { asOneOf } from '../base/cbor-reader.js';
@@ -189,7 +189,6 @@ export function doubtsOfAudit(
   if (end?.kind !== 'certified' || found === null || doubts.length === 0) return [];
   // A node with an older program states no key, but an audit by token never has a lease.
   const byToken = unitKey !== '' || lease === 0n;
-  const unit =
-    unitKey === '' ? undefined : Uint8Array.from(unitKey.match(/../g) ?? [], (byte) => parseInt(byte, 16));
+  const unit = unitKey === '' ? undefined : fromHex(unitKey);
   return doubtsAbout(doubts, { device, certificates: [{ node, measured: found, byToken, unitKey: unit }] });
 }

@@ -10,7 +10,7 @@
 import { createHash } from 'node:crypto';
 import { open, readdir, rename, stat, statfs, unlink, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hexOf } from '../base/bytes.js';
+import { fromHex, hexOf } from '../base/bytes.js';
 import { codeOf } from '../base/thrown.js';
 import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
 import { deliver } from './promisify.js';
@@ -261,8 +261,6 @@ export class DocumentFiles {
 
 const invalidDocument = (hash: Uint8Array, why: string): StoreError =>
   new StoreError('DOCUMENT_DAMAGED', `the document ${hexOf(hash)} was not taken: ${why}`, 'Send it again');
-
-const fromHex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));
 
 function ignoreAbsent(error: unknown): undefined {
   if (codeOf(error) !== 'ENOENT') throw error;

@@ -3,7 +3,7 @@
  * verified as if it were given alone. It has no place for a genesis, because evidence must not choose whom its reader trusts.
  */
 
-import { hexOf } from '../../base/bytes.js';
+import { fromHex, hexOf } from '../../base/bytes.js';
 import { encode } from '../../base/cbor.js';
 import { asBytes, asUint, decodeMap } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
@@ -23,10 +23,16 @@ export interface ProofFile {
   readonly stamps: ReadonlyMap<string, readonly Uint8Array[]>;
 }
 
-/** Writes the evidence of a document's tokens into one proof file. A file that several tokens need is stored once. */
+/**
+ * Writes the evidence of a document's tokens into one proof file. A file that several tokens need is stored once.
+ * @param earlier the proof file that this one replaces; its evidence about other tokens is kept @throws CborError if that is no proof file
+ */
 export function encodeProofFile(
   stamps: readonly { readonly token: TimeStampToken; readonly files: readonly Uint8Array[] }[],
+  earlier?: Uint8Array,
 ): Uint8Array {
+  const byToken = new Map(earlier && decodeProofFile(earlier).stamps);
+  for (const stamp of stamps) byToken.set(hexOf(tokenHash(stamp.token)), stamp.files);
   const files: Uint8Array[] = [];
   const positions = new Map<string, number>();
   const positionOf = (file: Uint8Array): number => {
@@ -35,9 +41,9 @@ export function encodeProofFile(
     positions.set(digest, position);
     return position;
   };
-  const index = stamps.map((stamp) => ({
-    token: tokenHash(stamp.token),
-    files: [...new Set(stamp.files.map(positionOf))],
+  const index = [...byToken].map(([token, own]) => ({
+    token: fromHex(token),
+    files: [...new Set(own.map(positionOf))],
   }));
   return encode({ v: 1, type: 'proof', files, stamps: index });
 }

@@ -1,6 +1,6 @@
 /** `taactl check --save-proof`: writes the evidence of each document into one file beside it. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { freeTextIn } from '../../../../src/auditor/evidence/free-text.js';
 import { messageOf } from '../../../../src/base/thrown.js';
@@ -11,7 +11,7 @@ import type { CheckedDocument } from '../../../../src/verify/documents/check.js'
 import type { Folder } from '../../../../src/verify/documents/folder.js';
 import { addTo, PROOF_EXTENSION } from '../../../../src/verify/documents/names.js';
 import type { FoundStamp } from '../../../../src/verify/documents/stamp.js';
-import { encodeProofFile } from '../../../../src/verify/proof/file.js';
+import { decodeProofFile, encodeProofFile } from '../../../../src/verify/proof/file.js';
 import type { Evidence, ProofSource } from './evidence.js';
 
 const READABLE_FOR_ALL = 0o644;
@@ -92,10 +92,13 @@ async function saveProof(
       bilingual('there is no evidence for its stamps', 'タイムスタンプについての証拠がありません'),
     );
   // What is said about the file must hold for somebody who has nothing else.
-  const [proof, pool] = [encodeProofFile(proven), newPool()];
-  const added = pool.add(proof);
-  if (!added.ok) return failed(untranslated(added.message));
+  const pool = newPool();
+  let proof: Uint8Array;
   try {
+    // This run may have seen only some stamps of the earlier proof, such as those of one period in a ZIP file.
+    proof = encodeProofFile(proven, existsSync(file) ? readFileSync(file) : undefined);
+    const added = pool.add(proof);
+    if (!added.ok) return failed(untranslated(added.message));
     await writeFileAtomically(file, proof, READABLE_FOR_ALL);
   } catch (error) {
     return failed(untranslated(messageOf(error)));
@@ -109,6 +112,12 @@ async function saveProof(
       ['yes', 'yesWithoutInterlock', 'no'].includes(verdict?.answer ?? ''),
     ),
     saveAgainAt: dates.length === 0 ? null : dates.reduce((a, b) => (a > b ? a : b)),
-    freeText: [...new Set(proven.flatMap(({ files }) => files.flatMap(freeTextIn)).map(({ text }) => text))],
+    freeText: [
+      ...new Set(
+        decodeProofFile(proof)
+          .files.flatMap(freeTextIn)
+          .map(({ text }) => text),
+      ),
+    ],
   };
 }
