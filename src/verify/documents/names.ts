@@ -7,7 +7,8 @@ export const mayBeStampName = (name: string): boolean =>
   isTokenName(name) || isCadesName(name) || /\.(ts|der)$/i.test(name);
 
 export const PROOF_EXTENSION = '.proof';
-export const isEvidenceName = (name: string): boolean => /\.(proof|evidence|tokens)$/i.test(name);
+export const isEvidenceName = (name: string): boolean =>
+  /\.(proof|evidence|tokens)$/i.test(name) && !LITTER.test(baseName(name));
 
 const LITTER =
   /^((eh)?thumbs\.db|desktop\.ini|\.ds_store|\.localized|\.directory|icon\r|\._.*|~\$.*|\.~lock\..*#|.*:zone\.identifier)$/i;

@@ -77,6 +77,14 @@ const unreadable: EvidenceFileRefusal = {
     'this is not an evidence file, a proof file or a list file, or it is incomplete or of a newer version',
 };
 
+/** Names what a failed download leaves. */
+function refusalOfForeign(file: Uint8Array): EvidenceFileRefusal {
+  if (file.length === 0) return { ...unreadable, message: 'the file is empty; get it again' };
+  return /^\s*<(!doctype )?html/i.test(new TextDecoder().decode(file.subarray(0, 64)))
+    ? { ...unreadable, message: 'this is not an evidence file but a web page; download the file itself' }
+    : unreadable;
+}
+
 const notProven = ({ message }: { readonly message: string }): EvidenceFileRefusal => ({
   ok: false,
   code: 'EVIDENCE_NOT_PROVEN',
@@ -113,7 +121,7 @@ export class EvidencePool {
   /** Adds a proof file, an evidence file, a list file or a doubts file. */
   add(file: Uint8Array): AddedEvidence | EvidenceFileRefusal {
     const kind = kindOfEvidence(file);
-    if (kind === null) return unreadable;
+    if (kind === null) return refusalOfForeign(file);
     if (kind === 'proof') return this.#addProof(file);
     const source = this.#open([file]);
     if (!source.ok) return source;

@@ -49,7 +49,13 @@ test('check finds the hourly list beside the evidence file, and never takes a mi
   );
   await expect([forged, '--evidence', evidence], 6, /Matches its stamp.* Not shown .*not on record/);
   writeFileSync(list, '<html>Not found</html>');
-  await expect([genuine, '--evidence', evidence], 6, /list not given.*\.tokens was not used as evidence/s);
+  await expect(
+    [genuine, '--evidence', evidence],
+    6,
+    /list not given.*\.tokens was not used as evidence.*web page/s,
+  );
+  writeFileSync(list, '');
+  await expect([genuine, '--evidence', evidence], 6, /list not given.*is empty/s);
   rmSync(list);
   await expect(
     [forged, '--evidence', evidence],
@@ -69,6 +75,12 @@ test('a saved proof is enough offline, but only under the genesis that the user 
     '--genesis',
     fixture('formats/coverage/genesis.cbor'),
   ]);
+});
+
+test('the file that macOS puts beside a proof is skipped, and not taken for damaged evidence', async (t) => {
+  const { expect, genuine, evidence } = await setUp(t);
+  writeFileSync(join(dirname(genuine), '._genuine.pdf.proof'), Uint8Array.of(0, 5, 22, 7));
+  await expect([dirname(genuine), '--evidence', evidence], 0, /^(?!.*Warning).*Skipped 1 file/s);
 });
 
 test('a doubt in newer evidence counts against a saved proof', async (t) => {
@@ -127,6 +139,25 @@ test('the documents in a ZIP file get one proof beside it, which also counts ins
   writeFileSync(zip, zipOf([entry, ['b.proof', readFileSync(`${zip}.proof`)]]));
   rmSync(`${zip}.proof`);
   await expect([zip], 0, ON_RECORD);
+});
+
+test('saving the proof of a ZIP file again keeps the evidence of the documents that this run passes over', async (t) => {
+  const { expect, genuine, forged, saving } = await setUp(t);
+  const [zip, original] = [join(dirname(genuine), 'x.zip'), readFileSync(genuine)];
+  const pack = (first: Uint8Array): void =>
+    writeFileSync(
+      zip,
+      zipOf([
+        ['a.pdf', first],
+        ['b.pdf', readFileSync(forged)],
+      ]),
+    );
+  pack(original);
+  await expect([zip, ...saving], 6, /^Saved /m);
+  pack(replaced(original, '10000 yen', '90000 yen'));
+  await expect([zip, ...saving], 4, /^Saved /m);
+  pack(original);
+  await expect([zip], 6, ON_RECORD);
 });
 
 test('verify.html answers for a token from its proof file, and asks for what is missing', async (t) => {
