@@ -39,5 +39,8 @@ taad_overwrite: false
 # Whether the role makes a first backup into /var/backups/taad, and enables the daily one.
 taad_backup: true
 
-# How long the role waits for a node's /readyz before it gives up.
+# How long the role waits for a node's /readyz, for the leader's consent to a stop, or for an index that does not grow.
 taad_ready_seconds: 600
+
+# Set this for one run, to stop nodes without asking the leader or the other sites. A cluster of fewer than three sites needs it.
+taad_accept_outage: false

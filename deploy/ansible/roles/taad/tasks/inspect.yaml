@@ -14,6 +14,7 @@
       "is_enrolled": $(holds ls /etc/taad/genesis /etc/taad/taad.yaml),
       "is_enabled": $(holds systemctl is-enabled taad),
       "is_running": $(holds systemctl is-active taad),
+      "loopback": "$(getent ahosts {{ taad_address | quote }} | grep -Eo -m 1 '^(127\.[0-9.]+|::1\b)')",
       "has_chrony": $(holds command -v chronyd),
       "has_leap_zone": $(holds test -e /usr/share/zoneinfo/right/UTC),
       "configuration": "$(encode /etc/taad/taad.yaml)",

@@ -1,7 +1,18 @@
-# The node that is being replaced is usually broken, so only the others need to be ready.
-- ansible.builtin.include_tasks: wait.yaml
-  vars: { taad_awaited: '{{ groups["taa_sites"] | difference([inventory_hostname]) }}' }
-  when: taad_state.is_running
+- name: Make sure that the service can do without the node that is being replaced
+  when: taad_state.is_running and taad_asks_leader
+  block:
+    - name: Note that this node is about to stop
+      ansible.builtin.set_fact: { taad_is_retiring: true }
+
+    # This play runs at all sites at once, and the leader's answer holds for one stop.
+    - name: Check that no other node is about to stop
+      ansible.builtin.assert:
+        that: groups['taa_sites'] | map('extract', hostvars) | selectattr('taad_is_retiring', 'defined') | list | length == 1
+        fail_msg: The inventory replaces several running nodes. Replace one at a time.
+        quiet: true
+
+    - ansible.builtin.include_tasks: before-stop.yaml
+      vars: { taad_broken: ['{{ inventory_hostname }}'] }
 
 - name: Stop the node that is being replaced, and its backups
   ansible.builtin.systemd: { name: '{{ item }}', state: stopped, enabled: false }

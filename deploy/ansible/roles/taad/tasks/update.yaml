@@ -16,11 +16,8 @@
         - name: Remove the file that was tried
           ansible.builtin.file: { path: /etc/taad/new.yaml, state: absent }
 
-    # Twice, because the first site may have failed during a long wait for the last.
-    - ansible.builtin.include_tasks: wait.yaml
-      vars: { taad_awaited: '{{ groups["taa_sites"] }}' }
-      loop: [first, second]
-      loop_control: { loop_var: taad_round }
+    - ansible.builtin.include_tasks: before-stop.yaml
+      when: taad_asks_leader
 
     - name: Stop the node
       ansible.builtin.systemd: { name: taad, state: stopped }

@@ -1,12 +1,28 @@
-# Waits until /readyz says ok at the sites in taad_awaited.
-- name: Wait until these sites are ready
-  ansible.builtin.shell: |
-    end=$(($(date +%s) + {{ taad_ready_seconds | int }}))
-    until answer=$({{ taad_as_node | join(' ') }} taad ready --config /etc/taad/taad.yaml 2>&1); do
-      [ "$(date +%s)" -lt "$end" ] || { echo "{{ item }} is not ready: $answer" >&2; exit 1; }
-      sleep 2
-    done
-  args: { chdir: / }
+# Waits until the nodes of the hosts in taad_awaited are ready and have their indexes. files/wait.py explains its flags.
+
+- name: Read where these nodes answer
+  ansible.builtin.slurp: { src: /etc/taad/taad.yaml }
   delegate_to: '{{ item }}'
   loop: '{{ taad_awaited }}'
+  register: taad_configurations
+  when: not ansible_check_mode
+
+- name: Wait until these sites are ready, and for as long as an index grows
+  ansible.builtin.command:
+    argv: >-
+      {{ ['python3', '-', item, taad_listeners.metrics | mandatory(item ~ ' needs listen.metrics in its taad.yaml'),
+          '--seconds=' ~ taad_ready_seconds]
+         + (['--stopping=' ~ taad_stopping] if taad_stopping is defined else [])
+         + (['--may-be-broken'] if item in taad_broken | default([]) else []) }}
+    stdin: '{{ lookup("ansible.builtin.file", "wait.py") }}'
+    chdir: /
+  vars:
+    taad_listeners: '{{ (taad_configurations.results[taad_awaited.index(item)].content | b64decode | from_yaml).listen }}'
+  delegate_to: '{{ item }}'
+  loop: '{{ taad_awaited }}'
+  register: taad_waited
+  until: taad_waited.rc | default(0) != 75
+  retries: 10000
+  delay: 1
   changed_when: false
+  when: not ansible_check_mode

@@ -39,3 +39,7 @@ taad_chrony_differs: >-
      != lookup('ansible.builtin.template', 'chrony.conf.j2').splitlines() | select('match', '\s*\w') | list }}
 
 taad_package_differs: '{{ taad_state.installed != taad_state.wanted }}'
+
+taad_asks_leader: '{{ not (taad_accept_outage | bool or ansible_check_mode) }}'
+# What the nodes said when wait.yaml last asked them.
+taad_reports: '{{ taad_waited.results | map(attribute="stdout") | map("from_json") | list }}'

@@ -1,0 +1,102 @@
+"""Waits until the node at this site is ready and has its index, and prints what the node says about itself as JSON.
+
+It reads only /readyz and /metrics, so it needs no key, and works with the release that is about to be replaced.
+"""
+
+import argparse
+import http.client
+import json
+import os
+import re
+import sys
+import time
+from typing import NamedTuple, Optional
+
+PAUSE_SECONDS = 1
+REQUEST_SECONDS = 5
+
+
+class Node(NamedTuple):
+    readiness: str
+    site: str = ""
+    term: int = 0
+    is_leader: bool = False
+    critical_sites: tuple = ()
+    unindexed_records: int = 0
+
+
+def get(address: str, path: str) -> str:
+    connection = http.client.HTTPConnection(address, timeout=REQUEST_SECONDS)
+    try:
+        connection.request("GET", path)
+        return connection.getresponse().read().decode(errors="replace").strip()
+    finally:
+        connection.close()
+
+
+def read_node(address: str) -> Node:
+    try:
+        readiness, metrics = get(address, "/readyz"), get(address, "/metrics")
+    except (OSError, http.client.HTTPException) as error:
+        return Node(f"the node does not answer at {address} ({error})")
+
+    def labels(metric: str, label: str) -> tuple:
+        return tuple(re.findall(rf'^{metric}{{.*\b{label}="([^"]*)".*}} 1$', metrics, re.M))
+
+    def number(metric: str) -> int:
+        return sum(map(int, re.findall(rf"^{metric} (\d+)$", metrics, re.M)))
+
+    sites = labels("taa_node_info", "site")
+    if not sites:
+        return Node(f"{address} serves no metrics of a node" if readiness == "ok" else readiness)
+    return Node(
+        readiness,
+        site=sites[0],
+        term=number("taa_raft_term"),
+        is_leader="leader" in labels("taa_raft_role", "role"),
+        critical_sites=labels("taa_raft_critical_site", "site"),
+        unindexed_records=number("taa_storage_unindexed_records"),
+    )
+
+
+def reason_to_wait(node: Node, options: argparse.Namespace) -> Optional[str]:
+    if node.is_leader and options.stopping in node.critical_sites:
+        return (
+            f"leads, and says that the loss of {options.stopping} would stop the service. "
+            "Repair what taactl doctor names, or accept the outage with -e taad_accept_outage=true"
+        )
+    if options.may_be_broken:
+        return None
+    if node.readiness != "ok":
+        return f"is not ready: {node.readiness}"
+    if node.unindexed_records > 0:
+        return f"has {node.unindexed_records} records left to index, and makes no progress. taactl status may say why"
+    return None
+
+
+def wait(options: argparse.Namespace) -> None:
+    started_at = progressed_at = time.monotonic()
+    node = read_node(options.address)
+    has_waited = False
+    while (reason := reason_to_wait(node, options)) is not None:
+        if time.monotonic() - progressed_at >= options.seconds:
+            sys.exit(f"{options.name} {reason}")
+        time.sleep(PAUSE_SECONDS)
+        earlier, node, has_waited = node, read_node(options.address), True
+        if 0 < node.unindexed_records < earlier.unindexed_records:
+            progressed_at = time.monotonic()
+            # An index can take a day, and an idle SSH connection would not last that long. The caller starts this program again.
+            if progressed_at - started_at >= options.attempt_seconds:
+                print(f"{options.name} has {node.unindexed_records} records left to index", file=sys.stderr)
+                sys.exit(os.EX_TEMPFAIL)
+    print(json.dumps({"site": node.site, "term": node.term, "is_leader": node.is_leader, "has_waited": has_waited}))
+
+
+parser = argparse.ArgumentParser(description=__doc__)
+parser.add_argument("name", help="what messages call this node")
+parser.add_argument("address", help="its listen.metrics")
+parser.add_argument("--seconds", type=float, required=True, help="how long to wait without progress")
+parser.add_argument("--attempt-seconds", type=float, default=120, help="when to exit with 75 while the index grows")
+parser.add_argument("--stopping", help="if the node leads, also wait until the service can do without this site")
+parser.add_argument("--may-be-broken", action="store_true", help="wait for neither readiness nor the index")
+wait(parser.parse_args())

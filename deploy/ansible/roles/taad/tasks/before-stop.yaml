@@ -1,0 +1,12 @@
+# Fails unless the service can do without this site. The hosts in taad_broken need not be ready.
+
+- ansible.builtin.import_tasks: wait.yaml
+  vars: { taad_awaited: ['{{ inventory_hostname }}'] }
+
+# The leader would never call a site critical whose name is only in the inventory.
+- name: Take the name of the site from its node
+  ansible.builtin.set_fact:
+    taad_member_site: '{{ taad_reports[0].site or taad_site }}'
+    taad_rounds: 0
+
+- ansible.builtin.include_tasks: ask-leader.yaml

@@ -1,0 +1,70 @@
+/** The program with which the Ansible role waits for a node, against a server that renders a node's metrics in a given order. */
+
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import test from 'ava';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { Metrics, type MetricsSnapshot } from '../../../src/host/metrics/index.js';
+import { attempt, type Result } from '../../sites/support/shell.js';
+import { snapshot } from '../../support/rpc/metrics-snapshot.js';
+import { needs } from '../../support/needs.js';
+import { hasPython } from '../../support/verify/second-verifier.js';
+
+const program = join(findPackageRoot(), 'deploy/ansible/roles/taad/files/wait.py');
+const scene = hasPython ? test : needs('python3', test.skip);
+const metrics = new Metrics();
+
+type State = Partial<MetricsSnapshot>;
+
+/** Each reading gets the next state, and the last one stays. */
+async function wait(states: readonly State[], ...flags: readonly string[]): Promise<Result> {
+  const remaining = states.map((state) => ({ ...snapshot, impairments: [], unindexedRecords: 0, ...state }));
+  const server = createServer(({ url }, response) => {
+    const [state = snapshot] = remaining;
+    if (url === '/readyz') return void response.end(state.impairments[0] ?? 'ok');
+    if (remaining.length > 1) remaining.shift();
+    void metrics.render(state).then((text) => response.end(text));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  return attempt(['python3', program, 'tokyo', `127.0.0.1:${port}`, ...flags]).finally(() => server.close());
+}
+
+const indexing = (...counts: readonly number[]): readonly State[] =>
+  counts.map((unindexedRecords) => ({ unindexedRecords }));
+const withoutOsaka = (role: 'leader' | 'follower'): State => ({
+  raft: { ...snapshot.raft, role },
+  criticalSites: ['osaka'],
+});
+
+scene(
+  'the role waits beyond its limit for an index that grows, but not for one that stands still',
+  async (t) => {
+    t.regex((await wait(indexing(9e6, 8e6, 0), '--seconds=1')).stdout, /"has_waited": true/);
+    t.like(await wait(indexing(9e6, 8e6), '--seconds=60', '--attempt-seconds=0'), { code: 75 });
+    const stalled = await wait(indexing(9e6), '--seconds=1');
+    t.is(stalled.code, 1);
+    t.regex(stalled.output, /9000000 records left to index, and makes no progress/);
+  },
+);
+
+scene('the role takes only a leader’s word on whether a site is critical', async (t) => {
+  const ask = (role: 'leader' | 'follower', site: string): Promise<Result> =>
+    wait([withoutOsaka(role)], '--seconds=0', `--stopping=${site}`);
+  t.regex((await ask('leader', 'osaka')).output, /the loss of osaka would stop the service/);
+  t.deepEqual(JSON.parse((await ask('leader', 'tokyo')).stdout), {
+    site: snapshot.site,
+    term: snapshot.raft.term,
+    is_leader: true,
+    has_waited: false,
+  });
+  t.regex((await ask('follower', 'osaka')).stdout, /"is_leader": false/);
+});
+
+scene('only a node that is being replaced need not be ready', async (t) => {
+  const stalled = [{ impairments: ['DISK_STALLED'] }];
+  t.like(await wait(stalled, '--seconds=0'), { code: 1, output: 'tokyo is not ready: DISK_STALLED\n' });
+  t.like(await wait(stalled, '--seconds=0', '--may-be-broken'), { code: 0 });
+});
