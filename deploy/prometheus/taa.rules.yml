@@ -7,9 +7,13 @@
 #         - { targets: ['192.0.2.1:7404'], labels: { instance: tokyo } }
 #         - { targets: ['198.51.100.1:7404'], labels: { instance: osaka } }
 #         - { targets: ['203.0.113.1:7404'], labels: { instance: fukuoka } }
+#     - job_name: coverage-taa # "coverage-" and the cluster's job; needed once a TSA has public evidence
+#       scheme: https
+#       metrics_path: /evidence/metrics.txt # where the web server has the files of taactl coverage publish
+#       static_configs: [{ targets: [www.example.jp] }]
 #
-# The targets are "listen.metrics" of each node (taad.yaml), which must be an address that Prometheus reaches. Severity "critical" wakes
-# somebody up; "warning" can wait for the morning. After a change: promtool test rules taa.test.yml
+# A cluster's targets are "listen.metrics" of each node (taad.yaml), which must be an address that Prometheus reaches.
+# Severity "critical" wakes somebody up; "warning" can wait for the morning. After a change: promtool test rules taa.test.yml
 groups:
   - name: taa
     rules:
@@ -283,4 +287,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The last {{ $labels.kind }} backup of {{ $labels.instance }} is more than two days old. Check taad-backup.timer there.'
+          runbook: docs/guides/troubleshooting.md#alarms
+
+      # The timer runs every four hours, so one run may fail. A publication that nobody watches counts as out of date.
+      - alert: TaaPublicEvidenceStale
+        expr: >-
+          max by (job) (taa_audit_public_devices) > 0 unless on (job) label_replace(
+            time() - taa_coverage_published_timestamp_seconds < 8 * 3600 and taa_coverage_overdue_devices == 0,
+            "job", "$1", "job", "coverage-(.+)")
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'The public evidence is out of date, or the job coverage-{{ $labels.job }} does not fetch its metrics.txt. Check taa-coverage.service and the web server.'
           runbook: docs/guides/troubleshooting.md#alarms

@@ -116,7 +116,12 @@ tests:
           series: 'taa_storage_data_directory_size_bytes{job="taa",instance="fukuoka"}',
           values: '200000000000x120',
         }
+      - { series: 'taa_audit_public_devices{job="taa"}', values: '1x120' }
+      - { series: 'taa_coverage_published_timestamp_seconds{job="coverage-taa"}', values: '0x120' }
+      - { series: 'taa_coverage_overdue_devices{job="coverage-taa"}', values: '0x120' }
+      - { series: 'taa_audit_public_devices{job="taa-private"}', values: '0x120' }
     alert_rule_test:
+      - { eval_time: 2h, alertname: TaaPublicEvidenceStale, exp_alerts: [] }
       - { alertname: TaaNotWatched, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeDown, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoLeader, eval_time: 2h, exp_alerts: [] }
@@ -670,4 +675,37 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: osaka, kind: local }
             exp_annotations:
               summary: The last local backup of osaka is more than two days old. Check taad-backup.timer there.
+              runbook: docs/guides/troubleshooting.md#alarms
+
+  - name: public evidence that is old, lacks a day, or is not watched
+    interval: 5m
+    input_series:
+      - { series: 'taa_audit_public_devices{job="taa"}', values: '1x120' }
+      - { series: 'taa_coverage_published_timestamp_seconds{job="coverage-taa"}', values: '0+300x120' }
+      - { series: 'taa_coverage_overdue_devices{job="coverage-taa"}', values: '0x120' }
+      - { series: 'taa_audit_public_devices{job="taa-old"}', values: '1x120' }
+      - { series: 'taa_coverage_published_timestamp_seconds{job="coverage-taa-old"}', values: '0x120' }
+      - { series: 'taa_coverage_overdue_devices{job="coverage-taa-old"}', values: '0x120' }
+      - { series: 'taa_audit_public_devices{job="taa-overdue"}', values: '1x120' }
+      - {
+          series: 'taa_coverage_published_timestamp_seconds{job="coverage-taa-overdue"}',
+          values: '0+300x120',
+        }
+      - { series: 'taa_coverage_overdue_devices{job="coverage-taa-overdue"}', values: '1x120' }
+      - { series: 'taa_audit_public_devices{job="taa-unwatched"}', values: '1x120' }
+    alert_rule_test:
+      - eval_time: 9h5m
+        alertname: TaaPublicEvidenceStale
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa-old }
+            exp_annotations:
+              summary: The public evidence is out of date, or the job coverage-taa-old does not fetch its metrics.txt. Check taa-coverage.service and the web server.
+              runbook: docs/guides/troubleshooting.md#alarms
+          - exp_labels: { severity: warning, job: taa-overdue }
+            exp_annotations:
+              summary: The public evidence is out of date, or the job coverage-taa-overdue does not fetch its metrics.txt. Check taa-coverage.service and the web server.
+              runbook: docs/guides/troubleshooting.md#alarms
+          - exp_labels: { severity: warning, job: taa-unwatched }
+            exp_annotations:
+              summary: The public evidence is out of date, or the job coverage-taa-unwatched does not fetch its metrics.txt. Check taa-coverage.service and the web server.
               runbook: docs/guides/troubleshooting.md#alarms

@@ -236,6 +236,8 @@ export interface Authority {
   reports(): ReportsState;
   /** Empty before version 7. */
   doubts(): DoubtState;
+  /** How many devices have opted in to coverage statements. */
+  publicDeviceCount(): number;
   /** The coverage statements that nodes should derive now, if any. */
   dueCoverage(): DueCoverage | null;
   /** By node. */

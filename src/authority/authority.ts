@@ -365,6 +365,10 @@ class StateMachine implements Authority {
     return this.#state.doubts;
   }
 
+  publicDeviceCount(): number {
+    return this.#state.coverage?.devices.length ?? 0;
+  }
+
   dueCoverage(): DueCoverage | null {
     return dueCoverage(this.#state);
   }

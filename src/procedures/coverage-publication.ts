@@ -43,6 +43,16 @@ export interface PublishedCoverage extends PublishedLists {
   readonly isOverdue: boolean;
 }
 
+/** Prometheus fetches this text from the web server, so it sees the age of what the public gets. */
+export const publicationMetrics = (published: readonly PublishedCoverage[], nowMs: number): string =>
+  [
+    '# TYPE taa_coverage_published_timestamp_seconds gauge',
+    `taa_coverage_published_timestamp_seconds ${Math.floor(nowMs / 1000)}`,
+    '# TYPE taa_coverage_overdue_devices gauge',
+    `taa_coverage_overdue_devices ${published.filter(({ isOverdue }) => isOverdue).length}`,
+    '',
+  ].join('\n');
+
 /** Each file is verified first and replaced atomically, so a failure leaves the earlier one. @throws RpcError; ProofError */
 export async function publishCoverage(
   connection: Connection,
@@ -85,5 +95,13 @@ export async function publishCoverage(
       isOverdue: verified.doubts.some(({ asOf }) => asOf > dueAt(nextDay) + OVERDUE_AFTER),
     });
   }
+  const metricsFile = join(directory, 'metrics.txt');
+  if (published.length === 0) await rm(metricsFile, { force: true });
+  else
+    await writeFileAtomically(
+      metricsFile,
+      bytesOf(publicationMetrics(published, Date.now())),
+      READABLE_FOR_ALL,
+    );
   return published;
 }

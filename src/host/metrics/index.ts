@@ -54,6 +54,7 @@ export interface MetricsSnapshot {
   /** Audits whose next step this node has to make. */
   readonly pending: number;
   readonly devices: DeviceCounts;
+  readonly publicDevices: number;
   readonly waitingOrders: number;
   /** Age of the oldest notice that is still queued for a contact; 0 if there is none. */
   readonly oldestWaitingNoticeNs: bigint;
@@ -79,6 +80,7 @@ export const coreSnapshot = (core: NodeCore) => ({
   logSize: core.ledger.size,
   publishedSize: core.publication.publishedSize,
   pending: core.authority.pending(core.options.node).length,
+  publicDevices: core.authority.publicDeviceCount(),
   waitingOrders: core.authority.waitingOrders().length,
   tokenKeys: core.signer.status(),
   outcomes: core.outcomeCounts,
@@ -226,6 +228,10 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     'TSAs by state: certified (a current certificate), expired, failed (a wrong clock or signer), stopped, or new (never audited).',
     ({ devices }) => Object.entries(devices.states).map(([state, count]) => [{ state }, count] as const),
     ['state'],
+  ],
+  taa_audit_public_devices: [
+    'TSAs that have opted in to public evidence, which taactl coverage publish must keep up to date.',
+    ({ publicDevices }) => publicDevices,
   ],
   taa_audit_oldest_certificate_age_seconds: [
     'Age of the oldest certificate whose lease runs.',

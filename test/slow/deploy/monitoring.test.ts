@@ -7,6 +7,7 @@ import test, { type ExecutionContext } from 'ava';
 import { parse } from 'yaml';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { Metrics } from '../../../src/host/metrics/index.js';
+import { publicationMetrics } from '../../../src/procedures/coverage-publication.js';
 import { snapshot } from '../../support/rpc/metrics-snapshot.js';
 
 const root = findPackageRoot();
@@ -55,9 +56,8 @@ const named = (expr: string): readonly (readonly [name: string, labels: readonly
 
 async function checkNames(t: ExecutionContext, exprs: readonly string[]): Promise<void> {
   const metrics = new Metrics();
-  const served = new Set(
-    [...(await metrics.render(snapshot)).matchAll(/^# TYPE (\S+)/gm)].map(([, name]) => name),
-  );
+  const text = (await metrics.render(snapshot)) + publicationMetrics([], 0);
+  const served = new Set([...text.matchAll(/^# TYPE (\S+)/gm)].map(([, name]) => name));
   const labelsOf = new Map(metrics.list().map(({ name, labels }) => [name, labels]));
   const names = exprs.flatMap(named);
   t.true(names.length >= exprs.length / 2);

@@ -66,6 +66,8 @@ test.serial(
       lab.cluster.files.genesisFile,
     ]);
     t.regex(checked.out, /on record since[^]*1 Yes/, checked.err);
+    t.regex(readFileSync(join(site, 'metrics.txt'), 'utf8'), /_seconds \d{10}\n.*\n\w+_overdue_devices 0\n$/);
+    rmSync(join(site, 'metrics.txt'));
     const foreign = await taactl([
       'coverage',
       'publish',
@@ -76,8 +78,23 @@ test.serial(
       ...connection(lab.cluster.files.administrator, lab.cluster.ports),
     ]);
     t.regex(foreign.err, /does not verify with this genesis/);
+    t.false(readdirSync(site).includes('metrics.txt'));
   },
 );
+
+test.serial('a publisher that is not registered is told that its certificate is not renewed', async (t) => {
+  const { files, ports } = lab.cluster;
+  const publish = ['coverage', 'publish', '--out', site];
+  const { code, err } = await taactl([
+    ...publish,
+    '--genesis',
+    files.genesisFile,
+    ...connection(files.enrol('auditor', 'publisher'), ports),
+  ]);
+  t.is(code, 0);
+  t.regex(err, /publisher is not registered/);
+  t.notRegex((await run(...publish)).err, /is not registered/);
+});
 
 test.serial(
   'the page of the laboratory compares revisions, and finds the record of its sample',

@@ -43,6 +43,7 @@ export const snapshot: MetricsSnapshot = {
     { kind: 'offsite', until: null, ageSeconds: null, failure: 'OFFSITE_FAILED' },
   ],
   unindexedRecords: 70_000,
+  publicDevices: 2,
   voters: 3,
   oldestWaitingNoticeNs: 90n * NS_PER_S,
   criticalSites: ['osaka'],

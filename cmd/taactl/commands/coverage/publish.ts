@@ -25,8 +25,19 @@ export const publishCommand = command(
     const path = requireSetting(resolveFlags(flags, session), 'genesis', 'it is built into the pages');
     const { genesis } = readGenesisFile(path);
     const site = { directory: flags.out, genesis, genesisFile: readFileOf('--genesis', path) };
-    const published = await withConnection(flags, session, ({ connection }) =>
-      publishCoverage(connection, site),
+    const warn = warnerOf(session);
+    const published = await withConnection(
+      flags,
+      session,
+      async ({ connection, credentials: { identity } }) => {
+        // Reading needs no registration, so a timer would work until the day on which its certificate ends.
+        const { people } = (await connection.call('ListPeople', {})).value;
+        if (!people.some(({ name, role }) => name === identity.name && role === identity.role))
+          warn(
+            `${identity.name} is not registered, so its certificate is neither listed by taactl expiry nor renewed; have it registered with taactl person register`,
+          );
+        return publishCoverage(connection, site);
+      },
     );
     print(session, flags, { published: published.map((one) => ({ ...one })) }, () =>
       published.length === 0
@@ -41,7 +52,6 @@ export const publishCommand = command(
             published,
           ),
     );
-    const warn = warnerOf(session);
     for (const { name, lastDay, isLastDayEmpty, isOverdue, oversizedLists } of published) {
       for (const file of oversizedLists)
         warn(
