@@ -4,22 +4,27 @@ import test from 'ava';
 import { parse } from 'yaml';
 import { until } from '../support/cluster/until.js';
 import {
+  CHRONY_SOURCE,
   changesOf,
   leader,
+  othersThan,
   outputOf,
   playbook,
   readyz,
+  separateFollowers,
   startTimes,
   untilCertified,
   untilOutput,
   untilReady,
 } from './support/cluster.js';
+import { installPublisher, renewCertificates } from './support/publisher.js';
 import { block, guideText } from './support/guides.js';
 import {
   Typist,
   editInventory,
   installCluster,
   joinTsa,
+  order,
   orderHash,
   orderNumber,
 } from './support/installation.js';
@@ -50,7 +55,6 @@ import { moveToToken } from './support/tokens.js';
 test.before(startTestbed);
 test.after.always(endTestbed);
 
-const othersThan = (site: Machine): readonly Machine[] => sites.filter((other) => other !== site);
 const metrics = (site: Machine): Promise<string> => site.run('curl -sS http://127.0.0.1:7404/metrics');
 const promised = (words: string): number =>
   Number(new RegExp(`${words} takes\\s+\\*\\*(\\d+)`).exec(guideText('ansible.md'))?.[1]);
@@ -150,15 +154,25 @@ test.serial('another node leads when large packets do not reach the leader', asy
 });
 
 test.serial('a broken link between the followers is named, and no longer may any site fail', async (t) => {
-  const [one, other] = othersThan(await leader()) as [Machine, Machine];
-  t.regex(await outputOf('taactl node list'), /one site may fail +yes, any/);
-  await setFaults(
-    `ip saddr { ${one.address}, ${other.address} } ip daddr { ${one.address}, ${other.address} } drop`,
-  );
+  await untilOutput('taactl node list', /one site may fail +yes, any/);
+  const [one, other] = othersThan(await separateFollowers()) as [Machine, Machine];
   await untilOutput('taactl doctor', new RegExp(`link from ${one.name} to ${other.name} passes nothing`));
   await untilOutput('taactl node list', /one site may fail +no/);
   t.regex(await metrics(one), /^taa_link_broken.* 1$/m);
   await untilCertified();
+});
+
+test.serial('the playbook stops a critical site only if the outage is accepted', async (t) => {
+  const critical = await separateFollowers();
+  const before = await startTimes();
+  const host = { ansible_host: critical.address, taad_chrony_sources: [`${CHRONY_SOURCE} prefer`] };
+  await editInventory({}, { [critical.name]: host });
+  const refused = await playbook(`--limit ${critical.name} -e taad_ready_seconds=2`);
+  t.not(refused.code, 0);
+  t.regex(refused.output, new RegExp(`the loss of ${critical.name} would stop the service`));
+  t.deepEqual(await startTimes(), before);
+  t.true(changesOf(await playbook(`--limit ${critical.name} -e taad_accept_outage=true`)) > 0);
+  t.notDeepEqual(await startTimes(), before);
   await heal();
 });
 
@@ -256,7 +270,7 @@ test.serial('the keys of a running site move to a token as the guide says', asyn
 
 test.serial('a cluster that lost every site and a token goes on from the safes', async (t) => {
   await loseEverySite(tokyo, fukuoka);
-  await restore(tokyo, fukuoka);
+  t.regex(await restore(tokyo, fukuoka), /contained/);
   for (const unit of ['taad', 'taad-backup.timer'])
     t.is(await tokyo.run(`systemctl is-enabled ${unit}`), 'enabled\n');
   await addSecondMember(tokyo, osaka);
@@ -266,7 +280,7 @@ test.serial('a cluster that lost every site and a token goes on from the safes',
   await untilReady([tokyo, osaka]);
   await untilCertified();
   // The office holds what the safes held, and the survivor holds the copy from which it was restored.
-  const isFromSafe = /^office:.*\/safe\/|^tokyo:(\/mnt|\/home\/\w+\/copy)\//;
+  const isFromSafe = /^(office|tokyo):\/mnt\/safe\//;
   const made = firstKeys.filter((file) => !sites.some(({ name }) => file.startsWith(`${name}:`)));
   const present = [...nodeKeys(osaka), ...nodeKeys(tokyo)];
   t.deepEqual(
@@ -274,3 +288,23 @@ test.serial('a cluster that lost every site and a token goes on from the safes',
     [...made, ...present].toSorted(),
   );
 });
+
+test.serial(
+  'the timer publishes evidence, and its certificate takes part in the yearly renewal',
+  async (t) => {
+    const server = administrators.tanaka;
+    const publish = (): Promise<string> => server.run('sudo systemctl start taa-coverage');
+    const expiry = async (): Promise<string> =>
+      /auditor\/publisher +(\d{4}-\S+)/.exec(await outputOf('taactl expiry'))?.[1] ?? '';
+    await order('taactl coverage enable tsa-1 --reason asked');
+    await installPublisher(server);
+    await publish();
+    t.regex(await metrics(tokyo), /^taa_audit_public_devices 1$/m);
+    await until('the certificate to be listed', async () => (await expiry()) !== '');
+    const before = await expiry();
+    await renewCertificates();
+    await publish();
+    await until('the renewed certificate to be in use', async () => (await expiry()) > before);
+    t.is(await server.run('ls -A /var/lib/taa-coverage'), 'metrics.txt\ntsa-1.evidence\ntsa-1.html\n');
+  },
+);

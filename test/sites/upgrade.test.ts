@@ -1,7 +1,6 @@
 /** A cluster of the last release, installed by hand as its guide said, is taken over and upgraded by the role. */
 
 import test from 'ava';
-import { setTimeout as delay } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { until } from '../support/cluster/until.js';
 import { currentPackage, releasedPackage } from './support/artifacts.js';
@@ -10,9 +9,12 @@ import {
   TIME_SOURCE,
   changesOf,
   install,
+  leader,
+  othersThan,
   outputOf,
   playbook,
   readyz,
+  separateFollowers,
   startChrony,
   startTimes,
   untilReady,
@@ -25,6 +27,7 @@ import {
   fukuoka,
   office,
   osaka,
+  setFaults,
   sites,
   startTestbed,
   tokyo,
@@ -33,14 +36,14 @@ import {
 test.before(startTestbed);
 test.after.always(endTestbed);
 
-async function writeInventory(variables: object = {}): Promise<void> {
+async function writeInventory(variables: object = {}, listed: readonly Machine[] = sites): Promise<void> {
   const vars = {
     taad_package: await office.receive(await currentPackage('taad')),
     taad_settings: TIME_SOURCE,
     taad_chrony_sources: [CHRONY_SOURCE],
     ...variables,
   };
-  const hosts = Object.fromEntries(sites.map(({ name, address }) => [name, { ansible_host: address }]));
+  const hosts = Object.fromEntries(listed.map(({ name, address }) => [name, { ansible_host: address }]));
   await writeYaml(office, 'inventory.yaml', { taa_sites: { vars, hosts } });
 }
 
@@ -67,7 +70,7 @@ test.serial('three sites run the last release', async (t) => {
   await authority.carry('cluster/taactl/yamada', '.', office, '.config/taactl');
   await Promise.all(sites.map(startByHand));
   await untilReady();
-  t.deepEqual(await versions(), ['0.3.0', '0.3.0', '0.3.0']);
+  t.deepEqual(await versions(), ['0.4.0', '0.4.0', '0.4.0']);
   await install(office, await currentPackage('taad'));
 });
 
@@ -91,8 +94,57 @@ test.serial('the role stops no node while another one is not ready', async (t) =
   t.not(refused.code, 0);
   t.regex(refused.output, /fukuoka is not ready/);
   t.deepEqual(await startTimes(), before);
-  t.deepEqual(await versions(), ['0.3.0', '0.3.0', '0.3.0']);
+  t.deepEqual(await versions(), ['0.4.0', '0.4.0', '0.4.0']);
 });
+
+test.serial('the role stops no node without an answer of the leader', async (t) => {
+  await untilReady();
+  const before = await startTimes();
+  await writeInventory({}, othersThan(await leader()).slice(0, 1));
+  t.regex((await playbook()).output, /No leader has confirmed/);
+  t.deepEqual(await startTimes(), before);
+});
+
+test.serial(
+  'the role neither upgrades nor replaces a site that the last release calls critical',
+  async (t) => {
+    const before = await startTimes();
+    const { name } = await separateFollowers();
+    for (const variables of [
+      { taad_site: 'misnamed', taad_node: name },
+      { taad_node: 'new', taad_replaces: name },
+    ]) {
+      await writeInventory({ ...variables, taad_ready_seconds: 2 });
+      const refused = await playbook(`--limit ${name}`);
+      t.not(refused.code, 0);
+      t.regex(refused.output, new RegExp(`the loss of ${name} would stop the service`));
+      t.deepEqual(await startTimes(), before);
+    }
+    await setFaults();
+  },
+);
+
+test.serial(
+  'the role refuses a misspelt variable, a name of loopback, and several replacements at once',
+  async (t) => {
+    const before = await startTimes();
+    const mistakes = [
+      [{ taad_setings: TIME_SOURCE }, /has no variable taad_setings\./],
+      [{ taad_address: '{{ inventory_hostname }}' }, /osaka is the loopback address 127\.0\.1\.1/],
+      [
+        { taad_node: '{{ taad_site }}-2', taad_replaces: '{{ taad_site }}' },
+        /replaces several running nodes/,
+      ],
+    ] as const;
+    for (const [variables, message] of mistakes) {
+      await writeInventory(variables);
+      const refused = await playbook();
+      t.not(refused.code, 0);
+      t.regex(refused.output, message);
+    }
+    t.deepEqual(await startTimes(), before);
+  },
+);
 
 test.serial('a run that is killed during an upgrade leaves the other sites as they were', async (t) => {
   await writeInventory();
@@ -107,20 +159,15 @@ test.serial('a run that is killed during an upgrade leaves the other sites as th
 });
 
 test.serial('the next run upgrades one node at a time, and does not raise the version', async (t) => {
-  const upgrade = playbook();
-  const readyCounts = new Set<number>();
-  while ((await Promise.race([upgrade, delay(1000, null)])) === null)
-    readyCounts.add((await Promise.all(sites.map(readyz))).filter((answer) => answer === 'ok').length);
-  t.true(changesOf(await upgrade) > 0);
+  t.true(changesOf(await playbook()) > 0);
   // While a new leader is elected, no node is ready, so the order is judged by the stops themselves.
-  t.log(`sites that were ready at once: ${[...readyCounts].join(', ')}`);
   const stopped = await Promise.all(sites.map((site) => timeOf(site, 'InactiveEnterTimestampMonotonic')));
   const started = await Promise.all(sites.map((site) => timeOf(site, 'ActiveEnterTimestampMonotonic')));
   t.true(started.slice(0, -1).every((start, at) => start < (stopped[at + 1] ?? 0)));
   const current = (await office.run('taactl --version')).trim();
   t.deepEqual(await versions(), [current, current, current]);
   t.deepEqual(await Promise.all(sites.map(readyz)), ['ok', 'ok', 'ok']);
-  t.regex(await outputOf('taactl node list'), /^state machine +version 7; every member knows 8/m);
+  t.regex(await outputOf('taactl node list'), /^state machine +version 8; every member knows 9/m);
   await office.run('taactl audit verify');
 });
 
@@ -142,7 +189,7 @@ test.serial('a mistake in the settings stops no node', async (t) => {
 
 test.serial('the role refuses an older package, and a node of another name', async (t) => {
   await writeInventory({ taad_package: await office.receive(await releasedPackage()) });
-  t.regex((await playbook()).output, /holds taad \w+ 0\.3\.0.* but this site needs .* or newer/);
+  t.regex((await playbook()).output, /holds taad \w+ 0\.4\.0.* but this site needs .* or newer/);
   await writeInventory({ taad_node: 'nagoya' });
   t.regex((await playbook()).output, /has the node osaka, but the inventory says nagoya/);
 });

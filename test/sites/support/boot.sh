@@ -15,7 +15,7 @@ mkdir -p "$name"/{changes,work,root}
 # No machine boots twice, so its disk need not sync.
 mount -t overlay overlay -o "volatile,lowerdir=$system,upperdir=$name/changes,workdir=$name/work" "$name/root"
 echo "$name" >"$name/root/etc/hostname"
-echo "127.0.0.1 localhost $name" >"$name/root/etc/hosts"
+printf '%s\n' '127.0.0.1 localhost' "127.0.1.1 $name" >"$name/root/etc/hosts"
 
 # The machines share the clock of the host, so they lack the right to set it, and chronyd only measures.
 mkdir -p "$name/root/etc/systemd/system/chrony.service.d"

@@ -5,7 +5,7 @@ import { until } from '../../support/cluster/until.js';
 import { block } from './guides.js';
 import type { Machine } from './machine.js';
 import type { Result } from './shell.js';
-import { REFERENCE, office, sites, tsa } from './testbed.js';
+import { REFERENCE, office, setFaults, sites, tsa } from './testbed.js';
 
 /** The router is the only time source that the machines can reach. */
 export const TIME_SOURCE = {
@@ -86,3 +86,19 @@ export async function leader(): Promise<Machine> {
 
 export const untilOutput = (command: string, pattern: RegExp): Promise<void> =>
   until(`${command} to print ${pattern.source}`, async () => pattern.test(await outputOf(command)));
+
+export const othersThan = (site: Machine): readonly Machine[] => sites.filter((other) => other !== site);
+
+/** Cuts the link between the followers, and waits until the command of the guide calls the leader's site critical. @returns that site */
+export async function separateFollowers(): Promise<Machine> {
+  const site = await leader();
+  const followers = othersThan(site)
+    .map(({ address }) => address)
+    .join(', ');
+  await setFaults(`ip saddr { ${followers} } ip daddr { ${followers} } drop`);
+  const answer = new RegExp(`role="leader"[^]*site="${site.name}"`);
+  await until('the leader to call its site critical', async () =>
+    answer.test(await site.run(block('upgrading.md', 'critical_site'))),
+  );
+  return site;
+}

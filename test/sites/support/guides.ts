@@ -1,4 +1,4 @@
-/** The commands of the guides, which the tests type as they are written. */
+/** The commands of the guides, which the tests type as they are written. Only names of hosts and placeholders may be replaced. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,6 +28,18 @@ export function block(guide: string, words: string, language = 'sh'): string {
   if (found === undefined) throw new Error(`no block of ${guide} contains "${words}"`);
   return found;
 }
+
+/** The first command in the sentences or tables of a guide that begins with `words`. */
+export function inlineCommand(guide: string, words: string): string {
+  const found = guideText(guide)
+    .split('`')
+    .find((code) => code.startsWith(words));
+  if (found === undefined) throw new Error(`no command of ${guide} begins with "${words}"`);
+  return found;
+}
+
+/** Splits a block at the comments that say where it goes on. */
+export const partsOf = (code: string): readonly string[] => code.split(/^# .*\n/m).slice(1);
 
 /** The commands of a block, each on one line. */
 export const commandsOf = (code: string): readonly string[] =>

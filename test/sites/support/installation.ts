@@ -11,7 +11,7 @@ import {
   untilOutput,
   writeYaml,
 } from './cluster.js';
-import { block, blocksOf, commandsOf, section } from './guides.js';
+import { block, blocksOf, commandsOf, inlineCommand, section } from './guides.js';
 import type { Machine } from './machine.js';
 import { administrators, authority, office, tsa } from './testbed.js';
 
@@ -132,15 +132,17 @@ export async function joinTsa(): Promise<void> {
       -subj '/CN=Unit 1' -addext extendedKeyUsage=critical,timeStamping -addext basicConstraints=CA:false
     ${block('tsa/joining.md', 'taa-agent request')}`);
   await tsa.carry('.', 'tsa.csr', authority, '.');
-  await authority.run(`taactl ca issue --authority ca --authority-passphrase-file ca.pass --cluster taa.example.jp \\
-    --role client --name tsa-1 --public-key tsa.csr --out clients`);
-  await authority.carry('clients', 'tsa-1.crt', office, '.');
+  await authority.run(inlineCommand('tsa/joining.md', 'taactl ca issue'));
+  await authority.carry('issued', 'tsa-1.crt', office, '.');
   const enrolled = await order('taactl client enrol tsa-1.crt --subscriber s-0001 --out tsa-1.enrolment');
+  await tsa.carry('.', 'tsa.csr', office, '.');
+  await order(inlineCommand('tsa/joining.md', 'taactl client add-unit'));
   await writeYaml(office, 'change.yaml', { audit: { interval: '2s' } });
   await order('taactl policy change change.yaml --based-on 1');
   await office.carry('.', 'tsa-1.enrolment', tsa, '.');
+  const genesisHash = /^genesis +(\w+)/m.exec(enrolled)?.[1] ?? 'none';
   await tsa.run(`
-    sudo taa-agent enrol tsa-1.enrolment --genesis-hash ${/^genesis +(\w+)/m.exec(enrolled)?.[1]}
+    ${block('tsa/joining.md', 'taa-agent enrol').replace(/[\da-f]{64}/, genesisHash)}
     sudo sed -i 's/^#status:/status:/' /etc/taa-agent/agent.yaml
     sudo systemctl enable --now taa-agent`);
   await untilOutput('taactl client list', /tsa-1 +active .* pass/);

@@ -113,10 +113,10 @@ export class Machine {
     return basename(file);
   }
 
-  /** Carries files or folders to another machine, as the ordinary user would on a USB stick. */
-  async carry(from: string, files: string, target: Machine, to: string): Promise<void> {
-    const archive = await run(this.#enter(USER, `cd '${from}' && tar -c ${files} | base64`));
-    await run(target.#enter(USER, `mkdir -p '${to}' && base64 -d | tar -x -C '${to}'`), archive);
+  /** Carries files or folders to another machine, as the ordinary user would on a USB stick. With root, they keep their owners. */
+  async carry(from: string, files: string, target: Machine, to: string, user = USER): Promise<void> {
+    const archive = await run(this.#enter(user, `cd '${from}' && tar -c ${files} | base64`));
+    await run(target.#enter(user, `mkdir -p '${to}' && base64 -d | tar -x -C '${to}'`), archive);
   }
 
   get isRunning(): boolean {

@@ -2,7 +2,7 @@
 
 import { currentPackage } from './artifacts.js';
 import { install, startChrony, untilOutput, writeYaml } from './cluster.js';
-import { block, commandsOf } from './guides.js';
+import { block, commandsOf, partsOf } from './guides.js';
 import { addNode, filled, order, readInventory } from './installation.js';
 import type { Machine } from './machine.js';
 import { authority, deliver, office, sites, tsa } from './testbed.js';
@@ -20,47 +20,41 @@ export async function copyKeys(site: Machine): Promise<void> {
 export async function loseEverySite(...withSafes: readonly Machine[]): Promise<void> {
   for (const site of withSafes) {
     await copyKeys(site);
-    await site.run(
-      `sudo cp -r /mnt/safe/${site.name} copy && sudo cp /etc/taad/taad.yaml . && sudo chown -R $USER copy`,
-    );
-    await site.carry('.', 'copy safe.pass taad.yaml', office, `safe/${site.name}`);
+    await site.carry('/mnt/safe', site.name, office, '/mnt/safe', 'root');
+    await office.write(`${site.name}.pass`, await site.run('cat safe.pass'));
+    await office.write(`${site.name}.yaml`, await site.run('sudo cat /etc/taad/taad.yaml'));
   }
   await Promise.all(sites.map((site) => site.destroy()));
   await Promise.all(sites.map(deliver));
   await office.run('rm -f .ssh/known_hosts');
 }
 
-/** Splits a block of a guide at the comments that say on which machine it goes on. */
-const partsOf = (code: string): readonly string[] => code.split(/^# (?:on|at) .*\n/m).slice(1);
-
-/** @param cosigner the member whose log key from the safe completes the quorum */
-export async function restore(survivor: Machine, cosigner: Machine): Promise<void> {
+/** @param cosigner the member whose log key from the safe completes the quorum @returns what `taad restore` printed */
+export async function restore(survivor: Machine, cosigner: Machine): Promise<string> {
   const { name } = survivor;
   await install(survivor, await currentPackage('taad'));
   await startChrony(survivor);
-  await office.carry(`safe/${name}`, '.', survivor, '.');
+  await office.carry('/mnt/safe', name, survivor, '/mnt/safe', 'root');
+  await office.carry(`/mnt/safe/${name}`, '--exclude=keys .', survivor, '/mnt/copy', 'root');
+  await survivor.write('safe.pass', await office.run(`cat ${name}.pass`));
+  await survivor.write('taad.yaml', await office.run(`cat ${name}.yaml`));
   await office.carry('.config/taactl', 'genesis', survivor, '.');
-  await survivor.run(
-    `sudo mkdir /mnt/safe && sudo cp -r copy /mnt/safe/${name} && sudo cp -r copy /mnt/copy`,
-  );
-  await survivor.run(block('troubleshooting.md', 'cp -r /mnt/safe').replaceAll('osaka', name));
-  // The test has no auditor whose checkpoints it could give.
-  await survivor.run(block('troubleshooting.md', '--checkpoint kept').replace(/ --checkpoint .*/, ''));
+  await tsa.run('sudo cp -r /var/lib/taa-agent/store . && sudo chown -R $USER store');
+  await tsa.run(`mkdir kept && cp $(find store -name '*.receipt' | sort -V | sed -n '1p;$p') kept`);
+  await tsa.carry('.', 'kept', survivor, '.');
+  await survivor.run(block('troubleshooting.md', '/etc/taad/keys.pass').replaceAll('osaka', name));
+  const report = await survivor.run(block('troubleshooting.md', '--checkpoint'));
 
   const [outline = '', sign = '', recover = ''] = partsOf(
     block('troubleshooting.md', 'taactl recovery order'),
   );
   await survivor.run(outline);
   await survivor.carry('.', 'outline.yaml', office, '.');
-  await office.run(
-    sign
-      .replaceAll('osaka', cosigner.name)
-      .replaceAll(/safe\/(\w+)\/keys/g, 'safe/$1/copy/keys/$1')
-      .replaceAll(/keys-(\w+)\.pass/g, 'safe/$1/safe.pass'),
-  );
+  await office.run(sign.replaceAll('osaka', cosigner.name));
   await office.carry('.', 'recovery.taa', survivor, '.');
   await survivor.run(recover);
   await survivor.run(block('backup.md', 'enable --now taad-backup.timer'));
+  return report;
 }
 
 /** Follows the Ansible guide with an inventory of these two sites. */
@@ -83,6 +77,7 @@ export async function replaceLostIssuingKey(site: Machine): Promise<void> {
   await site.carry('.', `${site.name}-issuing.csr`, authority, '.');
   await authority.run(issue);
   await authority.carry('renewed', `${site.name}-issuing.crt`, office, '.');
+  await authority.run('rm -r renewed');
   await order(renew);
   const logged = (alarm: string): Promise<string> =>
     site.run(`sudo journalctl -u taad -o cat | grep ${alarm}`);
@@ -93,7 +88,6 @@ export async function replaceLostIssuingKey(site: Machine): Promise<void> {
 }
 
 export async function releaseDevices(): Promise<void> {
-  await tsa.run('sudo cp -r /var/lib/taa-agent/store . && sudo chown -R $USER store');
   await tsa.carry('.', 'store', office, 'stores/tsa-1');
   const { output } = await office.attempt(block('recovery.md', 'taactl recovery review'));
   const release = commandsOf(block('recovery.md', 'release --all')).at(-1) ?? 'false';

@@ -70,6 +70,7 @@ async function createNetwork(): Promise<void> {
 export async function deliver(machine: Machine): Promise<void> {
   await machine.boot(await rootFileSystem());
   const account = `useradd --create-home --shell /bin/bash ${USER}
+    chmod 0700 ~${USER} # as from Debian 13 on
     echo '${USER} ALL=(ALL:ALL) NOPASSWD: ALL' >/etc/sudoers.d/${USER}`;
   await machine.run(account, 'root');
   if (machine === office) {

@@ -89,12 +89,11 @@ test.before(async () => {
   tsa = await startTimeStampServer({ unit: first, wholeSeconds: true });
   ends.push(() => tsa.close());
   [ports.gate = 0, ports.status = 0] = await freePorts(2);
-  // The short timeout and pause keep the period of a fault short, so that the test need not wait for it to pass.
-  const gate = (/^gate: .*(?= }$)/m.exec(guide)?.[0] ?? '')
+  const gate = (/^gate: .*/m.exec(guide)?.[0] ?? '')
     .replace('0.0.0.0:8318', `127.0.0.1:${ports.gate}`)
     .replace(':8080/', `:${tsa.port}/`);
   const lines = [
-    `${gate}, timeout: 2s, probe: { every: 2s } }`,
+    gate,
     `status: 127.0.0.1:${ports.status}`,
     'directory: state',
     'chrony: { configuration: chrony.conf }',
@@ -127,6 +126,17 @@ test.serial('a TSA that joins by the guide has its unit registered', async (t) =
   t.regex(await agentCommand('enrol', /^genesis +(\w+)/m.exec(enrolled)?.[1]), /^This TSA is/);
   startAgent();
   await saveToken('first');
+  await untilChecked(/^ok +TOKENS/m);
+});
+
+// These settings keep the periods of the faults below short, so that the tests need not wait for them to pass.
+test.serial('the agent starts again with a shorter timeout and more probes', async (t) => {
+  agent.child.kill('SIGTERM');
+  t.is(await agent.exited, 0);
+  const settings = readFileSync(file('agent.yaml'), 'utf8');
+  writeFileSync(file('agent.yaml'), settings.replace(/ }$/m, ', timeout: 2s, probe: { every: 2s } }'));
+  startAgent();
+  await saveToken('restarted');
   await untilChecked(/^ok +TOKENS/m);
 });
 

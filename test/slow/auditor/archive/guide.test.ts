@@ -54,13 +54,19 @@ import { hasPython, withoutPython } from '../../../support/verify/second-verifie
     writeFileSync(file('tsa-roots.pem'), encodePem('CERTIFICATE', service.unit.root));
 
     // The service runs in this process, so the shell must not block it.
-    const context = connection(cluster.files.administrator, cluster.ports).map((word) => `'${word}'`);
-    const taactl = `taactl() { '${process.execPath}' '${findPackageRoot()}/dist/cmd/taactl.js' "$@" ${context.join(' ')}; }`;
-    // The first audit may be inconclusive, and then a later one has the first certificate.
-    const script = [taactl, ...runnableBlocks('guides/audit/archiving.md')]
-      .join('\n')
-      .replace('cert get tsa-1 1 ', `cert get tsa-1 ${sequence} `);
-    const env = { ...process.env, HOME: directory, TSA_URL: service.url };
+    const taactl = `taactl() { '${process.execPath}' '${findPackageRoot()}/dist/cmd/taactl.js' "$@"; }`;
+    const script = [taactl, ...runnableBlocks('guides/audit/archiving.md')].join('\n');
+    const { administrator } = cluster.files;
+    const env = {
+      ...process.env,
+      HOME: directory,
+      TAACTL_ENDPOINTS: connection(administrator, cluster.ports)[1],
+      TAACTL_CA: administrator.files.authority,
+      TAACTL_CERT: administrator.files.certificate,
+      TAACTL_KEY: administrator.files.key,
+      TSA_URL: service.url,
+      AUDIT_NUMBER: String(sequence),
+    };
     const { stdout } = await promisify(execFile)('bash', ['-euc', script], { cwd: directory, env });
     t.log(stdout);
     t.regex(stdout, /"verdict": "intact".*"certificates": [1-9]/);

@@ -1,0 +1,27 @@
+/** The timer that publishes evidence, and the renewal of its certificate, typed as coverage.md and certificates.md say. */
+
+import { block, partsOf } from './guides.js';
+import { order } from './installation.js';
+import type { Machine } from './machine.js';
+import { authority, office } from './testbed.js';
+
+export async function installPublisher(server: Machine): Promise<void> {
+  const [request = '', certify = '', register = '', enrol = ''] = partsOf(
+    block('audit/coverage.md', 'taa-coverage.timer'),
+  );
+  await server.run(request);
+  await server.carry('.', 'publisher.csr', authority, '.');
+  await authority.run(certify);
+  for (const machine of [office, server]) await authority.carry('.', 'certified', machine, '.');
+  await order(register);
+  await server.run(enrol);
+}
+
+export async function renewCertificates(): Promise<void> {
+  const [collect = '', sign = '', upload = ''] = partsOf(block('certificates.md', 'expiry export --out'));
+  await office.run(collect);
+  await office.carry('.', 'renewal.pem', authority, '.');
+  await authority.run(sign);
+  await authority.carry('.', 'renewed', office, '.');
+  await order(upload);
+}
