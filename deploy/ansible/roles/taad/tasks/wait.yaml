@@ -8,14 +8,13 @@
   when: not ansible_check_mode
 
 - name: Wait until these sites are ready, and for as long as an index grows
-  ansible.builtin.command:
-    argv: >-
-      {{ ['python3', '-', item, taad_listeners.metrics | mandatory(item ~ ' needs listen.metrics in its taad.yaml'),
-          '--seconds=' ~ taad_ready_seconds]
-         + (['--stopping=' ~ taad_stopping] if taad_stopping is defined else [])
-         + (['--may-be-broken'] if item in taad_broken | default([]) else []) }}
-    stdin: '{{ lookup("ansible.builtin.file", "wait.py") }}'
-    chdir: /
+  ansible.builtin.script:
+    executable: python3
+    cmd: >-
+      wait.py {{ item | quote }} {{ taad_listeners.metrics | mandatory(item ~ ' needs listen.metrics in its taad.yaml') | quote }}
+      --seconds {{ taad_ready_seconds | int }}
+      {{ '--stopping ' ~ taad_stopping | quote if taad_stopping is defined else '' }}
+      {{ '--may-be-broken' if item in taad_broken | default([]) else '' }}
   vars:
     taad_listeners: '{{ (taad_configurations.results[taad_awaited.index(item)].content | b64decode | from_yaml).listen }}'
   delegate_to: '{{ item }}'

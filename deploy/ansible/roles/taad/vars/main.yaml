@@ -41,5 +41,5 @@ taad_chrony_differs: >-
 taad_package_differs: '{{ taad_state.installed != taad_state.wanted }}'
 
 taad_asks_leader: '{{ not (taad_accept_outage | bool or ansible_check_mode) }}'
-# What the nodes said when wait.yaml last asked them.
-taad_reports: '{{ taad_waited.results | map(attribute="stdout") | map("from_json") | list }}'
+# What the nodes said when wait.yaml last asked them. Warnings of sudo may precede that line.
+taad_reports: '{{ taad_waited.results | map(attribute="stdout_lines") | map("last") | map("from_json") | list }}'
