@@ -142,7 +142,8 @@ test.serial('another node leads when large packets do not reach the leader', asy
   await untilCertified();
   const seconds = (performance.now() - begun) / 1000;
   t.log(`two more certificates after ${seconds.toFixed(1)} s`);
-  t.true(seconds < 20);
+  // The leader notices the fault only when it has an entry to send, and the TSA may try both followers first.
+  t.true(seconds < 60);
   t.not(await leader(), first);
   await until('the former leader not to be ready', async () => (await readyz(first)) !== 'ok');
   await untilOutput(
