@@ -37,7 +37,7 @@ export class Operator {
   async followWarnings(): Promise<string> {
     const shown: string[] = [];
     for (let round = 0; round < 4; round++) {
-      const { expiry } = JSON.parse(await this.#count('taactl status -o json')) as { expiry: string[] };
+      const expiry = await this.#readWarnings();
       const fresh = expiry.filter(
         (warning) =>
           commandsIn(warning).length > 0 &&
@@ -61,6 +61,18 @@ export class Operator {
     }).catch((cause: unknown) => {
       throw new Error(`warnings remain: ${warnings.join('\n')}`, { cause });
     });
+  }
+
+  /** On a busy machine a node may answer too late, and the look is repeated. */
+  async #readWarnings(): Promise<readonly string[]> {
+    const line = 'taactl status -o json';
+    this.commands.push(line);
+    let expiry: readonly string[] = [];
+    await until('the status of all nodes', async () => {
+      ({ expiry } = JSON.parse(await this.#cluster.succeed(line)) as { expiry: string[] });
+      return true;
+    });
+    return expiry;
   }
 
   async #follow(warning: string): Promise<void> {
