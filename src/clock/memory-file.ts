@@ -63,7 +63,10 @@ const digest = (body: string): string => createHash('sha256').update(body).diges
  * reached by counting.
  */
 function damaged(problem: string, wallNs: bigint): LoadedMemory {
-  return { memory: { ...freshMemory, quarantined: true, epoch: Number(wallNs / 60_000_000_000n) }, problem };
+  return {
+    memory: { ...freshMemory, quarantined: true, epoch: Number(wallNs / 60_000_000_000n) },
+    problem: `${problem}; the clock is quarantined: compare it with another clock, then run taactl clock release`,
+  };
 }
 
 function parseBody(body: string): { identity: OscillatorIdentity; memory: ClockMemory } | null {
@@ -93,14 +96,11 @@ function parseBody(body: string): { identity: OscillatorIdentity; memory: ClockM
 export function interpretMemory(text: string, identity: OscillatorIdentity, wallNs: bigint): LoadedMemory {
   const [body, sum] = text.split('\n');
   if (body === undefined || sum !== digest(body)) {
-    return damaged('the clock memory is damaged (checksum); the clock is quarantined', wallNs);
+    return damaged('the clock memory is damaged (checksum)', wallNs);
   }
   const parsed = parseBody(body);
   if (parsed === null) {
-    return damaged(
-      'the clock memory has another version or an impossible value; the clock is quarantined',
-      wallNs,
-    );
+    return damaged('the clock memory has another version or an impossible value', wallNs);
   }
   const mismatch = identityMismatch(parsed.identity, identity);
   // Without a stored drift nothing is lost, so an unidentifiable host is not reported at each start.
@@ -133,17 +133,12 @@ export function loadMemory(
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
       if (!hasRunBefore) return { memory: freshMemory, problem: null };
-      return damaged(
-        `the clock memory ${path} is gone, and with it what it may have forbidden; the clock is quarantined`,
-        wallNs,
-      );
+      return damaged(`the clock memory ${path} is gone, and with it what it may have forbidden`, wallNs);
     }
-    return damaged(
-      `the clock memory ${path} cannot be read (${String(error)}); the clock is quarantined`,
-      wallNs,
-    );
+    return damaged(`the clock memory ${path} cannot be read (${String(error)})`, wallNs);
   }
-  return interpretMemory(text, identity, wallNs);
+  const { memory, problem } = interpretMemory(text, identity, wallNs);
+  return { memory, problem: problem && `${path}: ${problem}` };
 }
 
 export function memoryText(memory: ClockMemory, identity: OscillatorIdentity): string {

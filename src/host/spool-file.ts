@@ -1,6 +1,7 @@
 /**
  * The spool file: `TSP1`, then items, each preceded by its length and CRC-32 (32 bits each, big-endian). An append completes when it is
- * synced. Loading stops at the first incomplete item, which is what a crash during an append leaves; such an item was never acknowledged.
+ * synced. An incomplete last item is what a crash during an append leaves, and was never acknowledged. Any other fault is damage, which
+ * is reported, because the item may have been a stop.
  */
 
 import { constants } from 'node:fs';
@@ -8,7 +9,7 @@ import { open, readFile, rename, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { asError, codeOf, messageOf } from '../base/thrown.js';
-import { syncDirectory } from '../files/atomic-file.js';
+import { syncDirectory, writeFileAtomically } from '../files/atomic-file.js';
 import { makeDirectorySync } from '../files/new-file.js';
 import type { SpoolStore } from '../node/environment.js';
 
@@ -17,23 +18,39 @@ const HEAD_BYTES = 8;
 /** The largest record, with room to spare. */
 export const MAX_ITEM_BYTES = 65_536;
 
-/** The complete items of a spool file, and the offset after them; null if the bytes are not a spool file. */
-export function readSpool(
-  bytes: Uint8Array,
-): { readonly items: readonly Uint8Array[]; readonly end: number } | null {
+export interface SpoolContents {
+  readonly items: readonly Uint8Array[];
+  /** The offset after the last complete item. */
+  readonly end: number;
+  readonly isDamaged: boolean;
+}
+
+/** One flipped bit costs at most one item. Items are never searched for, because a TSA's token inside one could imitate another. */
+export function readSpool(bytes: Uint8Array): SpoolContents {
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  if (!file.subarray(0, MAGIC.length).equals(MAGIC)) return null;
+  const isUnwritten = (from: number): boolean => file.subarray(from).every((byte) => byte === 0);
   const items: Uint8Array[] = [];
   let at = MAGIC.length;
-  while (at + HEAD_BYTES <= file.length) {
+  let isDamaged = file.length > at && !file.subarray(0, at).equals(MAGIC);
+  while (at + HEAD_BYTES <= file.length && !isUnwritten(at)) {
     const length = file.readUInt32BE(at);
-    const item = file.subarray(at + HEAD_BYTES, at + HEAD_BYTES + length);
-    if (length === 0 || length > MAX_ITEM_BYTES || item.length !== length) break;
-    if (crc32(item) !== file.readUInt32BE(at + 4)) break;
-    items.push(new Uint8Array(item));
-    at += HEAD_BYTES + length;
+    const item = itemAt(file, at);
+    if (item === undefined && at + HEAD_BYTES + length > file.length) break;
+    if (item !== undefined) items.push(new Uint8Array(item));
+    isDamaged ||= item?.length !== length;
+    at += HEAD_BYTES + (item?.length ?? length);
   }
-  return { items, end: at };
+  return { items, end: at, isDamaged };
+}
+
+/** The checksum does not cover the length, so lengths that differ in one bit are tried too. */
+function itemAt(file: Buffer, at: number): Buffer | undefined {
+  const [stated, checksum] = [file.readUInt32BE(at), file.readUInt32BE(at + 4)];
+  const rest = file.subarray(at + HEAD_BYTES, at + HEAD_BYTES + MAX_ITEM_BYTES);
+  return [stated, ...Array.from({ length: 32 }, (_, bit) => stated ^ (1 << bit))]
+    .filter((length) => length > 0 && length <= rest.length)
+    .map((length) => rest.subarray(0, length))
+    .find((item) => crc32(item) === checksum);
 }
 
 export function spoolItem(item: Uint8Array): Uint8Array {
@@ -62,11 +79,11 @@ export class SpoolFile implements SpoolStore {
     let items: readonly Uint8Array[] = [];
     this.#queue(
       async () => {
-        const read = readSpool(
-          await readFile(this.#path).catch((error: unknown) => this.#onReadError(error)),
-        );
-        items = read?.items ?? [];
-        this.#end = read?.end ?? MAGIC.length;
+        const bytes = await readFile(this.#path).catch((error: unknown) => this.#onReadError(error));
+        const read = readSpool(bytes);
+        items = read.items;
+        this.#end = read.end;
+        if (read.isDamaged) await this.#onDamage(bytes, items);
       },
       (error) => done(error, items),
     );
@@ -112,6 +129,18 @@ export class SpoolFile implements SpoolStore {
     throw new Error(
       `the records that wait in ${this.#path} cannot be read (${messageOf(error)}): check the disk. The file is renamed to ${this.#quarantinePath} before the next record, and a start under its old name reads it again`,
       { cause: error },
+    );
+  }
+
+  /** Rewrites the file, so that the next start does not report the same loss. */
+  async #onDamage(bytes: Uint8Array, intact: readonly Uint8Array[]): Promise<never> {
+    const copy = `${this.#path}.unread-${Date.now()}`;
+    const mended = Buffer.concat([MAGIC, ...intact.map(spoolItem)]);
+    await writeFileAtomically(copy, bytes);
+    await writeFileAtomically(this.#path, mended);
+    this.#end = mended.length;
+    throw new Error(
+      `${this.#path} was damaged, and is kept as ${copy}. Its intact records (${intact.length}) will be committed, but others may be lost: check the disk, and give again any stop that taactl client list does not show`,
     );
   }
 

@@ -118,10 +118,7 @@ export class NodeCore {
         happened: () => lastKnown.at(env.clockReading()),
         hasLeader: () => this.#lifecycle.hasLeader,
         submit: (...command) => components().signedProposals.submit(...command),
-        failed: (error) => {
-          const message = `${error.message}; records of restrictions are lost if this process ends before they are committed`;
-          env.logger.notify({ severity: 'alarm', code: 'SPOOL_FAILED', message });
-        },
+        failed: ({ message }) => env.logger.notify({ severity: 'alarm', code: 'SPOOL_FAILED', message }),
       }),
       repairs: (from, message) => this.#repairs(from, message),
       measured: new OwnMeasurements(env.mono),

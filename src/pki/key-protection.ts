@@ -4,7 +4,7 @@
  * `openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter 600000`.
  */
 
-import { createPrivateKey, type KeyObject } from 'node:crypto';
+import { createPrivateKey, sign, verify, type KeyObject } from 'node:crypto';
 import { textOf } from '../files/named-file.js';
 import { encryptPrivateKey } from '../files/encrypted-key.js';
 import { DerReader, Tag } from '../base/der.js';
@@ -12,6 +12,7 @@ import { oids } from '../base/oids.js';
 import { encryptCommand, explainWrongFile } from './foreign-files.js';
 import { minIterations, passphraseSpellings, typedPassphrase } from './passphrase.js';
 import { decodePem, encodePem } from './pem.js';
+import { codeOf } from '../base/thrown.js';
 import { CodedError } from '../base/errors.js';
 
 export { minIterations };
@@ -79,7 +80,7 @@ function decryptKey(
   try {
     return read({ key: Buffer.from(der), ...options }, where, 'PASSPHRASE_WRONG');
   } catch (error) {
-    if (others.length === 0) throw error;
+    if (others.length === 0 || codeOf(error) !== 'PASSPHRASE_WRONG') throw error;
     return decryptKey(der, others, where);
   }
 }
@@ -89,13 +90,21 @@ function read(
   where: string,
   code: KeyProtectionError['code'],
 ): KeyObject {
+  let key: KeyObject;
   try {
-    return createPrivateKey(input);
+    key = createPrivateKey(input);
   } catch (cause) {
     const what =
       code === 'PASSPHRASE_WRONG' ? 'cannot be decrypted; check the passphrase' : 'is not a readable key';
     throw new KeyProtectionError(code, `${where} ${what}`, { cause });
   }
+  // The file has no checksum, and holds both halves of an EC key. With a damaged private half, it would pass for the right key.
+  const probe = Buffer.from('pairwise consistency test');
+  if (key.asymmetricKeyType !== 'ec' || verify('sha256', probe, key, sign('sha256', probe, key))) return key;
+  throw new KeyProtectionError(
+    'KEY_UNREADABLE',
+    `${where} is damaged: its private and public key do not match`,
+  );
 }
 
 /** Refuses any other protection than that of `protectKey`, and fewer iterations. */

@@ -1,12 +1,14 @@
 /**
  * The progress of the scrub, and the damage that it knows of, in the file `scrub` of the data directory: JSON, sealed like a value of the
- * ledger. If the file is missing or damaged, a new pass begins. Times are POSIX ms of the host.
+ * ledger. If the file is missing, a new pass begins. If it is damaged, that pass is due at once, because it may have listed damage.
+ * Times are POSIX ms of the host.
  */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StorageDamage } from '../../authority/commands/node-commands.js';
 import { bytesOf } from '../../base/bytes.js';
+import { codeOf } from '../../base/thrown.js';
 import { writeFileAtomically } from '../../files/atomic-file.js';
 import { seal, unseal } from '../../store/sealed-value.js';
 import type { Piece } from './pieces.js';
@@ -34,11 +36,15 @@ export function readScrubState(dataDirectory: string, nowMs: number): ScrubState
   try {
     const payload = unseal(FORMAT, readFileSync(join(dataDirectory, 'scrub')));
     if (payload !== null) return JSON.parse(Buffer.from(payload).toString()) as ScrubState;
-  } catch {
-    // Nothing is lost that a new pass would not find again.
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT') return newPass(nowMs);
   }
+  return newPass(0);
+}
+
+function newPass(passStartedMs: number): ScrubState {
   return {
-    passStartedMs: nowMs,
+    passStartedMs,
     nextBundle: 0,
     isAfterRebuild: false,
     interruptedReads: 0,

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { ownChain } from '../../files/certificate-chain.js';
 import { fileKinds, NamedFileError, readNamedFile } from '../../files/named-file.js';
 import { certificatesOf, explainWrongFile } from '../../pki/foreign-files.js';
+import { KeyProtectionError } from '../../pki/key-protection.js';
 import { openKeyDirectory, readPassphrase, type KeyStore } from '../../pki/key-store.js';
 import type { TlsMaterial } from '../../pki/tls.js';
 import { checkMemberChain } from '../../rpc/peers/member-certificates.js';
@@ -91,7 +92,28 @@ export function openCredentials(config: NodeConfig, genesis: Genesis): NodeCrede
 export function openKeys({ keys }: Pick<NodeConfig, 'keys'>): NodeKeys {
   const passphrase = keys.passphraseFile === null ? null : readPassphrase(keys.passphraseFile);
   const files = openKeyDirectory({ directory: keys.directory, passphrase });
-  return { ...files, source: (name) => readKeySource(keys, files, name) };
+  return {
+    ...files,
+    signer: (name) => withRemedy(() => files.signer(name)),
+    source: (name) => withRemedy(() => readKeySource(keys, files, name)),
+  };
+}
+
+/** All of them, because the copies have a passphrase of their own. */
+const RESTORE_KEYS =
+  "If a key file is damaged, restore all the node's keys and their passphrase from the safe, and issue any NTP keys again; without a copy, replace the node";
+
+function withRemedy<T>(open: () => T): T {
+  try {
+    return open();
+  } catch (cause) {
+    if (
+      !(cause instanceof KeyProtectionError) ||
+      !['KEY_UNREADABLE', 'PASSPHRASE_WRONG'].includes(cause.code)
+    )
+      throw cause;
+    throw new KeyProtectionError(cause.code, `${cause.message}. ${RESTORE_KEYS}`, { cause });
+  }
 }
 
 /** @param hasRun skips the check of the issuing key, which an order in the log may have replaced */
@@ -106,7 +128,7 @@ function requireKeysOf(member: GenesisMember, keys: NodeKeys, directory: string,
   if (wrong.length === 0) return;
   throw new CredentialError(
     'KEY_NOT_OF_MEMBER',
-    `${wrong.join(' and ')} in ${directory} are not the keys that the genesis names for ${member.id}; configure the genesis of this cluster, or the key directory of this node`,
+    `${wrong.join(' and ')} in ${directory} are not the keys that the genesis names for ${member.id}; configure the genesis of this cluster, or the key directory of this node. ${RESTORE_KEYS}`,
   );
 }
 

@@ -47,7 +47,7 @@ export interface SpoolDeps {
     timeout: DurNs,
     done: (result: CommandResult) => void,
   ) => void;
-  /** Called if the file cannot be read or written. The waiting records are then lost when this process ends. */
+  /** Called if the file is damaged, or cannot be read or written. */
   readonly failed: (error: Error) => void;
 }
 
@@ -184,8 +184,10 @@ export class Spool {
   }
 
   #append(item: Uint8Array): void {
-    this.#deps.store.append(item, (error) => {
-      if (error !== null) this.#deps.failed(error);
+    this.#deps.store.append(item, (cause) => {
+      if (cause === null) return;
+      const message = `${cause.message}; records of restrictions are lost if this process ends before they are committed`;
+      this.#deps.failed(new Error(message, { cause }));
     });
   }
 

@@ -1,6 +1,6 @@
 /** Flips single bits in the table files of a closed ledger. Both engines lay a table out as data blocks, an index block and a footer. */
 
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { engineAt, type DiskEngine } from '../../../src/store/engines/engine.js';
 import { ALL_KEYS, withStore } from '../../../src/store/engines/kv.js';
@@ -66,3 +66,13 @@ function indexOffset(engine: DiskEngine, table: Buffer): number {
   }
   return value;
 }
+
+export const harms = Object.entries({
+  flipped: (file: string): void => {
+    // The journal and the slot files are mostly zeros that nobody reads.
+    const end = readFileSync(file).findLastIndex((byte) => byte !== 0);
+    if (end !== -1) flipBit(file, end >> 1, 1);
+  },
+  emptied: (file: string): void => truncateSync(file),
+  deleted: (file: string): void => rmSync(file),
+});

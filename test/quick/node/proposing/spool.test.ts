@@ -244,15 +244,15 @@ const clear = (file: SpoolFile): Promise<void> =>
 test('the spool file matches its golden bytes', (t) => {
   const golden = new Uint8Array(readFileSync(join(findPackageRoot(), 'test/fixtures/formats/spool')));
   const read = readSpool(golden);
-  t.is(read?.end, golden.length);
-  t.is(read?.items.length, 2);
-  const [record, lost] = read?.items ?? [];
+  t.is(read.end, golden.length);
+  t.is(read.items.length, 2);
+  const [record, lost] = read.items;
   t.is(record?.[0], 1);
   const decoded = decodeCommand((record as Uint8Array).subarray(1), SUPPORTED_VERSION);
   t.true(decoded.ok);
   if (decoded.ok) t.like(decoded.envelope, { node: 'tokyo', command: anomaly('peerSilent') });
   t.deepEqual(lost, Uint8Array.of(2, 0, 0, 0, 0, 0, 0, 1, 44));
-  const again = Buffer.concat([Buffer.from('TSP1'), ...(read?.items ?? []).map(spoolItem)]);
+  const again = Buffer.concat([Buffer.from('TSP1'), ...read.items.map(spoolItem)]);
   t.deepEqual(new Uint8Array(again), golden);
 });
 
@@ -273,13 +273,13 @@ test('appended records survive a restart, and a torn last one is dropped without
   await clear(third);
   await append(third, Uint8Array.of(6));
   await third.close();
-  t.deepEqual(readSpool(new Uint8Array(readFileSync(at)))?.items, [Uint8Array.of(6)]);
+  t.deepEqual(readSpool(new Uint8Array(readFileSync(at))).items, [Uint8Array.of(6)]);
   writeFileSync(at, 'something else');
   const fourth = new SpoolFile(at);
-  t.deepEqual(await load(fourth), []);
+  await t.throwsAsync(load(fourth), { message: /was damaged/ });
   await append(fourth, Uint8Array.of(7));
   await fourth.close();
-  t.deepEqual(readSpool(new Uint8Array(readFileSync(at)))?.items, [Uint8Array.of(7)]);
+  t.deepEqual(readSpool(new Uint8Array(readFileSync(at))).items, [Uint8Array.of(7)]);
 });
 
 /** As long as `work` runs, `node:fs/promises` does this instead. */
@@ -338,7 +338,7 @@ test.serial(
     t.deepEqual(await load(next), [Uint8Array.of(1)]);
     await append(next, Uint8Array.of(3));
     await next.close();
-    t.deepEqual(readSpool(new Uint8Array(readFileSync(at)))?.items, [Uint8Array.of(1), Uint8Array.of(3)]);
+    t.deepEqual(readSpool(new Uint8Array(readFileSync(at))).items, [Uint8Array.of(1), Uint8Array.of(3)]);
   },
 );
 
@@ -348,7 +348,7 @@ test.serial('a spool that cannot be opened at the moment keeps what it holds', a
   await append(spool, Uint8Array.of(1));
   await spool.close();
   await onDiskWith(0, () => t.throwsAsync(append(spool, Uint8Array.of(2)), { code: 'EMFILE' }));
-  t.deepEqual(readSpool(new Uint8Array(readFileSync(at)))?.items, [Uint8Array.of(1)]);
+  t.deepEqual(readSpool(new Uint8Array(readFileSync(at))).items, [Uint8Array.of(1)]);
 });
 
 test.serial('a spool that cannot be read is set aside, not overwritten', async (t) => {
@@ -368,7 +368,7 @@ test.serial('a spool that cannot be read is set aside, not overwritten', async (
   await append(second, Uint8Array.of(3));
   await second.close();
   const found = readdirSync(dirname(at)).map(
-    (name) => readSpool(new Uint8Array(readFileSync(join(dirname(at), name))))?.items,
+    (name) => readSpool(new Uint8Array(readFileSync(join(dirname(at), name)))).items,
   );
   t.deepEqual(found, [[Uint8Array.of(3)], [Uint8Array.of(1)]]);
 });
@@ -406,15 +406,18 @@ test.serial('a record that a full disk refuses leaves no descriptor open', async
   await spool.close();
 });
 
-test('reading a spool stops at any flipped bit, and 10^5 random files do not throw', (t) => {
+test('any flipped bit of a spool is noticed and costs at most one record, and 10^5 random files do not throw', (t) => {
   const items = [Uint8Array.of(1, 2, 3), Uint8Array.of(4, 5), Uint8Array.of(6)];
   const whole = new Uint8Array(Buffer.concat([Buffer.from('TSP1'), ...items.map(spoolItem)]));
-  for (let bit = 32; bit < whole.length * 8; bit++) {
+  for (let bit = 0; bit < whole.length * 8; bit++) {
     const damaged = whole.slice();
     damaged[bit >> 3] = (damaged[bit >> 3] as number) ^ (1 << (bit & 7));
-    const read = readSpool(damaged)?.items ?? [];
-    t.true(read.length < items.length);
-    t.deepEqual(read, items.slice(0, read.length));
+    const read = readSpool(damaged);
+    t.true(read.isDamaged && read.items.length >= items.length - 1);
+    t.deepEqual(
+      read.items,
+      items.filter((item) => read.items.some(([first]) => first === item[0])),
+    );
   }
   const random = new Random(4);
   for (let i = 0; i < 100_000; i++) {

@@ -11,6 +11,7 @@ import { leafHash } from '../../../../src/verify/log/merkle.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { S } from '../../../support/authority/cluster.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
+import { harms } from '../../../support/store/bit-flips.js';
 import { temporaryDirectory } from '../../../support/store/harness.js';
 
 const BUNDLE = 256;
@@ -109,3 +110,20 @@ test('each query is answered from its own leaves, independently of the previous 
   history.add(leaves.slice(0, BUNDLE));
   t.deepEqual([290, 600].map(seen), [290, 600]);
 });
+
+for (const [how, harm] of harms)
+  test(`the history gives the right answer or none while a file is ${how}, and then the right one`, (t) => {
+    for (const number of [0, 1]) {
+      const directory = join(temporaryDirectory(), 'history');
+      const sound = new History(directory, STRETCH);
+      const rows = ask(sound);
+      follow(sound);
+      sound.close();
+      harm(join(directory, readdirSync(directory).sort()[number] as string));
+      const history = new History(directory, STRETCH);
+      t.deepEqual(ask(history) ?? rows, rows);
+      follow(history);
+      t.deepEqual(ask(history), rows);
+      history.close();
+    }
+  });

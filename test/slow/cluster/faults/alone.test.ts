@@ -57,8 +57,8 @@ async function ofTokyo(type: string): Promise<readonly CborMap[]> {
 /** The complete items in the file of `tokyo`. */
 function spooled(): readonly string[] {
   try {
-    const items = readSpool(readFileSync(join(cluster.dataDirectory('tokyo'), 'spool', 'records')))?.items;
-    return (items ?? []).map((item) => Buffer.from(item).toString('latin1'));
+    const { items } = readSpool(readFileSync(join(cluster.dataDirectory('tokyo'), 'spool', 'records')));
+    return items.map((item) => Buffer.from(item).toString('latin1'));
   } catch {
     return [];
   }

@@ -1,15 +1,6 @@
 /** Each kind of file of a data directory and of a backup is damaged in turn. It is repaired, or refused with a remedy that is then followed. */
 
-import {
-  cpSync,
-  existsSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { readLastRuns } from '../../../../src/host/backup/last-runs.js';
@@ -24,18 +15,8 @@ import {
   type DiskEngine,
 } from '../../../../src/store/index.js';
 import { backupStage, requireIntact } from '../../../support/host/backup-stage.js';
-import { flipBit } from '../../../support/store/bit-flips.js';
+import { harms } from '../../../support/store/bit-flips.js';
 import { diskEngines } from '../../../support/store/harness.js';
-
-const harms = Object.entries({
-  flipped: (file: string): void => {
-    // The journal and the slot files are mostly zeros that nobody reads.
-    const end = readFileSync(file).findLastIndex((byte) => byte !== 0);
-    if (end !== -1) flipBit(file, end >> 1, 1);
-  },
-  emptied: (file: string): void => truncateSync(file),
-  deleted: (file: string): void => rmSync(file),
-});
 
 /** The engines' journals for people, and the empty files of locks. */
 const UNREAD = /\/LOG(\.old.*)?$|lock\/(LOCK|\d+\.log)$/;
