@@ -1,11 +1,7 @@
 # One node, in the Kubernetes of its site. Sites must not share a Kubernetes: they would share its failures and its administrators.
-# Change what is marked CHANGE. Make the node's keys and configuration as docs/guides/operator.md says, but without sudo, and
-# give "taactl node request" and "taactl node enrol" the option "--directory site". Then:
+# Change what is marked CHANGE, and follow docs/guides/containers.md.
 #
-#   kubectl apply -f kubernetes.yaml
-#   kubectl -n taa create secret generic taad --from-file=site --from-file=site/keys && rm -r site
-#
-# Have Kubernetes encrypt its secrets: this one holds the keys and their passphrase.
+# Keys, data and backups are directories of the machine, so deleting these objects or their namespace deletes none of them.
 #
 # WHAT TIME NEEDS. A container has no clock of its own, so all that docs/guides/operator.md asks of a host holds for the machine below it:
 # - Its chronyd runs with deploy/chrony.conf, and has settled before the first start. Where you cannot configure it, as in most managed
@@ -96,38 +92,22 @@ spec:
             timeoutSeconds: 10
           volumeMounts:
             - { name: data, mountPath: /var/lib/taad }
-            - { name: site, mountPath: /etc/taad, readOnly: true }
+            - { name: site, mountPath: /etc/taad }
             - { name: machine-id, mountPath: /etc/machine-id, readOnly: true }
-            - { name: chrony, mountPath: /etc/chrony/chrony.conf, readOnly: true }
+            - { name: chrony, mountPath: /etc/chrony, readOnly: true }
             - { name: backup, mountPath: /var/backups/taad }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: data, persistentVolumeClaim: { claimName: taad-data } }
-        - name: site
-          secret:
-            secretName: taad
-            defaultMode: 0400
-            # Add each further file that taad.yaml names, and for a new issuing key keys/issuing.next.key. taad cannot destroy the old
-            # one here: its journal says when to take that out of the secret.
-            items:
-              - { key: taad.yaml, path: taad.yaml }
-              - { key: genesis, path: genesis }
-              - { key: tls.crt, path: tls.crt }
-              - { key: keys.pass, path: keys.pass }
-              - { key: tls.key, path: keys/tls.key }
-              - { key: log.key, path: keys/log.key }
-              - { key: issuing.key, path: keys/issuing.key }
+        # Not a Secret, which would vanish with the namespace, and in which taad could neither make a new key nor destroy an old one.
+        - { name: site, hostPath: { path: /etc/taad, type: Directory } }
         # taad remembers the rate of the oscillator only on the machine where it measured it. The file of the image is empty: with
         # that the host is unknown, and every start begins with the widest bound.
         - { name: machine-id, hostPath: { path: /etc/machine-id, type: File } }
-        # taad checks how fast chronyd may slew. After a change of the file, delete the pod: it may still see the old one.
-        # If it has `confdir` or `include`, mount those too; otherwise taad reports that the slew bound is not known.
-        - { name: chrony, hostPath: { path: /etc/chrony/chrony.conf, type: File } }
-        # CHANGE: on another disk, and of user 65532. Have this run every day:
-        #   kubectl -n taa exec taad-0 -- taad backup --config /etc/taad/taad.yaml --to /var/backups/taad
-        # Copy the keys once, and after each new key. Then take keys/NODE from this directory of the machine to the safe; "kubectl cp" needs
-        # a tar, which the image does not have.
-        #   kubectl -n taa exec -i taad-0 -- taad backup --config /etc/taad/taad.yaml --to /var/backups/taad --keys-passphrase-file /dev/stdin < safe.pass
+        # taad checks how fast chronyd may slew, in chrony.conf and conf.d. Also mount whatever they include from elsewhere; otherwise
+        # taad reports that the slew bound is not known.
+        - { name: chrony, hostPath: { path: /etc/chrony, type: Directory } }
+        # CHANGE: on another disk.
         - { name: backup, hostPath: { path: /var/backups/taad, type: Directory } }
         - { name: tmp, emptyDir: {} }
 ---

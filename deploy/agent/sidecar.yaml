@@ -3,12 +3,7 @@
 # A StatefulSet gives each pod a volume of its own, and ends a pod before it starts the next. The rolling update of a Deployment would
 # hang, because the new agent waits for the lock that the old one holds.
 #
-# The image has no shell, so join through standard input and output. Apply this file, and then run:
-#
-#   kubectl exec -i tsa-0 -c join -- taa-agent request --name tsa-1 --unit - --out - < unit-1.crt > tsa.csr
-#   kubectl exec -i tsa-0 -c join -- taa-agent enrol - --genesis-hash HASH < tsa-1.enrolment
-#
-# The container "agent" fails until then. Afterwards, remove the container "join" and apply the file again.
+# docs/guides/containers.md says how to join.
 apiVersion: v1
 kind: ConfigMap
 metadata: { name: taa-agent }
@@ -42,19 +37,24 @@ spec:
         - name: agent
           image: registry.example.jp/taa-agent
           readinessProbe: { httpGet: { path: /healthz, port: 7410 }, periodSeconds: 2 }
-          livenessProbe: { httpGet: { path: /livez, port: 7410 } }
+          # Without the delay, a busy machine may end the agent while it starts.
+          livenessProbe: { httpGet: { path: /livez, port: 7410 }, initialDelaySeconds: 60, timeoutSeconds: 5 }
           securityContext:
             { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: state, mountPath: /var/lib/taa-agent }
             - { name: configuration, mountPath: /etc/taa-agent }
+            - { name: chrony, mountPath: /etc/chrony, readOnly: true }
         # It waits for input that never comes, so that there is a running container for kubectl exec.
         - name: join
           image: registry.example.jp/taa-agent
           args: [enrol, '-']
           stdin: true
           volumeMounts: [{ name: state, mountPath: /var/lib/taa-agent }]
-      volumes: [{ name: configuration, configMap: { name: taa-agent } }]
+      volumes:
+        - { name: configuration, configMap: { name: taa-agent } }
+        # The agent checks how fast the machine's chronyd may slew. Where pods may not mount it, remove it and check that yourself.
+        - { name: chrony, hostPath: { path: /etc/chrony, type: Directory } }
   volumeClaimTemplates:
     - metadata: { name: state }
       spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 20Gi } } }

@@ -5,6 +5,7 @@
 
 import { join } from 'node:path';
 import { equalBytes } from '../../base/bytes.js';
+import { codeOf } from '../../base/thrown.js';
 import type { Logger, NodeSigner } from '../../node/environment.js';
 import { destroyRetiredKey, rotateKeyFile } from '../../pki/key-store.js';
 import type { SignDone } from '../../pki/signer.js';
@@ -178,8 +179,13 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
       rotateKeyFile(directory, 'issuing', 'issuing.next');
     } catch (error) {
       const [from, to] = ['issuing.next.key', 'issuing.key'].map((name) => join(directory, name));
+      // A pod does not start while its volume lists an item that the Secret lacks.
+      const inSecret =
+        codeOf(error) === 'EROFS'
+          ? " (for a Kubernetes Secret, also remove issuing.next.key from the volume's items, and delete the pod)"
+          : '';
       this.#warn(
-        `the new issuing key is in force, and this process may not destroy the old one (${operatorMessage(error)}); do it as the owner of the files: mv ${from} ${to}`,
+        `the new issuing key is in force, and this process may not destroy the old one (${operatorMessage(error)}); do it as the owner of the files${inSecret}: mv ${from} ${to}`,
       );
       return;
     }

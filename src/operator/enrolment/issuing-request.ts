@@ -1,8 +1,9 @@
 /** The request for a node's next issuing key. The key is made at the site and stays there, as the node's first keys do. */
 
-import { existsSync } from 'node:fs';
+import { accessSync, constants, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeCertificateRequest } from '../../base/certificate-request.js';
+import { codeOf } from '../../base/thrown.js';
 import { fileKinds, readNamedFile } from '../../files/named-file.js';
 import { encodePem } from '../../pki/pem.js';
 import { openSigner } from '../../pki/signers/index.js';
@@ -35,6 +36,7 @@ export async function requestIssuingKey(place: KeyPlace, token?: TokenChoice): P
     throw usageError(
       `${directory} holds no node with tls.crt and keys/tls.key; run this at the site as "sudo -u taad taactl …", or give --directory`,
     );
+  requireWritable(join(directory, 'keys'));
   const commonName = readCertificateFile(certificate).identity.name + NAME_SUFFIX;
   const passphrase = passphraseOf(tlsKey, nodePassphraseFile(place));
   // The node opens all its keys with one passphrase, so a wrong one must be refused before it protects the new key.
@@ -45,6 +47,18 @@ export async function requestIssuingKey(place: KeyPlace, token?: TokenChoice): P
   const der = encodeCertificateRequest({ commonName, spki: key.spki }, (info) => key.signNow(info));
   await updatePublicFile(request, encodePem('CERTIFICATE REQUEST', der));
   return { request, fingerprint: requestFingerprint(key), changed };
+}
+
+function requireWritable(keys: string): void {
+  try {
+    accessSync(keys, constants.W_OK);
+  } catch (cause) {
+    if (codeOf(cause) !== 'EROFS') throw cause;
+    throw usageError(
+      `${keys} is mounted read-only, so the node can neither get a new key nor destroy the old one; in Kubernetes, move the files of the Secret to the machine, as docs/guides/containers.md has them`,
+      { cause },
+    );
+  }
 }
 
 /**

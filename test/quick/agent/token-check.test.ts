@@ -175,6 +175,26 @@ test('a fault and the closed gate outlast restarts until the TAA has the record'
   t.deepEqual(await runAgent(0n), [true, []]);
 });
 
+test('an agent that still waits for the lock of its store writes no state, even when it ends', async (t) => {
+  const directory = directoryFor(t);
+  const log = (): void => undefined;
+  const ports = {
+    timers: hostTimers,
+    wallMs: Date.now,
+    log,
+    client: idleClient,
+    store: tokenFiles(directory, log),
+  };
+  const monitor = new TokenMonitor({ hasGate: true, hasProbes: true }, ports);
+  monitor.gateUpdated({
+    condition: gateWith(null).check.condition,
+    fault: faultAt(openAt(0).time.best),
+    wrongTokens: null,
+  });
+  await new Promise<void>((resolve) => monitor.stop(resolve));
+  t.throws(() => readFileSync(join(directory, 'tokens.json')), { code: 'ENOENT' });
+});
+
 test('the file of a unit may be DER, or PEM with its chain, and any other is refused with the cause', (t) => {
   const file = join(directoryFor(t), 'unit.crt');
   const read = (contents: Uint8Array | string) => {

@@ -4,19 +4,14 @@
  */
 
 import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { chmodSync, chownSync, copyFileSync, existsSync, mkdirSync } from 'node:fs';
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { chmodSync, chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 
 interface Volume {
   readonly name: string;
-  readonly hostPath?: { readonly path: string; readonly type: 'File' | 'Directory' };
-  readonly secret?: {
-    readonly defaultMode: number;
-    readonly items: readonly { readonly key: string; readonly path: string }[];
-  };
+  readonly hostPath?: { readonly path: string };
 }
 
 interface Container {
@@ -45,11 +40,10 @@ interface PodSpec {
   readonly volumes: readonly Volume[];
 }
 
-export const manifest = readFileSync(join(findPackageRoot(), 'deploy/kubernetes.yaml'), 'utf8');
+const manifest = readFileSync(join(findPackageRoot(), 'deploy/kubernetes.yaml'), 'utf8');
 
 function readPodSpec(): PodSpec {
-  // As Kubernetes reads it: 0400 is octal.
-  const objects = parseAllDocuments(manifest, { version: '1.1' }).map(
+  const objects = parseAllDocuments(manifest).map(
     (document) => document.toJS() as { kind: string; spec: { template: { spec: PodSpec } } },
   );
   const found = objects.find(({ kind }) => kind === 'StatefulSet');
@@ -98,50 +92,29 @@ export function unpackImage(archive: string, directory: string): Image {
   return { root: join(bundle, 'rootfs'), config, runtime: json(bundle, 'config.json') as RuntimeConfig };
 }
 
-/** As the kubelet lays it out: files of root that the group may read, behind links, in a directory that is open to all. */
-function projectSecret(secret: NonNullable<Volume['secret']>, archive: string, directory: string): void {
-  const site = `${directory}.site`;
-  mkdirSync(site);
-  execFileSync('tar', ['-xf', archive, '-C', site]);
-  for (const { key, path } of secret.items) {
-    const file = join(directory, '..data', path);
-    mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
-    copyFileSync(join(site, existsSync(join(site, key)) ? '' : 'keys', key), file);
-    chownSync(file, 0, podSpec.securityContext.fsGroup);
-    chmodSync(file, secret.defaultMode | 0o440);
-  }
-  for (const name of new Set(secret.items.map(({ path }) => path.replace(/\/.*/, ''))))
-    symlinkSync(join('..data', name), join(directory, name));
-  chmodSync(directory, 0o3777);
-}
-
 export class Pod {
   readonly #directory: string;
+  readonly #machine: string;
   readonly #id: string;
 
-  /**
-   * @param archive that of the site
-   * @param hostFiles the contents of the files of its machine, by their paths
-   */
-  constructor(image: Image, directory: string, archive: string, hostFiles: Readonly<Record<string, string>>) {
+  /** @param machine the root directory of its machine */
+  constructor(image: Image, directory: string, machine: string) {
+    this.#machine = machine;
     this.#directory = directory;
     this.#id = `taa-${process.pid}-${basename(directory)}`;
     mkdirSync(directory);
-    for (const { name, hostPath, secret } of podSpec.volumes) {
-      const volume = this.volume(name);
-      const { runAsUser, fsGroup } = podSpec.securityContext;
-      if (hostPath?.type === 'File') writeFileSync(volume, hostFiles[hostPath.path] ?? '');
-      else mkdirSync(volume);
-      // The kubelet gives volumes to the group, but leaves what is the host's: there the manifest says whose a directory must be.
-      chownSync(volume, hostPath?.type === 'Directory' ? runAsUser : 0, hostPath === undefined ? fsGroup : 0);
-      chmodSync(volume, hostPath === undefined ? 0o2775 : { File: 0o444, Directory: 0o700 }[hostPath.type]);
-      if (secret !== undefined) projectSecret(secret, archive, volume);
+    // The kubelet gives volumes to the group, but leaves what is the machine's.
+    for (const { name } of podSpec.volumes.filter(({ hostPath }) => hostPath === undefined)) {
+      mkdirSync(this.volume(name));
+      chownSync(this.volume(name), 0, podSpec.securityContext.fsGroup);
+      chmodSync(this.volume(name), 0o2775);
     }
     writeFileSync(join(directory, 'config.json'), JSON.stringify(this.#runtimeConfig(image)));
   }
 
   volume(name: string): string {
-    return join(this.#directory, name);
+    const path = podSpec.volumes.find((volume) => volume.name === name)?.hostPath?.path;
+    return path === undefined ? join(this.#directory, name) : join(this.#machine, path);
   }
 
   start(): ChildProcess {
@@ -158,6 +131,15 @@ export class Pod {
 
   exec(command: readonly string[]): void {
     execFileSync('runc', this.#runc('exec', this.#id, ...command), { stdio: 'pipe' });
+  }
+
+  /** Runs a block of a guide, in which `kubectl … -- COMMAND` runs the command in this pod. */
+  runBlock(block: string, cwd: string): void {
+    const exec = this.#runc('exec', this.#id)
+      .map((word) => `'${word}'`)
+      .join(' ');
+    const kubectl = `kubectl() { while [ "$1" != -- ]; do shift; done; runc ${exec} "\${@:2}"; }`;
+    execFileSync('bash', ['-ec', `${kubectl}\n${block}`], { cwd, stdio: 'pipe' });
   }
 
   terminate(): void {

@@ -24,7 +24,7 @@ import { findPackageRoot } from '../../../../src/files/package-root.js';
 import { startReferenceServer } from '../../../../src/lab/reference-server.js';
 import { runnableBlocks } from '../../../support/taactl/documents.js';
 import { OwnRoot } from '../../../support/cluster/own-root.js';
-import { container, manifest, Pod, podSpec, unpackImage, type Image } from '../../../support/cluster/pod.js';
+import { container, Pod, podSpec, unpackImage, type Image } from '../../../support/cluster/pod.js';
 import { until } from '../../../support/cluster/until.js';
 import { everyCommand } from '../../../../cmd/shared/help/description.js';
 
@@ -64,6 +64,8 @@ const [install = '', nodeRequest = '', nodeEnrol = '', start = ''] = runnableBlo
   'run-as-root',
 );
 const [roots = '', personRequest = '', answer = '', personEnrol = ''] = runnableBlocks('guides/operator.md');
+const [prepareMachine = ''] = runnableBlocks('guides/containers.md', 'run-as-root');
+const [podBackup = '', podIssuingRequest = ''] = runnableBlocks('guides/containers.md');
 const MACHINE_ID = '0123456789abcdef0123456789abcdef';
 
 let tokyo: OwnRoot;
@@ -186,10 +188,13 @@ function startAsItsUnitSays(): ChildProcess {
 }
 
 function newPod(site: string): Pod {
-  const pod = new Pod(image, join(directory, site), join(office, `${site}.tar`), {
-    '/etc/machine-id': `${MACHINE_ID}\n`,
-    '/etc/chrony/chrony.conf': readFileSync(join(checkout, 'deploy/chrony.conf'), 'utf8'),
-  });
+  const machine = join(office, `${site}-machine`);
+  atOffice(`mkdir -p ${machine}/etc/chrony/conf.d; mv ${site} site; kubectl() { :; }
+    echo ${MACHINE_ID} > ${machine}/etc/machine-id
+    echo confdir /etc/chrony/conf.d > ${machine}/etc/chrony/chrony.conf
+    cp /usr/lib/taad/deploy/chrony.conf ${machine}/etc/chrony/conf.d
+    ${prepareMachine.replaceAll(' /', ` ${machine}/`)}`);
+  const pod = new Pod(image, join(directory, site), machine);
   ends.push(() => pod.delete());
   return pod;
 }
@@ -231,7 +236,6 @@ function joinByRequest(): void {
   for (const { site, host } of pods) {
     atOffice(`taactl node enrol answers --directory ${site}`);
     adaptConfiguration(`${site}/taad.yaml`, host);
-    atOffice(`tar -cf ${site}.tar -C ${site} .`);
   }
 }
 
@@ -298,10 +302,41 @@ test('the probe of the manifest finds a node whose metrics are not on 127.0.0.1'
   await t.notThrowsAsync(until('a probe that succeeds', probe));
 });
 
-test('the command in the manifest makes a backup of a pod', (t) => {
-  const [, command = ''] = /kubectl -n taa exec taad-0 -- (.*)/.exec(manifest) ?? [];
-  osaka.exec(command.split(' '));
+test('a pod sees the files that chrony.conf includes', (t) => {
+  const [pid] = osaka.processes();
+  t.true(existsSync(`/proc/${String(pid)}/root/etc/chrony/conf.d/chrony.conf`));
+});
+
+test('a pod makes a backup, and copies its keys under a piped passphrase', (t) => {
+  osaka.runBlock(`head -c 32 /dev/urandom | base64 > safe.pass\n${podBackup}`, office);
   t.true(existsSync(join(osaka.volume('backup'), 'FORMAT')));
+  const copy = join(osaka.volume('backup'), 'keys/osaka/log.key');
+  t.notThrows(() => atOffice(`openssl pkey -noout -passin file:safe.pass -in ${copy}`));
+});
+
+/** Gives an order, which waits (exit code 7) until the second administrator approves it. */
+function orderAndApprove(order: string): void {
+  const [, number] = /approval show (\d+)/.exec(atOffice(`${order.trim()} || [ $? = 7 ]`)) ?? [];
+  const [approval = 'false'] =
+    /taactl approval approve .*/.exec(asPerson('suzuki', `taactl approval show ${number}`)) ?? [];
+  asPerson('suzuki', approval);
+}
+
+test('a pod makes a new issuing key on its machine, and replaces the old one with it', async (t) => {
+  const keyFile = (name: string): string =>
+    readFileSync(join(office, 'osaka-machine/etc/taad/keys', name), 'utf8');
+  osaka.runBlock(podIssuingRequest, office);
+  const next = keyFile('issuing.next.key');
+  atOffice(`taactl ca renew-issuing osaka-machine/etc/taad/osaka-issuing.csr --authority ca \\
+    --authority-passphrase-file ca.pass --cluster taa.example.jp --name osaka --out renewed`);
+  orderAndApprove('taactl node renew-issuing renewed/osaka-issuing.crt');
+  await t.notThrowsAsync(until('the new key', () => keyFile('issuing.key') === next));
+  await allReady();
+});
+
+test('a request for an issuing key names the remedy if the keys are mounted read-only', (t) => {
+  const request = 'mount --bind -o ro /etc/taad /etc/taad; sudo -u taad taactl node request-issuing';
+  t.throws(() => tokyo.run(`unshare -m bash -ec '${request}'`), { message: /mounted read-only.*Secret/ });
 });
 
 test('an upgrade restarts nothing, and says so', async (t) => {
@@ -319,11 +354,7 @@ test('the blocks of docs/guides/troubleshooting.md replace a node on its own mac
   services.tokyo.child.kill();
   await services.tokyo.ended;
   atOffice(request + certify);
-  // Exit code 7 says that the order waits.
-  const [, number] = /approval show (\d+)/.exec(atOffice(`${order.trim()} || [ $? = 7 ]`)) ?? [];
-  const [approval = 'false'] =
-    /taactl approval approve .*/.exec(asPerson('suzuki', `taactl approval show ${number}`)) ?? [];
-  asPerson('suzuki', approval);
+  orderAndApprove(order);
   atOffice(`${enrol}rm -r /etc/taad.old /var/lib/taad.old`);
   adaptConfiguration('/etc/taad/taad.yaml', `${network}.1`);
   atOffice(start);
