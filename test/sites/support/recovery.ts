@@ -21,7 +21,8 @@ export async function loseEverySite(...withSafes: readonly Machine[]): Promise<v
   for (const site of withSafes) {
     await copyKeys(site);
     await site.carry('/mnt/safe', site.name, office, '/mnt/safe', 'root');
-    await office.write(`${site.name}.pass`, await site.run('cat safe.pass'));
+    await site.carry('.', 'safe.pass', office, '.');
+    await office.run(`mv safe.pass ${site.name}.pass`);
     await office.write(`${site.name}.yaml`, await site.run('sudo cat /etc/taad/taad.yaml'));
   }
   await Promise.all(sites.map((site) => site.destroy()));
