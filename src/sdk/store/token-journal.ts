@@ -3,7 +3,7 @@
  * (4). Entries have one size, so a damaged one costs no other. ../core/tokens/journal-writer.ts decides what is written and deleted.
  */
 
-import { open, readFile, readdir, rm, type FileHandle } from 'node:fs/promises';
+import { constants, open, readFile, readdir, rm, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { messageOf } from '../../base/thrown.js';
@@ -14,6 +14,11 @@ import { isMissing } from './durable-file.js';
 
 const CHECKSUM_AT = HASH_BYTES + 8;
 const ENTRY_BYTES = CHECKSUM_AT + 4;
+
+/** A write with O_DSYNC saves each token a trip to the thread pool. Windows lacks the flag, and on macOS it does not flush the disk. */
+const HAS_SYNCED_WRITES = process.platform === 'linux';
+const { O_WRONLY, O_APPEND, O_CREAT, O_EXCL, O_DSYNC } = constants;
+const CREATE_FLAGS = O_WRONLY | O_APPEND | O_CREAT | O_EXCL | (HAS_SYNCED_WRITES ? O_DSYNC : 0);
 
 export interface JournalContents {
   /** Oldest first. A file that cannot be read is left out, so that it is not deleted. */
@@ -59,9 +64,12 @@ export class TokenJournal {
   async append(segment: number, tokens: readonly TokenEntry[]): Promise<void> {
     const known = this.#open?.segment === segment ? this.#open.file : null;
     const file = known ?? (await this.#create(segment));
-    await file.appendFile(encodeEntries(tokens));
     // In parallel, so that the disk can combine the two.
-    await Promise.all([file.datasync(), known === null ? syncDirectory(this.directory) : undefined]);
+    await Promise.all([
+      file.appendFile(encodeEntries(tokens)),
+      known === null ? syncDirectory(this.directory) : undefined,
+    ]);
+    if (!HAS_SYNCED_WRITES) await file.datasync();
   }
 
   /** Needs no sync: a segment that comes back after a power cut is only sent again. */
@@ -79,7 +87,7 @@ export class TokenJournal {
 
   async #create(segment: number): Promise<FileHandle> {
     await Promise.all([this.close(), makeDirectory(this.directory)]);
-    const file = await open(this.#fileOf(segment), 'ax', 0o600);
+    const file = await open(this.#fileOf(segment), CREATE_FLAGS, 0o600);
     this.#open = { segment, file };
     this.#own.add(segment);
     return file;
