@@ -5,6 +5,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { SUPPORTED_VERSION } from '../../src/authority/state.js';
 import { whenInterrupted } from '../support/interrupt.js';
 import { workDirectory } from '../support/machine.js';
 import { optionError, optionsOf, positive } from '../support/options.js';
@@ -19,7 +20,7 @@ const DEFAULTS = {
   tsas: '100',
   devices: '4096',
   seconds: '120',
-  version: '8',
+  version: String(SUPPORTED_VERSION),
   timing: 'lan',
   dir: '/var/tmp',
 };

@@ -1,5 +1,5 @@
 /**
- * `taactl check` on PDFs with P-256 tokens: its time beside `sha256sum` with an evidence file, its memory for a tenth of the files and
+ * `taactl check` on PDFs with P-256 tokens: its time beside `openssl sha256` with an evidence file, its memory for a tenth of the files and
  * for one large PDF, and its time with validation data and with a cluster.
  */
 
@@ -71,14 +71,15 @@ async function measureMany(folder: string, files: number, { ask, flags }: Covere
   await writePdfs(join(folder, 'tenth'), tenth, ask);
   await writePdfs(folder, files - tenth, ask);
   const few = await timedCheck(join(folder, 'tenth'), tenth, flags);
-  const hashing = await timed('find', [folder, '-type', 'f', '-exec', 'sha256sum', '{}', '+']);
+  // Node hashes with OpenSSL too. Some builds of sha256sum have slower code of their own, which would flatter the ratio.
+  const hashing = await timed('find', [folder, '-type', 'f', '-exec', 'openssl', 'sha256', '{}', '+']);
   const all = await timedCheck(folder, files, flags);
   print({
     bench: 'check',
     of: 'an evidence file',
     files,
     ...all,
-    sha256sumSeconds: hashing.seconds,
+    hashingSeconds: hashing.seconds,
     timeRatio: rounded(all.seconds / hashing.seconds),
     tenthPeakMiB: few.peakMiB,
     memoryRatio: rounded(all.peakMiB / few.peakMiB),
