@@ -73,14 +73,11 @@ function readResults(output, { name, files, showsLogs, report }) {
     });
 }
 
-/**
- * @param titles patterns as for ava's `--match`; none selects all tests
- * @param report called with 'passed', 'failed' or 'skipped', and the title of each test
- */
-export function runJob({ name, files, isConcurrent, isBackground }, { titles, profile, showsLogs, report }) {
+/** @param report called with 'passed', 'failed' or 'skipped', and the title of each test */
+export function runJob({ name, files, isConcurrent, isBackground }, { profile, showsLogs, report }) {
   const begun = performance.now();
   const entry = writeEntry(files, profile);
-  const options = [...(isConcurrent ? [] : ['--serial']), ...titles.map((title) => `--match=${title}`)];
+  const options = isConcurrent ? [] : ['--serial'];
   // The timeout bounds the time without any result.
   const child = spawn(process.execPath, [ava, '--tap', '--timeout=30m', ...options], {
     cwd: root,
@@ -103,9 +100,7 @@ export function runJob({ name, files, isConcurrent, isBackground }, { titles, pr
     child.on('close', (code) => {
       runners.delete(child);
       rmSync(dirname(entry), { recursive: true });
-      // ava also fails if no title matches, which is to be expected of some jobs.
-      const isUnmatched = titles.length > 0 && outcomes.length === 0;
-      if (code !== 0 && !outcomes.includes('failed') && !isUnmatched) {
+      if (code !== 0 && !outcomes.includes('failed')) {
         console.log(`not ok - ${name} › ava ended with ${code} although no test was reported as failed`);
         report('failed', name);
       }

@@ -44,9 +44,6 @@ function mentions(file, pattern, seen = new Set()) {
   );
 }
 
-export const hasMoreSeeds = (file) => mentions(file, /TAA_TEST_FULL/);
-export const canSkip = (file) => mentions(file, /\btest(\.serial)?\.skip\b/);
-
 /**
  * Loading and compiling the code takes more processor time than most tests need, so folders that test the same code share a process.
  * The files of any other quick folder share one among themselves, and any other slow file has its own.

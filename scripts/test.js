@@ -7,17 +7,15 @@ import { clearInterval, setInterval } from 'node:timers';
 import { build } from './build.js';
 import { readCommandLine, wrongUse } from './command-line.js';
 import { runJob, stopJobs } from './test-job.js';
-import { canSkip, filesOf, hasMoreSeeds, jobsFor, saveDurations } from './test-plan.js';
+import { filesOf, jobsFor, saveDurations } from './test-plan.js';
 import { runInPool } from './test-pool.js';
 
-const usage = `usage: npm test [-- [--all | --rest | --skipped LOG] [--profile] [PATH …]]
-  PATH           a source or a folder, such as test/quick/raft/core/log.test.ts or test/slow/store
-  --all          both tiers (or the named files), and every seed of the property tests; this is npm run test:all
-  --rest         the slow tier, and the quick files that have more seeds than npm test runs
-  --skipped LOG  only the tests that were skipped in this output of an earlier run, which had TAA_TEST_LIST_SKIPS=1
-  --profile      print the seconds of each file, and keep them in test/durations.json, so that long files start first`;
+const usage = `usage: npm test [-- [--all] [--profile] [PATH …]]
+  PATH       a source or a folder, such as test/quick/raft/core/log.test.ts or test/slow/store
+  --all      both tiers (or the named files), and every seed of the property tests; this is npm run test:all
+  --profile  print the seconds of each file, and keep them in test/durations.json, so that long files start first`;
 const flag = { type: 'boolean' };
-const options = { all: flag, rest: flag, skipped: { type: 'string' }, profile: flag };
+const options = { all: flag, profile: flag };
 const { values, positionals: paths } = readCommandLine(usage, options);
 const root = join(import.meta.dirname, '..');
 const totals = { passed: 0, failed: 0, skipped: 0 };
@@ -26,19 +24,6 @@ const skips = new Map();
 const seconds = () => process.uptime().toFixed(0);
 
 const PROGRESS_INTERVAL_MS = 20_000;
-
-function chosenFiles() {
-  if (paths.length > 0) return paths.flatMap(filesOf);
-  const quick = filesOf('test/quick');
-  if (values.all) return [...quick, ...filesOf('test/slow')];
-  return values.rest ? [...quick.filter(hasMoreSeeds), ...filesOf('test/slow')] : quick;
-}
-
-/** The beginnings of the skipped titles. A title may end with the reason for the skip, in parentheses. */
-const skippedIn = (log) =>
-  [...readFileSync(log, 'utf8').matchAll(/^ok - .*? › (.*?)(?: \(.*\))? # SKIP$/gm)].map(
-    ([, title]) => title,
-  );
 
 function countSkip(title) {
   const reason = / \(((?:[^()]|\([^()]*\))*)\)$/.exec(title)?.[1] ?? 'this machine cannot run it';
@@ -49,16 +34,12 @@ function reportSkips() {
   for (const [reason, count] of skips) console.log(`# ${count} skipped: ${reason}`);
 }
 
-/** @param beginnings of the titles to run; none for all. It is a failure if one of them belongs to no test. */
-async function runFiles(files, beginnings = []) {
-  const reported = [];
+async function runFiles(files) {
   const settings = {
-    titles: beginnings.map((beginning) => `${beginning}*`),
     profile: values.profile,
     showsLogs: files.length === 1,
     report: (outcome, title) => {
       totals[outcome] += 1;
-      reported.push(title);
       if (outcome === 'skipped') countSkip(title);
     },
   };
@@ -69,10 +50,6 @@ async function runFiles(files, beginnings = []) {
     run,
   );
   for (const job of jobs.filter(({ runsAlone }) => runsAlone)) await run(job);
-  for (const beginning of beginnings.filter((one) => !reported.some((title) => title.startsWith(one)))) {
-    console.log(`not ok - no test has the title: ${beginning}`);
-    totals.failed += 1;
-  }
 }
 
 function reportProfile(path) {
@@ -95,7 +72,7 @@ function prepareEnvironment() {
   // Each Node process would read this file at its start, for about 45 ms. The tested programs trust only what they are given.
   if (env.NODE_EXTRA_CA_CERTS) env.TAA_TEST_EXTRA_CA_CERTS = env.NODE_EXTRA_CA_CERTS;
   delete env.NODE_EXTRA_CA_CERTS;
-  if (values.all || values.rest) env.TAA_TEST_FULL = '1';
+  if (values.all) env.TAA_TEST_FULL = '1';
   // A test that fails or is interrupted may leave files behind, so the run has a temporary directory of its own.
   const temporary = mkdtempSync(join(tmpdir(), 'taa-'));
   process.on('exit', () => rmSync(temporary, { recursive: true, force: true, maxRetries: 5 }));
@@ -111,19 +88,8 @@ function prepareEnvironment() {
 
 const missing = paths.find((path) => !existsSync(join(root, path)));
 if (missing !== undefined) wrongUse(usage, `there is no ${missing}`);
-if (values.skipped !== undefined && !existsSync(values.skipped))
-  wrongUse(usage, `there is no ${values.skipped}`);
-// Otherwise the skipped tests would never run, and nobody would notice.
-if (
-  values.skipped !== undefined &&
-  skippedIn(values.skipped).length === 0 &&
-  /, [1-9]\d* skipped$/m.test(readFileSync(values.skipped, 'utf8'))
-)
-  wrongUse(
-    usage,
-    `${values.skipped} does not list its skipped tests; repeat that run with TAA_TEST_LIST_SKIPS=1`,
-  );
-const files = chosenFiles();
+const tiers = values.all ? ['test/quick', 'test/slow'] : ['test/quick'];
+const files = (paths.length > 0 ? paths : tiers).flatMap(filesOf);
 if (files.length === 0) wrongUse(usage, `there is no test file in ${paths.join(' ')}`);
 // npm may end while this compiles.
 const parent = process.ppid;
@@ -140,11 +106,7 @@ const progress = setInterval(
   () => console.log(`# after ${seconds()} s: ${totals.passed} tests have passed`),
   PROGRESS_INTERVAL_MS,
 );
-if (values.skipped === undefined) await runFiles(files);
-else {
-  const titles = skippedIn(values.skipped);
-  if (titles.length > 0) await runFiles(files.filter(canSkip), titles);
-}
+await runFiles(files);
 clearInterval(progress);
 if (values.profile) reportProfile(process.env.TAA_TEST_PROFILE);
 reportSkips();
