@@ -39,7 +39,8 @@ function periodText(period: DoubtPeriod, leapTable: LeapTable): Bilingual {
     : bilingual(`from ${from.en} to ${to.en}`, `${from.ja}から ${to.ja}まで`);
 }
 
-function causeOf({ cause, node, reported, since, until }: Doubt, leapTable: LeapTable): Bilingual {
+function causeOf(doubt: Doubt, leapTable: LeapTable): Bilingual {
+  const { cause, node, reported, since, until } = doubt;
   const [on, to] = [wholeSecond(reported, leapTable), wholeSecond(until, leapTable)];
   const from = beginningOf(since, leapTable);
   const period = periodText({ since, until }, leapTable);
@@ -61,6 +62,12 @@ function causeOf({ cause, node, reported, since, until }: Doubt, leapTable: Leap
         `ノード ${node} の時計の異常が ${on.ja}に報告されました（対象は ${period.ja}の証明書）`,
       );
     case 'wrongTime':
+      // People may also have confirmed the report of a wrong signer, which showed no clock to be wrong.
+      if (doubt.amendment !== null && amendmentKindOf(doubt) === 'confirmed')
+        return bilingual(
+          `a confirmed report of ${on.en} questions the TSA's tokens with the times ${period.en}`,
+          `${on.ja}の報告（確認済み）により、${period.ja}の時刻を持つ TSA のトークンに疑義があります`,
+        );
       return bilingual(
         `the TSA's clock was found to be wrong on ${on.en}, and may have written the times ${period.en} into tokens that it made at other times`,
         `TSA の時計の誤りが ${on.ja}に判明しました（${period.ja}の時刻が、別の時点に作られたトークンに書かれたおそれがあります）`,
