@@ -25,8 +25,8 @@ import { median, rounded } from './support/statistics.js';
 import { startCluster } from './support/taa-target.js';
 
 const USAGE = '--seconds 1, --rounds 3, --settle 40, --idle 60, --connections 16, --dir /var/tmp';
-/** Code is slower until V8 has compiled it. */
-const WARM_MS = 2_000;
+/** Code is slower until V8 has compiled it. Only a single connection makes enough batches to warm up the code that runs for each. */
+const WARM_MS = 4_000;
 const targets = ['direct', 'nginx', 'bareProxy', 'gate', 'recording'] as const;
 type Target = (typeof targets)[number];
 
@@ -161,7 +161,7 @@ async function compareLoad(
 ): Promise<readonly Sample[]> {
   const samples: Sample[] = [];
   for (const target of ['bareProxy', 'gate', 'recording'] as const)
-    await load(listeners[target].port, '/distinct', connections, WARM_MS);
+    for (const count of [1, connections]) await load(listeners[target].port, '/distinct', count, WARM_MS);
   for (let round = 0; round < rounds; round++)
     for (const target of targets) {
       const { port, pid, tsa } = listeners[target];
