@@ -35,7 +35,8 @@ test.after.always(() => rmSync(directory, { recursive: true, force: true }));
 
 test.serial('deploy/new-cluster.sh makes a genesis that a node accepts', (t) => {
   const script = readFileSync(join(findPackageRoot(), 'deploy', 'new-cluster.sh'), 'utf8');
-  const made = runInShell(script, directory);
+  // Later tests need a first root that ends before the longest certificate would.
+  const made = runInShell(script.replace('--years 30', '--years 10'), directory);
   t.is(made.code, 0, made.err);
   t.regex(made.out, /keeps every private key with its passphrase/);
   t.regex(made.out, /the loss of any one site leaves the service running/);
