@@ -34,6 +34,9 @@ export interface Expiry {
   readonly leaf: number;
 }
 
+/** A key's own lifetime is another entry, with the same name and key. */
+export const isTlsCertificate = ({ kind }: Expiry): boolean => ['person', 'node', 'tsa'].includes(kind);
+
 const NO_KEY = new Uint8Array(0);
 
 export const newExpiry = (kind: ExpiryKind, name: string, values: Partial<Expiry>): Expiry => ({

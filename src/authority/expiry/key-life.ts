@@ -12,7 +12,7 @@ import type { Device } from '../model.js';
 import { keyLifeOf } from '../policy.js';
 import type { State } from '../state.js';
 import { isTerminated } from '../subscribers/interruptions.js';
-import { newExpiry, type Expiry } from './expiry.js';
+import { isTlsCertificate, newExpiry, type Expiry } from './expiry.js';
 import { deviceHolder } from './holders.js';
 import { updateHolder, type NtpKeyAge } from './state.js';
 
@@ -22,7 +22,7 @@ const endOfLife = ({ policy }: State, keySince: PosixSeconds): PosixSeconds =>
 /** One for each TLS certificate among the entries. Only the log shows how old a key is. */
 export const tlsKeyExpiries = (state: State, entries: readonly Expiry[]): readonly Expiry[] =>
   entries
-    .filter(({ kind, source }) => ['person', 'node', 'tsa'].includes(kind) && source !== 'none')
+    .filter((entry) => isTlsCertificate(entry) && entry.source !== 'none')
     .map(({ name, source, device, key, keySince, leaf }) =>
       source === 'log'
         ? newExpiry('tlsKey', name, { device, key, keySince, leaf, until: endOfLife(state, keySince) })

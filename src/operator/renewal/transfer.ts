@@ -1,6 +1,6 @@
 /** The steps before and after the visit to the root: exporting what ends, and uploading what the root has signed. */
 
-import type { Expiry } from '../../authority/expiry/expiry.js';
+import { isTlsCertificate, type Expiry } from '../../authority/expiry/expiry.js';
 import { hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import { parseCertificate, type Certificate } from '../../base/x509.js';
@@ -59,10 +59,7 @@ export async function exportCertificates(connection: Connection, all: boolean): 
     // A month is left for the way to the safe.
     root: roots.map(parseCertificate).find(({ notAfter }) => notAfter >= end + 30 * DAY_S),
     missing: list
-      .filter(
-        ({ kind, source, name }) =>
-          source !== 'log' && ['person', 'node', 'tsa'].includes(kind) && !exported.has(name),
-      )
+      .filter((entry) => isTlsCertificate(entry) && entry.source !== 'log' && !exported.has(entry.name))
       .map(({ name }) => name),
   };
 }
@@ -110,7 +107,7 @@ export async function uploadCertificates(
   const list = await fetchFreshExpiries(connection);
   const ends = new Map(
     list
-      .filter(({ source, kind }) => source === 'log' && kind !== 'unit')
+      .filter((entry) => entry.source === 'log' && (isTlsCertificate(entry) || entry.kind === 'issuing'))
       .map(({ key, until }) => [hexOf(key), until]),
   );
   const describe = ({ label, key, certificate }: HolderCertificate) => ({
