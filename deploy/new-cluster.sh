@@ -14,6 +14,8 @@ sites='tokyo=192.0.2.1 osaka=198.51.100.1 fukuoka=203.0.113.1'
 witnesses=''
 # The first one signs the genesis. Two must sign whatever permits something ("approvals" below).
 administrators='yamada suzuki tanaka'
+# The lifetimes of the root and of the spare root. No certificate outlasts its root.
+root_years=30 spare_root_years=30
 
 # The PKCS#11 URI at which the key $1 is to be generated: root, root2, SITE-issuing or SITE-log. Where this prints nothing, the key
 # is a file. docs/guides/hsm.md has an example.
@@ -72,8 +74,8 @@ new_root() {
   if [[ $uri ]]; then place=(--root-key "$uri"); else new_passphrase "$out.pass"; fi
   taactl ca init --out "$out" --organization "$organization" "${place[@]}" "${@:3}"
 }
-new_root ca root --name "$organization TAA root" --years 30
-new_root ca2 root2 --name "$organization TAA root 2" --years 30
+new_root ca root --name "$organization TAA root" --years "$root_years"
+new_root ca2 root2 --name "$organization TAA root 2" --years "$spare_root_years"
 cat ca/ca.crt ca2/ca.crt >roots.crt
 
 authority=(--authority ca) && [[ -e ca.pass ]] && authority+=(--authority-passphrase-file ca.pass)

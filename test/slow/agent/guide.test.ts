@@ -129,17 +129,6 @@ test.serial('a TSA that joins by the guide has its unit registered', async (t) =
   await untilChecked(/^ok +TOKENS/m);
 });
 
-// These settings keep the periods of the faults below short, so that the tests need not wait for them to pass.
-test.serial('the agent starts again with a shorter timeout and more probes', async (t) => {
-  agent.child.kill('SIGTERM');
-  t.is(await agent.exited, 0);
-  const settings = readFileSync(file('agent.yaml'), 'utf8');
-  writeFileSync(file('agent.yaml'), settings.replace(/ }$/m, ', timeout: 2s, probe: { every: 2s } }'));
-  startAgent();
-  await saveToken('restarted');
-  await untilChecked(/^ok +TOKENS/m);
-});
-
 test.serial('a TSA can join through standard input and output', (t) => {
   const piped = (input: string, ...args: readonly string[]): string =>
     spawnSync(process.execPath, [agentProgram, ...args, '--config', 'agent.yaml'], {
@@ -174,6 +163,17 @@ test.serial('a TSA announces its next unit, which counts once people have approv
   tsa.configure({ unit: second });
   await saveToken('after');
   t.false(agent.events.some(({ code }) => code.startsWith('SIGNER')));
+});
+
+// The guide's steps end here. These settings keep the periods of the faults below short, so that the tests need not wait for them to pass.
+test.serial('the agent starts again with a shorter timeout and more probes', async (t) => {
+  agent.child.kill('SIGTERM');
+  t.is(await agent.exited, 0);
+  const settings = readFileSync(file('agent.yaml'), 'utf8');
+  writeFileSync(file('agent.yaml'), settings.replace(/ }$/m, ', timeout: 2s, probe: { every: 2s } }'));
+  startAgent();
+  await saveToken('restarted');
+  await untilChecked(/^ok +TOKENS/m);
 });
 
 test.serial('a unit that is used without notice is withheld, shown and reported', async (t) => {

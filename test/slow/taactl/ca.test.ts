@@ -35,8 +35,7 @@ test.after.always(() => rmSync(directory, { recursive: true, force: true }));
 
 test.serial('deploy/new-cluster.sh makes a genesis that a node accepts', (t) => {
   const script = readFileSync(join(findPackageRoot(), 'deploy', 'new-cluster.sh'), 'utf8');
-  // Later tests need a first root that ends before the longest certificate would.
-  const made = runInShell(script.replace('--years 30', '--years 10'), directory);
+  const made = runInShell(script, directory);
   t.is(made.code, 0, made.err);
   t.regex(made.out, /keeps every private key with its passphrase/);
   t.regex(made.out, /the loss of any one site leaves the service running/);
@@ -130,7 +129,7 @@ test('English and Japanese documents hold the same commands', (t) => {
   }
 });
 
-const issueUnder = (root: 'ca' | 'ca2', ...args: string[]): string[] => [
+const issueUnder = (root: string, ...args: string[]): string[] => [
   ...['ca', 'issue', '--authority', file(root), '--authority-passphrase-file', file(`${root}.pass`)],
   ...['--cluster', 'taa.example.jp', ...args],
 ];
@@ -154,6 +153,9 @@ test.serial(
     writeFileSync(file('unknown.yaml'), 'limit: 500ms\n');
     writeFileSync(file('rare.yaml'), 'audit: { interval: 10m }\n');
     writeFileSync(file('open.pass'), 'secret\n', { mode: 0o644 });
+    copyFileSync(file('ca.pass'), file('short.pass'));
+    const shortRoot = ['--out', file('short'), '--passphrase-file', file('short.pass'), '--years', '10'];
+    await taactl(['ca', 'init', '--name', 'short', ...shortRoot]);
     const cases: readonly (readonly [args: readonly string[], code: number, says: RegExp])[] = [
       [['ca', 'init', '--out', file('ca'), '--name', 'again', '--lab'], 1, /exists and is not overwritten/],
       [['ca', 'init', '--out', file('ca-2'), '--name', 'x'], 2, /--passphrase-file is missing/],
@@ -180,7 +182,18 @@ test.serial(
         /--site is missing/,
       ],
       [
-        issue('--role', 'client', '--name', 'x', '--out', file('n'), '--days', '3653', ...passphrase),
+        issueUnder(
+          'short',
+          '--role',
+          'client',
+          '--name',
+          'x',
+          '--out',
+          file('n'),
+          '--days',
+          '3653',
+          ...passphrase,
+        ),
         1,
         /ISSUE_REFUSED.*under a root of the genesis that ends later/,
       ],
@@ -412,7 +425,7 @@ test.serial('a person or a node whose certificate ends gets another one over the
   }
 });
 
-test.serial('the second root issues beyond the end of the first, and a node runs with that', async (t) => {
+test.serial('a node accepts a certificate of ten years from the spare root', async (t) => {
   const osaka = new X509Certificate(readFileSync(file('nodes', 'osaka', 'tls.crt')));
   writeFileSync(file('osaka.pub'), osaka.publicKey.export({ type: 'spki', format: 'pem' }));
   const node = ['--role', 'node', '--name', 'osaka', '--public-key', file('osaka.pub')];

@@ -201,10 +201,11 @@ export class ProductionCluster {
       },
     });
     const [, fixedPart = ''] = readFileSync('deploy/new-cluster.sh', 'utf8').split(/^# -{20,}$/m);
-    // The first root lasts ten years, so that the test sees it end.
-    const script = fixedPart.replace('--years 30', '--years 10').replace(':7403', `:${administration}`);
+    const script = fixedPart.replace(':7403', `:${administration}`);
     writeFileSync(this.path('chrony.conf'), 'maxslewrate 7\n');
+    // The first root lasts ten years, so that the test sees it end.
     await this.succeed(`
+      root_years=10 spare_root_years=30
       cluster=taa.example.jp organization=Example witnesses='' administrators='${ADMINISTRATORS.join(' ')}'
       sites='${hosts.map(({ node, host }) => `${node}=${host}`).join(' ')}'
       key_uri() { :; }
