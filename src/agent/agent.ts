@@ -68,6 +68,7 @@ export class Agent {
   readonly #shared = new SharedState();
   readonly #inbox: Inbox;
   readonly #tokens: TokenMonitor;
+  readonly #monitorStarted: Promise<void>;
   readonly #receipts: string;
   readonly #stopping = new AbortController();
   readonly #endTicks: () => void;
@@ -114,6 +115,10 @@ export class Agent {
         store: tokenFiles(config.directory, log),
       },
     );
+    // The first audit may pass before the threads run, and must not open an agent that the last run left closed.
+    this.#monitorStarted = this.client.storeLocked().then(() => {
+      if (this.#stopped === null) this.#tokens.start();
+    });
     this.#listen();
     this.#publish();
     // On the SDK's own timer: a second one would wake an idle process more often.
@@ -139,10 +144,8 @@ export class Agent {
     if (this.#config.probe !== null)
       this.#gate = await startThread(new URL('./gate-worker.js', import.meta.url), context, failed);
     this.#sendUnits();
-    void this.client.storeLocked().then(() => {
-      if (this.#stopped !== null) return;
-      this.#tokens.start();
-      this.#gate?.send({ probing: this.#tokens.probing });
+    void this.#monitorStarted.then(() => {
+      if (this.#stopped === null) this.#gate?.send({ probing: this.#tokens.probing });
     });
     this.#outputs = await startThread(new URL('./outputs-worker.js', import.meta.url), context, failed);
   }

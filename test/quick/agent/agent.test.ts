@@ -1,9 +1,9 @@
 /** The whole agent, with its threads, against nodes whose sessions are scripted. */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { startAgent } from '../../../src/agent/agent.js';
+import { Agent, startAgent } from '../../../src/agent/agent.js';
 import { readAgentConfig } from '../../../src/agent/config.js';
 import { TIME_NOT_AVAILABLE, readResponse } from '../../../src/agent/core/tokens.js';
 import { connectOptionsOf } from '../../../src/agent/identity.js';
@@ -63,4 +63,21 @@ test('the agent opens with a pass, closes with a stop order, and leaves everythi
   await until('the release', () => file().code === 'OPEN');
   await agent.stop();
   t.is(file().code, 'AGENT_STOPPED');
+});
+
+test('a gate that the last run left closed is not reported open while its thread starts', async (t) => {
+  const { options } = await startCluster(t, ['n1']);
+  const directory = directoryFor(t, 'taa-agent-');
+  const gate = { listen: `127.0.0.1:${(await freePorts(1)).join()}`, tsa: await startScriptedTsa(t) };
+  const config = readAgentConfig(writeAgentFiles(directory, options, { gate, discover: false }));
+  const stored = { probing: { isClosed: true, trustedAt: null }, faults: [] };
+  writeFileSync(join(directory, 'tokens.json'), JSON.stringify(stored));
+  const codes: string[] = [];
+  const agent = new Agent(config, {
+    log: ({ code }) => codes.push(code),
+    fatal: (error) => t.fail(String(error)),
+  });
+  t.teardown(() => agent.stop());
+  await until('the first audit', () => codes.includes('OPEN') || codes.includes('TSA_CLOCK_WRONG'));
+  t.false(codes.includes('OPEN'));
 });
