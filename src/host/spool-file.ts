@@ -1,11 +1,11 @@
 /**
  * The spool file: `TSP1`, then items, each preceded by its length and CRC-32 (32 bits each, big-endian). An append completes when it is
  * synced. An incomplete last item is what a crash during an append leaves, and was never acknowledged. Any other fault is damage, which
- * is reported, because the item may have been a stop.
+ * is reported, because the item may have been a stop. An empty marker file beside it tells a lost spool from one that was never written.
  */
 
-import { constants } from 'node:fs';
-import { open, readFile, rename, type FileHandle } from 'node:fs/promises';
+import { constants, existsSync } from 'node:fs';
+import { open, readFile, rename, writeFile, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { asError, codeOf, messageOf } from '../base/thrown.js';
@@ -15,6 +15,7 @@ import type { SpoolStore } from '../node/environment.js';
 
 const MAGIC = Buffer.from('TSP1', 'ascii');
 const HEAD_BYTES = 8;
+const LOSS_REMEDY = 'check the disk, and give again any stop that taactl client list does not show';
 /** The largest record, with room to spare. */
 export const MAX_ITEM_BYTES = 65_536;
 
@@ -64,6 +65,7 @@ export function spoolItem(item: Uint8Array): Uint8Array {
 /** Operations run one at a time, in the order in which they were requested. */
 export class SpoolFile implements SpoolStore {
   readonly #path: string;
+  readonly #markerPath: string;
   #file: FileHandle | null = null;
   #end = MAGIC.length;
   /** The name to which an unreadable file is moved before a new one is created; null if there is no such file. */
@@ -72,6 +74,7 @@ export class SpoolFile implements SpoolStore {
 
   constructor(path: string) {
     this.#path = path;
+    this.#markerPath = `${path}.created`;
     makeDirectorySync(dirname(path));
   }
 
@@ -80,6 +83,7 @@ export class SpoolFile implements SpoolStore {
     this.#queue(
       async () => {
         const bytes = await readFile(this.#path).catch((error: unknown) => this.#onReadError(error));
+        if (bytes.length < MAGIC.length && existsSync(this.#markerPath)) await this.#onLoss();
         const read = readSpool(bytes);
         items = read.items;
         this.#end = read.end;
@@ -140,7 +144,14 @@ export class SpoolFile implements SpoolStore {
     await writeFileAtomically(this.#path, mended);
     this.#end = mended.length;
     throw new Error(
-      `${this.#path} was damaged, and is kept as ${copy}. Its intact records (${intact.length}) will be committed, but others may be lost: check the disk, and give again any stop that taactl client list does not show`,
+      `${this.#path} was damaged, and is kept as ${copy}. Its intact records (${intact.length}) will be committed, but others may be lost: ${LOSS_REMEDY}`,
+    );
+  }
+
+  async #onLoss(): Promise<never> {
+    await writeFileAtomically(this.#path, MAGIC);
+    throw new Error(
+      `${this.#path} was emptied or deleted, so records that waited in it are lost: ${LOSS_REMEDY}`,
     );
   }
 
@@ -167,6 +178,8 @@ export class SpoolFile implements SpoolStore {
       await file.close();
       throw error;
     }
+    // A disk without room for the marker may still take a stop.
+    await writeFile(this.#markerPath, '', { mode: 0o600 }).catch(() => undefined);
     this.#file = file;
     return file;
   }

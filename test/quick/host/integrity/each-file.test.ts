@@ -9,10 +9,12 @@ import { readConfig } from '../../../../src/host/config/index.js';
 import { bundlesDue, readScrubState, writeScrubState } from '../../../../src/host/integrity/scrub-state.js';
 import { openCredentials, readIssuingFiles } from '../../../../src/host/keys/credentials.js';
 import { SpoolFile } from '../../../../src/host/spool-file.js';
+import { readLeapListCopy } from '../../../../src/host/timekeeping/leap-list.js';
 import { openKey } from '../../../../src/pki/key-protection.js';
 import { encodePem } from '../../../../src/pki/pem.js';
 import { generateKey } from '../../../../src/pki/signer.js';
 import { promisifyCall } from '../../../../src/store/index.js';
+import { builtinLeapTable, leapListOf } from '../../../../src/time/leap-table.js';
 import { DAY_MS } from '../../../../src/time/types.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -40,7 +42,16 @@ for (const [how, harm] of harms) {
     );
   });
 
-  test(`a spool that is ${how} keeps its intact records, and takes new ones`, async (t) => {
+  test(`a copy of the leap-second list that is ${how} is left for the log to supply`, (t) => {
+    const directory = directoryFor(t);
+    const file = join(directory, 'leap-seconds.list');
+    writeFileSync(file, leapListOf(builtinLeapTable));
+    t.is(readLeapListCopy(directory)?.hash, builtinLeapTable.hash);
+    harm(file);
+    t.is(readLeapListCopy(directory), null);
+  });
+
+  test(`a spool that is ${how} raises one alarm, keeps its intact records, and takes new ones`, async (t) => {
     const directory = directoryFor(t);
     const file = join(directory, 'records');
     const run = async (...appended: readonly number[]) => {
@@ -55,13 +66,18 @@ for (const [how, harm] of harms) {
       await spool.close();
       return loaded;
     };
-    await run(1, 2, 3);
+    t.is((await run(1, 2, 3)).alarm, '');
     harm(file);
-    const isVisible = how === 'flipped';
+    const isFlipped = how === 'flipped';
     const { alarm, records } = await run(4);
-    t.deepEqual(records, isVisible ? [1, 3] : []);
-    t.regex(alarm, isVisible ? /records was damaged.*give again any stop/ : /^$/);
-    t.is(readdirSync(directory).length, isVisible ? 2 : 1);
+    t.deepEqual(records, isFlipped ? [1, 3] : []);
+    t.regex(
+      alarm,
+      isFlipped
+        ? /records was damaged.*give again any stop/
+        : /records was emptied or deleted.*give again any stop/,
+    );
+    t.is(readdirSync(directory).length, isFlipped ? 3 : 2);
     t.deepEqual(await run(), { alarm: '', records: [...records, 4] });
   });
 }
@@ -88,6 +104,14 @@ test('a node names a damaged key file, and opens the copies from the safe in its
   }
   cpSync(join(stage.to, 'keys/tokyo'), config.keys.directory, { recursive: true });
   t.notThrows(() => open({ ...config.keys, passphraseFile }));
+  for (const [how, harm] of harms) {
+    harm(join(config.keys.directory, 'tls.key'));
+    t.throws(
+      () => open({ ...config.keys, passphraseFile }),
+      { message: /tls\.key.*restore/ },
+      `encrypted, ${how}`,
+    );
+  }
 });
 
 test('a key whose private half is damaged is refused, although its public half is right', (t) => {

@@ -367,9 +367,9 @@ test.serial('a spool that cannot be read is set aside, not overwritten', async (
   await clear(second);
   await append(second, Uint8Array.of(3));
   await second.close();
-  const found = readdirSync(dirname(at)).map(
-    (name) => readSpool(new Uint8Array(readFileSync(join(dirname(at), name)))).items,
-  );
+  const found = readdirSync(dirname(at))
+    .filter((name) => name !== 'records.created')
+    .map((name) => readSpool(new Uint8Array(readFileSync(join(dirname(at), name)))).items);
   t.deepEqual(found, [[Uint8Array.of(3)], [Uint8Array.of(1)]]);
 });
 
