@@ -167,6 +167,7 @@ export function openComponents(
         listen: config.listen.ntp,
         keys: { path: ntpFile, passphrase: passphraseFile === null ? null : readPassphrase(passphraseFile) },
         usageFile: join(config.dataDirectory, 'ntp-usage'),
+        clientsOnRecord: () => core.authority.expiry().ntpClientsOf(config.node),
         node: core,
         clock: hostEnvironment.clock,
         logger,

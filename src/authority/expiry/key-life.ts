@@ -33,6 +33,16 @@ const ntpKeysOf = (state: State, device: string): readonly NtpKeyAge[] =>
   state.certificates.get(device)?.ntpKeys?.filter(({ node }) => memberInForce(state, node) !== undefined) ??
   [];
 
+/** The devices in service to which this node has given a key. */
+export function ntpClientsOf(state: State, node: string): readonly string[] {
+  const clients: string[] = [];
+  for (const [id, { ntpKeys }] of state.certificates) {
+    const device = ntpKeys?.some((key) => key.node === node) ? state.devices.get(id)?.device : undefined;
+    if (device !== undefined && !isTerminated(state, device)) clients.push(id);
+  }
+  return clients;
+}
+
 /** The device's oldest key stands for all, because one command replaces them at every node. */
 export function ntpKeyExpiry(state: State, device: Device): readonly Expiry[] {
   const [oldest] = ntpKeysOf(state, device.id).toSorted((a, b) => a.keySince - b.keySince);

@@ -14,6 +14,7 @@ import {
 } from './commands.js';
 import type { Expiry } from './expiry.js';
 import { certificatesOf, deviceHolder, holderOf, peopleAndNodes } from './holders.js';
+import { ntpClientsOf } from './key-life.js';
 import { listExpiries, type LocalDates } from './list.js';
 import type { TlsCertificate } from './state.js';
 
@@ -26,6 +27,10 @@ export class ExpiryView {
 
   list(local?: LocalDates): readonly Expiry[] {
     return listExpiries(this.#context, local);
+  }
+
+  ntpClientsOf(node: string): readonly string[] {
+    return ntpClientsOf(this.#context.state, node);
   }
 
   check(report: TlsCertificateReport, node: string): ReturnType<typeof checkCertificate> {

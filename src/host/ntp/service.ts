@@ -39,6 +39,8 @@ export interface NtpServiceOptions {
   readonly listen: HostPort;
   readonly keys: NtpKeyFile;
   readonly usageFile: string;
+  /** The devices to which, by the log, this node has given a key. */
+  readonly clientsOnRecord: () => readonly string[];
   readonly node: Pick<NodeCore, 'clusterTimeNow' | 'impairments'> & {
     readonly authority: Pick<Authority, 'device' | 'people' | 'stateMachineVersion'>;
     readonly nodeCommands: Pick<NodeCore['nodeCommands'], 'ntpKeyIssued' | 'ntpServed'>;
@@ -54,6 +56,8 @@ export class NtpService {
   /** Stands while devices get no time from this node. */
   readonly #outage: StandingAlarm;
   #keys: readonly DeviceKey[] = [];
+  /** Why the key file could not be read; null once it is written anew. */
+  #unreadable: string | null = null;
   /** What the NTP thread was last told. */
   #configured: { readonly keys: readonly DeviceKey[]; readonly table: LeapTable } | null = null;
   #worker: Worker | null = null;
@@ -80,11 +84,11 @@ export class NtpService {
     this.#keys = await this.#load(
       keys.path,
       () => readNtpKeys(keys),
-      (cause) =>
-        this.#outage.update(
-          `${cause}: no device gets time from this node; repair the file and restart, or issue new keys with taactl client ntp-keys`,
-        ),
+      (cause) => {
+        this.#unreadable = `${cause}: no device gets time from this node; repair the file and restart, or issue new keys with taactl client ntp-keys`;
+      },
     );
+    this.#outage.update(this.#unreadable);
     const saved = await this.#load(
       usageFile,
       () => readFile(usageFile).then(decodeUsage),
@@ -100,9 +104,10 @@ export class NtpService {
     await once(worker, 'message').catch((error: unknown) => {
       throw new ListenError('ntp', listen, error as Error);
     });
-    worker.on('error', (error) =>
-      this.#outage.update(`the NTP thread failed: ${error.message}; restart the node`),
-    );
+    worker.on('error', (error) => {
+      this.#worker = null;
+      this.#outage.update(`the NTP thread failed: ${error.message}; restart the node`);
+    });
     worker.on('exit', () => (this.#worker = null));
     this.#worker = worker;
     this.#configure();
@@ -159,7 +164,7 @@ export class NtpService {
       throw new RpcError('NTP_KEY_NOT_ISSUED', `${file.path}: ${operatorMessage(error)}; ${remedy}`);
     });
     this.#keys = keys;
-    if (this.#worker !== null) this.#outage.update(null);
+    this.#unreadable = null;
     this.#configure();
   }
 
@@ -197,8 +202,25 @@ export class NtpService {
     for (const usage of message.usage) this.#usage.add(usage);
     this.#isUnsaved ||= message.usage.length > 0;
     this.#configure();
+    // A new key is on record before it is stored, so the check waits for that.
+    void this.#issuing.then(() => this.#checkKeys());
     this.#recordEndedDays();
     if (performance.now() - this.#savedAt >= SAVE_MS) void this.#save();
+  }
+
+  /** The key file is in no backup, and only the log tells a lost one from one that was never written. */
+  #checkKeys(): void {
+    const { node, keys, clientsOnRecord } = this.#options;
+    // The state of a node that is behind may still hold devices whose keys were rightly deleted.
+    if (this.#worker === null || this.#unreadable !== null || node.impairments().length > 0) return;
+    const served = new Set(this.#keys.map(({ device }) => device));
+    const [first, ...others] = clientsOnRecord().filter((device) => !served.has(device));
+    const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
+    this.#outage.update(
+      first === undefined
+        ? null
+        : `${keys.path} lacks the key of ${first}${more}, which gets no time from this node; run taactl client ntp-keys ${first}, and send out the new lines`,
+    );
   }
 
   #recordEndedDays(): void {

@@ -42,19 +42,21 @@ async function startService(
   const limits = { samplesNeeded: 1, addressesNeeded: 1, staleAfterNs: 1n, syncNs: 1n, holdNs: 1n };
   const clock = { shared: createSharedState(), limits, leapTable: builtinLeapTable };
   const reader = new ClockReader({ ...clock, table: builtinLeapTable });
+  const clients = [key.device];
   const impairments: string[] = [];
   const node = { authority: { device: () => ({}) }, impairments: () => impairments };
   const service = new NtpService({
     listen: { host: '127.0.0.1', port },
     keys,
     usageFile: `${keys.path}.usage`,
+    clientsOnRecord: () => clients,
     node: node as unknown as NtpServiceOptions['node'],
     clock: { ...clock, reading: () => reader.reading() },
     logger,
   });
   await service.start();
   t.teardown(() => service.close());
-  return { service, port, impairments };
+  return { service, port, impairments, clients };
 }
 
 test('NTP keys that cannot be read raise an alarm that status shows', async (t) => {
@@ -66,6 +68,18 @@ test('NTP keys that cannot be read raise an alarm that status shows', async (t) 
   });
   t.deepEqual(logged, ['alarm NTP_FAILED']);
   t.regex(service.warnings.join(), /^NTP_FAILED: .*ntp-keys cannot be used .*no device gets time/);
+});
+
+test('a key that is on record but not in the file raises an alarm, until none is missing', async (t) => {
+  const { service, clients } = await startService(t, await fileInTheClear(t), { notify: () => undefined });
+  clients.push('d-2', 'd-3');
+  await until('the alarm', () => service.warnings.length > 0);
+  t.regex(
+    service.warnings.join(),
+    /ntp-keys lacks the key of d-2 \(and 1 more\).*taactl client ntp-keys d-2/,
+  );
+  clients.splice(1);
+  await until('its end', () => service.warnings.length === 0);
 });
 
 test('a node stops answering NTP when it learns that it was removed', async (t) => {

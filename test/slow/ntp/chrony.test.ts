@@ -204,6 +204,19 @@ test.serial('a renewed key replaces the old one, and a request without a key get
   await until('both are counted', async () => (await counted(old.node, 'unauthenticated')) >= before + 2);
 });
 
+test.serial('status names a deleted key file, until the device has a new key', async (t) => {
+  const [{ node }] = await servers();
+  const isNamed = async (): Promise<boolean> =>
+    (await taactl('status')).out.includes(`ntp-keys lacks the key of ${device}`);
+  t.false(await isNamed());
+  await cluster.process(node).stop();
+  rmSync(join(directory, 'nodes', node, 'keys', 'ntp-keys'));
+  await cluster.launch(node).ready();
+  await until('the warning', isNamed);
+  await untilServing(await servers());
+  await until('its end', async () => !(await isNamed()));
+});
+
 test.serial(
   'a node without time answers with leap indicator 3, and its day is on record after a restart',
   async (t) => {

@@ -288,6 +288,10 @@ test('the NTP keys of a device are as old as the oldest, and one of unknown age 
   };
   t.deepEqual(since(), []);
   t.deepEqual(issue('n1', 100, true), [100]);
+  t.deepEqual(
+    ['n1', 'n2'].map((node) => cluster.authority.expiry().ntpClientsOf(node)),
+    [[device], []],
+  );
   t.deepEqual(issue('n2', 200, true), [100]);
   t.deepEqual(issue('n1', 300, false), [100]);
   t.deepEqual(issue('n1', 400, true), [200]);
