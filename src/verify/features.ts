@@ -88,6 +88,17 @@ export const firstVersionWith = {
   keyLife: 9,
   /** Programs that support this version check that their writes finish. The state machine is not concerned. */
   progressChecks: 9,
+
+  /** A monthly report states when a device was not served. */
+  availabilityReports: 10,
+  /** A doubt about a wrong clock follows the key to every device that holds it. */
+  keyDoubts: 10,
+  /** People state true times when they correct the doubt about a measured wrong clock. */
+  trueTimeCorrections: 10,
+  /** The time for recording a token does not run while the cluster certifies no device. */
+  outageGrace: 10,
+  /** The level of a comparison follows the difference that it proves. */
+  provedLevels: 10,
 } as const;
 
 export type Feature = keyof typeof firstVersionWith;

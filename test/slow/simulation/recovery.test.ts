@@ -7,14 +7,15 @@ import { runWorld } from '../../support/simulation/world.js';
 
 test('a campaign has worlds of every version, raises them, and restores backups under each', (t) => {
   const worlds = Array.from({ length: 300 }, (_, seed) => describeSeed(seed));
-  const versionsOf = (some: typeof worlds): number[] => [...new Set(some.map(({ born }) => born))].sort();
+  const versionsOf = (some: typeof worlds): number[] => [...new Set(some.map(({ born }) => born))].sort((a, b) => a - b);
   const raises = ({ orders }: (typeof worlds)[number]): number =>
     orders.filter(({ kind }) => kind === 'raise').length;
-  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 1)), [8, 9]);
-  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 2)), [7]);
-  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 3)), [6]);
-  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 4)), [5]);
-  t.deepEqual(versionsOf(worlds.filter(({ restores }) => restores !== undefined)), [5, 6, 7, 8, 9]);
+  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 1)), [9, 10]);
+  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 2)), [8]);
+  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 3)), [7]);
+  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 4)), [6]);
+  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 5)), [5]);
+  t.deepEqual(versionsOf(worlds.filter(({ restores }) => restores !== undefined)), [5, 6, 7, 8, 9, 10]);
 });
 
 test('no certificate is sent before the second member is attested (seed 4)', (t) => {

@@ -252,7 +252,7 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
       t.regex(
         readFileSync(cluster.logFile(last), 'utf8'),
         new RegExp(
-          `STATE_NEWER: the (cluster has raised its state machine to|state image has (format|state machine)) version \\d.*newer program|DIRECTORY_NEWER_VERSION".*Install the newer release`,
+          `STATE_NEWER: the (cluster has raised its state machine to|state image has (format|state machine)) version \\d+.*newer program|DIRECTORY_NEWER_VERSION".*Install the newer release`,
         ),
       );
       await cluster.startNode(last, onlyNew);
