@@ -29,14 +29,23 @@ const switches = ['--help', '--version', '--watch', '--dry-run'];
 
 const takesValue = (arg: string): boolean => /^(-o|--[^=]+)$/.test(arg) && !switches.includes(arg);
 
+/** The parser fills no argument from what follows `--`, so the paths of `check` are rewritten to need no `--`. */
+function withPlainPaths(args: readonly string[]): readonly string[] {
+  const end = args.indexOf('--');
+  if (end === -1) return args;
+  const paths = args.slice(end + 1).map((path) => (/^(-.*|ls|help)$/s.test(path) ? `./${path}` : path));
+  return [...args.slice(0, end), ...paths];
+}
+
 export function normaliseCommandLine(given: readonly string[]): CommandLine {
-  const args = [...given];
+  let args = [...given];
   const places = () =>
     args.flatMap((arg, i) => (arg.startsWith('-') || takesValue(args[i - 1] ?? '') ? [] : [i])).slice(0, 3);
   const [first, second] = places();
   if (first === undefined) return { args, words: [] };
   const word = args[first] ?? '';
   const name = (Object.hasOwn(aliases, word) ? aliases[word] : undefined) ?? word;
+  if (name === 'check') args = [...withPlainPaths(args)];
   const listing = name === 'clock' ? 'status' : 'list';
   if (second !== undefined && args[second] === 'ls') args[second] = listing;
   const isLonePlural = second === undefined && Object.hasOwn(plurals, word);

@@ -57,6 +57,8 @@ function spanOf(text: string, now: TaiNs): WrittenSpan {
   const plain = text.normalize('NFKC').trim();
   const japanese = readJapaneseSpan(text, builtinLeapTable);
   if (japanese !== null) return japanese;
+  if (/^\d{4}$/.test(plain))
+    return { from: spanOf(`${plain}-01`, now).from, to: spanOf(`${plain}-12`, now).to };
   if (LENGTH.test(plain)) {
     const at = taiNs(now - readDuration(plain));
     return { from: at, to: at };

@@ -1,12 +1,13 @@
 /** A check for a spreadsheet. Each stamp has a row, which repeats the circumstances, so that it stays a record when rows are filtered. */
 
 import { csvOf } from '../../base/csv.js';
-import type { Language } from '../../base/language.js';
+import { languages, type Language } from '../../base/language.js';
 import type { TaiNs } from '../../time/types.js';
 import { basisNames } from '../answer/basis-messages.js';
 import { bilingual, joinSentences, laboratoryCaveat, type Bilingual } from '../answer/text.js';
 import type { CheckRecord } from './record.js';
 import type { CheckRow, DocumentResult, StampKind } from './rows.js';
+import { readBetween, type ByteSource } from './source.js';
 import { headwords, integrityWords, notJudgedNote, timeText } from './table.js';
 
 const kindNames: Readonly<Record<StampKind, Bilingual>> = {
@@ -68,6 +69,13 @@ const columns: readonly Column[] = [
       joinSentences(genesis?.laboratory === true ? laboratoryCaveat : null, notJudgedNote),
   ],
 ];
+
+/** Whether the file begins with the titles that `csvOfCheck` writes. */
+export async function isCsvOfCheck(source: ByteSource): Promise<boolean> {
+  const head = new TextDecoder().decode(await readBetween(source, 0, 256));
+  const titles = columns.slice(0, 5).map(([en, ja]) => bilingual(en, ja));
+  return languages.some((language) => head.startsWith(titles.map((title) => title[language]).join()));
+}
 
 export function csvOfCheck(record: CheckRecord, language: Language): string {
   const format = (value: Value): string => {

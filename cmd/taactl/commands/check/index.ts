@@ -15,7 +15,14 @@ import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';
 import { resolveFlags } from '../../cli/settings.js';
 import { withEvidence } from './evidence.js';
-import { printReport, progressPrinter, requireReportPath, writeReport } from './output.js';
+import {
+  printReport,
+  progressPrinter,
+  requireCsvPath,
+  requireReportPath,
+  writeCsv,
+  writeReport,
+} from './output.js';
 import { savingProofs, type SavedProof } from './proofs.js';
 
 export const checkCommand = command(
@@ -27,7 +34,7 @@ export const checkCommand = command(
     examples: [
       'taactl check contract.pdf --genesis genesis',
       'taactl check invoices --save-proof --report report.html',
-      'taactl check invoices --evidence tsa-1.evidence --genesis genesis --csv',
+      'taactl check invoices --evidence tsa-1.evidence --genesis genesis --csv-file stamps.csv',
     ],
   },
   (sub) =>
@@ -38,16 +45,18 @@ export const checkCommand = command(
         demandOption: true,
         describe: 'PDFs, CAdES files, documents with a .tsr or .tst beside them, ZIP files, or folders',
       })
-      .option('from', {
-        ...optionalString(
-          'only documents with a stamp from this time on: 2026-04 (UTC), "2026-04-01 JST", R8.4.1 or 2026年度 (Japan time)',
+      .option(
+        'since',
+        optionalString(
+          'only documents that were stamped from this time on: 2026 or 2026-04 (UTC), "2026-04-01 JST", R8.4.1 or 2026年度 (Japan time)',
         ),
-        alias: 'since',
-      })
+      )
+      .option('from', optionalString('the same as --since'))
+      .conflicts('since', 'from')
       .option(
         'until',
         optionalString(
-          'only documents with a stamp up to this time; a day or a month is included as a whole',
+          'only documents that were stamped up to this time; a day, a month or a year is included as a whole',
         ),
       )
       .option(
@@ -67,6 +76,7 @@ export const checkCommand = command(
       )
       .option('report', optionalString('also write a report for an examiner into this HTML file'))
       .option('csv', flag('print a row for each stamp, for a spreadsheet'))
+      .option('csv-file', optionalString('also write a row for each stamp into this CSV file'))
       .option('language', {
         choices: languages,
         default: languages[0],
@@ -74,19 +84,24 @@ export const checkCommand = command(
       })
       .option('final', flag('exit with 6 if an answer is provisional')),
   async (flags, session) => {
-    const { paths, language, csv, output, report } = flags;
+    const { paths, language, csv, csvFile, output, report } = flags;
     const isData = output === 'json' || output === 'yaml';
     if (csv && isData) throw usageError(`give --csv or -o ${output}, not both`);
     if (paths.includes('')) throw usageError('a path is empty; name a file or a folder');
     if (report !== undefined) requireReportPath(report);
+    if (csvFile !== undefined) await requireCsvPath(csvFile);
     const checkedAt = taiFromDate(Date.now());
-    const { from, to: until } = periodOf({ since: flags.from, until: flags.until }, checkedAt, '--from');
+    const { from, to: until } = periodOf(
+      { since: flags.since ?? flags.from, until: flags.until },
+      checkedAt,
+      flags.from === undefined ? '--since' : '--from',
+    );
     // Each file leaves only short-lived garbage. In a long run V8 would let its young generation grow by 30 MB for it.
     setFlagsFromString('--semi-space-growth-factor=1');
     const files = documentFiles(paths);
     // The files that flags name may lie among the documents, and need no stamp.
     const ofFlags = new Set(
-      [resolveFlags(flags, session).genesis, report, ...(flags.evidence ?? [])].map(
+      [resolveFlags(flags, session).genesis, report, csvFile, ...(flags.evidence ?? [])].map(
         (path) => path && resolve(path),
       ),
     );
@@ -100,7 +115,7 @@ export const checkCommand = command(
     );
     await withEvidence(flags, session, folder.evidence, async (evidence) => {
       const { judge, genesis, refused: refusedEvidence } = evidence;
-      const withHashes = csv || isData || report !== undefined;
+      const withHashes = csv || isData || report !== undefined || csvFile !== undefined;
       const proofs: SavedProof[] = [];
       let checked = checkFolder(folder, judge, {
         from,
@@ -117,6 +132,7 @@ export const checkCommand = command(
         proofs,
       });
       if (report !== undefined) await writeReport(report, record, language);
+      if (csvFile !== undefined) await writeCsv(csvFile, record, language);
       const ok = proofs.every(({ failure }) => failure === null) ? exitCodes.ok : exitCodes.notFullyChecked;
       session.exitCode = {
         yes: ok,

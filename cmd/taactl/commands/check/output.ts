@@ -1,10 +1,12 @@
 /** Prints the result of `taactl check`, and its progress. */
 
+import { statSync } from 'node:fs';
 import { throttleProgress } from '../../../../src/auditor/progress.js';
 import { bytesOf } from '../../../../src/base/bytes.js';
 import type { Language } from '../../../../src/base/language.js';
 import { safeText } from '../../../../src/base/safe-text.js';
 import { usageError } from '../../../../src/client/errors.js';
+import { diskFile } from '../../../../src/files/document-files.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import {
@@ -13,7 +15,7 @@ import {
   laboratoryCaveat,
   type Bilingual,
 } from '../../../../src/verify/answer/text.js';
-import { csvOfCheck } from '../../../../src/verify/documents/csv.js';
+import { csvOfCheck, isCsvOfCheck } from '../../../../src/verify/documents/csv.js';
 import {
   byName,
   noteLines,
@@ -23,6 +25,7 @@ import {
   type CheckRecord,
 } from '../../../../src/verify/documents/record.js';
 import { overallResult } from '../../../../src/verify/documents/rows.js';
+import { withOpenFile } from '../../../../src/verify/documents/source.js';
 import {
   cellText,
   documentCells,
@@ -86,6 +89,19 @@ export async function writeReport(path: string, record: CheckRecord, language: L
   const { reportPage } = await import('../../../../src/public-pages/pages.js');
   await replaceFile(path, bytesOf(reportPage(record, language)), 0o644);
 }
+
+/** Stamped documents are CSV files too, so only the result of an earlier check is replaced. @throws CliError usage */
+export async function requireCsvPath(path: string): Promise<void> {
+  if (!/\.csv$/i.test(path))
+    throw usageError(`--csv-file: ${path} is not the name of a CSV file; write e.g. --csv-file stamps.csv`);
+  requireWritable('--csv-file', path);
+  if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) === 0) return;
+  if (!(await withOpenFile(diskFile(path), isCsvOfCheck).catch(() => false)))
+    throw usageError(`--csv-file: ${path} exists, and is not the result of a check; choose another name`);
+}
+
+export const writeCsv = (path: string, record: CheckRecord, language: Language): Promise<void> =>
+  replaceFile(path, bytesOf(csvOfCheck(record, language)), 0o644);
 
 function summaryOf(report: CheckReport): readonly Bilingual[] {
   const { genesis, proofs } = report;

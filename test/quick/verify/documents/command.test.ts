@@ -127,11 +127,40 @@ test('check counts a document and its token as one, passes over litter and its o
   t.regex(readFileSync(join(folder, 'report.html'), 'utf8'), /a\.txt \(\.tsr\).*SHA-256 [\da-f]{64}/);
 });
 
+test('check writes the CSV into a named file, which replaces an earlier result but never a document', async (t) => {
+  const folder = folderWith(t, { '請求書.pdf': pdf, 'inner/sales.csv': Buffer.from('1,10000') });
+  const [file, sales] = [join(folder, '結果.csv'), join(folder, 'inner/sales.csv')];
+  for (const language of ['ja', 'en', 'ja']) {
+    const { out } = await taactl(['check', folder, '--csv-file', file, '--language', language]);
+    t.regex(out, /^(2 documents|文書 2 件)/m);
+  }
+  t.regex(readFileSync(file, 'utf8'), /^\ufeffファイル,.*請求書\.pdf,.*,[\da-f]{64},/s);
+  const { code, err } = await taactl(['check', '--csv-file', sales, folder]);
+  t.deepEqual([code, readFileSync(sales, 'utf8')], [2, '1,10000']);
+  t.regex(err, /is not the result of a check/);
+});
+
+test('check takes every word after -- as a path', async (t) => {
+  const file = join(folderWith(t, { 'a.pdf': pdf }), 'a.pdf');
+  const { documents } = (await taactl(['check', '-o', 'json', '--', 'ls', file, '--final', 'help'])).json();
+  t.like(documents, [{ file: 'ls' }, { file, answer: 'noEvidence' }, { file: '--final' }, { file: 'help' }]);
+});
+
+test('check takes a year as a period', async (t) => {
+  t.like((await taactl(['check', 'a', '--since', '2020', '--until', '2020', '-o', 'json'])).json(), {
+    from: '2020-01-01T00:00:00.000000000Z',
+    until: '2021-01-01T00:00:00.000000000Z',
+  });
+});
+
 test('check refuses a wrong command line with one sentence', async (t) => {
   for (const [args, message] of [
     [[], /missing/],
     [[''], /empty/],
     [['a', '--from', 'spring'], /--from/],
+    [['a', '--since', 'spring'], /--since/],
+    [['a', '--since', '2026', '--from', '2026'], /since and from/],
+    [['--csv-file', 'a.pdf', 'b.pdf'], /not the name of a CSV file/],
     [['a', '--from', '2027-02', '--until', '2027-01'], /--from and --until/],
     [['--report', 'a.pdf', 'b.pdf'], /not the name of an HTML file/],
     [['a', '--report', '/nowhere/a.html'], /cannot be written/],
