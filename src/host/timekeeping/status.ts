@@ -39,6 +39,8 @@ export function clockStatus(
     holdLimitNs: String(clock.limits.holdNs),
     toSynchronisationNs: String(status?.toSynchronisationNs ?? -1),
     correctionsNs: String(status?.correctionsNs ?? 0),
+    holdoverAgeNs: '0',
+    holdoverLeftNs: '0',
     leapStatus: leapMessage(leapList, approvedLeap, status?.leap ?? null, reading),
   };
 }
@@ -66,7 +68,7 @@ const sourceMessage = (source: SourceStatus, now: MonoNs): ClockMessage['sources
   refusals: source.refusals
     .map(({ address, untilWallNs }) => ({ address, until: untilWallNs / NS_PER_S }))
     .filter(({ until }) => until > BigInt(Date.now()) / 1000n)
-    .map(({ address, until }) => ({ address, untilPosixS: String(until) })),
+    .map(({ address, until }) => ({ address, untilPosixS: String(until), denied: false })),
 });
 
 const peerMessage = (peer: PeerStatus, now: MonoNs): ClockMessage['clockPeers'][number] => ({

@@ -38,6 +38,8 @@ const answer: GetClockResponse__Output = {
   leapStatus: null,
   toSynchronisationNs: '0',
   correctionsNs: '0',
+  holdoverAgeNs: '0',
+  holdoverLeftNs: '0',
   clockPeers: [],
 };
 

@@ -90,6 +90,15 @@ export interface GetClockResponse {
    * Finding of the monitor sources about the reference: none, suspected or confirmed.
    */
   'anomaly'?: (string);
+  /**
+   * For how long the clock has been in holdover. Unit: ns; 0 in any other state, and from a node that does not say.
+   */
+  'holdoverAgeNs'?: (number | string | Long);
+  /**
+   * For how long the clock goes on serving time if no further sample of the reference comes. Unit: ns; 0 while no time is served, and
+   * from a node that does not say.
+   */
+  'holdoverLeftNs'?: (number | string | Long);
 }
 
 export interface GetClockResponse__Output {
@@ -174,4 +183,13 @@ export interface GetClockResponse__Output {
    * Finding of the monitor sources about the reference: none, suspected or confirmed.
    */
   'anomaly': (string);
+  /**
+   * For how long the clock has been in holdover. Unit: ns; 0 in any other state, and from a node that does not say.
+   */
+  'holdoverAgeNs': (string);
+  /**
+   * For how long the clock goes on serving time if no further sample of the reference comes. Unit: ns; 0 while no time is served, and
+   * from a node that does not say.
+   */
+  'holdoverLeftNs': (string);
 }

@@ -14,6 +14,10 @@ export interface SourceRefusal {
    * When it may be queried again, by the clock of the node's host. Unit: POSIX seconds.
    */
   'untilPosixS'?: (number | string | Long);
+  /**
+   * The server refused service (DENY, RSTR), and a release of the clock ends the wait. False if its time was wrong.
+   */
+  'denied'?: (boolean);
 }
 
 /**
@@ -28,4 +32,8 @@ export interface SourceRefusal__Output {
    * When it may be queried again, by the clock of the node's host. Unit: POSIX seconds.
    */
   'untilPosixS': (string);
+  /**
+   * The server refused service (DENY, RSTR), and a release of the clock ends the wait. False if its time was wrong.
+   */
+  'denied': (boolean);
 }
