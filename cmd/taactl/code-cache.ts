@@ -15,6 +15,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
+import { userInfo } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
@@ -24,12 +25,24 @@ const SUM_BYTES = 4;
 /**
  * The path of the cache; null if caching is off or there is no folder for it.
  * @param command the first word of the command line, because each command compiles different code
+ * @param shell the login shell of the account
  */
-export function cacheFile(environment: NodeJS.ProcessEnv, command: string): string | null {
+export function cacheFile(environment: NodeJS.ProcessEnv, command: string, shell = loginShell()): string | null {
+  // The home of a service account is its service's data. Code that the service can write must not run outside its sandbox, under sudo.
+  if (/\/(nologin|false)$/.test(shell)) return null;
   const { XDG_CACHE_HOME: caches = '', HOME: home = '', NODE_DISABLE_COMPILE_CACHE: isOff } = environment;
   const folder = isAbsolute(caches) ? caches : join(home, '.cache');
   const name = /^[a-z]+$/.test(command) ? command : 'any';
   return isOff === undefined && isAbsolute(folder) ? join(folder, 'taactl', name) : null;
+}
+
+function loginShell(): string {
+  try {
+    return userInfo().shell ?? '';
+  } catch {
+    // The user of a container may have no account.
+    return '';
+  }
 }
 
 export interface LoadedProgram {

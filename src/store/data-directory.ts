@@ -152,13 +152,10 @@ function checkIdentity(
 // ---------------------------------------------------------------------------------------------------------- creating
 
 /** What an operator may have put there before the first start, and the lock of a start that ended before it wrote VERSION. */
-export const ALLOWED_INITIAL_ENTRIES: ReadonlySet<string> = new Set([
-  'keys',
-  'spool',
-  'clock',
-  'lost+found',
-  'lock',
-]);
+const INITIAL_ENTRIES: ReadonlySet<string> = new Set(['keys', 'spool', 'clock', 'lost+found', 'lock']);
+
+/** The data directory is also the home of the node's account, where other programs leave hidden entries such as `.cache` and `.ssh`. */
+export const mayPrecedeNode = (name: string): boolean => INITIAL_ENTRIES.has(name) || name.startsWith('.');
 
 async function create(
   layout: DirectoryLayout,
@@ -198,13 +195,17 @@ async function create(
 
 async function refuseForeignContent(layout: DirectoryLayout): Promise<void> {
   const found = await readdir(layout.path);
-  const foreign = found.filter((name) => !ALLOWED_INITIAL_ENTRIES.has(name) && name !== 'VERSION.new');
+  const foreign = found.filter((name) => !mayPrecedeNode(name) && name !== 'VERSION.new');
   // If VERSION exists, another process has begun to create the directory, and the lock decides.
   if (foreign.length === 0 || found.includes('VERSION')) return;
+  // A VERSION file beside anything else would turn the directory into a damaged one.
+  const wasDataDirectory = foreign.some((name) => ['identity', 'raft', 'ledger'].includes(name));
   throw new StoreError(
     'DIRECTORY_NOT_EMPTY',
     `${layout.path} holds ${foreign.slice(0, 3).join(', ')} but no VERSION`,
-    `Name an empty directory; if this was a data directory, restore its VERSION file from a copy, or ${REWRITE_VERSION}`,
+    wasDataDirectory
+      ? `Name an empty directory; if this was a data directory, restore its VERSION file from a copy, or ${REWRITE_VERSION}`
+      : 'Name an empty directory, or move those files away',
   );
 }
 

@@ -11,7 +11,7 @@ import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
 import { isDiskFull } from '../files/disk-full.js';
 import { listDirectory } from './backup/files.js';
 import {
-  ALLOWED_INITIAL_ENTRIES,
+  mayPrecedeNode,
   openDataDirectory,
   type DataDirectory,
   type OpenDirectoryOptions,
@@ -72,7 +72,7 @@ async function requireEmpty(path: string): Promise<void> {
   const ofAttempt = found.includes(STAGING_DIRECTORY)
     ? [STAGING_DIRECTORY, AWAITS_RECOVERY_FILE, ...RESTORED_ENTRIES]
     : [];
-  const foreign = found.filter((name) => !ALLOWED_INITIAL_ENTRIES.has(name) && !ofAttempt.includes(name));
+  const foreign = found.filter((name) => !mayPrecedeNode(name) && !ofAttempt.includes(name));
   if (foreign.length > 0) {
     throw new StoreError(
       'DIRECTORY_NOT_EMPTY',

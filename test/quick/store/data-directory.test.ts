@@ -75,10 +75,21 @@ test('keys that an operator put there first are kept, anything unknown is refuse
   mkdirSync(join(path, 'keys'));
   writeFileSync(join(path, 'keys', 'tls.pem'), 'key');
   writeFileSync(join(path, 'holiday.jpg'), '');
-  await t.throwsAsync(openNode(path, engine), { code: 'DIRECTORY_NOT_EMPTY', message: /holiday/ });
+  await t.throwsAsync(openNode(path, engine), {
+    code: 'DIRECTORY_NOT_EMPTY',
+    message: /holiday.*move those files away/,
+  });
   rmSync(join(path, 'holiday.jpg'));
   await (await openNode(path, engine)).close();
   t.is(readFileSync(join(path, 'keys', 'tls.pem'), 'utf8'), 'key');
+});
+
+test('a node starts in a home directory in which other programs have left hidden files', async (t) => {
+  const path = temporaryDirectory();
+  mkdirSync(join(path, '.cache/taactl'), { recursive: true });
+  writeFileSync(join(path, '.bash_history'), 'exit');
+  await (await openNode(path, engine)).close();
+  t.is(readFileSync(join(path, '.bash_history'), 'utf8'), 'exit');
 });
 
 test('an interrupted creation starts again, and a lost VERSION file is not mistaken for one', async (t) => {

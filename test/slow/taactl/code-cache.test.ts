@@ -104,3 +104,9 @@ test('taactl says the same with a cache, without one, and where none can be writ
   t.false(existsSync(join(HOME, 'missing')), 'no home is made');
   t.deepEqual(taactl({ HOME: join(HOME, '.cache', 'taactl', 'completion') }, 'completion', 'bash'), first);
 });
+
+test('a service account keeps no compiled code in its home, which the service can write', (t) => {
+  const HOME = '/var/lib/taad';
+  for (const shell of ['/usr/sbin/nologin', '/bin/false']) t.is(cacheFile({ HOME }, 'node', shell), null);
+  t.not(cacheFile({ HOME }, 'node', '/bin/bash'), null);
+});

@@ -122,7 +122,7 @@ async function newMachine(): Promise<OwnRoot> {
   machine.replace('node', 'echo this Node is too old >&2; exit 1');
   machine.replace(
     'sudo',
-    '[ "$1" = -u ] || exec "$@"\nexec setpriv --reuid="$2" --regid="$2" --init-groups "${@:3}"',
+    '[ "$1" = -u ] || exec "$@"\nHOME=$(getent passwd "$2" | cut -d: -f6) exec setpriv --reuid="$2" --regid="$2" --init-groups "${@:3}"',
   );
   machine.replace(
     'systemctl',

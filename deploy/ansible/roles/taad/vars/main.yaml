@@ -5,8 +5,7 @@ taad_host: '{{ "[" ~ taad_address ~ "]" if ":" in taad_address else taad_address
 taad_package_file: '{{ [inventory_dir, taad_package] | path_join }}'
 taad_request_file: '{{ [inventory_dir, taad_requests, taad_node ~ ".csr"] | path_join }}'
 taad_answer_file: '{{ [inventory_dir, taad_answers, taad_node ~ ".enrolment"] | path_join }}'
-# Without the variable, taactl would put its cache into the data directory, which is the home of that account.
-taad_as_node: [runuser, --user, taad, --, env, NODE_DISABLE_COMPILE_CACHE=1]
+taad_as_node: [runuser, --user, taad, --]
 
 taad_default_settings:
   node: '{{ taad_node }}'
