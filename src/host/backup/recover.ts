@@ -241,13 +241,18 @@ async function withStoppedNode<T>(
         `the log of ${config.node} is damaged (${store.suspect.error.message}); recover another member`,
       );
     }
-    return await work(config, genesis.genesis, store, await replayStoredLog(store, genesis.genesis));
+    const log = await replayStoredLog(store, genesis.genesis);
+    await requireNothingBeyond(store, log.size);
+    return await work(config, genesis.genesis, store, log);
   } finally {
     await store.close();
   }
 }
 
-/** The state that results from applying every entry in the log, committed or not. */
+/**
+ * The state that results from applying every entry in the log, committed or not. Beside a running node, the ledger may be newer than that:
+ * it is opened after the log.
+ */
 export async function replayStoredLog(store: DataDirectory, genesis: Genesis): Promise<SurvivorLog> {
   const log = await promisifyCall<StoredLog>((done) => store.log.load(done));
   const image = await promisifyCall<Parameters<Parameters<typeof store.ledger.loadImage>[0]>[1]>((done) =>
@@ -277,7 +282,6 @@ export async function replayStoredLog(store: DataDirectory, genesis: Genesis): P
       if (given !== null) size += authority.apply(given, size).leaves.length;
     }
   }
-  await requireNothingBeyond(store, size);
   const lastTerm = log.termRuns.at(-1)?.term ?? log.base?.term ?? 0;
   return { authority, size, lastIndex: log.lastIndex, lastTerm, lastTime, hardState: log.hardState };
 }

@@ -39,7 +39,7 @@ import { directoryFor } from '../directory-for.js';
 
 const NAMES = ['tokyo', 'osaka', 'fukuoka'];
 const clusterId = 'taa.backup.test';
-const ports = { peers: 1, clients: 2, administration: 3, metrics: 4 };
+const ports = { clients: 2, administration: 3, metrics: 4 };
 
 export interface Told {
   readonly said: string;
@@ -64,7 +64,7 @@ export async function backupStage(
   const files = clusterFiles({
     directory,
     clusterId,
-    nodes: NAMES.map((name) => ({ name, site: name, ports })),
+    nodes: NAMES.map((name, i) => ({ name, site: name, ports: { ...ports, peers: 11 + i } })),
     referencePort: () => 5,
     policy: LAB_POLICY,
     stateMachineVersion: version,

@@ -22,6 +22,7 @@ import { recover, recoveryOutline } from '../../../../src/host/backup/recover.js
 import { signRecovery, orderRecovery, readOutline } from '../../../../src/operator/recovery-file.js';
 import { openKeyDirectory } from '../../../../src/pki/key-store.js';
 import { chooseEngine, openDataDirectory } from '../../../../src/store/index.js';
+import { promisifyCall } from '../../../../src/store/promisify.js';
 import { NS_PER_S, taiNs } from '../../../../src/time/types.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
@@ -32,6 +33,7 @@ import {
 } from '../../../../src/verify/members/membership.js';
 import { decodeRecovery } from '../../../../src/verify/members/recovery.js';
 import { genesisOf } from '../../../support/authority/cluster.js';
+import { backupStage } from '../../../support/host/backup-stage.js';
 
 const clusterId = 'taa.check.test';
 
@@ -190,6 +192,18 @@ test('where there is a data directory its members count: after a recovery the su
     /3 voters by the genesis; the data directory cannot be read \(.*taactl node list\n/,
   );
   rmSync(directory, { recursive: true, force: true });
+});
+
+test('a checkpoint beyond the log stops a recovery, but is no finding beside a running node', async (t) => {
+  const { commit, checkpoint, ledger, node, configFile } = await backupStage(t);
+  await commit();
+  // A running node publishes this between the check's opening of the log and that of the ledger.
+  const size = ledger.size + 1;
+  const checkpoints = [{ size, note: checkpoint(undefined, { size, root: new Uint8Array(32) }) }];
+  await promisifyCall((done) => node.ledger.write({ ...ledger.takeWrites(), bodies: [], checkpoints }, done));
+  t.regex(await checkConfiguration(configFile), /3 voters by the log in the data directory\n/);
+  await node.close();
+  await t.throwsAsync(recoveryOutline(configFile), { code: 'RECOVERY_BEHIND' });
 });
 
 test('the configuration check refuses a storage engine that the start would refuse', async (t) => {
