@@ -7,6 +7,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeVerifier } from '../../base/crypto.js';
 import { safeText } from '../../base/safe-text.js';
 import { messageOf } from '../../base/thrown.js';
@@ -36,10 +37,20 @@ const DAY_MS = DAY_S * 1000;
 /** What restic says of data that is not what it wrote. */
 const DAMAGE =
   /repository contains errors|ciphertext verification failed|invalid data returned|hash does not match/i;
+/** What restic says of another process's lock, with the holder's process, host and user. */
+const LOCKED = /repository is already locked.*/;
+/** Six hours leave a large prune time to finish, and the run time to end before its unit's limit. */
+const LOCK_WAIT: LockWait = { pauseMs: 60_000, pauses: 360 };
 /** Copies of keys belong into a safe, and the lock holds no data. */
 const LEFT_OUT = ['keys', 'lock'];
 /** How many characters of restic's error output are kept. */
 const MAX_ERROR_TEXT = 65_536;
+
+/** How long a whole run waits for locks. restic itself can wait only from version 0.16 on. */
+interface LockWait {
+  readonly pauseMs: number;
+  readonly pauses: number;
+}
 
 export interface OffsiteOptions {
   readonly dataDirectory: string;
@@ -51,6 +62,7 @@ export interface OffsiteOptions {
   readonly environment: NodeJS.ProcessEnv;
   /** POSIX milliseconds; by default those of the system clock. */
   readonly nowMs?: number;
+  readonly lockWait?: LockWait;
 }
 
 /** @returns the standard output */
@@ -75,7 +87,7 @@ export async function copyOffsite(options: OffsiteOptions, output: Pick<BackupOu
       const names = (await listDirectory(path)).filter(
         (name) => !LEFT_OUT.includes(name) && !isSystemEntry(name),
       );
-      const restic: Restic = (...args) => runRestic(args, path, options.environment);
+      const restic = waitingForLocks((...args) => runRestic(args, path, options.environment), options, output);
       const tag = `taa:${identity.clusterId}`;
       // It removes only the locks of processes that have ended, such as a run that was killed.
       await restic('unlock');
@@ -86,6 +98,41 @@ export async function copyOffsite(options: OffsiteOptions, output: Pick<BackupOu
       return taiNs(state.image.appliedTime);
     });
   });
+}
+
+/** Repeats a command while another process has locked the repository, such as the prune on another machine. */
+function waitingForLocks(
+  restic: Restic,
+  { lockWait = LOCK_WAIT }: OffsiteOptions,
+  output: Pick<BackupOutput, 'say'>,
+): Restic {
+  let pausesLeft = lockWait.pauses;
+  return async (...args) => {
+    for (let isFirst = true; ; isFirst = false) {
+      try {
+        return await restic(...args);
+      } catch (error) {
+        if (!(error instanceof RepositoryLocked) || pausesLeft === 0) throw error;
+        if (isFirst) output.say(`restic ${args[0]} waits: ${error.lock}`);
+      }
+      pausesLeft -= 1;
+      await sleep(lockWait.pauseMs);
+      // The holder may have been killed meanwhile.
+      await restic('unlock');
+    }
+  };
+}
+
+class RepositoryLocked extends BackupError {
+  readonly lock: string;
+
+  constructor(command: string, lock: string) {
+    super(
+      'OFFSITE_FAILED',
+      `restic ${command} has waited in vain for a lock (${lock}); let that process finish or end it, and run systemctl start taad-offsite`,
+    );
+    this.lock = lock;
+  }
 }
 
 /**
@@ -153,6 +200,8 @@ async function runRestic(args: readonly string[], cwd: string, env: NodeJS.Proce
     throw new BackupError('OFFSITE_FAILED', `restic cannot be started (${messageOf(error)}); install it`);
   })) as [number | null, string | null];
   if (code === 0) return output;
+  const lock = LOCKED.exec(errorText);
+  if (lock !== null) throw new RepositoryLocked(args[0] ?? '', resticCause(lock[0]));
   const cause = resticCause(errorText) || `it ended with ${signal ?? `exit code ${code}`}`;
   if (DAMAGE.test(errorText))
     throw new BackupError(

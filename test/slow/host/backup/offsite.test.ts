@@ -1,12 +1,13 @@
 /** `taad offsite` with the real restic. test/slow/cluster/backup.test.ts restores a cluster from a repository. */
 
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { readLastRuns } from '../../../../src/host/backup/last-runs.js';
 import { copyOffsite } from '../../../../src/host/backup/offsite.js';
+import { until } from '../../../support/cluster/until.js';
 import { backupStage, requireIntact } from '../../../support/host/backup-stage.js';
 import { hasRestic, resticRepository, WITHOUT_RESTIC } from '../../../support/host/restic.js';
 import { needs } from '../../../support/needs.js';
@@ -74,9 +75,9 @@ resticTest(
         environment: { ...environment, ...change },
       };
       await t.throwsAsync(copyOffsite(options, silent));
-      const { until, failure } = await readLastRuns(stage.data, 'offsite');
-      t.is(until, null);
-      t.regex(failure ?? '', cause);
+      const last = await readLastRuns(stage.data, 'offsite');
+      t.is(last.until, null);
+      t.regex(last.failure ?? '', cause);
     }
     t.false(existsSync(stage.at('unmounted')));
   },
@@ -135,5 +136,32 @@ resticTest(
     t.is(readdirSync(stage.at('repository/snapshots')).length, 2);
     execFileSync('sh', ['-c', message.slice(message.indexOf('restic forget'))], { env: environment });
     await t.notThrowsAsync(copyOffsite(options, silent));
+  },
+);
+
+resticTest(
+  `a run waits for the lock of another process, and names it if it stays${WITHOUT_RESTIC}`,
+  async (t) => {
+    t.timeout(300_000);
+    const stage = await backupStage(t);
+    await stage.commit();
+    await stage.backUp();
+    const { environment } = await resticRepository(stage.at('repository'));
+    // It holds its lock until its input ends.
+    const holder = spawn('restic', ['backup', '--stdin'], { env: environment, stdio: ['pipe', 'ignore', 'ignore'] });
+    t.teardown(() => holder.kill());
+    await until('the lock', () => readdirSync(stage.at('repository/locks')).length > 0);
+    const run = (pauses: number, say: (line: string) => unknown): Promise<void> =>
+      copyOffsite(
+        { dataDirectory: stage.data, from: stage.to, keepDays: 28, environment, lockWait: { pauseMs: 10, pauses } },
+        { say },
+      );
+
+    const { message } = await t.throwsAsync(run(1, silent.say), { code: 'OFFSITE_FAILED' });
+    t.regex(message, new RegExp(`already locked by PID ${String(holder.pid)} `));
+    t.notRegex(message, /password/);
+
+    await run(100, (line) => line.includes('waits: repository is already locked') && holder.stdin.end('data'));
+    t.like(await readLastRuns(stage.data, 'offsite'), { failure: null });
   },
 );
