@@ -83,6 +83,8 @@ const products = {
       'taad-backup.timer',
       'taad-backup-failed@.service',
       'taad-offsite.service',
+      'taad-archive.service',
+      'taad-archive.timer',
       'taa-coverage.service',
       'taa-coverage.timer',
     ],

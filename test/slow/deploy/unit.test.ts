@@ -87,7 +87,7 @@ for (const name of ['taad-offsite', 'taad-backup-failed@'])
     t.is(analyse('security', '--offline=true', '--threshold=20', service).status, 0);
   });
 
-for (const name of ['taad-backup', 'taa-coverage'])
+for (const name of ['taad-backup', 'taad-archive', 'taa-coverage'])
   unitTest(`the timer and service ${name} are accepted, and as little exposed${reason}`, (t) => {
     const [service = '', timer = ''] = ['service', 'timer'].map((kind) => join(unit, `../${name}.${kind}`));
     const verified = analyse('verify', '--recursive-errors=yes', '--man=no', service, timer);
