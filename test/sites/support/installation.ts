@@ -11,7 +11,7 @@ import {
   untilOutput,
   writeYaml,
 } from './cluster.js';
-import { block, blocksOf, commandsOf, inlineCommand, section } from './guides.js';
+import { block, blocksOf, commandsOf, section } from './guides.js';
 import type { Machine } from './machine.js';
 import { administrators, authority, office, tsa } from './testbed.js';
 
@@ -124,7 +124,7 @@ export async function addNode(node: string, round: number): Promise<void> {
   changesOf(await playbook(`-e taad_answers=answers-${round}`));
 }
 
-/** Follows joining.md for a root that is offline. The TSA is audited every two seconds, so that a pause shows at once. */
+/** Follows joining.md. The TSA is audited every two seconds, so that a pause shows at once. */
 export async function joinTsa(): Promise<void> {
   await install(tsa, await currentPackage('taa-agent'));
   await tsa.run(`
@@ -132,11 +132,12 @@ export async function joinTsa(): Promise<void> {
       -subj '/CN=Unit 1' -addext extendedKeyUsage=critical,timeStamping -addext basicConstraints=CA:false
     ${block('tsa/joining.md', 'taa-agent request')}`);
   await tsa.carry('.', 'tsa.csr', authority, '.');
-  await authority.run(inlineCommand('tsa/joining.md', 'taactl ca issue'));
+  await authority.run(block('tsa/joining.md', 'taactl ca issue'));
   await authority.carry('issued', 'tsa-1.crt', office, '.');
   const enrolled = await order('taactl client enrol tsa-1.crt --subscriber s-0001 --out tsa-1.enrolment');
   await tsa.carry('.', 'tsa.csr', office, '.');
-  await order(inlineCommand('tsa/joining.md', 'taactl client add-unit'));
+  // This TSA has no gate.
+  await order(block('tsa/joining.md', 'taactl client add-unit').replace(' --record-tokens', ''));
   await writeYaml(office, 'change.yaml', { audit: { interval: '2s' } });
   await order('taactl policy change change.yaml --based-on 1');
   await office.carry('.', 'tsa-1.enrolment', tsa, '.');

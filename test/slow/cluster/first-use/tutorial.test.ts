@@ -6,6 +6,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
+import { requestEnrolment } from '../../../../src/sdk/index.js';
+import { block } from '../../../sites/support/guides.js';
 import { until } from '../../../support/cluster/until.js';
 import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';
 
@@ -43,6 +46,13 @@ test('the tutorial leads to a verified answer, with the output that it shows', a
   const variables = /export TAACTL_.*/.exec(printed)?.[0] ?? '';
   const online = runInShell([variables, ...blocks.slice(0, -1)].join('\n'), directory);
   t.is(online.code, 0, online.err);
+
+  // joining.md continues in this laboratory.
+  const units = [createUnit('Unit 1').certificate];
+  requestEnrolment({ directory, name: 'tsa-2', units });
+  const joined = runInShell(`${variables}\n${block('tsa/joining.md', '--authority lab-data')}`, directory);
+  t.is(joined.code, 0, joined.err);
+  t.deepEqual(labelsOf(joined.out), labelsOf(block('tsa/joining.md', 'tsa-1.enrolment', 'text')));
   await stop();
   const offline = runInShell(blocks.at(-1) ?? '', data);
   t.is(offline.code, 0, offline.err);
