@@ -27,7 +27,11 @@ const SUM_BYTES = 4;
  * @param command the first word of the command line, because each command compiles different code
  * @param shell the login shell of the account
  */
-export function cacheFile(environment: NodeJS.ProcessEnv, command: string, shell = loginShell()): string | null {
+export function cacheFile(
+  environment: NodeJS.ProcessEnv,
+  command: string,
+  shell = loginShell(),
+): string | null {
   // The home of a service account is its service's data. Code that the service can write must not run outside its sandbox, under sudo.
   if (/\/(nologin|false)$/.test(shell)) return null;
   const { XDG_CACHE_HOME: caches = '', HOME: home = '', NODE_DISABLE_COMPILE_CACHE: isOff } = environment;

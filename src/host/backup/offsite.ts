@@ -87,7 +87,11 @@ export async function copyOffsite(options: OffsiteOptions, output: Pick<BackupOu
       const names = (await listDirectory(path)).filter(
         (name) => !LEFT_OUT.includes(name) && !isSystemEntry(name),
       );
-      const restic = waitingForLocks((...args) => runRestic(args, path, options.environment), options, output);
+      const restic = waitingForLocks(
+        (...args) => runRestic(args, path, options.environment),
+        options,
+        output,
+      );
       const tag = `taa:${identity.clusterId}`;
       // It removes only the locks of processes that have ended, such as a run that was killed.
       await restic('unlock');

@@ -148,12 +148,21 @@ resticTest(
     await stage.backUp();
     const { environment } = await resticRepository(stage.at('repository'));
     // It holds its lock until its input ends.
-    const holder = spawn('restic', ['backup', '--stdin'], { env: environment, stdio: ['pipe', 'ignore', 'ignore'] });
+    const holder = spawn('restic', ['backup', '--stdin'], {
+      env: environment,
+      stdio: ['pipe', 'ignore', 'ignore'],
+    });
     t.teardown(() => holder.kill());
     await until('the lock', () => readdirSync(stage.at('repository/locks')).length > 0);
     const run = (pauses: number, say: (line: string) => unknown): Promise<void> =>
       copyOffsite(
-        { dataDirectory: stage.data, from: stage.to, keepDays: 28, environment, lockWait: { pauseMs: 10, pauses } },
+        {
+          dataDirectory: stage.data,
+          from: stage.to,
+          keepDays: 28,
+          environment,
+          lockWait: { pauseMs: 10, pauses },
+        },
         { say },
       );
 
@@ -161,7 +170,10 @@ resticTest(
     t.regex(message, new RegExp(`already locked by PID ${String(holder.pid)} `));
     t.notRegex(message, /password/);
 
-    await run(100, (line) => line.includes('waits: repository is already locked') && holder.stdin.end('data'));
+    await run(
+      100,
+      (line) => line.includes('waits: repository is already locked') && holder.stdin.end('data'),
+    );
     t.like(await readLastRuns(stage.data, 'offsite'), { failure: null });
   },
 );
