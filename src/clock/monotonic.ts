@@ -3,8 +3,8 @@
  * probes only; the served time never depends on it.
  */
 
-import { existsSync } from 'node:fs';
 import { uptime } from 'node:os';
+import { openUptime } from '../files/uptime.js';
 import { monoNs, type MonoNs } from '../time/types.js';
 
 /** CLOCK_MONOTONIC, nanoseconds. */
@@ -67,8 +67,9 @@ class JumpProbe {
  * sandbox hides /proc/uptime, Node returns whole seconds only.
  */
 export function suspendProbe(): { jump(): bigint } {
-  const resolutionNs = existsSync('/proc/uptime') ? 20_000_000n : 1_020_000_000n;
-  return new JumpProbe(() => BigInt(Math.floor(uptime() * 100)) * 10_000_000n, resolutionNs);
+  const readUptime = openUptime();
+  if (readUptime !== null) return new JumpProbe(readUptime, 20_000_000n);
+  return new JumpProbe(() => BigInt(Math.floor(uptime() * 100)) * 10_000_000n, 1_020_000_000n);
 }
 
 /** Finds steps of the host's wall clock. Slewing moves both clocks together and is not visible here. */

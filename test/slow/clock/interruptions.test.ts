@@ -178,9 +178,9 @@ test('a suspend of a thirtieth of a second is detected', async (t) => {
     [
       {
         file: 'src/clock/monotonic.js',
-        find: 'uptime() * 100',
+        find: 'new JumpProbe(readUptime,',
         replace:
-          '(uptime() + (performance.now() - (globalThis.began ??= performance.now()) > 3_000 ? 0.033 : 0)) * 100',
+          'new JumpProbe(() => readUptime() + (performance.now() - (globalThis.began ??= performance.now()) > 3_000 ? 33_000_000n : 0n),',
       },
     ],
     ['src'],
