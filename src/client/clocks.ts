@@ -22,11 +22,13 @@ export async function fetchLeapStatus(connected: ClusterAccess): Promise<readonl
   );
 }
 
-/** Half of the interval that contains the true time; null while the clock does not know the time. */
-export const boundOf = ({ now }: Pick<GetClockResponse__Output, 'now'>): bigint | null =>
-  now === null || now.bestTaiNs === '0'
-    ? null
-    : (BigInt(now.latestTaiNs) - BigInt(now.earliestTaiNs) + 1n) / 2n;
+/** How far the served time may be from the true time, which `taaStop` limits; null while the clock does not know the time. */
+export function boundOf({ now }: Pick<GetClockResponse__Output, 'now'>): bigint | null {
+  if (now === null || now.bestTaiNs === '0') return null;
+  const best = BigInt(now.bestTaiNs);
+  const [below, above] = [best - BigInt(now.earliestTaiNs), BigInt(now.latestTaiNs) - best];
+  return below > above ? below : above;
+}
 
 /** The error bounds of the clocks that answer and know the time. */
 export async function fetchClockBounds(connected: ClusterAccess): Promise<readonly bigint[]> {

@@ -7,6 +7,7 @@ export type { NtpKey } from './mac.js';
 export { PeerKeyAgreement } from './peer-keys.js';
 export type { ClockStatus } from './worker-protocol.js';
 export type { PeerStatus } from './core/peers.js';
+export type { BoundLimits, PolicyLimits } from './core/machine.js';
 export { profiles } from './core/profile.js';
 export type { ProfileName } from './core/profile.js';
 export type { SourceStatus } from './core/sources/source.js';

@@ -16,7 +16,10 @@ import { bytesOf } from '../base/bytes.js';
 import { decodeMemory, encodeMemory, freshMemory, type ClockMemory } from './core/memory.js';
 import { readClocksource } from './host-probes.js';
 
-/** Version 2 added doubts about leap seconds, and `released: null`; version 3 the leap seconds entered by operators. */
+/**
+ * Version 2 added doubts about leap seconds, and `released: null`; version 3 the leap seconds entered by operators. A field that an earlier
+ * program may ignore gets no new version, because that program would quarantine the clock after a rollback.
+ */
 const VERSION = 3;
 const READABLE: readonly unknown[] = [1, 2, VERSION];
 

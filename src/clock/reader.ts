@@ -2,26 +2,22 @@
 
 import type { LeapTable } from '../time/leap-table.js';
 import type { ClockReading, MonoNs, TaiNs } from '../time/types.js';
-import type { MachineLimits } from './core/machine.js';
 import { readingAt, type PublishedClockState } from './core/reading.js';
 import { readMono } from './monotonic.js';
 import { SharedStateReader } from './shared-state.js';
 
 export interface ClockHandle {
   readonly shared: SharedArrayBuffer;
-  readonly limits: MachineLimits;
   readonly table: LeapTable;
 }
 
 export class ClockReader {
-  readonly #limits: MachineLimits;
   #table: LeapTable;
   readonly #state: SharedStateReader;
   #floor: TaiNs | null = null;
   #floorEpoch = -1;
 
   constructor(handle: ClockHandle) {
-    this.#limits = handle.limits;
     this.#table = handle.table;
     this.#state = new SharedStateReader(handle.shared);
   }
@@ -40,7 +36,7 @@ export class ClockReader {
       this.#floor = null;
       this.#floorEpoch = published.epoch;
     }
-    const reading = readingAt(published, readMono(), heartbeat, this.#limits, this.#table, this.#floor);
+    const reading = readingAt(published, readMono(), heartbeat, this.#table, this.#floor);
     if (reading.state === 'synchronised' || reading.state === 'holdover') this.#floor = reading.best;
     return reading;
   }

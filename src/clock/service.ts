@@ -13,7 +13,7 @@ import type { ClockReading, TaiNs } from '../time/types.js';
 import type { ClockInput, ClockReleaseOrder, ReleaseWhat, WithoutInputTime } from './core/inputs.js';
 import type { ClockEvent, SourceRole } from './core/events.js';
 import { freshMemory } from './core/memory.js';
-import type { MachineLimits } from './core/machine.js';
+import type { BoundLimits, MachineLimits, PolicyLimits } from './core/machine.js';
 import {
   hostProfile,
   monitorProfile,
@@ -100,8 +100,8 @@ export interface ClockOptions {
   /** At least one with the role `reference`. */
   readonly sources: readonly ClockSourceOptions[];
   readonly profile: ProfileName;
-  /** Half-width of the bound above which the clock is in holdover, and above which it refuses. Default 10 ms and 50 ms. */
-  readonly limits?: { readonly syncNs: bigint; readonly holdNs: bigint };
+  /** The limits until `setLimits` is first called, in this run or an earlier one. Default 10 ms and 50 ms. */
+  readonly limits?: BoundLimits;
   /** Assumed bound of the oscillator's rate error, parts per billion. Default: the profile's 15 ppm. */
   readonly rho?: { readonly floorPpb: bigint };
   /** File that keeps drift, high-water mark, budget, epoch and latches. Without it every start is a first start. */
@@ -151,7 +151,9 @@ export interface ClockService {
   /** Replaces what is known of leap seconds; takes effect at once. */
   setLeap(leap: LeapKnowledge): void;
   readonly limits: MachineLimits;
-  /** With `limits` and `leapTable`, this lets another thread make a `ClockReader`. */
+  /** Applies the limits of a policy at once, and keeps them for the next start. */
+  setLimits(limits: PolicyLimits): void;
+  /** With `leapTable`, this lets another thread make a `ClockReader`. */
   readonly shared: SharedArrayBuffer;
 }
 
@@ -265,7 +267,6 @@ function startMessage(options: ClockOptions, shared: SharedArrayBuffer, loaded: 
 
 class RunningClock implements ClockService {
   readonly shared: SharedArrayBuffer;
-  readonly limits: MachineLimits;
   #leap: LeapKnowledge;
   #leapTable: LeapTable;
   readonly #worker: Worker;
@@ -304,13 +305,7 @@ class RunningClock implements ClockService {
     // As in the worker, the persisted entries of operators count, because UTC is needed before the log has been replayed.
     this.#leap = mergeEarlierEntries(start.leap, start.memory.leapEntries);
     this.#leapTable = effectiveTable(this.#leap);
-    const { samplesNeeded, addressesNeeded, staleAfterNs } = start.profile;
-    this.limits = { samplesNeeded, addressesNeeded, staleAfterNs, ...start.limits };
-    this.#reader = new ClockReader({
-      shared: start.shared,
-      limits: this.limits,
-      table: this.#leapTable,
-    });
+    this.#reader = new ClockReader({ shared: start.shared, table: this.#leapTable });
     this.#ended = new Promise((resolve) => {
       worker.once('exit', () => {
         this.#onExit();
@@ -352,6 +347,14 @@ class RunningClock implements ClockService {
   onPeerRound(listener: () => void): () => void {
     this.#roundListeners.add(listener);
     return () => this.#roundListeners.delete(listener);
+  }
+
+  get limits(): MachineLimits {
+    return this.#reader.published().limits;
+  }
+
+  setLimits(limits: PolicyLimits): void {
+    this.#input({ kind: 'limits', limits });
   }
 
   get leapTable(): LeapTable {

@@ -8,7 +8,7 @@ import { deserialize, serialize } from 'node:v8';
 import { monoNs, type MonoNs } from '../time/types.js';
 import type { PublishedClockState } from './core/reading.js';
 
-/** Capacity for the state, in 8-byte words. A state takes less than half of this. */
+/** Capacity for the state, in 8-byte words. A state takes little more than half of this. */
 const STATE_WORDS = 128;
 const HEADER_BYTES = 8;
 
@@ -57,6 +57,7 @@ const nothingPublished: PublishedClockState = {
   epoch: 0,
   samples: 0,
   known: null,
+  limits: { samplesNeeded: 0, addressesNeeded: 0, staleAfterNs: 0n, syncNs: 0n, holdNs: 0n },
   leap: 'none',
   unmonitored: true,
   anomaly: 'none',

@@ -5,6 +5,7 @@ import type { ClockInput, WithoutInputTime } from './core/inputs.js';
 import type { SourceConfig } from './core/sources/source.js';
 import type { ClockEvent } from './core/events.js';
 import type { LeapKnowledge } from './core/leap/leap-policy.js';
+import type { BoundLimits } from './core/machine.js';
 import type { ClockMemory } from './core/memory.js';
 import type { MonitoredPeer } from './core/peers.js';
 import type { ClockProfile } from './core/profile.js';
@@ -33,7 +34,7 @@ export interface WorkerStart {
   readonly shared: SharedArrayBuffer;
   readonly sources: readonly WorkerSource[];
   readonly profile: ClockProfile;
-  readonly limits: { readonly syncNs: bigint; readonly holdNs: bigint };
+  readonly limits: BoundLimits;
   readonly leap: LeapKnowledge;
   readonly memory: ClockMemory;
   readonly seed: number;

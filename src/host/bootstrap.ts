@@ -1,11 +1,13 @@
 /** The first stage of a node's start: genesis, keys, data directory and clock. Everything is checked before it is opened. */
 
 import { join } from 'node:path';
-import { startClock, type ClockService } from '../clock/index.js';
+import { policyOfGenesis } from '../authority/policy.js';
+import { startClock, type BoundLimits, type ClockService } from '../clock/index.js';
 import { makeDirectory } from '../files/atomic-file.js';
 import type { DataDirectory } from '../store/index.js';
 import type { LeapTable } from '../time/leap-table.js';
 import type { Logger } from '../node/environment.js';
+import { limitsOf } from './timekeeping/policy-limits.js';
 import { bufferClockEvents } from './timekeeping/records.js';
 import type { NodeConfig } from './config/index.js';
 import { openCredentials } from './keys/credentials.js';
@@ -43,7 +45,8 @@ export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOption
   if (howItEnded !== null)
     logger.notify({ severity: 'info', code: 'LAST_END', message: `the last process ended ${howItEnded}` });
   await probeListeners(config.listen);
-  const clock = await startNodeClock(config, store, leapList);
+  const firstLimits = limitsOf(policyOfGenesis(genesis.policy, genesis.lab));
+  const clock = await startNodeClock(config, store, leapList, firstLimits);
   const clockEvents = bufferClockEvents(clock);
   const genesisHash = verified.hash;
   return {
@@ -68,11 +71,13 @@ async function startNodeClock(
   config: NodeConfig,
   store: DataDirectory,
   list: LeapTable,
+  limits: BoundLimits,
 ): Promise<ClockService> {
   await makeDirectory(store.directory.clock);
   return startClock({
     sources: config.clock.sources,
     profile: config.clock.profile,
+    limits,
     rho: { floorPpb: BigInt(config.clock.rhoFloorPpb) },
     // The clock has persisted the operators' entries, and the log supplies them again later.
     leap: { list, entries: [] },

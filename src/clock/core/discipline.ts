@@ -152,6 +152,9 @@ export class Discipline {
         out.anomaly('wallClockStepped', null, detail);
         return;
       }
+      case 'limits':
+        this.#time.setLimits(input.limits);
+        return;
       case 'leapKnowledge':
         this.#onLeapKnowledge(input.leap);
         return;
@@ -187,12 +190,13 @@ export class Discipline {
   }
 
   published(): PublishedClockState {
-    const { machine, accepted, tracker, instant } = this.#time;
+    const { machine, accepted, tracker, instant, limits } = this.#time;
     return {
       state: machine.state,
       epoch: machine.epoch,
       samples: accepted,
       known: tracker.known,
+      limits,
       leap: this.#leap.stateAt(instant),
       unmonitored: this.#responses.isUnmonitored,
       anomaly: this.#responses.anomaly,

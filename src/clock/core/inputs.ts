@@ -6,6 +6,7 @@ import type { HostReport } from './host-clock/host-report.js';
 import type { PeerExchange } from './peer-relation.js';
 import type { PeersConfig } from './peers.js';
 import type { LeapKnowledge } from './leap/leap-policy.js';
+import type { BoundLimits, PolicyLimits } from './machine.js';
 import type { ClockProfile } from './profile.js';
 import type { SourceConfig } from './sources/source.js';
 import type { Exchange } from './packet-tests.js';
@@ -14,8 +15,8 @@ export interface DisciplineConfig {
   readonly sources: readonly SourceConfig[];
   /** Profile of the references, with the requirements for being synchronised. */
   readonly profile: ClockProfile;
-  /** Half-width above which the clock is in holdover, and above which it is out of tolerance. */
-  readonly limits: { readonly syncNs: bigint; readonly holdNs: bigint };
+  /** The limits for a clock whose memory has none. */
+  readonly limits: BoundLimits;
   readonly leap: LeapKnowledge;
   /** Seed for the jitter that spreads the polls of nodes that start together. */
   readonly seed: number;
@@ -88,6 +89,8 @@ export type ClockInput = InputTime &
      * treats all of them as done, so that its latches need a new release.
      */
     | { readonly kind: 'releasesOnRecord'; readonly releases: readonly ClockReleaseOrder[] }
+    /** The policy has changed. */
+    | { readonly kind: 'limits'; readonly limits: PolicyLimits }
     | { readonly kind: 'leapKnowledge'; readonly leap: LeapKnowledge }
   );
 

@@ -68,14 +68,24 @@ export interface Assessment {
   readonly inDoubt: boolean;
 }
 
-export interface MachineLimits {
+export interface BoundLimits {
+  /** Half-width above which the clock is in holdover: `taaAlarm` of the policy. */
+  readonly syncNs: bigint;
+  /** Half-width above which the clock is out of tolerance: `taaStop` of the policy. */
+  readonly holdNs: bigint;
+}
+
+/** The limits of one version of the cluster's policy. */
+export interface PolicyLimits extends BoundLimits {
+  readonly policyVersion: number;
+}
+
+export interface MachineLimits extends BoundLimits {
   readonly samplesNeeded: number;
   readonly addressesNeeded: number;
   readonly staleAfterNs: bigint;
-  /** Half-width above which the clock is in holdover. */
-  readonly syncNs: bigint;
-  /** Half-width above which the clock is out of tolerance. */
-  readonly holdNs: bigint;
+  /** Version of the policy that the limits were last taken from; absent while the clock has those of its start. */
+  readonly policyVersion?: number;
 }
 
 export type MachineEvent =

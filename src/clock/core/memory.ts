@@ -1,6 +1,6 @@
 /**
- * The clock's memory, i.e. the state that it persists over a restart: drift, high-water mark, epoch, latches, doubts about leap seconds,
- * polling budgets and back-off. Samples are not kept, because the monotonic clock starts anew.
+ * The clock's memory, i.e. the state that it persists over a restart: drift, high-water mark, epoch, latches, the policy's limits, doubts
+ * about leap seconds, polling budgets and back-off. Samples are not kept, because the monotonic clock starts anew.
  *
  * The encoding is one JSON object with 64-bit numbers as decimal strings. `decodeMemory` never throws: it returns null unless the memory is
  * complete and plausible. Its caller checks the checksum, host and clocksource (../memory-file.ts).
@@ -9,6 +9,7 @@
 import type { BackOff, Budget } from './budget.js';
 import type { LeapDoubt } from './leap/leap-tracker.js';
 import { isFirstOfMonth, type OperatorLeap } from './leap/leap-policy.js';
+import type { PolicyLimits } from './machine.js';
 import { leapDoubtReasons, operatorVotes } from '../../time/leap-votes.js';
 
 export interface SourceMemory {
@@ -38,6 +39,8 @@ export interface ClockMemory {
   /** Wall-clock instants (POSIX ns) of recent disruptions. */
   readonly disruptions: readonly bigint[];
   readonly sources: Readonly<Record<string, SourceMemory>>;
+  /** The limits of the policy, which a start needs before the log has been replayed. Absent until the node has passed them. */
+  readonly limits?: PolicyLimits;
 }
 
 export const freshMemory: ClockMemory = {
@@ -134,6 +137,13 @@ function source(value: unknown): SourceMemory {
   };
 }
 
+function limits(value: unknown): PolicyLimits {
+  const fields = object(value);
+  const [syncNs, holdNs] = [bigint(fields['syncNs']), bigint(fields['holdNs'])];
+  if (syncNs <= 0n || holdNs < syncNs) throw new Malformed();
+  return { policyVersion: count(fields['policyVersion']), syncNs, holdNs };
+}
+
 export function decodeMemory(text: string): ClockMemory | null {
   try {
     const fields = object(JSON.parse(text));
@@ -154,6 +164,7 @@ export function decodeMemory(text: string): ClockMemory | null {
       leapEntries: fields['leapEntries'] === undefined ? [] : list(fields['leapEntries']).map(leapEntry),
       disruptions: list(fields['disruptions']).map(bigint),
       sources: Object.fromEntries(sources),
+      ...(fields['limits'] === undefined ? {} : { limits: limits(fields['limits']) }),
     };
   } catch {
     return null;

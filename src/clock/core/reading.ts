@@ -28,6 +28,7 @@ export interface PublishedClockState {
     readonly overlay: Overlay;
     readonly lastSampleMono: MonoNs;
   } | null;
+  readonly limits: MachineLimits;
   readonly leap: LeapState;
   readonly unmonitored: boolean;
   readonly anomaly: ReferenceAnomaly;
@@ -89,6 +90,7 @@ export function knownAt(
   };
 }
 
+/** The bound on TAA − UTC(NICT) that the policy limits: the longer side of the interval, since `best` need not be its middle. */
 export function halfWidthOf(reading: { earliest: TaiNs; best: TaiNs; latest: TaiNs }): bigint {
   const below = reading.best - reading.earliest;
   const above = reading.latest - reading.best;
@@ -103,11 +105,10 @@ export function readingAt(
   published: PublishedClockState,
   mono: MonoNs,
   heartbeat: MonoNs,
-  limits: MachineLimits,
   table: LeapTable,
   floor: TaiNs | null,
 ): ClockReading {
-  const { known } = published;
+  const { known, limits } = published;
   if (known === null) return unknownReading(published, mono, table, 0);
   let instants = knownAt(known, mono);
   if (floor !== null && instants.best < floor) {

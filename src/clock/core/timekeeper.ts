@@ -18,6 +18,7 @@ import {
   type ClockMachine,
   type MachineEvent,
   type MachineLimits,
+  type PolicyLimits,
 } from './machine.js';
 import type { ClockMemory } from './memory.js';
 import { EffectQueue } from './effect-queue.js';
@@ -31,16 +32,16 @@ import { Tracker } from './tracker.js';
 /** The part of the memory that concerns the served time. */
 type TimeMemory = Pick<
   ClockMemory,
-  'driftPpb' | 'highWaterTai' | 'epoch' | 'quarantined' | 'rateHeld' | 'disputed' | 'disruptions'
+  'driftPpb' | 'highWaterTai' | 'epoch' | 'quarantined' | 'rateHeld' | 'disputed' | 'disruptions' | 'limits'
 >;
 
 export class Timekeeper {
-  readonly limits: MachineLimits;
   readonly out = new EffectQueue(() => this.eventTime());
   readonly #profile: ClockProfile;
   readonly #epochEnded: () => void;
   readonly #highWater: HighWater;
   readonly #corrections = new Corrections();
+  #limits: MachineLimits;
   #now: InputTime;
   #machine: ClockMachine;
   #tracker: Tracker;
@@ -58,7 +59,7 @@ export class Timekeeper {
     epochEnded: () => void,
   ) {
     const { samplesNeeded, addressesNeeded, staleAfterNs } = profile;
-    this.limits = { samplesNeeded, addressesNeeded, staleAfterNs, ...limits };
+    this.#limits = { samplesNeeded, addressesNeeded, staleAfterNs, ...(memory.limits ?? limits) };
     this.#profile = profile;
     this.#epochEnded = epochEnded;
     this.#machine = {
@@ -83,6 +84,16 @@ export class Timekeeper {
   /** Sets the current time. A monotonic instant earlier than the previous one is ignored. */
   advance({ mono, wallNs }: InputTime): void {
     this.#now = { mono: mono >= this.#now.mono ? mono : this.#now.mono, wallNs };
+  }
+
+  get limits(): MachineLimits {
+    return this.#limits;
+  }
+
+  /** The next assessment applies the new limits. */
+  setLimits(limits: PolicyLimits): void {
+    this.#limits = { ...this.#limits, ...limits };
+    this.out.requestPersist();
   }
 
   get machine(): ClockMachine {
@@ -138,6 +149,7 @@ export class Timekeeper {
   /** @param stopping true if no more time will be served after this call */
   memory(stopping: boolean): TimeMemory {
     const { state, epoch, rateHeld, disputed, disruptions } = this.#machine;
+    const { policyVersion, syncNs, holdNs } = this.#limits;
     return {
       driftPpb: this.#driftPpb,
       highWaterTai: this.#highWater.memory(!stopping && this.isServing),
@@ -146,6 +158,7 @@ export class Timekeeper {
       rateHeld,
       disputed,
       disruptions,
+      ...(policyVersion === undefined ? {} : { limits: { policyVersion, syncNs, holdNs } }),
     };
   }
 

@@ -7,6 +7,7 @@ import {
   referenceAnomalies,
   type ClockReading,
 } from '../../time/types.js';
+import { halfWidthOf } from '../../clock/core/reading.js';
 import type { ClockStatus, PeerStatus, SourceStatus } from '../../clock/index.js';
 import { flag, perItem, seconds, type PulledMetrics, type Sample } from '../../daemon/pulled-metric.js';
 
@@ -43,7 +44,6 @@ const counted = (label: string, counts: Readonly<Record<string, number>>): reado
 
 const sourcesOf = ({ status }: ClockSnapshot): readonly SourceStatus[] => status?.sources ?? [];
 const peersOf = ({ status }: ClockSnapshot): readonly PeerStatus[] => status?.peers ?? [];
-const halfWidth = ({ earliest, latest }: ClockReading): bigint => (latest - earliest) / 2n;
 
 const sourceLabels = ['source', 'role'];
 
@@ -67,8 +67,8 @@ export const clockMetrics: PulledMetrics<WithClock> = {
     ['state'],
   ],
   taa_clock_uncertainty_seconds: [
-    'Half the width of the interval that contains the true time.',
-    ({ clock }) => (clock.reading.rhoPpb === 0 ? [] : [[{}, seconds(halfWidth(clock.reading))]]),
+    'Largest possible difference between the served time and the true time.',
+    ({ clock }) => (clock.reading.rhoPpb === 0 ? [] : [[{}, seconds(halfWidthOf(clock.reading))]]),
   ],
   taa_clock_limit_seconds: [
     'Uncertainty at which the policy wants an alarm, and beyond which the node measures nothing (stop).',

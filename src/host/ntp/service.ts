@@ -45,7 +45,7 @@ export interface NtpServiceOptions {
     readonly authority: Pick<Authority, 'device' | 'people' | 'stateMachineVersion'>;
     readonly nodeCommands: Pick<NodeCore['nodeCommands'], 'ntpKeyIssued' | 'ntpServed'>;
   };
-  readonly clock: Pick<ClockService, 'reading' | 'shared' | 'limits' | 'leapTable'>;
+  readonly clock: Pick<ClockService, 'reading' | 'shared' | 'leapTable'>;
   readonly logger: Logger;
 }
 
@@ -97,7 +97,7 @@ export class NtpService {
     for (const usage of saved) this.#usage.add(usage);
     const workerData: NtpWorkerData = {
       listen,
-      clock: { shared: clock.shared, limits: clock.limits, table: clock.leapTable },
+      clock: { shared: clock.shared, table: clock.leapTable },
     };
     const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData, name: 'taa-ntp' });
     worker.on('message', (message: FromNtpWorker) => this.#receive(message));

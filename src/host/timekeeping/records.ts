@@ -11,6 +11,7 @@ import type { Logger } from '../../node/environment.js';
 import type { ClockConfig } from '../config/clock.js';
 import { ClockWarnings } from './warnings.js';
 import { HostClockMonitor } from './host-clock.js';
+import { followPolicy } from './policy-limits.js';
 
 /** Anomalies that need an operator are also logged, because without a quorum their records cannot be read. */
 const loggedAnomalies: Partial<
@@ -78,6 +79,7 @@ export class ClockRecorder {
     const unsubscribe = [
       clock.on((event) => this.#onEvent(event)),
       clock.onPeerRound(() => core.clockSampled()),
+      followPolicy(core, clock),
     ];
     this.#unsubscribe = () => {
       for (const end of unsubscribe) end();

@@ -7,6 +7,7 @@ import type { Authority } from '../../authority/api.js';
 import { tlsKeyInForce } from '../../authority/members/tls-keys.js';
 import { clockReason } from '../../authority/audits/verdict.js';
 import { nextPossibleLeap } from '../../clock/core/leap/leap-policy.js';
+import { halfWidthOf } from '../../clock/core/reading.js';
 import { taiNs, type ClockReading } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { posixSeconds } from '../../base/calendar.js';
@@ -115,7 +116,7 @@ export function clockRefusal(reading: ClockReading, limit: bigint): Refusal | nu
   switch (reading.state) {
     case 'synchronised':
     case 'holdover':
-      return (reading.latest - reading.earliest) / 2n > limit
+      return halfWidthOf(reading) > limit
         ? { reason: 'CLOCK_OUT_OF_TOLERANCE', detail: 'the bound of the clock exceeds the policy' }
         : null;
     case 'disrupted':

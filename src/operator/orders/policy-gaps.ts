@@ -143,6 +143,29 @@ export function requireClocksWithin(taaStop: DurNs, bounds: readonly bigint[]): 
 }
 
 /**
+ * The error of the TAA clock counts against the TSA in every audit, so a wide `taaStop` lets a sound TSA fail to pass during a holdover.
+ *
+ * @returns a warning if `taaStop` is more than a quarter of the audit limit; otherwise null
+ */
+export function stopLimitWarning(taaStop: bigint, limit: bigint): string | null {
+  if (4n * taaStop <= limit) return null;
+  const left =
+    taaStop < limit ? `a TSA must be within ±${formatNs(limit - taaStop)} to pass` : 'no TSA can pass';
+  return `taaStop: ±${formatNs(taaStop)} is more than a quarter of the audit limit of ±${formatNs(limit)}; while a clock is that uncertain, ${left}. Give at most ${formatNs(limit / 4n)}`;
+}
+
+/** Like `stopLimitWarning`, for the policy after this change. Null if the change touches neither value. */
+export async function stopLimitWarningAfter(
+  { connection }: ClusterAccess,
+  { audit, taaStop }: PolicyChange,
+): Promise<string | null> {
+  if (taaStop === undefined && audit.limit === undefined) return null;
+  const { value } = await connection.call('GetPolicy', {});
+  const limit = audit.limit ?? auditPolicyFromProto('audit', value.audit).limit;
+  return stopLimitWarning(taaStop ?? BigInt(value.taaStopNs), limit);
+}
+
+/**
  * Catches a mistake such as 500us for 500ms, which would stop nearly every TSA at its next audit.
  *
  * @param offsets the largest possible offsets from UTC(NICT) of the TSAs that passed their last audit

@@ -53,8 +53,8 @@ class MovingHost {
 
   reading(): ClockReading {
     const mono = monoNs(this.#mono);
-    const { limits, table } = this.discipline;
-    return readingAt(this.discipline.published(), mono, mono, limits, table, null);
+    const { table } = this.discipline;
+    return readingAt(this.discipline.published(), mono, mono, table, null);
   }
 
   get samples(): number {

@@ -21,6 +21,14 @@ import { runs } from '../../support/runs.js';
 const T0 = 1_795_478_437_000_000_000n;
 const second = 1_000_000_000n;
 
+const limits = {
+  samplesNeeded: 8,
+  addressesNeeded: 1,
+  staleAfterNs: 3n * second,
+  syncNs: 100_000n,
+  holdNs: 300_000n,
+};
+
 function published(n: bigint): PublishedClockState {
   return {
     state: 'synchronised',
@@ -31,6 +39,7 @@ function published(n: bigint): PublishedClockState {
       overlay: { mono: monoNs(n), tai: taiNs(T0 + n), ratePpb: n, untilMono: monoNs(n), afterPpb: n },
       lastSampleMono: monoNs(n),
     },
+    limits,
     leap: 'announced',
     unmonitored: true,
     anomaly: 'suspected',
@@ -38,14 +47,6 @@ function published(n: bigint): PublishedClockState {
     peerRounds: Number(n),
   };
 }
-
-const limits = {
-  samplesNeeded: 8,
-  addressesNeeded: 1,
-  staleAfterNs: 3n * second,
-  syncNs: 100_000n,
-  holdNs: 300_000n,
-};
 
 test('readers see exactly the published clock state, with or without a known time', (t) => {
   const buffer = createSharedState();
@@ -172,7 +173,6 @@ test('without the worker, a reader’s bound grows and its state degrades, and i
       state,
       mono,
       monoNs(mono - silence * 1_000_000n),
-      limits,
       builtinLeapTable,
       null,
     );
@@ -191,7 +191,6 @@ test('without the worker, a reader’s bound grows and its state degrades, and i
       { ...state, state: low },
       monoNs(0n),
       monoNs(0n),
-      limits,
       builtinLeapTable,
       null,
     );
@@ -214,10 +213,10 @@ test('the bound widens to contain the served time', (t) => {
       lastSampleMono: monoNs(0n),
     },
   };
-  const reading = readingAt(state, monoNs(0n), monoNs(0n), limits, builtinLeapTable, null);
+  const reading = readingAt(state, monoNs(0n), monoNs(0n), builtinLeapTable, null);
   t.is(reading.latest, reading.best);
   t.is(reading.earliest, taiNs(T0 - 100n));
-  const floored = readingAt(state, monoNs(0n), monoNs(0n), limits, builtinLeapTable, taiNs(T0 + 9_000n));
+  const floored = readingAt(state, monoNs(0n), monoNs(0n), builtinLeapTable, taiNs(T0 + 9_000n));
   t.is(floored.best, taiNs(T0 + 9_000n));
   t.is(floored.latest, taiNs(T0 + 9_000n));
 });

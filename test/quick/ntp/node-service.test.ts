@@ -39,8 +39,7 @@ async function startService(
   logger: NtpServiceOptions['logger'],
 ) {
   const [port = 0] = await freePorts(1);
-  const limits = { samplesNeeded: 1, addressesNeeded: 1, staleAfterNs: 1n, syncNs: 1n, holdNs: 1n };
-  const clock = { shared: createSharedState(), limits, leapTable: builtinLeapTable };
+  const clock = { shared: createSharedState(), leapTable: builtinLeapTable };
   const reader = new ClockReader({ ...clock, table: builtinLeapTable });
   const clients = [key.device];
   const impairments: string[] = [];

@@ -12,7 +12,7 @@ import type { RegisteredClient } from '../../../src/lab/lab-cluster.js';
 import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { CertificateStore } from '../../../src/sdk/index.js';
 import type { Stop, TsaClient, VerdictEvent } from '../../../src/sdk/index.js';
-import { NS_PER_MS } from '../../../src/time/types.js';
+import { durNs, NS_PER_MS } from '../../../src/time/types.js';
 import type { CborMap, CborValue } from '../../../src/base/cbor.js';
 import type { GetClockResponse__Output } from '../../../src/wire/gen/taa/v1/GetClockResponse.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
@@ -78,6 +78,12 @@ async function leafOf(type: string, fits: (record: CborMap) => boolean): Promise
   return found as CborMap;
 }
 
+const allClocksAre = (state: RegExp): Promise<unknown> =>
+  until(`every clock to be ${state.source}`, async () => {
+    const clocks = await Promise.all(cluster.names.map((name) => clockOf(cluster, name)));
+    return clocks.every((clock) => state.test(clock.state));
+  });
+
 function startTsa(): TsaClient {
   const started = cluster.connectTsa(tsa, { auditEveryNs: 150n * NS_PER_MS, clock: hostClock() });
   started.on('verdict', (verdict) => verdicts.push(verdict));
@@ -134,7 +140,11 @@ test.serial(
     // Each bound has grown from that node's own last samples, so another node's may be much narrower.
     t.true(widthNs(await clockOf(cluster, refusal()?.node ?? '')) / 2 > ms(TAA_STOP_MS) - ms(5));
     await until('the end of the lease', () => interlockOf(client) !== 'open');
+    await allClocksAre(/OUT_OF_TOLERANCE/);
+    for (const name of cluster.names) t.is(Number((await clockOf(cluster, name)).holdLimitNs), ms(TAA_STOP_MS));
+    await leafOf('notice', (record) => record.get('kind') === 'clockOut');
     await cluster.reference.start();
+    await allClocksAre(/_SYNCHRONISED/);
     await client.permitted(TIMEOUT_MS);
     t.is(interlockOf(client), 'open');
   },
@@ -253,6 +263,26 @@ test.serial('a certificate that the TSA never stored comes with the next one', a
   // It may also fetch an earlier one that was on its way when the TSA was closed.
   const kept = stored().filter((sequence) => before.includes(sequence));
   t.deepEqual(kept, before);
+});
+
+test.serial('a taaStop that stops every clock holds after a restart, and an order can raise it again', async (t) => {
+  const setLimits = (basedOn: number, ns: bigint) =>
+    signAndSubmit(cluster.operator, cluster.files.administrator, {
+      command: 'setClusterPolicy',
+      basedOn,
+      change: { audit: {}, taaAlarm: durNs(ns), taaStop: durNs(ns) },
+    });
+  await setLimits(1, 1n);
+  await allClocksAre(/OUT_OF_TOLERANCE|ACQUIRING/);
+  await cluster.process('osaka').stop();
+  cluster.launch('osaka');
+  const limitOfOsaka = async (): Promise<string | undefined> =>
+    (await clockOf(cluster, 'osaka').catch(() => null))?.holdLimitNs;
+  await until('an answer', async () => (await limitOfOsaka()) !== undefined);
+  t.is(await limitOfOsaka(), '1');
+  await setLimits(2, 100n * NS_PER_MS);
+  await allClocksAre(/_SYNCHRONISED/);
+  t.is(await limitOfOsaka(), '100000000');
 });
 
 test.serial(

@@ -153,7 +153,6 @@ export class SimulatedWorld {
       published,
       this.#mono,
       heartbeat,
-      this.discipline.limits,
       this.discipline.table,
       this.#floor,
     );

@@ -2,7 +2,7 @@
 
 import { canApprove } from '../../../../src/authority/approval/approvals.js';
 import { usageError } from '../../../../src/client/errors.js';
-import { requireNoGaps } from '../../../../src/operator/orders/policy-gaps.js';
+import { requireNoGaps, stopLimitWarning } from '../../../../src/operator/orders/policy-gaps.js';
 import type { Genesis } from '../../../../src/verify/genesis.js';
 import { peopleOfGenesis } from '../../../../src/verify/members/people.js';
 import type { Session } from '../../cli/settings.js';
@@ -54,14 +54,16 @@ export async function readAuthorityPassphrase(flags: {
 }
 
 /**
- * Refuses a policy that leaves gaps between certificates, and warns if no administrator may be lost.
+ * Refuses a policy that leaves gaps between certificates, and warns of a wide `taaStop` and if no administrator may be lost.
  * @returns a sentence if fewer people could sign than the policy asks for, since orders then take effect with fewer signatures; otherwise null
  * @throws CliError usage
  */
 export async function checkFirstPolicy(genesis: Genesis, session: Session): Promise<string | null> {
   const { policyOfGenesis } = await import('../../../../src/authority/policy.js');
-  const { audit, approvals } = policyOfGenesis(genesis.policy, genesis.lab);
+  const { audit, approvals, taaStop } = policyOfGenesis(genesis.policy, genesis.lab);
   requireNoGaps('TSAs', audit);
+  const warning = stopLimitWarning(taaStop, audit.limit);
+  if (warning !== null) session.stderr.write(`taactl: ${warning}\n`);
   const people = peopleOfGenesis(genesis);
   if (approvals?.permits !== undefined && !canApprove(people, approvals))
     return `the policy asks for ${approvals.permits.signatures} signatures (approvals: permits), but the genesis has too few people who may sign`;

@@ -9,7 +9,7 @@ import { auditFields } from '../client/list.js';
 import { warnWithoutSpare } from '../../order/approvers.js';
 import { parseDuration } from '../../cli/durations.js';
 import { submitOrder } from '../../order/submit.js';
-import { requireHarmless } from '../../../../src/operator/orders/policy-gaps.js';
+import { requireHarmless, stopLimitWarningAfter } from '../../../../src/operator/orders/policy-gaps.js';
 import { signaturesText } from '../../../../src/operator/orders/changes.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -94,6 +94,8 @@ const change = command(
     const act = { command: 'setClusterPolicy', basedOn, change: await readPolicyChange(flags.file) } as const;
     await submitOrder(flags, session, act, null, async (connected) => {
       await requireHarmless(connected, act.change);
+      const warning = await stopLimitWarningAfter(connected, act.change);
+      if (warning !== null) session.stderr.write(`taactl: ${warning}\n`);
       const { approvals } = act.change;
       if (approvals !== undefined)
         warnWithoutSpare(session, await fetchPeople(connected.connection), approvals);

@@ -7,6 +7,7 @@ import {
   requireHarmlessFor,
   requireNoGaps,
   requireOffsetsWithin,
+  stopLimitWarning,
 } from '../../../../src/operator/orders/policy-gaps.js';
 import { DEFAULT_AUDIT_POLICY } from '../../../../src/authority/policy.js';
 import { NS_PER_MS, NS_PER_S, durNs } from '../../../../src/time/types.js';
@@ -37,6 +38,13 @@ test('a lease cannot be made shorter than the interval that connected TSAs still
   const policy = { ...DEFAULT_AUDIT_POLICY, interval: seconds(10), lease: seconds(30) };
   t.throws(() => requireNoGaps('TSAs', policy, seconds(60)), { message: /every 1 m until the next session/ });
   t.notThrows(() => requireNoGaps('TSAs', policy, seconds(10)));
+});
+
+test('a taaStop above a quarter of the audit limit gives a warning that says what is left for a TSA', (t) => {
+  const warningAt = (stopMs: bigint) => stopLimitWarning(stopMs * NS_PER_MS, 500n * NS_PER_MS);
+  t.is(warningAt(125n), null);
+  t.regex(warningAt(300n) ?? '', /a TSA must be within ±200(\.0+)? ms to pass\. Give at most 125/);
+  t.regex(warningAt(500n) ?? '', /no TSA can pass/);
 });
 
 test('taaStop cannot be set below the bound of most clocks', (t) => {

@@ -285,7 +285,7 @@ export class SimulatedClock implements PeerClock {
     const published = this.#published;
     if (published.epoch !== this.#floorEpoch) [this.#floorEpoch, this.#floor] = [published.epoch, null];
     const mono = this.mono();
-    const reading = readingAt(published, mono, mono, this.#discipline.limits, builtinLeapTable, this.#floor);
+    const reading = readingAt(published, mono, mono, builtinLeapTable, this.#floor);
     const serving = reading.state === 'synchronised' || reading.state === 'holdover';
     if (serving) {
       if (this.#floor !== null && reading.best < this.#floor) {

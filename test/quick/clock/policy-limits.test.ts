@@ -1,0 +1,88 @@
+/** `taaAlarm` and `taaStop` of the policy decide when a clock warns and when it stops. */
+
+import test from 'ava';
+import type { PolicyLimits } from '../../../src/clock/core/machine.js';
+import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
+import { profiles } from '../../../src/clock/core/profile.js';
+import { followPolicy } from '../../../src/host/timekeeping/policy-limits.js';
+import { durNs, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
+import { SimulatedWorld, type WorldOptions } from '../../support/clock/simulated-world.js';
+
+const limitsOf = (policyVersion: number, alarmMs: bigint, stopMs: bigint): PolicyLimits => ({
+  policyVersion,
+  syncNs: alarmMs * NS_PER_MS,
+  holdNs: stopMs * NS_PER_MS,
+});
+
+function servingWorld(more: Partial<WorldOptions> = {}): SimulatedWorld {
+  const addresses = ['192.0.2.1', '192.0.2.2'];
+  const world = new SimulatedWorld({ seed: 1, profile: profiles['public-nict'], addresses, ...more });
+  world.run(2n * HOUR);
+  return world;
+}
+
+/** Silences the reference. @returns the largest possible error, in whole ms, of the last reading in each state */
+function lastBounds(world: SimulatedWorld): Readonly<Record<string, number>> {
+  const bounds: Record<string, number> = {};
+  world.server().up = false;
+  for (let reading = world.reading(); reading.state !== 'outOfTolerance'; reading = world.reading()) {
+    const sides = [reading.latest - reading.best, reading.best - reading.earliest];
+    bounds[reading.state] = Math.round(Math.max(...sides.map(Number)) / 1e6);
+    world.run(10n * NS_PER_S);
+  }
+  return bounds;
+}
+
+test('a clock warns at taaAlarm and stops at taaStop, below and above the defaults', (t) => {
+  for (const [alarm, stop] of [
+    [9n, 20n],
+    [12n, 300n],
+  ] as const) {
+    const world = servingWorld();
+    world.input({ kind: 'limits', limits: limitsOf(2, alarm, stop) });
+    t.deepEqual(lastBounds(world), { synchronised: Number(alarm), holdover: Number(stop) });
+  }
+});
+
+test('a taaStop below the present bound stops the clock at once, and a higher one lets it acquire time again', (t) => {
+  const world = servingWorld();
+  world.input({ kind: 'limits', limits: limitsOf(2, 1n, 2n) });
+  t.like(world.events.at(-1), { kind: 'transition', to: 'outOfTolerance', reason: 'boundAboveHoldLimit' });
+  world.run(HOUR);
+  t.is(world.reading().state, 'acquiring');
+  world.input({ kind: 'limits', limits: limitsOf(3, 30n, 100n) });
+  world.run(MINUTE);
+  t.is(world.reading().state, 'synchronised');
+});
+
+test('a clock starts with the limits that it had last, not with those of the genesis', (t) => {
+  const first = servingWorld();
+  first.input({ kind: 'limits', limits: limitsOf(2, 9n, 20n) });
+  const memory = decodeMemory(encodeMemory(first.discipline.memory(true))) ?? freshMemory;
+  t.is(lastBounds(servingWorld({ memory, start: first.truth }))['holdover'], 20);
+});
+
+test('stored limits that no policy can have count as damage', (t) => {
+  for (const limits of [limitsOf(2, 0n, 5n), limitsOf(2, 6n, 5n), limitsOf(-1, 5n, 5n)])
+    t.is(decodeMemory(encodeMemory({ ...freshMemory, limits })), null);
+});
+
+test('the clock takes a newer policy at once, and an older one only when the node has caught up', (t) => {
+  const clock = {
+    limits: { samplesNeeded: 8, addressesNeeded: 1, staleAfterNs: 1n, ...limitsOf(3, 30n, 100n) },
+    setLimits: (limits: PolicyLimits) => void Object.assign(clock.limits, limits),
+  };
+  let [policy, impairments] = [{ version: 1, taaAlarm: durNs(1n), taaStop: durNs(1n) }, ['NO_QUORUM']];
+  let grown = (): void => undefined;
+  const onGrowth = (listener: () => void) => ((grown = listener), () => undefined);
+  followPolicy({ authority: { policy: () => policy }, impairments: () => impairments, onGrowth }, clock);
+  const stopAfter = (version: number, stopMs: bigint, ...now: string[]): bigint => {
+    [policy, impairments] = [{ ...policy, version, taaStop: durNs(stopMs * NS_PER_MS) }, now];
+    grown();
+    return clock.limits.holdNs / NS_PER_MS;
+  };
+  t.is(stopAfter(2, 5n, 'CATCHING_UP'), 100n, 'a replay');
+  t.is(stopAfter(4, 80n, 'CATCHING_UP'), 80n);
+  t.is(stopAfter(4, 70n, 'CLOCK_OUT_OF_TOLERANCE'), 70n, 'a recovery has given the number again');
+  t.is(stopAfter(2, 60n), 60n, 'a recovery has lost the newer versions');
+});
