@@ -81,6 +81,14 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} reports {{ $labels.code }}. taactl status says what to do.'
           runbook: docs/guides/troubleshooting.md#disk-and-process
+      # Whatever else a node knows to be wrong. The codes that are left out have alerts of their own.
+      - alert: TaaFindingStands
+        expr: taa_node_findings{level="problem",code!~"backup|certificate|index|link|notice|SERVICE_LOST"}
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has a finding ({{ $labels.code }}). taactl doctor gives its cause and remedy.'
+          runbook: docs/guides/troubleshooting.md#findings
       - alert: TaaIndexIncomplete
         expr: taa_storage_unindexed_records > 0
         for: 10m

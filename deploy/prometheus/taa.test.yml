@@ -138,6 +138,7 @@ tests:
       - { alertname: TaaLinkBroken, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeStalled, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCheckFails, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaFindingStands, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaIndexIncomplete, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTsaWithoutCertificate, eval_time: 2h, exp_alerts: [] }
@@ -402,6 +403,22 @@ tests:
               summary: 'tokyo saw a member break the rules (FORGED_MEASUREMENT). Its journal says which one.'
               runbook: docs/guides/troubleshooting.md#alarms
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
+
+  - name: one node could not start again, one has only a note, and a short finding passes
+    interval: 1m
+    input_series:
+      - { series: 'taa_node_findings{job="taa",instance="tokyo",code="START_BLOCKED",level="problem"}', values: '1x20' }
+      - { series: 'taa_node_findings{job="taa",instance="osaka",code="clock",level="note"}', values: '1x20' }
+      - { series: 'taa_node_findings{job="taa",instance="osaka",code="backup",level="problem"}', values: '1x20' }
+      - { series: 'taa_node_findings{job="taa",instance="osaka",code="NODE_REPORT",level="problem"}', values: '1x5 stale' }
+    alert_rule_test:
+      - alertname: TaaFindingStands
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { job: taa, instance: tokyo, code: START_BLOCKED, level: problem, severity: warning }
+            exp_annotations:
+              summary: 'tokyo has a finding (START_BLOCKED). taactl doctor gives its cause and remedy.'
+              runbook: docs/guides/troubleshooting.md#findings
 
   - name: the lease of two TSAs has run out; a follower does not know the newest audits
     interval: 1m

@@ -64,6 +64,7 @@ const mutatingMethods: readonly Method[] = [
   'SubmitCommand',
   'PutDocument',
   'TransferLeadership',
+  'DismissFinding',
   'TestMail',
   'IssueNtpKey',
 ];

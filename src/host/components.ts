@@ -8,6 +8,8 @@ import { indexedLog } from '../report/indexed.js';
 import { memberOf, type Member } from '../verify/members/membership.js';
 import type { NodeCore } from '../node/node.js';
 import type { AlarmAges } from './metrics/alarm-ages.js';
+import type { FindingBoard } from './findings/board.js';
+import type { FindingFile } from './findings/file.js';
 import { posixOf } from './backup/last-runs.js';
 import { BackupMonitor } from './monitors/backups.js';
 import { BackupRecorder } from './backup/records.js';
@@ -48,6 +50,9 @@ export interface RunningNode {
   readonly core: NodeCore;
   readonly hostEnvironment: HostEnvironment;
   readonly alarms: AlarmAges;
+  /** The same object as `options.logger`. */
+  readonly findings: FindingBoard;
+  readonly findingFile: FindingFile;
   readonly closers: Closers;
 }
 
@@ -58,7 +63,7 @@ export const participantOf = (core: NodeCore): NodeCore['raft'] | null =>
   core.impairments().some((reason) => ['SHUTTING_DOWN', 'LOG_SUSPECT'].includes(reason)) ? null : core.raft;
 
 export function openComponents(
-  { options, core, hostEnvironment, alarms, closers }: RunningNode,
+  { options, core, hostEnvironment, alarms, findings, findingFile, closers }: RunningNode,
   renewListeners: (tls: TlsMaterial) => void,
 ) {
   const { config, logger } = options;
@@ -195,6 +200,11 @@ export function openComponents(
       expiry,
       roots,
       alarms,
+      findings,
+      findingFile,
+      // Every node has the same table, and a laboratory seeks no accreditation.
+      criteriaNotes: (): readonly string[] =>
+        hostEnvironment.genesis.lab || core.raft.status().role !== 'leader' ? [] : compliance.notes,
       disk,
       backups,
       peers: hostEnvironment.peerWatch,
@@ -222,13 +232,14 @@ export function openComponents(
   closers.add(new DailyCoverage(core));
   closers.add(new BackupRecorder(config.dataDirectory, core));
   const staff = new StaffReminders(config.notices, logger);
-  const compliance = closers.add(
+  const compliance: ComplianceMonitor = closers.add(
     new ComplianceMonitor(
       createComplianceReader(core, history, () => hostEnvironment.links.broken),
       logger,
       async (made) => {
         if (core.raft.status().role === 'leader')
           await staff.remind(made, warningsOf(expiry.list(), Date.now() / 1000));
+        else staff.onLeadershipLost();
       },
     ),
   );
@@ -284,6 +295,7 @@ export function renderMetrics(
     certificates: ends(),
     expiries: served.backend.expiry.list(),
     alarmAges: alarms.ages,
+    findings: served.findings(),
     space: disk.space,
     backups: backups.states,
     integrity: integrity.figures,

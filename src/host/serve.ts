@@ -5,7 +5,7 @@ import { startServers, type RunningServers } from '../rpc/server.js';
 import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import type { NodeCore } from '../node/node.js';
-import type { AlarmAges } from './metrics/alarm-ages.js';
+import { watchReplacedMembers } from './findings/replaced-members.js';
 import { CertificateExpiryReporter } from './keys/certificate-expiry.js';
 import { LeaderMonitor } from './monitors/leader.js';
 import { startDailyReport } from './reporting/node-report.js';
@@ -37,7 +37,7 @@ export interface Daemon {
 export async function runNode(
   bootstrap: Bootstrap,
   options: HostOptions,
-  alarms: AlarmAges,
+  logs: Pick<RunningNode, 'alarms' | 'findings' | 'findingFile'>,
 ): Promise<Daemon> {
   const hostEnv = await openHostEnvironment(options, bootstrap);
   let leaderMonitor: LeaderMonitor | null = null;
@@ -45,10 +45,10 @@ export async function runNode(
   await new Promise<void>((resolve) => core.start(resolve));
   leaderMonitor = new LeaderMonitor({
     status: () => participantOf(core)?.status() ?? null,
-    logger: alarms,
+    logger: options.logger,
   });
   leaderMonitor.check();
-  return serve({ options, core, hostEnvironment: hostEnv, alarms, closers: new Closers() });
+  return serve({ options, core, hostEnvironment: hostEnv, ...logs, closers: new Closers() });
 }
 
 /** Things close in reverse order: the jobs, the core, the listeners, the components, and last the files and sockets beneath them. */
@@ -56,6 +56,7 @@ async function serve(node: RunningNode): Promise<Daemon> {
   const { options, core, hostEnvironment, closers } = node;
   const stopCore = (): Promise<void> => new Promise((resolve) => core.stop(resolve));
   closers.add({ close: () => closeHostEnvironment(options, hostEnvironment) });
+  closers.add(node.findingFile);
   const components = openComponents(node, (tls) => servers.renew(tls));
   const servers: RunningServers = await startListeners(node, components).catch(async (error: unknown) => {
     await stopCore();
@@ -106,11 +107,12 @@ async function startListeners(node: RunningNode, components: Components): Promis
 
 /** @returns what they do at a reload */
 function startJobs(
-  { options, core, hostEnvironment, closers }: RunningNode,
+  { options, core, hostEnvironment, findings, closers }: RunningNode,
   { renewal, ends, history, records, compliance, backups, rebuildSpace }: Components,
 ): Daemon['reload'] {
   const { config, logger } = options;
   closers.add(renewal).start();
+  closers.add(watchReplacedMembers(core, findings));
   hostEnvironment.issuingKeys.start({
     inForce: () => ownMember(core)?.issuingKey ?? null,
     toDestroy: () => core.authority.keysToDestroy(config.node),

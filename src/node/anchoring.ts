@@ -3,13 +3,7 @@
  * waits for it. The turn passes to another node every hour, so a site that cannot reach a service delays its anchor by an hour only.
  */
 
-import {
-  anchorRequest,
-  isOverdue,
-  MAX_ANCHOR_RESPONSE,
-  nextAttemptAt,
-  type AnchorService,
-} from '../authority/anchors.js';
+import { anchorRequest, isOverdue, MAX_ANCHOR_RESPONSE, nextAttemptAt } from '../authority/anchors.js';
 import type { SignatureVerifier } from '../base/crypto.js';
 import { safeText } from '../base/safe-text.js';
 import { durNs, MINUTE, NS_PER_S, type ClockReading } from '../time/types.js';
@@ -18,6 +12,7 @@ import { readUnitCertificate } from '../verify/time-stamp-token.js';
 import { encodeTimeStampRequest } from '../verify/token/request.js';
 import { isStampSignedBy, readStamp, readTimeStampResponse, type Stamp } from '../verify/token/response.js';
 import type { NodeContext } from './components.js';
+import { StandingAlarm } from './health/standing-alarm.js';
 import {
   rejectionProblem,
   requestProfile,
@@ -42,6 +37,9 @@ const TOO_LONG: TsaProblem = {
   detail: `more than ${MAX_ANCHOR_RESPONSE} bytes`,
 };
 
+const overdueWarning = (url: string): string =>
+  `${url} has given no valid time-stamp for two days; the records of type anchorFailed say why. Have it repaired, or name another service under anchors in the policy`;
+
 /** @param units the detached body with the certificates of a device's units */
 const isSignedByUnit = (stamp: Stamp, units: Uint8Array, verifier: SignatureVerifier): boolean =>
   (decodeUnits(units) ?? [])
@@ -53,8 +51,7 @@ export class Anchoring {
   readonly #transport: TsaTransport;
   /** By URL, the monotonic time before which this node does not ask again. */
   readonly #pausedUntil = new Map<string, bigint>();
-  /** By URL, the attempt for which the alarm was last raised. */
-  readonly #alarmed = new Map<string, bigint>();
+  readonly #overdue: StandingAlarm;
   #scanAt = 0n;
   #ableSince: bigint | null = null;
   #isStopped = false;
@@ -62,6 +59,7 @@ export class Anchoring {
   constructor(node: NodeContext, transport: TsaTransport) {
     this.#node = node;
     this.#transport = transport;
+    this.#overdue = new StandingAlarm('ANCHOR_OVERDUE', node.env.logger, 'warning');
   }
 
   advance(): void {
@@ -70,12 +68,13 @@ export class Anchoring {
     if (this.#isStopped || now < this.#scanAt) return;
     this.#scanAt = now + NS_PER_S;
     const { authority, caughtUp } = components();
-    const urls = authority.policy().anchors;
-    if (urls === undefined || !caughtUp.isReached) return;
+    if (!caughtUp.isReached) return;
+    const urls = authority.policy().anchors ?? [];
     const known = authority.anchorServices().filter(({ url }) => urls.includes(url));
     const overdue = known.filter(isOverdue);
     options.observer?.anchorsOverdue?.(overdue.length);
-    for (const service of overdue) this.#alarm(service);
+    this.#overdue.updateAll(new Map(overdue.map(({ url }) => [url, overdueWarning(url)])));
+    if (urls.length === 0) return;
     const reading = env.clockReading();
     const note = this.#checkpointIfInTurn(reading);
     if (note === null) return;
@@ -147,8 +146,9 @@ export class Anchoring {
   #log(service: string, { failure, cause, detail }: TsaProblem): void {
     this.#node.env.logger.notify({
       severity: 'warning',
-      code: failure,
-      message: `${service} gave no time-stamp for the checkpoint: ${safeText((cause ?? detail).slice(0, 500))}`,
+      code: 'ANCHOR_FAILED',
+      about: service,
+      message: `${service} gave no time-stamp for the checkpoint (${failure}): ${safeText((cause ?? detail).slice(0, 500))}`,
     });
   }
 
@@ -170,15 +170,5 @@ export class Anchoring {
         isAudited ||= body != null && isSignedByUnit(stamp, body.bytes, env.verifier);
         if (--left === 0) done(isAudited);
       });
-  }
-
-  #alarm({ url, attempted }: AnchorService): void {
-    if (this.#alarmed.get(url) === attempted) return;
-    this.#alarmed.set(url, attempted);
-    this.#node.env.logger.notify({
-      severity: 'warning',
-      code: 'ANCHOR_OVERDUE',
-      message: `${url} has given no valid time-stamp for two days; the records of type anchorFailed say why. Have it repaired, or name another service under anchors in the policy`,
-    });
   }
 }

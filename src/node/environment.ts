@@ -100,13 +100,22 @@ export interface NodeSigner {
   tokenOf?(key: SigningKey): string | null;
 }
 
-/** Logs events that the operator should see now, such as alarms and refusals to serve. Their records are in the audit log. */
+export interface LogEvent {
+  readonly severity: 'info' | 'warning' | 'alarm';
+  readonly code: string;
+  readonly message: string;
+  /** The member, device or file, if the code has a finding for each. */
+  readonly about?: string;
+  /** The warning is advice, and no problem. */
+  readonly isNote?: boolean;
+}
+
+/**
+ * Logs events that the operator should see now, such as alarms and refusals to serve. Their records are in the audit log. A warning or
+ * alarm is also a finding in the node's status, so use a `StandingAlarm`, or give the code a lifetime in src/host/findings/codes.ts.
+ */
 export interface Logger {
-  notify(notice: {
-    readonly severity: 'info' | 'warning' | 'alarm';
-    readonly code: string;
-    readonly message: string;
-  }): void;
+  notify(event: LogEvent): void;
 }
 
 export interface Environment {

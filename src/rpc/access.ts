@@ -93,6 +93,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.AdminService/PutCertificates': ['admin', 'operator', 'security-officer'],
     // Needs no signed command: it changes nothing that lasts.
     '/taa.v1.AdminService/TransferLeadership': ['admin', 'operator'],
+    '/taa.v1.AdminService/DismissFinding': ['admin', 'operator'],
     '/taa.v1.AdminService/ListEntries': people,
     '/taa.v1.AdminService/ListDocuments': people,
     // Auditors get only the documents that the register entry makes available to them.

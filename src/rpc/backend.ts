@@ -195,6 +195,8 @@ export interface AdminBackend {
    * candidate
    */
   transferLeadership(to: string | null): Promise<string | null>;
+  /** @param identity the caller's @returns how many findings of this node have ended */
+  dismissFindings(code: string, reason: string, identity: string): Promise<number>;
 }
 
 /** The register and its documents. */

@@ -11,6 +11,7 @@ import type { PosixSeconds } from '../../base/calendar.js';
 import { parseCertificate } from '../../base/x509.js';
 import { dateFault, RENEWED_CERTIFICATE, renews, storeRenewal } from '../../files/renewed-certificate.js';
 import type { Logger } from '../../node/environment.js';
+import { StandingAlarm } from '../../node/health/standing-alarm.js';
 import type { NodeCore } from '../../node/node.js';
 import { decodeOrderStatement } from '../../authority/orders/index.js';
 import { orNull } from '../../base/cbor-reader.js';
@@ -45,11 +46,12 @@ export class NodeExpiryBackend implements ExpiryBackend {
   /** Those that the log may lack, by identity. */
   readonly #unrecorded = new Map<string, Uint8Array>();
   #refreshing: Promise<void> | null = null;
-  #lastProblem = '';
+  readonly #alarm: StandingAlarm;
   #isClosed = false;
 
   constructor(options: NodeExpiryOptions) {
     this.#options = options;
+    this.#alarm = new StandingAlarm('CERTIFICATE_NOT_RENEWED', options.logger, 'warning');
     // The first list hashes every key. That is done now, before the node has peers that wait for it.
     this.list();
   }
@@ -83,9 +85,7 @@ export class NodeExpiryBackend implements ExpiryBackend {
   }
 
   refresh(): Promise<void> {
-    this.#refreshing ??= this.#refresh()
-      .catch((error: unknown) => this.#warn(error))
-      .finally(() => (this.#refreshing = null));
+    this.#refreshing ??= this.#attempt('recording', this.#refresh()).finally(() => (this.#refreshing = null));
     return this.#refreshing;
   }
 
@@ -117,7 +117,7 @@ export class NodeExpiryBackend implements ExpiryBackend {
     const { core } = this.#options;
     if (!hasFeature(core.authority.stateMachineVersion(), 'certificateRenewal')) return;
     // This needs no leader: a restored node may have to renew its certificate before any peer accepts it.
-    await this.#fetchOwn().catch((error: unknown) => this.#warn(error));
+    await this.#attempt('fetching', this.#fetchOwn());
     const obstacles = ['NO_QUORUM', 'CATCHING_UP', 'SHUTTING_DOWN', 'LOG_SUSPECT'];
     if (core.impairments().some((reason) => obstacles.includes(reason))) return;
     await this.#record({ certificate: this.#ownCertificate, presented: true });
@@ -151,11 +151,15 @@ export class NodeExpiryBackend implements ExpiryBackend {
     throw new RpcError(result.status === 'overloaded' ? 'OVERLOADED' : 'NO_QUORUM');
   }
 
-  #warn(error: unknown): void {
-    const message = `certificates cannot be fetched or put on record: ${operatorMessage(error)}. The node keeps trying`;
-    if (this.#isClosed || RpcError.from(error).retryable || message === this.#lastProblem) return;
-    this.#lastProblem = message;
-    this.#options.logger.notify({ severity: 'warning', code: 'CERTIFICATE_NOT_RENEWED', message });
+  /** Never rejects. A failure stands until the same step succeeds. */
+  async #attempt(step: string, work: Promise<void>): Promise<void> {
+    try {
+      await work;
+      this.#alarm.update(null, step);
+    } catch (error) {
+      const message = `certificates cannot be fetched or put on record: ${operatorMessage(error)}. The node keeps trying`;
+      if (!this.#isClosed && !RpcError.from(error).retryable) this.#alarm.update(message, step);
+    }
   }
 }
 

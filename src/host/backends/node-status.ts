@@ -30,6 +30,7 @@ type HostStatus = Pick<
   | 'backups'
   | 'alarms'
   | 'warningSubjects'
+  | 'notes'
   | 'diskFreeBytes'
   | 'diskSizeBytes'
 >;

@@ -37,6 +37,9 @@ import { createNoticeBackend } from './notices.js';
 import { currentCriticalSites, nodeStatus } from './node-status.js';
 import type { NtpService } from '../ntp/service.js';
 import type { AlarmAges } from '../metrics/alarm-ages.js';
+import type { FindingBoard, ShownFinding } from '../findings/board.js';
+import type { FindingFile } from '../findings/file.js';
+import { joinFindings } from '../findings/shown.js';
 import type { BackupMonitor } from '../monitors/backups.js';
 import type { LinkMonitor } from '../monitors/links.js';
 import type { PeerMonitor } from '../monitors/peers.js';
@@ -58,13 +61,16 @@ export interface NodeBackendOptions {
   readonly expiry: ExpiryBackend;
   readonly roots: { readonly warnings: readonly string[] };
   readonly alarms: Pick<AlarmAges, 'ages'>;
+  readonly findings: FindingBoard;
+  readonly findingFile: Pick<FindingFile, 'flush'>;
+  readonly criteriaNotes: () => readonly string[];
   readonly disk: DiskMonitor;
   readonly backups: Pick<BackupMonitor, 'states' | 'warnings'>;
   readonly peers: Pick<PeerMonitor, 'warnings'>;
   readonly links: Pick<LinkMonitor, 'warnings' | 'broken' | 'statuses'>;
   readonly administrationOf: (peer: string) => string | null;
   /** Warnings for the operator about this node's clocks. */
-  readonly clocks: { readonly warnings: readonly string[] };
+  readonly clocks: { readonly warnings: readonly string[]; readonly notes?: readonly string[] };
   readonly notices: Pick<Delivery, 'warnings' | 'testMail'>;
   readonly serving: Pick<ReplicationMonitor, 'impairment'>;
   readonly integrity: Pick<IntegrityMonitor, 'impairment' | 'suspect' | 'mayHaveLost'>;
@@ -128,6 +134,30 @@ export class NodeBackendAdapter {
   /** One explanatory sentence for each impairment that has one. */
   impairmentDetails(): readonly string[] {
     return [...this.#core.impairmentDetails(), ...this.#hostImpairments.map(({ detail }) => detail)];
+  }
+
+  /** Whatever else this node knows to be wrong. No finding changes its readiness, or whom it admits. */
+  findings(): readonly ShownFinding[] {
+    const { certificateEnds, disk, backups, peers, clocks, notices, findings } = this.#options;
+    const { progress, rebuildSpace, history, ntp, links, criteriaNotes } = this.#options;
+    const warnings = {
+      // The leader goes on ignoring such a member after a person has dismissed the finding.
+      member: findings.standing('MEMBER_SUSPECT').length > 0 ? [] : suspicions(this.#core.raft.status()),
+      certificate: expiryWarnings(certificateEnds()),
+      root: this.#options.roots.warnings,
+      logKey: recoverabilityWarnings(this.#core),
+      disk: [...disk.warnings, ...rebuildSpace.warnings, ...progress.warnings],
+      link: [...peers.warnings, ...links.warnings],
+      clock: clocks.warnings,
+      backup: backups.warnings,
+      notice: notices.warnings,
+      register: this.#register.warnings,
+      doubt: this.#doubts.warnings,
+      index: history.warnings ?? [],
+      ntp: ntp?.warnings ?? [],
+    };
+    const notes = { clock: clocks.notes ?? [], criteria: criteriaNotes() };
+    return joinFindings({ warnings, notes }, findings.shown, this.impairments());
   }
 
   get #hostImpairments(): readonly Pick<Refusal, 'reason' | 'detail'>[] {
@@ -278,6 +308,7 @@ export class NodeBackendAdapter {
       genesis: () => this.#options.genesisFile,
       distrustedRoots: () => core.authority.distrustedRoots().map(({ key }) => key),
       transferLeadership: (to) => this.#transferLeadership(to),
+      dismissFindings: (code, reason, caller) => this.#dismissFindings(code, reason, caller),
     };
   }
 
@@ -302,24 +333,18 @@ export class NodeBackendAdapter {
     });
   }
 
+  async #dismissFindings(code: string, reason: string, identity: string): Promise<number> {
+    const { findings, findingFile } = this.#options;
+    const dismissed = findings.dismissible(code);
+    findings.dismiss(dismissed, identity, reason);
+    await findingFile.flush();
+    return dismissed.length;
+  }
+
   #nodeStatus(): StatusMessage {
-    const { storageEngine, certificateEnds, disk, backups, peers, clocks, notices } = this.#options;
-    const { progress, rebuildSpace, history, ntp, links } = this.#options;
-    const warnings = Object.entries<readonly string[]>({
-      member: suspicions(this.#core.raft.status()),
-      certificate: expiryWarnings(certificateEnds()),
-      root: this.#options.roots.warnings,
-      logKey: recoverabilityWarnings(this.#core),
-      disk: [...disk.warnings, ...rebuildSpace.warnings, ...progress.warnings],
-      link: [...peers.warnings, ...links.warnings],
-      clock: clocks.warnings,
-      backup: backups.warnings,
-      notice: notices.warnings,
-      register: this.#register.warnings,
-      doubt: this.#doubts.warnings,
-      index: history.warnings ?? [],
-      ntp: ntp?.warnings ?? [],
-    });
+    const { storageEngine, disk, backups, progress, links } = this.#options;
+    const findings = this.findings();
+    const problems = findings.filter(({ isNote }) => !isNote);
     return nodeStatus(
       this.#core,
       {
@@ -330,8 +355,9 @@ export class NodeBackendAdapter {
         brokenLinks: [...links.broken],
         criticalSites: currentCriticalSites(this.#core, links.broken, progress),
         reportIssuer: this.#options.reportIssuer ?? '',
-        warnings: warnings.flatMap(([, texts]) => texts),
-        warningSubjects: warnings.flatMap(([subject, texts]) => texts.map(() => subject)),
+        warnings: problems.map(({ message }) => message),
+        warningSubjects: problems.map(({ subject }) => subject),
+        notes: findings.flatMap(({ subject, message, isNote }) => (isNote ? { subject, message } : [])),
         backups: backups.states.map(({ kind, ageSeconds, failure }) => ({
           kind,
           ageSeconds: String(ageSeconds ?? -1),

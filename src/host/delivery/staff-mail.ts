@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { safeText } from '../../base/safe-text.js';
 import type { Logger } from '../../node/environment.js';
+import { StandingAlarm } from '../../node/health/standing-alarm.js';
 import type { Compliance, DueEntry } from '../monitors/compliance.js';
 import { operatorMessage } from '../../daemon/failure.js';
 import type { ExpiryWarning } from '../../authority/expiry/texts.js';
@@ -41,14 +42,13 @@ const expiryReminder = ({ topic, urgency, problem, advice, commands }: ExpiryWar
 
 export class StaffReminders {
   readonly #config: Pick<NoticeConfig, 'smtp' | 'staff'>;
-  readonly #logger: Logger;
+  readonly #alarm: StandingAlarm;
   /** The last message that the mail server accepted, by address. */
   readonly #sent = new Map<string, { readonly time: number; readonly keys: readonly string[] }>();
-  #problem = '';
 
   constructor(config: Pick<NoticeConfig, 'smtp' | 'staff'>, logger: Logger) {
     this.#config = config;
-    this.#logger = logger;
+    this.#alarm = new StandingAlarm('STAFF_MAIL_FAILED', logger, 'warning');
   }
 
   /** Never rejects. A reminder that could not be sent is retried with the next compliance table. */
@@ -57,6 +57,7 @@ export class StaffReminders {
     if (smtp === null) return;
     const addressOf = ({ responsible }: DueEntry): string | undefined =>
       (staff.find(({ name }) => name === responsible) ?? staff.find(({ name }) => name === null))?.email;
+    const problems = new Map<string, string>();
     for (const address of new Set(staff.map(({ email }) => email))) {
       const theirs = [
         ...warnings.map(expiryReminder),
@@ -68,14 +69,17 @@ export class StaffReminders {
       try {
         await send(smtp, address, theirs, table);
         this.#sent.set(address, { time: table.time, keys: theirs.map(keyOf) });
-        this.#problem = '';
       } catch (error) {
         const message = `${address} cannot be told of entries that are due (${operatorMessage(error)}); see notices.smtp and notices.staff. It is tried again every ten minutes`;
-        if (message !== this.#problem)
-          this.#logger.notify({ severity: 'warning', code: 'ENTRY_DUE', message });
-        this.#problem = message;
+        problems.set(address, message);
       }
     }
+    this.#alarm.updateAll(problems);
+  }
+
+  /** The new leader sends the reminders, and raises its own alarm. */
+  onLeadershipLost(): void {
+    this.#alarm.updateAll(new Map());
   }
 }
 

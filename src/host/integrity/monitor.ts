@@ -13,6 +13,7 @@ import type { StorageDamage } from '../../authority/commands/node-commands.js';
 import { hexOf } from '../../base/bytes.js';
 import { messageOf } from '../../base/thrown.js';
 import type { Logger } from '../../node/environment.js';
+import { StandingAlarm } from '../../node/health/standing-alarm.js';
 import type { NodeCore } from '../../node/node.js';
 import { unopenableDatabase } from '../../store/damage/opening.js';
 import {
@@ -85,7 +86,6 @@ export class IntegrityMonitor {
   /** What prevents a rebuild here. It is cached, because finding out lists every file of the ledger. */
   #obstacle: { readonly reason: string | null; readonly untilMs: number } = { reason: null, untilMs: 0 };
   #hasSaved = false;
-  #lastFailure = '';
   /** Monotonic times. */
   #sliceDueMs = 0;
   #openedAtMs = performance.now();
@@ -170,13 +170,15 @@ export class IntegrityMonitor {
   }
 
   async #run(): Promise<void> {
+    const failure = new StandingAlarm('SCRUB_FAILED', this.#options.logger, 'warning');
     while (await sleep(TICK_MS, true, { signal: this.#closing.signal }).catch(() => false))
-      await this.tick().catch((error: unknown) => {
-        const message = `the stored data could not be checked, and it is tried again: ${messageOf(error)}`;
-        if (message !== this.#lastFailure)
-          this.#options.logger.notify({ severity: 'warning', code: 'SCRUB_FAILED', message });
-        this.#lastFailure = message;
-      });
+      failure.update(
+        await this.tick().then(
+          () => null,
+          (error: unknown) =>
+            `the stored data could not be checked, and it is tried again: ${messageOf(error)}`,
+        ),
+      );
   }
 
   #resume(): void {

@@ -16,6 +16,7 @@ import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { parseCertificate, type Certificate } from '../../base/x509.js';
 import type { Logger } from '../../node/environment.js';
+import { StandingAlarm } from '../../node/health/standing-alarm.js';
 import type { NodeConfig } from '../config/index.js';
 import type {
   CredentialsAnswer,
@@ -55,12 +56,13 @@ export class CredentialsRenewal {
   #refusedAt: number | null = null;
   /** Fingerprint at the last poll. */
   #seen: string | null = null;
-  #lastProblem = '';
+  readonly #alarm: StandingAlarm;
   #work: Promise<void> = Promise.resolve();
   #closed = false;
 
   constructor(options: RenewalOptions) {
     this.#options = options;
+    this.#alarm = new StandingAlarm('CERTIFICATE_NOT_RENEWED', options.logger, 'warning');
     this.#tls = options.tls;
     this.#processed = options.contents;
   }
@@ -135,19 +137,15 @@ export class CredentialsRenewal {
 
   #refuse(problem: string, isRequested: boolean): void {
     this.#refusedAt = performance.now();
-    if (!isRequested && problem === this.#lastProblem) return;
-    this.#lastProblem = problem;
     const { notAfter } = leafOf(this.#tls);
-    this.#options.logger.notify({
-      severity: 'warning',
-      code: 'CERTIFICATE_NOT_RENEWED',
-      message: `${problem}. The node goes on with the certificate that it has, valid until ${posixLabel(notAfter)}`,
-    });
+    const message = `${problem}. The node goes on with the certificate that it has, valid until ${posixLabel(notAfter)}`;
+    if (isRequested) this.#alarm.raise(message);
+    else this.#alarm.update(message);
   }
 
   #activate(tls: TlsMaterial, isRequested: boolean): void {
     const { config, logger, use } = this.#options;
-    this.#lastProblem = '';
+    this.#alarm.update(null);
     const until = posixLabel(leafOf(tls).notAfter);
     if (isSame(tls, this.#tls)) {
       if (isRequested)

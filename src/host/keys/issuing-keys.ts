@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { equalBytes } from '../../base/bytes.js';
 import { codeOf } from '../../base/thrown.js';
 import type { Logger, NodeSigner } from '../../node/environment.js';
+import { StandingAlarm } from '../../node/health/standing-alarm.js';
 import { destroyRetiredKey, rotateKeyFile } from '../../pki/key-store.js';
 import type { SignDone } from '../../pki/signer.js';
 import { keyDigest } from '../../authority/members/retired-keys.js';
@@ -16,7 +17,6 @@ import { fingerprintOf, openKeysInWorker } from './credentials-renewal.js';
 import type { KeyPlace, SigningKey, SigningKeys } from './signing-keys.js';
 import type { NodeConfig } from '../config/index.js';
 import { operatorMessage } from '../../daemon/failure.js';
-import { DAY_MS } from '../../time/types.js';
 
 const POLL_MS = 5_000;
 
@@ -28,6 +28,8 @@ export interface OrderedKeys {
   readonly toDestroy: () => readonly string[];
   readonly destroyed: (key: Uint8Array, done: () => void) => void;
 }
+
+const KEY_FILES = 'the key files';
 
 export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   readonly #config: Pick<NodeConfig, 'keys'>;
@@ -43,7 +45,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   /** Fingerprints of the files when they were last loaded, and (`#seen`) at the last poll. */
   #loaded = '';
   #seen: string | null = null;
-  #lastWarning = { message: '', at: -Infinity };
+  readonly #alarm: StandingAlarm;
   #isRecordingDestruction = false;
 
   constructor(
@@ -56,10 +58,11 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     this.#config = config;
     this.#signingKeys = signingKeys;
     this.#logger = logger;
+    this.#alarm = new StandingAlarm('ISSUING_KEY_NOT_REPLACED', logger, 'warning');
     this.#open = open;
     this.#present = signingKeys.open('issuing', files.present);
     this.#next = files.next === null ? null : signingKeys.open('issuing.next', files.next);
-    if (files.unusable !== null) this.#warn(files.unusable);
+    this.#alarm.update(files.unusable, KEY_FILES);
   }
 
   issue(message: Uint8Array, done: SignDone): void {
@@ -125,35 +128,36 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
         this.#loaded = found;
         this.#load(await this.#open());
       }
-      if (isSettled) await this.#reconcile();
+      if (isSettled) this.#alarm.update(await this.#reconcile());
     } catch (error) {
-      this.#warn(operatorMessage(error));
+      this.#alarm.update(operatorMessage(error));
     }
   }
 
   #load(files: IssuingAnswer): void {
     if ('problem' in files) {
-      this.#warn(files.problem);
+      this.#alarm.update(files.problem, KEY_FILES);
       return;
     }
     const present = this.#signingKeys.open('issuing', files.present);
     if (present.spki !== null && !isKey(this.#present, present.spki)) this.#former = this.#present;
     this.#present = present;
     this.#next = files.next === null ? null : this.#signingKeys.open('issuing.next', files.next);
-    if (files.unusable !== null) this.#warn(files.unusable);
+    this.#alarm.update(files.unusable, KEY_FILES);
   }
 
-  /** Promotes the next key once it is in force, and records the destruction of keys that are no longer here. */
-  async #reconcile(): Promise<void> {
+  /** Promotes the next key once it is in force, and records the destruction of keys that are no longer here. @returns what a person has to do for that */
+  async #reconcile(): Promise<string | null> {
     const ordered = this.#ordered;
     const inForce = ordered?.inForce() ?? null;
-    if (ordered === null || inForce === null) return;
-    if (this.#next !== null && isKey(this.#next, inForce)) await this.#promote(this.#next);
+    if (ordered === null || inForce === null) return null;
+    const obstacle =
+      this.#next !== null && isKey(this.#next, inForce) ? await this.#promote(this.#next) : null;
     const held = [this.#present, this.#next].filter((key) => key !== null);
     const mayBeHeld = (digest: string): boolean =>
       held.some(({ spki }) => spki === null || keyDigest(spki) === digest);
     const gone = ordered.toDestroy().find((digest) => !mayBeHeld(digest));
-    if (gone === undefined || this.#isRecordingDestruction) return;
+    if (gone === undefined || this.#isRecordingDestruction) return obstacle;
     // Somebody who replaces a key reference by hand leaves the key on its token.
     if (this.#former?.spki != null && keyDigest(this.#former.spki) === gone)
       await this.#destroy(this.#former);
@@ -162,16 +166,14 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     ordered.destroyed(new Uint8Array(Buffer.from(gone, 'hex')), () => {
       this.#isRecordingDestruction = false;
     });
+    return obstacle;
   }
 
-  async #promote(next: SigningKey): Promise<void> {
+  /** @returns what a person has to do first; null if the key is promoted */
+  async #promote(next: SigningKey): Promise<string | null> {
     const { directory, issuing } = this.#config.keys;
-    if (issuing !== undefined) {
-      this.#warn(
-        'the new issuing key is in force, but keys.issuing in taad.yaml still takes the place of issuing.key; destroy the old key on its token, remove that line, rename issuing.next.key to issuing.key, and restart the node',
-      );
-      return;
-    }
+    if (issuing !== undefined)
+      return 'the new issuing key is in force, but keys.issuing in taad.yaml still takes the place of issuing.key; destroy the old key on its token, remove that line, rename issuing.next.key to issuing.key, and restart the node';
     // The key before its reference: after a crash in between, the reference still says what is to be destroyed.
     const isLost =
       next.spki !== null && !isKey(this.#present, next.spki) && !(await this.#destroy(this.#present));
@@ -184,10 +186,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
         codeOf(error) === 'EROFS'
           ? " (for a Kubernetes Secret, also remove issuing.next.key from the volume's items, and delete the pod)"
           : '';
-      this.#warn(
-        `the new issuing key is in force, and this process may not destroy the old one (${operatorMessage(error)}); do it as the owner of the files${inSecret}: mv ${from} ${to}`,
-      );
-      return;
+      return `the new issuing key is in force, and this process may not destroy the old one (${operatorMessage(error)}); do it as the owner of the files${inSecret}: mv ${from} ${to}`;
     }
     this.#former = null;
     this.#present = next;
@@ -199,6 +198,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
         ? 'the new issuing key is in force, and the reference to the old one was removed; if its token is found, destroy the key there'
         : 'the new issuing key is in force, and the old one was destroyed; destroy its copies, too',
     });
+    return null;
   }
 
   /** False if the token did not destroy the key, and the log no longer demands it. @throws Error while the log does */
@@ -216,14 +216,6 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
         { cause },
       );
     }
-  }
-
-  /** Logs a warning; an unchanged message is repeated only once a day. */
-  #warn(message: string): void {
-    const now = performance.now();
-    if (message === this.#lastWarning.message && now - this.#lastWarning.at < DAY_MS) return;
-    this.#lastWarning = { message, at: now };
-    this.#logger.notify({ severity: 'warning', code: 'ISSUING_KEY_NOT_REPLACED', message });
   }
 }
 

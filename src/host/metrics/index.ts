@@ -16,6 +16,8 @@ import { votersOf, type BrokenLink } from '../../verify/members/membership.js';
 import type { CertificateExpiry } from '../keys/certificate-expiry.js';
 import type { Expiry } from '../../authority/expiry/expiry.js';
 import { expiryMetrics } from '../monitors/expiry.js';
+import type { ShownFinding } from '../findings/board.js';
+import { findingMetrics } from '../findings/shown.js';
 import { clockMetrics, type ClockSnapshot } from './clock.js';
 import type { DeviceCounts } from './device-counts.js';
 import type { IntegrityFigures } from '../integrity/monitor.js';
@@ -38,6 +40,7 @@ export interface MetricsSnapshot {
   readonly certificates: readonly Pick<CertificateExpiry, 'certificate' | 'daysLeft'>[];
   /** Seconds since each active alarm was raised, by code. */
   readonly alarmAges: Readonly<Record<string, number>>;
+  readonly findings?: readonly ShownFinding[];
   /** Space on the volume of the data directory; null while unknown. */
   readonly space: DiskSpace | null;
   readonly backups: readonly BackupState[];
@@ -118,6 +121,7 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     ({ alarmAges }) => Object.entries(alarmAges).map(([code, age]) => [{ code }, age] as const),
     ['code'],
   ],
+  ...findingMetrics,
   taa_node_certificate_left_days: [
     'Days until this certificate of the node (tls or issuing) expires. Renew it below 60.',
     ({ certificates }) =>

@@ -7,6 +7,7 @@ import { schemes } from '../../compliance/core/schemes/index.js';
 import { colourAt, countOf, rowsOf, tasksOf, type Table } from '../../compliance/core/table.js';
 import { gatherTable, type FindRecords } from '../../compliance/gather.js';
 import type { Logger } from '../../node/environment.js';
+import { StandingAlarm } from '../../node/health/standing-alarm.js';
 import type { NodeCore } from '../../node/node.js';
 import { promisifyCall } from '../../store/index.js';
 import { hasFeature } from '../../verify/features.js';
@@ -69,13 +70,19 @@ export function recordFinder(ledger: NodeCore['ledger'], history: NodeHistory): 
   };
 }
 
+const redRows = ({ table }: Pick<Compliance, 'table'>): readonly string[] =>
+  rowsOf(table).flatMap(({ id, colour }) => (colour === 'red' ? [id] : []));
+
 export class ComplianceMonitor {
   readonly #readInputs: ReadComplianceInputs;
   readonly #logger: Logger;
   readonly #onTable: (compliance: Compliance) => Promise<void>;
   #timer: NodeJS.Timeout;
+  readonly #failure: StandingAlarm;
   #isClosed = false;
   #last: Compliance | null = null;
+  /** Before version 6 there is no register, and every second row would complain of that. */
+  #hasRegister = false;
   /** The messages logged on the day of the last table. They are repeated the next day. */
   #logged = { day: '', messages: new Set<string>() };
 
@@ -88,6 +95,7 @@ export class ComplianceMonitor {
     this.#onTable = onTable;
     this.#readInputs = readInputs;
     this.#logger = logger;
+    this.#failure = new StandingAlarm('COMPLIANCE_FAILED', logger, 'warning');
     this.#timer = setTimeout(() => void this.refresh(), FIRST_DELAY_MS);
   }
 
@@ -96,19 +104,32 @@ export class ComplianceMonitor {
     return this.#last;
   }
 
+  /** What the journal says daily, in short. These are notes, because a cluster serves long before it meets every criterion. */
+  get notes(): readonly string[] {
+    if (this.#last === null || !this.#hasRegister) return [];
+    const counts = {
+      'COMPLIANCE: criteria without evidence': redRows(this.#last).length,
+      'ENTRY_DUE: entries of the register that are due': this.#last.due.length,
+    };
+    return Object.entries(counts).flatMap(([what, count]) =>
+      count === 0 ? [] : `${what}: ${count}; taactl compliance status has the remedies`,
+    );
+  }
+
   async refresh(): Promise<void> {
     try {
       const { facts, find } = await this.#readInputs();
       const table = await gatherTable(schemes['japan-taa'], facts, find);
       this.#last = { table, due: findDueEntries(table, facts) };
-      // Before version 6 there is no register, and every second row would complain of that.
-      if (hasFeature(facts.version, 'register')) this.#logFindings(this.#last);
+      this.#failure.update(null);
+      this.#hasRegister = hasFeature(facts.version, 'register');
+      if (this.#hasRegister) this.#logFindings(this.#last);
       if (!this.#isClosed) await this.#onTable(this.#last);
     } catch (error) {
       this.#last = null;
       // An RpcError means that the history is not ready, which the history reports itself.
-      if (!(error instanceof RpcError))
-        this.#warnOnce('COMPLIANCE', `the table of the criteria cannot be made: ${operatorMessage(error)}`);
+      if (!(error instanceof RpcError) && !this.#isClosed)
+        this.#failure.update(`the table of the criteria cannot be made: ${operatorMessage(error)}`);
     }
     clearTimeout(this.#timer);
     if (!this.#isClosed) this.#timer = setTimeout(() => void this.refresh(), INTERVAL_MS);
@@ -122,7 +143,7 @@ export class ComplianceMonitor {
   #logFindings({ table, due }: Compliance): void {
     const day = dateOf(table.time);
     if (day !== this.#logged.day) this.#logged = { day, messages: new Set() };
-    const red = rowsOf(table).flatMap(({ id, colour }) => (colour === 'red' ? [id] : []));
+    const red = redRows({ table });
     if (red.length > 0)
       this.#warnOnce(
         'COMPLIANCE',

@@ -10,6 +10,7 @@ import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
 import { practiceEntry } from '../../authority/entries/register.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { Document, DocumentStore, Logger } from '../../node/environment.js';
+import type { AlarmLevel } from '../../node/health/standing-alarm.js';
 import { knownMembers } from '../../node/membership/reconciler.js';
 import { findOutdatedVariables, type PracticeTerms } from '../../practice/terms.js';
 import { decodeVersion, isComplete, type RegisteredVersion } from '../../practice/version.js';
@@ -166,23 +167,25 @@ export class PracticeMonitor {
     const { why = '', wrongSince = null } = (examined && this.#served) ?? {};
     const isLong = wrongSince !== null && performance.now() - wrongSince >= this.#timing.alarmAfter;
     const remedy = 'put the files of taactl practice export there, unchanged';
-    this.#logChange(
-      'PRACTICE_PAGE',
-      isLong ? 'alarm' : 'warning',
-      wrongSince !== null && `${why}; ${remedy}`,
-    );
+    // A web server may be down for a while.
+    this.#logChange('PRACTICE_PAGE', isLong ? 'alarm' : 'note', wrongSince !== null && `${why}; ${remedy}`);
   }
 
   /** @param problem false if there is none, which clears an earlier one */
-  #logChange(code: string, severity: 'alarm' | 'warning', problem: string | false): void {
-    const said = problem === false ? undefined : `${severity} ${problem}`;
+  #logChange(code: string, level: AlarmLevel, problem: string | false): void {
+    const said = problem === false ? undefined : `${level} ${problem}`;
     if (said === this.#logged.get(code)) return;
     if (said === undefined) this.#logged.delete(code);
     else this.#logged.set(code, said);
     this.#node.logger.notify(
       problem === false
         ? { severity: 'info', code, message: 'the TAA policy is in order again' }
-        : { severity, code, message: problem },
+        : {
+            severity: level === 'alarm' ? 'alarm' : 'warning',
+            code,
+            message: problem,
+            isNote: level === 'note',
+          },
     );
   }
 }

@@ -20,6 +20,7 @@ import { sha256 } from '../../base/crypto.js';
 import { keyAlgorithm, parseCertificate } from '../../base/x509.js';
 import { queryServerClock, canSteer, type ClockService, type ClockSourceOptions } from '../../clock/index.js';
 import type { Logger } from '../../node/environment.js';
+import { StandingAlarm } from '../../node/health/standing-alarm.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import type { TlsMaterial } from '../../pki/tls.js';
@@ -60,16 +61,17 @@ export interface NodeReportDeps {
 const CLOCK_WAIT_S = 1_800;
 
 export function startDailyReport(node: NodeReportDeps): DailyJob {
-  let logged = '';
+  const alarm = new StandingAlarm('NODE_REPORT', node.logger, 'warning');
   return new DailyJob(async (closed) => {
     try {
-      return await report(node, closed);
+      const isRecorded = await report(node, closed);
+      if (isRecorded) alarm.update(null);
+      return isRecorded;
     } catch (error) {
       // The history is not ready yet, or the node stops.
       if (error instanceof RpcError || closed.aborted) return false;
       const message = `the daily report of this node cannot be made: ${operatorMessage(error)}. It is tried again every minute`;
-      if (message !== logged) node.logger.notify({ severity: 'warning', code: 'NODE_REPORT', message });
-      logged = message;
+      alarm.update(message);
       return false;
     }
   });

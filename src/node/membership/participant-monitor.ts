@@ -5,6 +5,7 @@
 
 import type { RaftEvent, RaftStatus } from '../../raft/driver-api.js';
 import type { Logger } from '../environment.js';
+import { StandingAlarm } from '../health/standing-alarm.js';
 
 /** The operator has to act, because the next leader counts the node again until it loses something else. */
 const suspicion = (node: string): string =>
@@ -22,31 +23,35 @@ function describeLoss({ kind, from, to }: Loss): string {
 
 /** One sentence for each participant that this leader no longer counts. */
 export const suspicions = ({ peers }: Pick<RaftStatus, 'peers'>): readonly string[] =>
-  peers.filter(({ regressed }) => regressed).map(({ id }) => suspicion(id));
+  peers
+    .filter(({ regressed }) => regressed)
+    .map(({ id }) => `this leader does not count the vote of ${id}: ${suspicion(id)}`);
 
 export class ParticipantMonitor {
   readonly #node: string;
   readonly #logger: Logger;
   /** Learners already reported as behind. Raft repeats the event, for hours if the log is long. */
   readonly #reportedBehind = new Set<string>();
+  readonly #behind: StandingAlarm;
   /** Peers already reported for an impossible message. Raft may repeat the event thousands of times a second. */
   readonly #reportedImpossible = new Set<string>();
 
   constructor(node: string, logger: Logger) {
     this.#node = node;
     this.#logger = logger;
+    this.#behind = new StandingAlarm('LEARNER_BEHIND', logger, 'note');
   }
 
   onEvent(event: RaftEvent): void {
     if (event.kind === 'matchRegressed' || event.kind === 'tailLost') {
       const peer = event.kind === 'tailLost' ? this.#node : event.peer;
       const message = `${suspicion(peer)}; ${describeLoss(event)}`;
-      this.#logger.notify({ severity: 'alarm', code: 'MEMBER_SUSPECT', message });
+      this.#logger.notify({ severity: 'alarm', code: 'MEMBER_SUSPECT', message, about: peer });
     }
     if (event.kind === 'impossible' && !this.#reportedImpossible.has(event.peer)) {
       this.#reportedImpossible.add(event.peer);
       const message = `${event.peer} ${event.claim}: its keys are stolen or its program is altered; find out which, and replace it (taactl node replace)`;
-      this.#logger.notify({ severity: 'alarm', code: 'MEMBER_CONTRADICTS', message });
+      this.#logger.notify({ severity: 'alarm', code: 'MEMBER_CONTRADICTS', message, about: event.peer });
     }
     if (event.kind === 'entriesUndelivered') {
       const message = `this node stops leading, because its heartbeats reach ${event.peers.join(' and ')} but its entries do not; check the MTU of these links`;
@@ -56,7 +61,12 @@ export class ParticipantMonitor {
       const { peer, match, lastIndex } = event;
       this.#reportedBehind.add(peer);
       const message = `${peer} has not caught up and does not vote yet: it has entry ${match} of ${lastIndex}; if taactl node list shows it no nearer later, check whether it runs, its links and its disk`;
-      this.#logger.notify({ severity: 'warning', code: 'LEARNER_BEHIND', message });
+      this.#behind.update(message, peer);
+    }
+    // The learner votes now, or is gone, or has another leader. If it is still behind, Raft says so again.
+    if (event.kind === 'membership' || event.kind === 'role') {
+      this.#reportedBehind.clear();
+      this.#behind.updateAll(new Map());
     }
   }
 }

@@ -13,6 +13,7 @@ import type { SignatureVerifier } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { isVoter, memberOf, type Member } from '../../verify/members/membership.js';
 import type { Logger } from '../environment.js';
+import { StandingAlarm } from '../health/standing-alarm.js';
 import type { PeerNetwork } from '../peer-network.js';
 import {
   historyOf,
@@ -71,6 +72,7 @@ export class MembershipReconciler {
   readonly #saidRemoved = new Set<string>();
   #isChanging = false;
   #problem: string | null = null;
+  readonly #impossible: StandingAlarm;
   #isAttesting = false;
   #notBefore = 0n;
   /** Members that this node's own log does not name yet. Each has proven its membership. */
@@ -89,6 +91,7 @@ export class MembershipReconciler {
     nodeCommands: Attesting,
   ) {
     this.#options = options;
+    this.#impossible = new StandingAlarm('MEMBERSHIP_NOT_POSSIBLE', options.logger, 'warning');
     this.#authority = authority;
     this.#raft = raft;
     this.#nodeCommands = nodeCommands;
@@ -204,7 +207,7 @@ export class MembershipReconciler {
     }
     if (this.#raft.status().role !== 'leader') {
       this.#awaited = null;
-      this.#problem = null;
+      this.#clearProblem();
       return;
     }
     // A leader that still has a backlog to apply does not know yet
@@ -223,11 +226,14 @@ export class MembershipReconciler {
     this.#awaited = step.kind === 'await' ? step.node : null;
     const same = pending && isTargetReached(membership, step) ? membership : null;
     const next = step.kind === 'change' ? step.target : same;
-    if (next === null) return;
+    if (next === null) {
+      this.#clearProblem();
+      return;
+    }
     this.#isChanging = true;
     this.#raft.changeMembership(next, (result) => {
       this.#isChanging = false;
-      if (result.status === 'applied') this.#problem = null;
+      if (result.status === 'applied') this.#clearProblem();
       else this.#notBefore = mono() + RETRY;
       if (result.status === 'refused') this.#reportProblem(result);
     });
@@ -239,11 +245,12 @@ export class MembershipReconciler {
     if (!isLasting || problem === this.#problem) return;
     this.#problem = problem;
     const remedy = reason === 'noQuorum' ? '; they will once enough of those who stay run again' : '';
-    this.#options.logger.notify({
-      severity: 'warning',
-      code: 'MEMBERSHIP_NOT_POSSIBLE',
-      message: `the ordered members do not come into force: ${problem}${remedy}`,
-    });
+    this.#impossible.update(`the ordered members do not come into force: ${problem}${remedy}`);
+  }
+
+  #clearProblem(): void {
+    this.#problem = null;
+    this.#impossible.update(null);
   }
 
   #attest(): void {

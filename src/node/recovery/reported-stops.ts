@@ -8,6 +8,7 @@ import type { Stop } from '../../authority/model.js';
 import { HOLD_REASON, isOrderedStop } from '../../authority/recovery/hold.js';
 import type { StopOrderMessage } from '../../wire/messages.js';
 import type { Logger } from '../environment.js';
+import { StandingAlarm } from '../health/standing-alarm.js';
 
 export interface ReportedStop {
   /** False: the SDK of the device is too old to report stops. */
@@ -23,13 +24,13 @@ const MAX_REASON = 256;
 export const hasOwnCause = (stop: Stop): boolean => isOrderedStop(stop) && stop.reason !== HOLD_REASON;
 
 export class ReportedStops {
-  readonly #logger: Logger;
+  readonly #alarm: StandingAlarm;
   readonly #reports = new Map<string, ReportedStop>();
   /** By device: the number of the lost stop that people have entered again since it was reported. */
   readonly #replaced = new Map<string, number>();
 
   constructor(logger: Logger) {
-    this.#logger = logger;
+    this.#alarm = new StandingAlarm('STOP_NOT_ON_RECORD', logger);
   }
 
   of(device: string): ReportedStop | undefined {
@@ -37,14 +38,15 @@ export class ReportedStops {
   }
 
   note(device: string, { isSupported, lost }: ReportedStop): void {
-    const known = this.#reports.get(device)?.lost?.order;
     this.#reports.set(device, {
       isSupported,
       lost: lost && { order: lost.order, reason: lost.reason.slice(0, MAX_REASON) },
     });
-    if (lost === null || lost.order === known) return;
-    const message = `device ${device} obeys stop order ${lost.order}, whose record was lost; enter it again with taactl recovery review`;
-    this.#logger.notify({ severity: 'alarm', code: 'STOP_NOT_ON_RECORD', message });
+    this.#alarm.update(
+      lost &&
+        `device ${device} obeys stop order ${lost.order}, whose record was lost; enter it again with taactl recovery review`,
+      device,
+    );
   }
 
   /** Whether people have stopped the device again since it reported this stop. The release of their order then ends both. */
@@ -61,6 +63,7 @@ export class ReportedStops {
     if (event.kind === 'deviceRemoved') {
       this.#reports.delete(event.device.id);
       this.#replaced.delete(event.device.id);
+      this.#alarm.update(null, event.device.id);
     }
     if (event.kind !== 'stopOrdered') return;
     const { id, stop } = event.device;
@@ -68,5 +71,6 @@ export class ReportedStops {
     if (lost === null || stop === null || !hasOwnCause(stop)) return;
     this.#replaced.set(id, lost.order);
     this.#reports.set(id, { isSupported: true, lost: null });
+    this.#alarm.update(null, id);
   }
 }

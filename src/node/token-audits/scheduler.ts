@@ -14,6 +14,7 @@ import { safeText } from '../../base/safe-text.js';
 import { clamp, durNs, MINUTE, NS_PER_MS, NS_PER_S, type ClockReading } from '../../time/types.js';
 import { hasFeature } from '../../verify/features.js';
 import type { NodeContext } from '../components.js';
+import { StandingAlarm } from '../health/standing-alarm.js';
 import { measuringRefusal } from '../health/impairments.js';
 import { MAX_DURATION, TokenAuditRun, type TokenAuditResult } from './measurement.js';
 import { backOff, isRateLimit, RATE_LIMIT_REMEDY, retryAfterIn } from './back-off.js';
@@ -48,7 +49,7 @@ export class TokenAuditScheduler {
   readonly #transport: TsaTransport;
   readonly #next = new Map<string, NextAudit>();
   /** The last failure that was logged for each device, so that a TSA that stays down is logged once. */
-  readonly #logged = new Map<string, string>();
+  readonly #logged = new Map<string, { readonly kind: string; readonly alarm: StandingAlarm }>();
   readonly #rotations = new Map<string, UnitRotation>();
   /** By device, the rest of this node's round, and the seed of the audit that must be on record first. */
   readonly #rounds = new Map<string, Round & { readonly after: Uint8Array }>();
@@ -95,6 +96,7 @@ export class TokenAuditScheduler {
     const devices = this.#node.components().authority.devices().filter(isAudited);
     const ids = new Set(devices.map(({ id }) => id));
     for (const id of this.#next.keys()) if (!ids.has(id)) this.#forget(id);
+    for (const id of this.#logged.keys()) if (!ids.has(id)) this.#callOff(id);
     if (devices.length > 0) this.#scan(devices, this.#node.env.clockReading());
   }
 
@@ -312,22 +314,29 @@ export class TokenAuditScheduler {
     this.#node.env.logger.notify({
       severity: 'warning',
       code: 'FAILURE_NOT_RECORDED',
+      about: facts.device,
       message: `an audit by token of ${facts.device} found ${facts.tokenAudit?.failure === undefined ? 'a wrong clock' : 'a wrong signer'}, and this node could not record it. Answers about this time do not show it: tell the subscriber, and enter an incident in the register`,
     });
   }
 
   #log({ id, identity }: Device, problem: TsaProblem | null): void {
-    const known = this.#logged.get(id);
-    const kind = problem && `${problem.failure} ${isRateLimit(problem)}`;
-    if (kind === null) this.#logged.delete(id);
-    else this.#logged.set(id, kind);
-    if (problem === null || kind === known) return;
+    const kind = problem === null ? '' : `${problem.failure} ${isRateLimit(problem)}`;
+    if (kind === this.#logged.get(id)?.kind) return;
+    this.#callOff(id);
+    if (problem === null) return;
     const cause = safeText((problem.cause ?? problem.detail).slice(0, 500));
-    this.#node.env.logger.notify({
-      severity: 'warning',
-      code: problem.failure,
-      message: `the audit by token of ${identity} (${id}) got no usable token: ${cause}${isRateLimit(problem) ? `. ${RATE_LIMIT_REMEDY}` : ''}`,
-    });
+    // A note, because a TSA that is switched off is no fault of the cluster.
+    const alarm = new StandingAlarm(problem.failure, this.#node.env.logger, 'note');
+    this.#logged.set(id, { kind, alarm });
+    alarm.update(
+      `the audit by token of ${identity} (${id}) got no usable token: ${cause}${isRateLimit(problem) ? `. ${RATE_LIMIT_REMEDY}` : ''}`,
+      id,
+    );
+  }
+
+  #callOff(device: string): void {
+    this.#logged.get(device)?.alarm.update(null, device);
+    this.#logged.delete(device);
   }
 }
 

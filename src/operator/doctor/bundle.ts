@@ -5,7 +5,8 @@
  */
 
 import type { NodeAnswer } from '../../client/answers.js';
-import type { Finding, Observations } from './findings.js';
+import type { Finding } from './finding.js';
+import type { Observations } from './findings.js';
 
 const pick = <T, K extends keyof T>(value: T, ...keys: readonly K[]): Pick<T, K> =>
   Object.fromEntries(keys.map((key) => [key, value[key]])) as Pick<T, K>;

@@ -4,7 +4,6 @@
  */
 
 import { warningLine, type ExpiryWarning } from '../../authority/expiry/texts.js';
-import { MONITOR_VOTES_NEEDED, monitorVotes } from '../../time/monitor-votes.js';
 import { DAY_S } from '../../time/types.js';
 import { hasFeature } from '../../verify/features.js';
 import type { GetClockResponse__Output } from '../../wire/gen/taa/v1/GetClockResponse.js';
@@ -12,27 +11,15 @@ import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusR
 import { explainReason } from '../../wire/reasons.js';
 import {
   bestView,
-  enumLabel,
   explainMissingLeader,
   isLeader,
   type NodeAnswer,
   type StatusAnswer,
 } from '../../client/answers.js';
+import { clockFindings, clockNotes } from './clocks.js';
+import { areas, notChecked, problem, type Area, type Finding, type Note } from './finding.js';
 
 type Status = GetStatusResponse__Output;
-
-export const areas = [
-  'cluster',
-  'links',
-  'clocks',
-  'signers',
-  'disks',
-  'backups',
-  'versions',
-  'expiry',
-  'service',
-] as const;
-export type Area = (typeof areas)[number];
 
 export interface Observations {
   readonly statuses: readonly StatusAnswer[];
@@ -40,34 +27,6 @@ export interface Observations {
   /** Null if no node has supplied the list. */
   readonly expiry: readonly ExpiryWarning[] | null;
 }
-
-export interface Finding {
-  readonly area: Area;
-  /** Null if it concerns the whole cluster. */
-  readonly node: string | null;
-  readonly state: 'problem' | 'notChecked';
-  /** An error reason, the subject of a node's warning, or a word of this file. It never holds data of subscribers. */
-  readonly code: string;
-  /** Cause and remedy. It may name subscribers. */
-  readonly message: string;
-}
-
-export type State = Finding['state'] | 'ok';
-
-export const stateOf = (findings: readonly Finding[]): State =>
-  findings.some(({ state }) => state === 'problem') ? 'problem' : findings.length > 0 ? 'notChecked' : 'ok';
-
-const findingOf =
-  (state: Finding['state']) =>
-  (area: Area, node: string | null, code: string, message: string): Finding => ({
-    area,
-    node,
-    state,
-    code,
-    message,
-  });
-const problem = findingOf('problem');
-const notChecked = findingOf('notChecked');
 
 export const viewsOf = (statuses: readonly StatusAnswer[]): readonly Status[] =>
   statuses.flatMap((answer) => ('value' in answer ? [answer.value] : []));
@@ -103,25 +62,25 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly F
   return areas.flatMap((area) => findings.filter((finding) => finding.area === area));
 }
 
-/** Advice about a set-up that works, but protects less than it could. It changes neither the state nor the exit code. */
-export type Note = Omit<Finding, 'state'>;
-
 export function notesOn({ statuses, clocks }: Observations): readonly Note[] {
   const { nodes: members = [], laboratory = false } = bestView(statuses) ?? {};
-  const backups = laboratory ? missingBackup(viewsOf(statuses), statuses.length) : [];
-  const monitors = clocks.flatMap((answer): readonly Note[] => {
-    const { node } = answer;
-    if (!('value' in answer) || members.find((member) => member.node === node)?.kind === 'witness') return [];
-    const votes = monitorVotes(
-      answer.value.sources.filter(
-        ({ role, authenticated, reach }) => role === 'monitor' && authenticated && reach !== 0,
-      ),
-    );
-    const message = `a false reference would not stop its clock: that takes authenticated monitors of ${MONITOR_VOTES_NEEDED} operators, and it hears ${votes}; add them to clock.sources (docs/guides/operator.md)`;
-    return votes < MONITOR_VOTES_NEEDED ? [{ area: 'clocks', node, code: 'fewMonitors', message }] : [];
-  });
+  const views = viewsOf(statuses);
+  const kindOf = (name: string): string | undefined => members.find(({ node }) => node === name)?.kind;
   const message = 'no node has made a backup, which a laboratory does not need';
-  return [...monitors, ...backups.map(({ area, node, code }) => ({ area, node, code, message }))];
+  return [
+    ...views.flatMap(({ node, notes }) =>
+      notes.map((note) => ({ ...classify(note.subject), node, message: note.message })),
+    ),
+    ...clocks.flatMap((answer) =>
+      'value' in answer ? clockNotes(answer.node, kindOf(answer.node), answer.value) : [],
+    ),
+    ...(laboratory ? missingBackup(views, statuses.length) : []).map(({ area, node, code }) => ({
+      area,
+      node,
+      code,
+      message,
+    })),
+  ];
 }
 
 const unknownAt = (node: string, code: string, why: string, where: readonly Area[] = areas): Finding[] =>
@@ -140,6 +99,7 @@ const subjectAreas = new Map<string, Area>([
   ['root', 'expiry'],
   ['notice', 'service'],
   ['register', 'service'],
+  ['criteria', 'service'],
   ['doubt', 'service'],
   ['index', 'service'],
   ['ntp', 'service'],
@@ -148,14 +108,24 @@ const subjectAreas = new Map<string, Area>([
 const reasonAreas: readonly (readonly [RegExp, Area])[] = [
   [/^(CLOCK|LEAP)_/, 'clocks'],
   [/^(SIGNER_|SIGNING_|NO_ISSUING_KEY|ISSUING_)/, 'signers'],
-  [/^(DISK|LEDGER|LOG|SPOOL|STORAGE)_/, 'disks'],
+  [/^(DISK|FINDINGS|LEDGER|LOG|SCRUB|SPOOL|STORAGE)_/, 'disks'],
   [/^LINK_/, 'links'],
   [/^BACKUP_/, 'backups'],
   [/^(CERTIFICATE|ROOT|EXPIRY)_/, 'expiry'],
-  [/^(NOTICE|NTP_|PRACTICE_)/, 'service'],
+  [
+    /^(ANCHOR|COMPLIANCE|COVERAGE|FAILURE|NOTICES?|NTP|PRACTICE|REPORT|SERVICE_LOST|STAFF|STOP|TSA)(_|$)/,
+    'service',
+  ],
 ];
 
 const areaOf = (code: string): Area => reasonAreas.find(([pattern]) => pattern.test(code))?.[1] ?? 'cluster';
+
+/** The subject of a node's warning or note is a code of its journal, or a word. An unknown word may be any text, so it is not repeated. */
+function classify(subject: string): Pick<Finding, 'area' | 'code'> {
+  if (/^[A-Z_]+$/.test(subject)) return { area: areaOf(subject), code: subject };
+  const area = subjectAreas.get(subject);
+  return area === undefined ? { area: 'cluster', code: 'warning' } : { area, code: subject };
+}
 
 /** Alarms about a state that doctor reads afresh, from impairments, warnings or the list of expiries. Without that state they are over. */
 const RECHECKED =
@@ -190,9 +160,8 @@ function nodeFindings(status: Status, clocks: Observations['clocks']): readonly 
     ...alarmFindings(status),
     ...warnings.flatMap((message, i) => {
       if (links.some((link) => link.problem === message)) return [];
-      const subject = warningSubjects[i] ?? '';
-      const area = subjectAreas.get(subject);
-      return problem(area ?? 'cluster', node, area === undefined ? 'warning' : subject, message);
+      const { area, code } = classify(warningSubjects[i] ?? '');
+      return problem(area, node, code, message);
     }),
     // An older program reports neither its links, alarms, backups and disk, nor what its warnings are about.
     ...(isOld
@@ -235,39 +204,6 @@ function linkFindings({ node, nodes, links }: Status): readonly Finding[] {
   });
 }
 
-function clockFindings({ node, nodes }: Status, clock: GetClockResponse__Output): readonly Finding[] {
-  const findings: Finding[] = [];
-  const add = (code: string, message: string): number =>
-    findings.push(problem('clocks', node, code, message));
-  const state = enumLabel(clock.state) ?? 'unknown';
-  const kind = nodes.find((member) => member.node === node)?.kind;
-  // A witness or a standby needs no clock to be healthy.
-  if (state !== 'synchronised' && kind !== 'witness' && kind !== 'standby')
-    add(
-      'clockState',
-      `its clock is in the state ${state}; taactl clock status and taactl clock sources say why`,
-    );
-  for (const { name, verdict } of clock.clockPeers)
-    if (verdict === 'disagree')
-      add(
-        'peerDisagrees',
-        `its clock contradicts that of ${name}; compare their references with taactl clock sources`,
-      );
-  for (const { name, reach, unanswered, rejected } of clock.sources) {
-    if (reach !== 0) continue;
-    if (unanswered === '0' && rejected === '0')
-      findings.push(
-        notChecked('clocks', node, 'untried', `the source ${name} has not answered yet; ask again later`),
-      );
-    else
-      add(
-        'sourceUnusable',
-        `the source ${name} gave no usable answer to its last queries; check the server and the firewall, and see taactl clock sources`,
-      );
-  }
-  return findings;
-}
-
 function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): readonly Finding[] {
   if (!isLeader(best)) {
     const why = explainMissingLeader(best, statuses);
@@ -275,7 +211,7 @@ function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): reado
       ? [problem('cluster', null, 'NO_QUORUM', explainReason('NO_QUORUM', []))]
       : [notChecked('cluster', null, 'noLeaderAnswer', why)];
   }
-  const { criticalSites, membershipProblem } = best;
+  const { criticalSites, membershipProblem, warningSubjects } = best;
   return [
     criticalSites.length > 0 &&
       problem(
@@ -285,6 +221,7 @@ function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): reado
         `the loss of ${criticalSites.join(' or ')} would stop the service; repair the nodes, disks, clocks and links that do not work, or add a site`,
       ),
     membershipProblem !== '' &&
+      !warningSubjects.includes('MEMBERSHIP_NOT_POSSIBLE') &&
       problem('cluster', null, 'membership', `the change of the members waits: ${membershipProblem}`),
   ].filter((finding) => finding !== false);
 }

@@ -143,6 +143,13 @@ export function adminHandlers(
       return { leader: (await admin.transferLeadership(node === '' ? null : node)) ?? '' };
     },
 
+    DismissFinding: async (request, { identity }) => {
+      const [code, reason] = [textOf('code', request.code, 64), textOf('reason', request.reason, 500)];
+      if (reason.trim() === '')
+        throw new RpcError('MALFORMED_MESSAGE', 'reason must say why the finding is dismissed');
+      return { count: await admin.dismissFindings(code, reason, identity) };
+    },
+
     ListEntries: (request) => entryPage(register, request),
 
     ListDocuments: async () => ({ documents: [...(await register.documents())] }),

@@ -20,7 +20,7 @@ const codes = new Set(
   ].flatMap((source) =>
     [
       ...source.matchAll(
-        /severity: '(?:alarm|warning)',\s*code: '([A-Z_]+)'|#condition\.note(?:Cause)?\(\s*'([A-Z_]+)'/g,
+        /severity: '(?:alarm|warning)',\s*code: '([A-Z_]+)'|(?:condition\.note(?:Cause)?|new StandingAlarm)\(\s*'([A-Z_]+)'/g,
       ),
     ].map(([, told, noted]) => told ?? noted ?? ''),
   ),
@@ -34,6 +34,7 @@ const complete = [
   ...['REPORT_DIFFERS', 'REPORT_FAILED', 'ISSUING_KEY_NOT_REPLACED', 'HISTORY_FAILED'],
   ...['PRACTICE_OUTDATED', 'PRACTICE_PAGE', 'NODE_REPORT', 'NTP_FAILED', 'ANCHOR_OVERDUE'],
   ...['FAILURE_NOT_RECORDED', 'COVERAGE_DIFFERS', 'COVERAGE_FAILED'],
+  ...['ANCHOR_FAILED', 'COMPLIANCE_FAILED', 'FINDINGS_LOST', 'STAFF_MAIL_FAILED', 'STORAGE_WRITE_FAILED'],
 ];
 
 for (const guide of ['guides/troubleshooting.md', 'ja/troubleshooting.md']) {

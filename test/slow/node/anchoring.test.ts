@@ -119,7 +119,11 @@ test('a service that is down is tried hourly by another node, delays nothing, an
   t.is(story.records('anchor', GOOD).length, 3);
   story.other = 'answers';
   for (const time of [HOUR, HOUR]) story.skip(OTHER, time);
-  t.deepEqual([story.records('anchor', OTHER).length, story.alarms.length], [2, 3]);
+  t.is(story.records('anchor', OTHER).length, 2);
+  t.deepEqual(
+    story.alarms.slice(3).sort(),
+    ['n1', 'n2', 'n3'].map((node) => `${node} ANCHOR_OVERDUE called off for ${OTHER}`),
+  );
   t.is(story.asked.length, 10, 'no request is wasted, although all clocks were out of tolerance before each');
 });
 

@@ -4,12 +4,16 @@ import type { ClockService } from '../../../src/clock/index.js';
 import type { NodeCore } from '../../../src/node/node.js';
 import { DiskMonitor } from '../../../src/host/monitors/disk-space.js';
 import { NodeBackendAdapter } from '../../../src/host/backends/node.js';
+import { FindingBoard } from '../../../src/host/findings/board.js';
 import { noExpiries } from '../rpc/no-expiries.js';
 import type { NodeBackend } from '../../../src/rpc/backend.js';
 import { fakeHistory } from '../history/fake-history.js';
 import type { SmallNode } from './small-cluster.js';
 
-export function doorsOf({ core }: SmallNode): NodeBackend {
+export function doorsOf(
+  { core }: SmallNode,
+  findings = new FindingBoard({ notify: () => undefined }),
+): NodeBackend {
   const disk = new DiskMonitor(
     () => Promise.resolve({ free: 2 ** 40, total: 2 ** 40 }),
     () => [],
@@ -28,6 +32,9 @@ export function doorsOf({ core }: SmallNode): NodeBackend {
     certificateEnds: () => [],
     roots: { warnings: [] },
     alarms: { ages: {} },
+    findings,
+    findingFile: { flush: () => Promise.resolve() },
+    criteriaNotes: () => [],
     backups: { states: [], warnings: [] },
     disk,
     links: { warnings: [], broken: [], statuses: () => [] },

@@ -218,6 +218,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
         interruptions: () => [],
         checkOrder: () => ({ refusal: null, needsApproval: false }),
         transferLeadership: (to) => Promise.resolve(to),
+        dismissFindings: () => Promise.resolve(0),
         clients: (id) =>
           [
             { device: device('d-1', `taa://${clusterId}/client/tsa-1`), policy, connected: true, lastAudit },

@@ -1,7 +1,9 @@
 /** `taactl doctor`: all checks of the nodes in one place, and a file for somebody who helps from afar. */
 
 import { supportBundle } from '../../../../src/operator/doctor/bundle.js';
-import { areas, diagnose, notesOn, stateOf, viewsOf } from '../../../../src/operator/doctor/findings.js';
+import { dismissFindings } from '../../../../src/operator/doctor/dismiss.js';
+import { areas, stateOf } from '../../../../src/operator/doctor/finding.js';
+import { diagnose, notesOn, viewsOf } from '../../../../src/operator/doctor/findings.js';
 import { observe } from '../../../../src/operator/doctor/observe.js';
 import { CliError, exitCodes } from '../../../../src/client/errors.js';
 import { refuseExisting, writeTogether } from '../../../../src/operator/new-files.js';
@@ -13,15 +15,32 @@ export const doctorCommand = command(
   'doctor',
   {
     summary: 'Check links, clocks, signers, disks, backups and versions',
-    examples: ['taactl doctor', 'taactl doctor --bundle findings.json'],
+    examples: [
+      'taactl doctor',
+      'taactl doctor --bundle findings.json',
+      "taactl doctor --dismiss MEMBER_SUSPECT --reason 'the snapshot was a test'",
+    ],
   },
   (sub) =>
-    sub.option('bundle', {
-      type: 'string',
-      requiresArg: true,
-      describe:
-        'also write this new file for a remote helper; it holds no secrets and no data of subscribers',
-    }),
+    sub
+      .option('bundle', {
+        type: 'string',
+        requiresArg: true,
+        describe:
+          'also write this new file for a remote helper; it holds no secrets and no data of subscribers',
+      })
+      .option('dismiss', {
+        type: 'string',
+        requiresArg: true,
+        implies: 'reason',
+        describe: 'first end the findings with this code that wait for a person, at every node',
+      })
+      .option('reason', {
+        type: 'string',
+        requiresArg: true,
+        implies: 'dismiss',
+        describe: 'why the findings are dismissed, for the record',
+      }),
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
       if (connection.isOfSubscriber)
@@ -30,8 +49,9 @@ export const doctorCommand = command(
           'STAFF_ONLY',
           'only the staff of the TAA may check its nodes; ask them',
         );
-      const { bundle = null } = flags;
+      const { bundle = null, dismiss = null, reason = '' } = flags;
       if (bundle !== null) refuseExisting([bundle]);
+      const dismissed = dismiss === null ? [] : await dismissFindings(connection, dismiss, reason);
       const observations = await observe(connection);
       const { statuses } = observations;
       const findings = diagnose(observations);
@@ -55,8 +75,10 @@ export const doctorCommand = command(
         findings: findings.map((finding) => ({ ...finding })),
         notes: notes.map((note) => ({ ...note })),
         bundle,
+        ...(dismiss === null ? {} : { dismissed: [...dismissed] }),
       };
-      print(session, flags, document, () => doctorText(statuses, findings, notes));
+      const head = dismiss === null ? '' : `${dismiss} is dismissed at ${dismissed.join(', ')}\n\n`;
+      print(session, flags, document, () => head + doctorText(statuses, findings, notes));
       // If no node has answered, the error decides the exit code, as with every other command.
       const [first] = statuses;
       if (viewsOf(statuses).length === 0 && first !== undefined && 'error' in first) throw first.error;

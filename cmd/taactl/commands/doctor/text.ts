@@ -5,11 +5,11 @@ import { backupAges } from '../../../../src/operator/backup-ages.js';
 import {
   areas,
   stateOf,
-  viewsOf,
   type Area,
   type Finding,
   type Note,
-} from '../../../../src/operator/doctor/findings.js';
+} from '../../../../src/operator/doctor/finding.js';
+import { viewsOf } from '../../../../src/operator/doctor/findings.js';
 import { safeText } from '../../../../src/base/safe-text.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { stateMachine } from '../node/list.js';

@@ -140,9 +140,11 @@ export function statusTable(
   );
   const details = answers.flatMap((answer) =>
     'value' in answer
-      ? [...answer.value.impairmentDetails, ...answer.value.warnings].map(
-          (detail) => `${answer.node}: ${detail}`,
-        )
+      ? [
+          ...answer.value.impairmentDetails,
+          ...answer.value.warnings,
+          ...answer.value.notes.map(({ message }) => `note: ${message}`),
+        ].map((detail) => `${answer.node}: ${detail}`)
       : [],
   );
   const below = [

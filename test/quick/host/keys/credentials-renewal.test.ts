@@ -159,6 +159,7 @@ test('SIGHUP always logs its outcome', async (t) => {
   t.is(ends(), 365);
   register(parseCertificate(renewal.tls.chain[0] as Uint8Array).spki);
   await renewal.reload();
-  t.regex(told[4] ?? '', /^info CERTIFICATE_RENEWED/);
+  t.regex(told[4] ?? '', /^info CERTIFICATE_NOT_RENEWED called off/);
+  t.regex(told[5] ?? '', /^info CERTIFICATE_RENEWED/);
   t.is(ends(), 100);
 });

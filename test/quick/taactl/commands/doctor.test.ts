@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
 import { expiryKinds, newExpiry } from '../../../../src/authority/expiry/expiry.js';
 import { SUPPORTED_VERSION } from '../../../../src/authority/state.js';
-import { areas, diagnose, type Area, type Finding } from '../../../../src/operator/doctor/findings.js';
+import { areas, type Area, type Finding } from '../../../../src/operator/doctor/finding.js';
+import { diagnose } from '../../../../src/operator/doctor/findings.js';
 import type { ClockMessage, StatusMessage } from '../../../../src/rpc/backend.js';
 import type { StatusAnswer } from '../../../../src/client/answers.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
@@ -270,4 +271,31 @@ test('the bundle of doctor holds codes and figures, and no text that could name 
     ],
   });
   t.regex((await doctor({}, '--bundle', bundle)).err, /is not overwritten/);
+});
+
+test('a warning with a code of the journal is a problem in the area of that code, and a note is only advice', async (t) => {
+  const { doctor, ask } = await healthyNodes(t);
+  const problem = await doctor({ status: warning('CLOCK_MEMORY') }, '-o', 'json');
+  t.like(problem.json(), { state: 'problem', findings: [{ area: 'clocks', code: 'CLOCK_MEMORY' }] });
+  const noted = await doctor({ status: { notes: [{ subject: 'TSA_TIMEOUT', message: 'tsa-1 is silent' }] } });
+  t.is(noted.code, 0);
+  t.regex(noted.out, /^\[service\] n2: note: tsa-1 is silent$/m);
+  t.regex((await ask('status')).out, /^n2: note: tsa-1 is silent$/m);
+});
+
+test('doctor dismisses a code at every node, names those that had it, and fails if none had', async (t) => {
+  const { doctor, first, second } = await healthyNodes(t);
+  const dismiss = (...reason: string[]) => doctor({}, '--dismiss', 'MEMBER_SUSPECT', ...reason);
+  const none = await dismiss('--reason', 'a test');
+  t.deepEqual([none.code, /no node has a finding MEMBER_SUSPECT/.test(none.err)], [1, true]);
+  const calls: string[] = [];
+  for (const [count, { backend }] of [first, second].entries())
+    backend.admin.dismissFindings = (code, reason) => {
+      calls.push(`${code} ${reason}`);
+      return Promise.resolve(count);
+    };
+  t.not((await dismiss()).code, 0);
+  t.regex((await dismiss('--reason', ' ')).err, /must say why/);
+  t.regex((await dismiss('--reason', 'a test')).out, /^MEMBER_SUSPECT is dismissed at n2\n/);
+  t.deepEqual(calls, ['MEMBER_SUSPECT a test', 'MEMBER_SUSPECT a test']);
 });

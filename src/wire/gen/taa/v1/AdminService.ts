@@ -4,6 +4,8 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { CheckOrderRequest as _taa_v1_CheckOrderRequest, CheckOrderRequest__Output as _taa_v1_CheckOrderRequest__Output } from '../../taa/v1/CheckOrderRequest.js';
 import type { CheckOrderResponse as _taa_v1_CheckOrderResponse, CheckOrderResponse__Output as _taa_v1_CheckOrderResponse__Output } from '../../taa/v1/CheckOrderResponse.js';
+import type { DismissFindingRequest as _taa_v1_DismissFindingRequest, DismissFindingRequest__Output as _taa_v1_DismissFindingRequest__Output } from '../../taa/v1/DismissFindingRequest.js';
+import type { DismissFindingResponse as _taa_v1_DismissFindingResponse, DismissFindingResponse__Output as _taa_v1_DismissFindingResponse__Output } from '../../taa/v1/DismissFindingResponse.js';
 import type { ExportCertificatesRequest as _taa_v1_ExportCertificatesRequest, ExportCertificatesRequest__Output as _taa_v1_ExportCertificatesRequest__Output } from '../../taa/v1/ExportCertificatesRequest.js';
 import type { ExportCertificatesResponse as _taa_v1_ExportCertificatesResponse, ExportCertificatesResponse__Output as _taa_v1_ExportCertificatesResponse__Output } from '../../taa/v1/ExportCertificatesResponse.js';
 import type { GetClockRequest as _taa_v1_GetClockRequest, GetClockRequest__Output as _taa_v1_GetClockRequest__Output } from '../../taa/v1/GetClockRequest.js';
@@ -66,6 +68,21 @@ export interface AdminServiceClient extends grpc.Client {
   checkOrder(argument: _taa_v1_CheckOrderRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
   checkOrder(argument: _taa_v1_CheckOrderRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
   checkOrder(argument: _taa_v1_CheckOrderRequest, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Ends the answering node's findings with this code that wait for a person. Those of a repeated check end only when it passes.
+   */
+  DismissFinding(argument: _taa_v1_DismissFindingRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_DismissFindingResponse__Output>): grpc.ClientUnaryCall;
+  DismissFinding(argument: _taa_v1_DismissFindingRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_DismissFindingResponse__Output>): grpc.ClientUnaryCall;
+  DismissFinding(argument: _taa_v1_DismissFindingRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_DismissFindingResponse__Output>): grpc.ClientUnaryCall;
+  DismissFinding(argument: _taa_v1_DismissFindingRequest, callback: grpc.requestCallback<_taa_v1_DismissFindingResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Ends the answering node's findings with this code that wait for a person. Those of a repeated check end only when it passes.
+   */
+  dismissFinding(argument: _taa_v1_DismissFindingRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_DismissFindingResponse__Output>): grpc.ClientUnaryCall;
+  dismissFinding(argument: _taa_v1_DismissFindingRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_DismissFindingResponse__Output>): grpc.ClientUnaryCall;
+  dismissFinding(argument: _taa_v1_DismissFindingRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_DismissFindingResponse__Output>): grpc.ClientUnaryCall;
+  dismissFinding(argument: _taa_v1_DismissFindingRequest, callback: grpc.requestCallback<_taa_v1_DismissFindingResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * The certificates that the root has to renew.
@@ -421,6 +438,11 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   CheckOrder: grpc.handleUnaryCall<_taa_v1_CheckOrderRequest__Output, _taa_v1_CheckOrderResponse>;
   
   /**
+   * Ends the answering node's findings with this code that wait for a person. Those of a repeated check end only when it passes.
+   */
+  DismissFinding: grpc.handleUnaryCall<_taa_v1_DismissFindingRequest__Output, _taa_v1_DismissFindingResponse>;
+  
+  /**
    * The certificates that the root has to renew.
    */
   ExportCertificates: grpc.handleUnaryCall<_taa_v1_ExportCertificatesRequest__Output, _taa_v1_ExportCertificatesResponse>;
@@ -539,6 +561,7 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
 
 export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   CheckOrder: MethodDefinition<_taa_v1_CheckOrderRequest, _taa_v1_CheckOrderResponse, _taa_v1_CheckOrderRequest__Output, _taa_v1_CheckOrderResponse__Output>
+  DismissFinding: MethodDefinition<_taa_v1_DismissFindingRequest, _taa_v1_DismissFindingResponse, _taa_v1_DismissFindingRequest__Output, _taa_v1_DismissFindingResponse__Output>
   ExportCertificates: MethodDefinition<_taa_v1_ExportCertificatesRequest, _taa_v1_ExportCertificatesResponse, _taa_v1_ExportCertificatesRequest__Output, _taa_v1_ExportCertificatesResponse__Output>
   GetClock: MethodDefinition<_taa_v1_GetClockRequest, _taa_v1_GetClockResponse, _taa_v1_GetClockRequest__Output, _taa_v1_GetClockResponse__Output>
   GetDocument: MethodDefinition<_taa_v1_GetDocumentRequest, _taa_v1_GetDocumentResponse, _taa_v1_GetDocumentRequest__Output, _taa_v1_GetDocumentResponse__Output>

@@ -7,6 +7,7 @@ import type { LinkStatus as _taa_v1_LinkStatus, LinkStatus__Output as _taa_v1_Li
 import type { BrokenLink as _taa_v1_BrokenLink, BrokenLink__Output as _taa_v1_BrokenLink__Output } from '../../taa/v1/BrokenLink.js';
 import type { BackupStatus as _taa_v1_BackupStatus, BackupStatus__Output as _taa_v1_BackupStatus__Output } from '../../taa/v1/BackupStatus.js';
 import type { AlarmStatus as _taa_v1_AlarmStatus, AlarmStatus__Output as _taa_v1_AlarmStatus__Output } from '../../taa/v1/AlarmStatus.js';
+import type { NodeNote as _taa_v1_NodeNote, NodeNote__Output as _taa_v1_NodeNote__Output } from '../../taa/v1/NodeNote.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetStatusResponse {
@@ -152,8 +153,8 @@ export interface GetStatusResponse {
    */
   'backups'?: (_taa_v1_BackupStatus)[];
   /**
-   * For each of `warnings`, what it is about: member, certificate, root, logKey, disk, link, clock, backup, notice, register or doubt.
-   * Empty before release 0.4.0.
+   * For each of `warnings`, what it is about: its code in the journal, in capitals, or one of member, certificate, root, logKey, disk,
+   * link, clock, backup, notice, register, doubt, index and ntp. Empty before release 0.4.0.
    */
   'warningSubjects'?: (string)[];
   /**
@@ -168,6 +169,10 @@ export interface GetStatusResponse {
    * The alarms in its journal since its start that it has not called off. Empty before release 0.4.0.
    */
   'alarms'?: (_taa_v1_AlarmStatus)[];
+  /**
+   * Advice about states that are deliberate or pass by themselves. Empty before release 0.6.0.
+   */
+  'notes'?: (_taa_v1_NodeNote)[];
 }
 
 export interface GetStatusResponse__Output {
@@ -313,8 +318,8 @@ export interface GetStatusResponse__Output {
    */
   'backups': (_taa_v1_BackupStatus__Output)[];
   /**
-   * For each of `warnings`, what it is about: member, certificate, root, logKey, disk, link, clock, backup, notice, register or doubt.
-   * Empty before release 0.4.0.
+   * For each of `warnings`, what it is about: its code in the journal, in capitals, or one of member, certificate, root, logKey, disk,
+   * link, clock, backup, notice, register, doubt, index and ntp. Empty before release 0.4.0.
    */
   'warningSubjects': (string)[];
   /**
@@ -329,4 +334,8 @@ export interface GetStatusResponse__Output {
    * The alarms in its journal since its start that it has not called off. Empty before release 0.4.0.
    */
   'alarms': (_taa_v1_AlarmStatus__Output)[];
+  /**
+   * Advice about states that are deliberate or pass by themselves. Empty before release 0.6.0.
+   */
+  'notes': (_taa_v1_NodeNote__Output)[];
 }

@@ -1,0 +1,68 @@
+/** No warning or alarm of a node may reach only its journal. */
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
+import test from 'ava';
+import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { lifetimes } from '../../../../src/host/findings/codes.js';
+
+const root = findPackageRoot();
+const sources = new Map(
+  ['src/node', 'src/host'].flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('.ts'))
+      .map((name) => [
+        `${folder}/${name.replaceAll(sep, '/')}`,
+        readFileSync(join(root, folder, name), 'utf8'),
+      ]),
+  ),
+);
+
+/** The `code` of each object in this source whose `severity` may be other than info; null if the code is computed. */
+const loggedCodes = (source: string): readonly (string | null)[] =>
+  [...source.matchAll(/[{,]\s*severity(?:: ([^,;]+))?,\s*(?:code: '([A-Z_]+)')?/g)]
+    .filter(([, severity]) => severity !== "'info'")
+    .map(([, , code]) => code ?? null);
+
+/** The files that log a computed code, with the codes that it can be. */
+const computedCodes: Readonly<Record<string, readonly string[]>> = {
+  // The mechanism itself, and the impairments, which the status reads from where they are kept.
+  'src/host/findings/board.ts': [],
+  'src/host/metrics/alarm-ages.ts': [],
+  'src/node/health/standing-alarm.ts': [],
+  'src/node/health/condition.ts': [],
+  'src/host/keys/certificate-expiry.ts': ['CERTIFICATE_ENDS'],
+  'src/host/monitors/replication.ts': ['CATCHING_UP', 'LINK_BROKEN'],
+  'src/host/monitors/backups.ts': ['BACKUP_FAILED', 'BACKUP_OVERDUE'],
+  'src/host/monitors/compliance.ts': ['COMPLIANCE', 'ENTRY_DUE'],
+  'src/host/monitors/practice-statement.ts': ['PRACTICE_OUTDATED', 'PRACTICE_PAGE'],
+  'src/node/cluster-time/leap-table-monitor.ts': ['LEAP_TABLE_NOT_APPROVED'],
+};
+
+const bypassing = (file: string, source: string): readonly string[] =>
+  loggedCodes(source)
+    .flatMap((code) => code ?? computedCodes[file] ?? 'a computed code')
+    .filter((code) => !(code in lifetimes))
+    .map((code) => `${file}: ${code}`);
+
+test('every warning and alarm comes from a StandingAlarm, or has a lifetime in src/host/findings/codes.ts', (t) => {
+  t.true([...sources.values()].flatMap(loggedCodes).length > 30);
+  t.deepEqual(
+    [...sources].flatMap(([file, source]) => bypassing(file, source)),
+    [],
+  );
+});
+
+test('the search for codes that bypass the findings sees each way to log one', (t) => {
+  for (const [event, found] of [
+    ["{ severity: 'warning', code: 'NEW', message }", ['new.ts: NEW']],
+    ["{\n  severity: 'alarm',\n  code: 'NEW',\n  message,\n}", ['new.ts: NEW']],
+    ["{ severity: isLong ? 'alarm' : 'info', code: 'NEW', message }", ['new.ts: NEW']],
+    ["{ severity, code: 'NEW', message }", ['new.ts: NEW']],
+    ["{ severity: 'alarm', code: reason, message }", ['new.ts: a computed code']],
+    ["{ code: 'NEW', severity: 'alarm', message }", ['new.ts: a computed code']],
+    ["{ severity: 'info', code: 'NEW', message }", []],
+    ["{ severity: 'alarm', code: 'MEMBER_SUSPECT', message }", []],
+  ] as const)
+    t.deepEqual(bypassing('new.ts', `logger.notify(${event});`), found, event);
+});
