@@ -73,6 +73,13 @@ export const allowListExceptions = [
     reason:
       'the TSA chose it under its own accreditation; nothing is signed with it here, and it decides only whose token it is',
   },
+  {
+    name: 'protected-pdf',
+    algorithm: 'RC4, MD5, and AES in CBC mode, as the standard security handler of PDF uses them',
+    use: 'reading PDFs that open without a password, to compare their revisions',
+    reason:
+      'the author of the PDF chose it; nothing is protected or authenticated with it here, and no node uses it',
+  },
 ] as const;
 
 /** What both ends of every TLS connection are configured with; names as OpenSSL spells them. */

@@ -1,10 +1,12 @@
 /**
- * The only place where the pure parts use node:crypto: hashing and signature verification. Both are deterministic functions
- * of their arguments; nothing else of node:crypto may be used here. In a browser src/public-pages/crypto.ts takes its place.
+ * The only place where the pure parts use node:crypto: hashing, signature verification and the decryption of PDFs. All are deterministic
+ * functions of their arguments; nothing else of node:crypto may be used here. In a browser src/public-pages/crypto.ts takes its place.
  */
 
 import {
   constants,
+  createCipheriv,
+  createDecipheriv,
   createHash,
   createPublicKey,
   hash,
@@ -12,7 +14,7 @@ import {
   verify,
   type KeyObject,
 } from 'node:crypto';
-import { latin1Of } from './bytes.js';
+import { concat, latin1Of } from './bytes.js';
 
 /** Signature algorithms of the allow-list (CRYPTREC LS-0001-2022; Ed25519 only for log checkpoints). */
 export type SignatureAlgorithm = 'ecdsa-p256-sha256' | 'ecdsa-p384-sha384' | 'rsa-pkcs1-sha256' | 'ed25519';
@@ -55,6 +57,21 @@ export interface Hasher {
 
 /** Hashes a document that is read in chunks. */
 export const createHasher = (name: HashName): Hasher => createHash(name);
+
+/** Only for the keys of protected PDFs (`allowListExceptions`). */
+export const md5 = (data: Uint8Array): Uint8Array => new Uint8Array(hash('md5', data, 'buffer'));
+
+/** AES-128 or AES-256, by the length of the key, on whole blocks and without padding. Only for protected PDFs (`allowListExceptions`). */
+export function aesCbc(
+  direction: 'encrypt' | 'decrypt',
+  key: Uint8Array,
+  iv: Uint8Array,
+  blocks: Uint8Array,
+): Uint8Array {
+  const create = direction === 'encrypt' ? createCipheriv : createDecipheriv;
+  const cipher = create(`aes-${8 * key.length}-cbc`, key, iv).setAutoPadding(false);
+  return concat([cipher.update(blocks), cipher.final()]);
+}
 
 const tokenCurves: readonly (string | undefined)[] = ['prime256v1', 'secp384r1', 'secp521r1'];
 

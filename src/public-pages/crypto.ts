@@ -3,11 +3,12 @@
  * OpenSSL wherever the standards leave a choice. It handles public values only.
  */
 
+import { cbc } from '@noble/ciphers/aes.js';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { pow } from '@noble/curves/abstract/modular.js';
 import { p256, p384, p521 } from '@noble/curves/nist.js';
 import { bytesToNumberBE, bytesToNumberLE, numberToBytesBE } from '@noble/curves/utils.js';
-import { ripemd160, sha1 } from '@noble/hashes/legacy.js';
+import { md5 as legacyMd5, ripemd160, sha1 } from '@noble/hashes/legacy.js';
 import * as sha2 from '@noble/hashes/sha2.js';
 import { sha3_256, sha3_384, sha3_512 } from '@noble/hashes/sha3.js';
 import { concat, equalBytes } from '../base/bytes.js';
@@ -36,6 +37,11 @@ export const createHasher: typeof OfNode.createHasher = (name) => {
   const hasher = hashes[name].create();
   return Object.assign(hasher, { copy: () => hasher.clone() as typeof hasher });
 };
+
+export const md5: typeof OfNode.md5 = (data) => legacyMd5(data);
+
+export const aesCbc: typeof OfNode.aesCbc = (direction, key, iv, blocks) =>
+  cbc(key, iv, { disablePadding: true })[direction](blocks);
 
 export const isTokenSigned: typeof OfNode.isTokenSigned = (name, spki, message, signature, pssSaltBytes) =>
   withKey(spki, (key) => {

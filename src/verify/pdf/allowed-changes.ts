@@ -4,7 +4,7 @@
  */
 
 import { bilingual, type Bilingual } from '../answer/text.js';
-import { GraphEquality, idOf, keysOf } from './equality.js';
+import { GraphEquality, idOf, keysOf, type FormFonts } from './equality.js';
 import { ambiguous, requireWithin } from './errors.js';
 import {
   isDictionary,
@@ -15,9 +15,10 @@ import {
   type List,
   type Reference,
 } from './objects.js';
+import { isRounded, PAGE_BOXES, readBox } from './page-boxes.js';
 import { unescapeName } from './parser.js';
 import type { Revision } from './revision.js';
-import { readField, readStructure, stringText, type Structure } from './structure.js';
+import { readField, readStructure, type Structure } from './structure.js';
 
 /** What the later revisions of a PDF added, without changing the document. */
 export type Addition =
@@ -53,6 +54,32 @@ const differences = {
 const numbersOf = (list: readonly Entry[]): Set<number> =>
   new Set(list.filter(isReference).map(({ number }) => number));
 
+/**
+ * Comes before any other comparison, because both revisions are read with the key of the last one. The first half of the `/ID` goes into
+ * that key. @throws PdfError
+ */
+export async function findEncryptionDifference(before: Revision, after: Revision): Promise<Bilingual | null> {
+  const [old, current] = [before.trailer.get('Encrypt'), after.trailer.get('Encrypt')];
+  if (old === undefined && current === undefined) return null;
+  const equality = new GraphEquality(before, after, { isNeverEncrypted: true });
+  const firstId = async (revision: Revision): Promise<Entry> =>
+    (await revision.list(revision.trailer.get('ID')))[0];
+  const isSame =
+    (await equality.areEqual(old, current, 'Encrypt')) &&
+    (await equality.areEqual(await firstId(before), await firstId(after), null));
+  if (!isSame) return differences.encryption;
+  if (equality.uncertainty !== null) throw equality.uncertainty;
+  return null;
+}
+
+async function findFormFonts(revision: Revision, catalog: Dictionary): Promise<FormFonts | null> {
+  const entry = (await revision.dictionary(catalog.get('AcroForm'))).get('DR');
+  const resources = await revision.resolve(entry);
+  const fonts = isDictionary(resources) ? resources.get('Font') : null;
+  if (isReference(fonts)) return { number: fonts.number, isFontList: true };
+  return isReference(entry) ? { number: entry.number, isFontList: false } : null;
+}
+
 export class Comparison {
   readonly additions = new Set<Addition>();
   readonly equality: GraphEquality;
@@ -62,10 +89,16 @@ export class Comparison {
   /** A field is listed both by its page and by the form. */
   readonly #addedFields = new Set<number>();
 
-  private constructor(before: Revision, after: Revision, structure: Structure, layers: List) {
+  private constructor(
+    before: Revision,
+    after: Revision,
+    structure: Structure,
+    layers: List,
+    formFonts: FormFonts | null,
+  ) {
     const { pages, pageNodes, extensibleFields } = structure;
     const linkTargets = numbersOf([before.trailer.get('Root'), ...pages, ...pageNodes, ...extensibleFields]);
-    this.equality = new GraphEquality(before, after, linkTargets, numbersOf(layers));
+    this.equality = new GraphEquality(before, after, { linkTargets, layers: numbersOf(layers), formFonts });
     this.#before = before;
     this.#after = after;
     this.#structure = structure;
@@ -74,19 +107,24 @@ export class Comparison {
   static async of(before: Revision, after: Revision): Promise<Comparison> {
     const catalog = await before.dictionary(before.trailer.get('Root'));
     const layers = await before.list((await before.dictionary(catalog.get('OCProperties'))).get('OCGs'));
-    return new Comparison(before, after, await readStructure(before), layers);
+    return new Comparison(
+      before,
+      after,
+      await readStructure(before),
+      layers,
+      await findFormFonts(before, catalog),
+    );
   }
 
   /** @returns the first difference that no rule allows, or null @throws PdfError */
   async findDifference(): Promise<Bilingual | null> {
     const [old, current] = [this.#before.trailer, this.#after.trailer];
     const { pages, pageNodes, extensibleFields } = this.#structure;
-    if (!(await this.#hasSameEncryption())) return differences.encryption;
-    for (const node of pageNodes)
-      if (!(await this.#follows({ ITXT: anyChange }, node, node))) return differences.pages;
+    const nodeRules = { ...this.#boxRules, ITXT: anyChange };
+    const pageRules = { ...this.#boxRules, Annots: this.#gainsOnlySignatures };
+    for (const node of pageNodes) if (!(await this.#follows(nodeRules, node, node))) return differences.pages;
     for (const [i, page] of pages.entries())
-      if (!(await this.#follows({ Annots: this.#gainsOnlySignatures }, page, page)))
-        return differences.page(i + 1);
+      if (!(await this.#follows(pageRules, page, page))) return differences.page(i + 1);
     for (const field of extensibleFields) if (!(await this.#isAtMostSigned(field))) return differences.form;
     const root = old.get('Root');
     const [a, b] = await this.#dictionaries(root, current.get('Root'));
@@ -125,24 +163,22 @@ export class Comparison {
   /** Allows any change, and notes that there was one. */
   #adds(addition: Addition): Rule {
     return async (a, b) => {
-      const equality = new GraphEquality(this.#before, this.#after, new Set(), new Set());
+      const equality = new GraphEquality(this.#before, this.#after);
       if (!(await equality.areEqual(a, b, null)) || equality.uncertainty !== null)
         this.additions.add(addition);
       return true;
     };
   }
 
-  /** The first half of the `/ID` goes into the key. */
-  async #hasSameEncryption(): Promise<boolean> {
-    const [before, after] = [this.#before, this.#after];
-    if (!before.isEncrypted || !after.isEncrypted) return before.isEncrypted === after.isEncrypted;
-    const firstId = async (revision: Revision): Promise<string> =>
-      stringText(await revision.resolve((await revision.list(revision.trailer.get('ID')))[0]));
-    return (
-      (await firstId(before)) === (await firstId(after)) &&
-      this.equality.areEqual(before.trailer.get('Encrypt'), after.trailer.get('Encrypt'), 'Encrypt')
-    );
-  }
+  /** Signing programs round the size of a page when they write its dictionary again. */
+  readonly #boxRules: Readonly<Record<string, Rule>> = Object.fromEntries(
+    PAGE_BOXES.map((key) => [
+      key,
+      async (a: Entry, b: Entry) =>
+        isRounded(await readBox(this.#before, a), await readBox(this.#after, b)) ||
+        this.equality.areEqual(a, b, key),
+    ]),
+  );
 
   /** The old elements keep their order, which decides what is drawn on top. */
   readonly #gainsOnlySignatures: Rule = async (a, b) => {
@@ -166,8 +202,10 @@ export class Comparison {
     const isSignature = kind === 'signature' || (kind === 'group' && kids.length > 0 && !isVisible);
     if (!isSignature || hasActions) return false;
     // Fields of one name share their value.
-    if (this.#structure.otherFieldNames.has(name))
-      this.equality.uncertainty ??= ambiguous('two fields have the same name');
+    const { otherFieldNames } = this.#structure;
+    if (otherFieldNames.size > 0 && (name === null || otherFieldNames.has(null)))
+      this.equality.uncertainty ??= this.#after.decryption?.failure() ?? null;
+    if (otherFieldNames.has(name)) this.equality.uncertainty ??= ambiguous('two fields have the same name');
     for (const kid of kids) if (!(await this.#isAddedSignature(kid, depth + 1))) return false;
     if ((kids.length === 0 || isVisible) && !(await this.#noteSignature(value, isVisible))) return false;
     if (isReference(entry)) this.#addedFields.add(idOf(entry));
@@ -199,14 +237,12 @@ export class Comparison {
   async #hasSameForm(a: Entry, b: Entry): Promise<boolean> {
     const { otherFieldNames, viewerAppearances } = this.#structure;
     const hasOnlySignatures = otherFieldNames.size === 0 && viewerAppearances.size === 0;
-    const formAppearance = stringText(
-      await this.#before.resolve((await this.#before.dictionary(a)).get('DA')),
-    );
+    const formAppearance = await this.#before.text((await this.#before.dictionary(a)).get('DA'));
+    const appearances = [...viewerAppearances].map((text) => (text === '' ? formAppearance : text));
     const usedNames = new Set(
-      [...viewerAppearances].flatMap((text) =>
-        (text || formAppearance).split(/[\s\0/%()<>[\]]/).map(unescapeName),
-      ),
+      appearances.flatMap((text) => text?.split(/[\s\0/%()<>[\]]/).map(unescapeName)),
     );
+    const mayUseAnyName = appearances.includes(null);
     /** A default that was missing changes the text that was waiting for it. */
     const addsDefault = (isUsed: boolean): true => {
       if (isUsed) this.equality.uncertainty ??= ambiguous('a font was added for the text of a field');
@@ -218,8 +254,7 @@ export class Comparison {
         const values = [old.get(key), current.get(key)] as const;
         if (!isCategory && isDictionary(await this.#after.resolve(values[1]))) {
           if (!(await gainsResources(...values, true))) return false;
-        } else if (!old.has(key))
-          addsDefault(usedNames.has(key) || (usedNames.size > 0 && this.#before.isEncrypted));
+        } else if (!old.has(key)) addsDefault(mayUseAnyName || usedNames.has(key));
         else if (!(await this.equality.areEqual(...values, key))) return false;
       }
       return true;
@@ -231,7 +266,9 @@ export class Comparison {
       DR: (x, y) => hasOnlySignatures || gainsResources(x, y, false),
       DA: (x, y) =>
         hasOnlySignatures ||
-        (x === undefined ? addsDefault(viewerAppearances.has('')) : this.equality.areEqual(x, y, 'DA')),
+        (x === undefined
+          ? addsDefault(mayUseAnyName || viewerAppearances.has(''))
+          : this.equality.areEqual(x, y, 'DA')),
     };
     return this.#follows(rules, a, b);
   }

@@ -93,7 +93,7 @@ function parseTable(parser: Parser, start: number): Section {
       addLocation(locations, number, isInUse ? { offset, generation } : null);
     }
   }
-  const trailer = parser.value(0);
+  const trailer = parser.value(null);
   if (!isDictionary(trailer)) throw malformed('a trailer is not a dictionary');
   return { start, end: parser.offset, locations, trailer };
 }

@@ -1,7 +1,8 @@
 /** Walks the object graphs of two revisions in step, and exempts nothing. */
 
 import { equalBytes } from '../../base/bytes.js';
-import { ambiguous, encrypted, requireWithin, type PdfError } from './errors.js';
+import type { Decryption } from './decryption.js';
+import { ambiguous, requireWithin, sharedFontAdded, type PdfError } from './errors.js';
 import {
   isDictionary,
   isList,
@@ -13,7 +14,10 @@ import {
   visitValues,
   type Dictionary,
   type Entry,
+  type PdfString,
   type Reference,
+  type Stream,
+  type Value,
 } from './objects.js';
 import type { Revision } from './revision.js';
 
@@ -25,6 +29,23 @@ const LINK_KEYS = new Set([null, 'P', 'Pg', 'Page', 'Pages', 'Parent', 'Obj', 'D
 /** Where real numbers are expected, `1` and `1.0` are the same to every viewer. */
 const REAL_KEYS = /Box$|^(Rect|Matrix|UserUnit|CA|ca|LW|BC|BG|C|Border|OpenAction|Dest)$/;
 
+/** The object that lists the fonts of the form: the list itself, or the resources that hold it under `/Font`. */
+export interface FormFonts {
+  readonly number: number;
+  readonly isFontList: boolean;
+}
+
+export interface EqualityOptions {
+  /** The objects that the caller compares by rules of their own. */
+  readonly linkTargets?: ReadonlySet<number>;
+  /** The optional content groups, of which an equal copy is not the same. */
+  readonly layers?: ReadonlySet<number>;
+  /** A further font in this object makes equality uncertain instead of false. */
+  readonly formFonts?: FormFonts | null;
+  /** For the entries of the trailer, which are not encrypted even in an encrypted file. */
+  readonly isNeverEncrypted?: boolean;
+}
+
 export class GraphEquality {
   /** Why equality is not certain. It does not end the walk, since a real difference is the better answer. */
   uncertainty: PdfError | null = null;
@@ -35,21 +56,16 @@ export class GraphEquality {
   readonly #after: Revision;
   readonly #linkTargets: ReadonlySet<number>;
   readonly #layers: ReadonlySet<number>;
+  readonly #formFonts: FormFonts | null;
+  readonly #decryption: Decryption | null;
 
-  /**
-   * @param linkTargets the objects that the caller compares by rules of their own
-   * @param layers the optional content groups, of which an equal copy is not the same
-   */
-  constructor(
-    before: Revision,
-    after: Revision,
-    linkTargets: ReadonlySet<number>,
-    layers: ReadonlySet<number>,
-  ) {
+  constructor(before: Revision, after: Revision, options: EqualityOptions = {}) {
     this.#before = before;
     this.#after = after;
-    this.#linkTargets = linkTargets;
-    this.#layers = layers;
+    this.#linkTargets = options.linkTargets ?? new Set();
+    this.#layers = options.layers ?? new Set();
+    this.#formFonts = options.formFonts ?? null;
+    this.#decryption = options.isNeverEncrypted === true ? null : after.decryption;
   }
 
   hasReached(reference: Reference): boolean {
@@ -62,10 +78,29 @@ export class GraphEquality {
     // A list in place of recursion, because outlines and threads are chains of any length.
     for (let next = this.#pending.pop(); next !== undefined; next = this.#pending.pop()) {
       const old = await this.#before.resolve(next);
-      const current = this.#isUntouched(next.number) ? old : await this.#after.resolve(next);
+      let current = this.#isUntouched(next.number) ? old : await this.#after.resolve(next);
+      if (current !== old && next.number === this.#formFonts?.number)
+        current = await this.#withoutAddedFonts(old, current, this.#formFonts);
       if (!(await this.#compare(old, current, null, '', 0))) return false;
     }
     return true;
+  }
+
+  /** Only the contents of the pages could show that they do not use an added font, and contents are never parsed. */
+  async #withoutAddedFonts(old: Value, current: Value, { isFontList }: FormFonts): Promise<Value> {
+    if (!isDictionary(old) || !isDictionary(current)) return current;
+    const oldFonts = isFontList ? old : (old.get('Font') ?? new Map<string, Value>());
+    const fonts = isFontList ? current : await this.#after.resolve(current.get('Font'));
+    if (!isDictionary(oldFonts) || !isDictionary(fonts)) return current;
+    const kept = new Map(fonts);
+    for (const [name, font] of fonts)
+      if (!oldFonts.has(name) && isDictionary(await this.#after.resolve(font))) kept.delete(name);
+    if (kept.size === fonts.size) return current;
+    this.uncertainty ??= sharedFontAdded();
+    if (isFontList) return kept;
+    const resources = new Map(current).set('Font', kept);
+    if (!old.has('Font') && kept.size === 0) resources.delete('Font');
+    return resources;
   }
 
   /** An object stream can be replaced without a new entry for its members. */
@@ -117,24 +152,26 @@ export class GraphEquality {
       return true;
     }
     if (isDictionary(a) && isDictionary(b)) {
-      for (const name of keysOf(a, b))
-        if (!(await this.#compare(a.get(name), b.get(name), name, name, depth + 1))) return false;
+      for (const name of keysOf(a, b)) {
+        const [old, current] = [a.get(name), b.get(name)];
+        const isSignature = name === 'Contents' && a.has('ByteRange') && isString(old) && isString(current);
+        const isEqual = isSignature
+          ? this.#areEqualSignatures(old, current)
+          : await this.#compare(old, current, name, name, depth + 1);
+        if (!isEqual) return false;
+      }
       return true;
     }
     if (isStream(a) && isStream(b))
       return (
         (await this.#compare(a.dictionary, b.dictionary, null, '', depth + 1)) &&
-        ((await this.#before.file.haveEqualData(a, b)) || this.#mayBeReencrypted())
+        (await this.#haveEqualData(a, b))
       );
     return this.#compareSimple(a, b, nearestKey);
   }
 
   #compareSimple(a: Entry, b: Entry, nearestKey: string): boolean {
-    if (isString(a) && isString(b)) {
-      this.#before.file.spendOnBytes(a.bytes.length);
-      const hasSameKey = !this.#before.isEncrypted || a.owner === b.owner;
-      return (hasSameKey && equalBytes(a.bytes, b.bytes)) || this.#mayBeReencrypted();
-    }
+    if (isString(a) && isString(b)) return this.#areEqualStrings(a, b);
     if (a == null && b == null) this.uncertainty ??= ambiguous('a null entry was added or removed');
     else if (numberOf(a) === null || numberOf(a) !== numberOf(b)) return false;
     else if (typeof a !== typeof b && !REAL_KEYS.test(nearestKey))
@@ -146,10 +183,37 @@ export class GraphEquality {
     return isReference(value) && (this.#linkTargets.has(value.number) || this.#layers.has(value.number));
   }
 
-  /** AES gives other bytes each time that the same text is written. */
-  #mayBeReencrypted(): boolean {
-    if (this.#before.isEncrypted) this.uncertainty ??= encrypted();
-    return this.#before.isEncrypted;
+  /** Equal bytes mean the same only under the same key, and AES gives other bytes each time that the same text is written. */
+  #areEqualStrings(a: PdfString, b: PdfString): boolean {
+    this.#before.file.spendOnBytes(a.bytes.length);
+    if (this.#haveSameKey(a, b) && equalBytes(a.bytes, b.bytes)) return true;
+    if (this.#decryption === null) return false;
+    const [old, current] = [this.#before.plainBytes(a), this.#after.plainBytes(b)];
+    return old === null || current === null ? this.#mayBeEqual() : equalBytes(old, current);
+  }
+
+  /** The `/Contents` of a signature is not encrypted. But an annotation can pose as a signature, and then a viewer decrypts it. */
+  #areEqualSignatures(a: PdfString, b: PdfString): boolean {
+    this.#before.file.spendOnBytes(a.bytes.length);
+    return equalBytes(a.bytes, b.bytes) && (this.#haveSameKey(a, b) || this.#mayBeEqual());
+  }
+
+  async #haveEqualData(a: Stream, b: Stream): Promise<boolean> {
+    const { file } = this.#before;
+    if (this.#haveSameKey(a, b) && (await file.haveEqualData(a, b))) return true;
+    if (this.#decryption === null) return false;
+    const [old, current] = [await this.#before.decrypter(a), await this.#after.decrypter(b)];
+    return old === null || current === null ? this.#mayBeEqual() : file.haveEqualData(a, b, old, current);
+  }
+
+  #haveSameKey(a: PdfString | Stream, b: PdfString | Stream): boolean {
+    return this.#decryption === null || a.owner === b.owner || isSameReference(a.owner, b.owner);
+  }
+
+  /** For what cannot be decrypted. */
+  #mayBeEqual(): true {
+    this.uncertainty ??= this.#decryption?.failure() ?? null;
+    return true;
   }
 }
 

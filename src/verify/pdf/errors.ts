@@ -23,11 +23,25 @@ export const ambiguous = (detail: string): PdfError =>
     `後から追加された部分の解釈が、閲覧ソフトによって異なる可能性があります（${detail}）`,
   );
 
-export const encrypted = (): PdfError =>
+export const needsPassword = (): PdfError =>
   new PdfError(
     'encrypted',
-    'the parts of the PDF that must be compared are encrypted',
-    '比較が必要な部分が暗号化されています',
+    'the parts of the PDF that must be compared are encrypted with a password',
+    '比較が必要な部分が、パスワードで暗号化されています',
+  );
+
+export const notDecrypted = (): PdfError =>
+  new PdfError(
+    'encrypted',
+    'the parts of the PDF that must be compared are encrypted in a way that is unusual or wrong',
+    '比較が必要な部分の暗号化が、一般的でない方式か、正しくありません',
+  );
+
+export const sharedFontAdded = (): PdfError =>
+  new PdfError(
+    'ambiguous',
+    'a font was added to resources that the form and the pages share, so a page may use it',
+    'フォームとページが共有するリソースにフォントが追加されており、ページの表示に影響する可能性があります',
   );
 
 export const unexplained = (offset: number): PdfError =>

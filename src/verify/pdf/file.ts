@@ -2,6 +2,7 @@
 
 import { equalBytes } from '../../base/bytes.js';
 import { CHUNK_BYTES, readBetween, type ByteSource } from '../documents/source.js';
+import type { Decrypter } from './decryption.js';
 import { limits, malformed, requireWithin } from './errors.js';
 import { decodeStream } from './filters.js';
 import { countOf, isDictionary, type Entry, type Stream, type Value } from './objects.js';
@@ -29,6 +30,8 @@ const CACHED_STEPS = 100_000;
 const BYTES_PER_STEP = 64;
 /** Estimates of what parsed values take. */
 const MEMORY_BYTES = { value: 48, container: 192, largeObject: 250_000 } as const;
+
+const asItIs: Decrypter = (data) => data;
 
 type Budget = 'steps' | 'inflated bytes' | 'cross-reference entries' | 'bytes of memory for large objects';
 
@@ -106,7 +109,8 @@ export class PdfFile {
     const { number, generation, value: dictionary, end: start, hasData } = object;
     if (!hasData || !isDictionary(dictionary)) return object;
     const end = start + countOf(await resolve(dictionary.get('Length')), 'Length');
-    const value: Stream = { type: 'stream', dictionary, start, end };
+    const owner = { type: 'reference', number, generation } as const;
+    const value: Stream = { type: 'stream', owner, dictionary, start, end };
     return this.parseAt(end, (parser) => {
       parser.expect('endstream');
       parser.expect('endobj');
@@ -123,7 +127,7 @@ export class PdfFile {
       value = this.#parse(
         new Parser(data.subarray(offsets[index], offsets[index + 1]), 0, true),
         (parser) => {
-          const parsed = parser.value(number);
+          const parsed = parser.value(null);
           if (parser.skipSpace() >= 0) throw malformed(`object ${number} holds more than one value`);
           return parsed;
         },
@@ -133,22 +137,23 @@ export class PdfFile {
     return value;
   }
 
-  async decode({ dictionary, start, end }: Stream): Promise<Uint8Array> {
+  async decode({ dictionary, start, end }: Stream, decrypt = asItIs): Promise<Uint8Array> {
     requireWithin('bytes in one object', end - start);
+    const encoded = decrypt(await this.read(start, end));
     const room = limits['inflated bytes'] - this.#spent['inflated bytes'];
     // A failure uses up the room, so that it is not repeated for each stamp.
     this.spend('inflated bytes', room);
-    const data = decodeStream(dictionary, await this.read(start, end), room);
+    const data = decodeStream(dictionary, encoded, room);
     this.spend('inflated bytes', data.length - room);
     return data;
   }
 
-  async haveEqualData(a: Stream, b: Stream): Promise<boolean> {
+  async haveEqualData(a: Stream, b: Stream, decryptA = asItIs, decryptB = asItIs): Promise<boolean> {
     if (a.end - a.start !== b.end - b.start) return false;
     for (let at = 0; a.start !== b.start && a.start + at < a.end; at += CHUNK_BYTES) {
       const chunkOf = ({ start, end }: Stream): Promise<Uint8Array> =>
         this.read(start + at, Math.min(end, start + at + CHUNK_BYTES));
-      if (!equalBytes(await chunkOf(a), await chunkOf(b))) return false;
+      if (!equalBytes(decryptA(await chunkOf(a)), decryptB(await chunkOf(b)))) return false;
     }
     return true;
   }
@@ -183,7 +188,7 @@ export class PdfFile {
 function parseUpToData(parser: Parser): IndirectObject & { readonly hasData: boolean } {
   const [number, generation] = [parser.count(), parser.count()];
   parser.expect('obj');
-  const value = parser.value(number);
+  const value = parser.value({ type: 'reference', number, generation });
   const hasData = isDictionary(value) && parser.accept('stream');
   if (hasData) parser.expectLineFeed();
   else parser.expect('endobj');

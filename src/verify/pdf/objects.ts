@@ -25,8 +25,8 @@ export interface WholeReal {
 export interface PdfString {
   readonly type: 'string';
   readonly bytes: Uint8Array;
-  /** The number of the enclosing object, from which the key of an encrypted string is derived. */
-  readonly owner: number;
+  /** The enclosing object, under whose key the string is encrypted. Null in a trailer or an object stream, where no string has a key. */
+  readonly owner: Reference | null;
 }
 
 export interface Reference {
@@ -38,6 +38,7 @@ export interface Reference {
 /** Its data stays in the file, from `start` up to `end`. */
 export interface Stream {
   readonly type: 'stream';
+  readonly owner: Reference;
   readonly dictionary: Dictionary;
   readonly start: number;
   readonly end: number;

@@ -2,7 +2,7 @@
 
 import { latin1Of, shortAsciiText } from '../../base/bytes.js';
 import { malformed, requireWithin } from './errors.js';
-import type { Dictionary, Value } from './objects.js';
+import type { Dictionary, Reference, Value } from './objects.js';
 
 const [END, LF, CR] = [-1, 0x0a, 0x0d];
 const [PERCENT, OPEN, CLOSE, SLASH, LESS, GREATER] = [0x25, 0x28, 0x29, 0x2f, 0x3c, 0x3e];
@@ -88,7 +88,7 @@ export class Parser {
     return /^\d{1,15}$/.test(word) ? Number(word) : this.#fail('no number');
   }
 
-  value(owner: number, depth = 0): Value {
+  value(owner: Reference | null, depth = 0): Value {
     requireWithin('levels of nesting', depth);
     requireWithin('values in one object', ++this.valueCount);
     const first = this.skipSpace();
@@ -159,7 +159,7 @@ export class Parser {
     return unescapeName(word);
   }
 
-  #dictionary(owner: number, depth: number): Dictionary {
+  #dictionary(owner: Reference | null, depth: number): Dictionary {
     const dictionary = new Map<string, Value>();
     for (this.#at++; this.skipSpace() === SLASH;) {
       this.#at++;

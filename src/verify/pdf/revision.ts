@@ -1,7 +1,8 @@
 /** The objects of a PDF as they were when the file had a given length. Every method may throw `PdfError`. */
 
 import { readSections, readStartXref, type Location, type Section } from './cross-references.js';
-import { ambiguous, encrypted, malformed, requireWithin } from './errors.js';
+import { Decryption, type Decrypter } from './decryption.js';
+import { ambiguous, malformed, requireWithin } from './errors.js';
 import type { IndirectObject, ObjectStream, PdfFile } from './file.js';
 import {
   countOf,
@@ -9,15 +10,21 @@ import {
   isList,
   isReference,
   isStream,
+  isString,
+  latin1,
   type Dictionary,
   type Entry,
   type List,
+  type PdfString,
+  type Stream,
   type Value,
 } from './objects.js';
 import { Parser } from './parser.js';
 
 /** A look-up awaits, which takes longer than reading a value. */
 const LOOK_UP_STEPS = 5;
+/** Setting up a cipher. */
+const DECRYPTION_STEPS = 100;
 
 export class Revision {
   readonly file: PdfFile;
@@ -25,6 +32,8 @@ export class Revision {
   /** The newest first. */
   readonly sections: readonly Section[];
   readonly trailer: Dictionary;
+  /** That of the last revision, since viewers apply it to the objects of all. Null if the file is not encrypted. */
+  readonly decryption: Decryption | null;
   /** By the span of their data. All revisions share them. */
   readonly #objectStreams: Map<string, ObjectStream>;
   readonly #containers = new Map<number, ObjectStream>();
@@ -33,7 +42,8 @@ export class Revision {
     file: PdfFile,
     end: number,
     sections: readonly Section[],
-    objectStreams: Map<string, ObjectStream>,
+    decryption: Decryption | null,
+    objectStreams = new Map<string, ObjectStream>(),
   ) {
     if (sections[0] === undefined) throw malformed('it has no cross-reference section');
     if (sections.some((section) => Math.max(section.end, section.supplement?.end ?? 0) > end))
@@ -42,6 +52,7 @@ export class Revision {
     this.end = end;
     this.sections = sections;
     this.trailer = sections[0].trailer;
+    this.decryption = decryption;
     this.#objectStreams = objectStreams;
   }
 
@@ -50,7 +61,12 @@ export class Revision {
     const { size } = file.source;
     const newest = await readStartXref(file, size);
     if (newest === null) throw malformed('its last bytes are not the end of a revision');
-    return new Revision(file, size, await readSections(file, newest), new Map());
+    const sections = await readSections(file, newest);
+    if (sections[0]?.trailer.has('Encrypt') !== true) return new Revision(file, size, sections, null);
+    const locked = new Revision(file, size, sections, Decryption.locked);
+    // The strings of a catalog inside the trailer would have no key.
+    if (!isReference(locked.trailer.get('Root'))) throw malformed('/Root is not a reference');
+    return new Revision(file, size, sections, await Decryption.of(locked.trailer, locked.#resolve));
   }
 
   /** The revision that ends at `end`, on which this one must build. */
@@ -64,11 +80,7 @@ export class Revision {
 
   /** The revision whose newest section is the one with this index. */
   upTo(index: number, end: number): Revision {
-    return new Revision(this.file, end, this.sections.slice(index), this.#objectStreams);
-  }
-
-  get isEncrypted(): boolean {
-    return this.trailer.has('Encrypt');
+    return new Revision(this.file, end, this.sections.slice(index), this.decryption, this.#objectStreams);
   }
 
   locate(number: number): Location {
@@ -100,6 +112,30 @@ export class Revision {
     return object;
   }
 
+  readonly #resolve = (value: Entry): Promise<Value> => this.resolve(value);
+
+  /** @returns null if the string cannot be decrypted */
+  plainBytes(string: PdfString): Uint8Array | null {
+    if (this.decryption === null) return string.bytes;
+    this.file.spend('steps', DECRYPTION_STEPS);
+    this.file.spendOnBytes(string.bytes.length);
+    return this.decryption.string(string);
+  }
+
+  /** Anything but a string is an empty one. @returns null if the string cannot be decrypted */
+  async text(value: Entry): Promise<string | null> {
+    const resolved = await this.resolve(value);
+    if (!isString(resolved)) return '';
+    const bytes = this.plainBytes(resolved);
+    return bytes && latin1.decode(bytes);
+  }
+
+  /** For a stream of an encrypted file. @returns null if the stream cannot be decrypted */
+  async decrypter(stream: Stream): Promise<Decrypter | null> {
+    this.file.spend('steps', DECRYPTION_STEPS);
+    return (await this.decryption?.decrypter(stream, this.#resolve)) ?? null;
+  }
+
   /** A missing dictionary is an empty one. */
   async dictionary(value: Entry): Promise<Dictionary> {
     const resolved = (await this.resolve(value)) ?? new Map<string, Value>();
@@ -129,14 +165,14 @@ export class Revision {
   async objectStream(number: number, depth = 0): Promise<ObjectStream> {
     const known = this.#containers.get(number);
     if (known !== undefined) return known;
-    if (this.isEncrypted) throw encrypted();
     const { value, generation } = await this.plainObject(number, depth);
     if (!isStream(value) || value.dictionary.get('Type') !== 'ObjStm' || generation !== 0)
       throw malformed(`object ${number} is not an object stream`);
+    const decrypt = await this.decryption?.wholeDecrypter(value, (entry) => this.resolve(entry, depth + 1));
     const span = `${value.start} ${value.end}`;
     const stream =
       this.#objectStreams.get(span) ??
-      indexObjectStream(span, value.dictionary, await this.file.decode(value));
+      indexObjectStream(span, value.dictionary, await this.file.decode(value, decrypt));
     this.#objectStreams.set(span, stream);
     this.#containers.set(number, stream);
     return stream;

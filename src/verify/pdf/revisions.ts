@@ -2,9 +2,9 @@
 
 import type { Bilingual } from '../answer/text.js';
 import { CHUNK_BYTES, readBetween, type ByteSource } from '../documents/source.js';
-import { Comparison, type Addition } from './allowed-changes.js';
+import { Comparison, findEncryptionDifference, type Addition } from './allowed-changes.js';
 import { explainAppendedBytes, readRemainingObjects } from './appended-bytes.js';
-import { PdfError } from './errors.js';
+import { limits, PdfError } from './errors.js';
 import { PdfFile } from './file.js';
 import { latin1 } from './objects.js';
 import { Revision } from './revision.js';
@@ -41,6 +41,8 @@ export function revisionComparer(source: ByteSource): (end: number) => Promise<L
 }
 
 async function compare(before: Revision, after: Revision): Promise<LaterRevisions> {
+  const encryption = await findEncryptionDifference(before, after);
+  if (encryption !== null) return { verdict: 'changed', reason: encryption };
   const comparison = await Comparison.of(before, after);
   const reason = await comparison.findDifference();
   if (reason !== null) return { verdict: 'changed', reason };
@@ -54,7 +56,8 @@ async function compare(before: Revision, after: Revision): Promise<LaterRevision
   };
 }
 
-const MAX_REVISION_ENDS = 600;
+/** Three ends for each of ten times as many revisions as can be compared, so that a file beyond that limit is told so, and not called altered. */
+const MAX_REVISION_ENDS = 3 * 10 * limits['cross-reference sections'];
 
 /** The last lengths that the file may have had before, ascending: after each `%%EOF`, and after each byte of its line end. */
 export async function revisionEnds(source: ByteSource): Promise<readonly number[]> {

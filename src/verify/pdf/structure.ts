@@ -7,8 +7,6 @@ import { malformed, requireWithin } from './errors.js';
 import {
   isDictionary,
   isReference,
-  isString,
-  latin1,
   numberOf,
   type Dictionary,
   type Entry,
@@ -22,8 +20,8 @@ export interface Field {
   readonly dictionary: Dictionary;
   /** The object numbers of the field and its ancestors. */
   readonly lineage: readonly number[];
-  /** The full name, in ASCII letters and digits only, so that it is the same in each encoding. */
-  readonly name: string;
+  /** The full name, in ASCII letters and digits only, so that it is the same in each encoding. Null if it cannot be decrypted. */
+  readonly name: string | null;
   /** A group only has children. */
   readonly kind: 'signature' | 'group' | 'otherField' | 'annotation';
   readonly isVisible: boolean;
@@ -42,24 +40,23 @@ export interface Structure {
   /** The object numbers of the fields from which something visible inherits, and something other than a signature. */
   readonly visible: ReadonlySet<number>;
   readonly notSignatures: ReadonlySet<number>;
-  readonly otherFieldNames: ReadonlySet<string>;
-  /** The `/DA` of each text that the viewer itself has to set; empty for one that takes that of the form. */
-  readonly viewerAppearances: ReadonlySet<string>;
+  readonly otherFieldNames: ReadonlySet<string | null>;
+  /** The `/DA` of each text that the viewer itself has to set; empty for one that takes that of the form, and null if it cannot be decrypted. */
+  readonly viewerAppearances: ReadonlySet<string | null>;
   readonly hasAttachedFile: boolean;
 }
 
-export const stringText = (value: Value): string => (isString(value) ? latin1.decode(value.bytes) : '');
-
 export async function readField(revision: Revision, entry: Entry): Promise<Field> {
   const [chain, lineage, types]: [Dictionary[], number[], Value[]] = [[], [], []];
-  let name = '';
+  const names: (string | null)[] = [];
   for (let next = entry; next != null; next = chain.at(-1)?.get('Parent')) {
     const node = await revision.dictionary(next);
     requireWithin('levels of nesting', chain.push(node));
     if (isReference(next)) lineage.push(next.number);
     if (node.has('FT')) types.push(await revision.resolve(node.get('FT')));
-    name = stringText(await revision.resolve(node.get('T'))) + name;
+    names.unshift(await revision.text(node.get('T')));
   }
+  const name = names.join('');
   revision.file.spend('steps', name.length);
   const dictionary = chain[0] ?? new Map<string, Value>();
   const inherited = (key: string): Entry => chain.find((node) => node.has(key))?.get(key);
@@ -70,7 +67,7 @@ export async function readField(revision: Revision, entry: Entry): Promise<Field
   return {
     dictionary,
     lineage,
-    name: name.replace(/\W/g, ''),
+    name: names.includes(null) ? null : name.replace(/\W/g, ''),
     kind: isAnnotation ? 'annotation' : isSignature ? 'signature' : isGroup ? 'group' : 'otherField',
     isVisible: await isVisible(revision, dictionary),
     hasActions: chain.some((node) => node.has('A') || node.has('AA')),
@@ -100,8 +97,8 @@ export async function readStructure(revision: Revision): Promise<Structure> {
     extensibleFields: [] as Reference[],
     visible: new Set<number>(),
     notSignatures: new Set<number>(),
-    otherFieldNames: new Set<string>(),
-    viewerAppearances: new Set<string>(),
+    otherFieldNames: new Set<string | null>(),
+    viewerAppearances: new Set<string | null>(),
     hasAttachedFile: false,
   };
   const [seenPages, seenFields] = [new Set<number>(), new Set<number>()];
@@ -127,8 +124,8 @@ export async function readStructure(revision: Revision): Promise<Structure> {
         subtype === 'FreeText' ||
         (kind === 'otherField' && (value != null || dictionary.has('MK') || dictionary.has('Opt')));
       if (hasText && isVisible && (needsAppearances || !dictionary.has('AP'))) {
-        const appearance = stringText(await revision.resolve(defaultAppearance));
-        revision.file.spend('steps', appearance.length);
+        const appearance = await revision.text(defaultAppearance);
+        revision.file.spend('steps', appearance?.length ?? 0);
         structure.viewerAppearances.add(appearance);
       }
       structure.hasAttachedFile ||= subtype === 'FileAttachment';

@@ -2,7 +2,14 @@
 
 import { bytesSource } from '../../../src/verify/documents/source.js';
 import { revisionComparer, type LaterRevisions } from '../../../src/verify/pdf/revisions.js';
-import { appendRevision, stream, withEntries, type Objects, type RevisionOptions } from './pdf-updates.js';
+import {
+  appendRevision,
+  emptyStamp,
+  stream,
+  withEntries,
+  type Objects,
+  type RevisionOptions,
+} from './pdf-updates.js';
 
 export const compared = (stamped: Uint8Array, file: Uint8Array): Promise<LaterRevisions> =>
   revisionComparer(bytesSource(file))(stamped.length);
@@ -77,6 +84,12 @@ export class Draft {
     this.extend(6, 'SigFlags', '3');
   }
 
+  /** `fillStamp` completes the stamp once the revision is saved. */
+  prepareStamp(): void {
+    const value = this.add(emptyStamp);
+    this.addField(`/Subtype /Widget /FT /Sig /T (${value}) /V ${value} /Rect [0 0 0 0]`);
+  }
+
   fill(field: number): void {
     this.extend(field, 'V', this.add('<< /Contents <00> >>'));
     this.extend(field, 'AP', this.appearance());
@@ -118,6 +131,7 @@ export const edits: Record<LaterRevisions['verdict'], Record<string, Edit>> = {
       d.replace(9, '/V (North)', '/#56<4e6f 727468>'),
       d.replace(9, '(Payee)', '(\\120a\\\nyee)'),
     ],
+    'a rounded size of the pages': (d) => d.replace(2, '[0 0 200 ', '[0 -0.000001 199.9999999996 '),
     'a dictionary that is written in place': (d) => d.replace(8, '5 0 R', font('Helvetica')),
     'contents that are written again': (d) => d.replace(4, '<<', '<< '),
   },
@@ -146,6 +160,10 @@ export const edits: Record<LaterRevisions['verdict'], Record<string, Edit>> = {
     'freed contents': (d) => (d.objects[13] = null),
     'another font': (d) => d.replace(5, 'Helvetica', 'Courier'),
     'a cropped page': (d) => d.extend(3, 'CropBox', '[0 0 200 150]'),
+    'pages that are wider by more than rounding': (d) =>
+      d.replace(2, /(MediaBox \[\S+ \S+) \S+/, '$1 200.000002'),
+    'a rounded rectangle of a field': (d) => d.replace(9, '105 120', '105.0000001 120'),
+    'a further font for the pages': (d) => d.replace(8, '<< /F1', `<< /F2 ${font('Courier')} /F1`),
     'an inherited rotation': (d) => d.extend(2, 'Rotate', '180'),
     'swapped pages': (d) => d.replace(2, '3 0 R 7 0 R', '7 0 R 3 0 R'),
     'a removed page': (d) => d.replace(2, ' 7 0 R] /Count 2', '] /Count 1'),

@@ -14,6 +14,14 @@ export interface RevisionOptions {
   readonly format?: (typeof xrefFormats)[number];
   /** In place of `/Root 1 0 R`. */
   readonly trailer?: string;
+  readonly protection?: Protection | undefined;
+}
+
+export interface Protection {
+  /** The `/Encrypt` and `/ID` of the trailer. */
+  readonly entries: string;
+  /** Encrypts the strings and the data of an object. */
+  encrypt(number: number, body: string): string;
 }
 
 export const pdfText = (pdf: Uint8Array): string => Buffer.from(pdf).toString('latin1');
@@ -41,7 +49,7 @@ export const newPdf = (objects: Objects, options: RevisionOptions = {}): Buffer 
 export function appendRevision(
   pdf: Uint8Array,
   objects: Objects,
-  { format = 'table', trailer = '/Root 1 0 R' }: RevisionOptions = {},
+  { format = 'table', trailer = '/Root 1 0 R', protection }: RevisionOptions = {},
 ): Buffer {
   let text = pdfText(pdf);
   const previous = lastMatch(text, /startxref\n(\d+)/g);
@@ -54,17 +62,20 @@ export function appendRevision(
     entries[number] = [1, text.length, 0];
     text += `${number} 0 obj\n${body}\nendobj\n`;
   };
+  const writeProtected = (number: number, body: string): void =>
+    write(number, protection?.encrypt(number, body) ?? body);
   const packed = { count: 0, index: '', data: '' };
   for (const [number, body] of Object.entries(objects))
     if (body === null) entries[Number(number)] = [0, 0, 1];
-    else if (format !== 'objectStream' || body.endsWith('endstream')) write(Number(number), body);
+    else if (format !== 'objectStream' || body.endsWith('endstream') || body.includes('/DocTimeStamp'))
+      writeProtected(Number(number), body);
     else {
       entries[Number(number)] = [2, size, packed.count++];
       packed.index += `${number} ${packed.data.length} `;
       packed.data += `${body}\n`;
     }
   if (packed.count > 0)
-    write(
+    writeProtected(
       size++,
       deflatedStream(
         packed.index + packed.data,
@@ -73,7 +84,7 @@ export function appendRevision(
     );
   const start = text.length;
   if (format !== 'table') entries[size++] = [1, start, 0];
-  const keys = `/Size ${size} ${trailer}${previous === undefined ? '' : ` /Prev ${previous}`}`;
+  const keys = `/Size ${size} ${trailer}${protection?.entries ?? ''}${previous === undefined ? '' : ` /Prev ${previous}`}`;
   const padded = (value: number, width: number, radix = 10): string =>
     value.toString(radix).padStart(width, '0');
   if (format === 'table') {
@@ -95,6 +106,30 @@ export function appendRevision(
   return pdfBytes(`${text}startxref\n${start}\n%%EOF\n`);
 }
 
+const [EMPTY_CONTENTS, EMPTY_RANGE] = [`<${'0'.repeat(8_192)}>`, `[${' '.repeat(40)}]`];
+
+export const emptyStamp = `<< /Type /DocTimeStamp /Filter /Adobe.PPKLite /SubFilter /ETSI.RFC3161 /Contents ${EMPTY_CONTENTS} /ByteRange ${EMPTY_RANGE} >>`;
+
+type AskTsa = (request: Uint8Array) => Promise<Uint8Array> | Uint8Array;
+
+/** Writes range and token into the last `emptyStamp`. */
+export async function fillStamp(pdf: Uint8Array, askTsa: AskTsa): Promise<Buffer> {
+  const prepared = Buffer.from(pdf);
+  const start = prepared.lastIndexOf(EMPTY_CONTENTS);
+  const end = start + EMPTY_CONTENTS.length;
+  prepared.write(`[0 ${start} ${end} ${prepared.length - end}`, prepared.lastIndexOf(EMPTY_RANGE));
+  const digest = createHash('sha256')
+    .update(prepared.subarray(0, start))
+    .update(prepared.subarray(end))
+    .digest();
+  const response = readTimeStampResponse(
+    await askTsa(encodeTimeStampRequest({ digest, nonce: 1n, wantsCertificate: true })),
+  );
+  if (response?.status !== 'granted') throw new Error('the TSA refused');
+  prepared.write(Buffer.from(response.token).toString('hex'), start + 1);
+  return prepared;
+}
+
 // The following extend the laboratory's `stampedPdf`, whose catalog, page and contents are the objects 1, 3 and 4.
 
 /** @param items what stands for certificates and revocation lists */
@@ -112,12 +147,12 @@ export const withAmountChanged = (pdf: Uint8Array): Buffer =>
   appendRevision(pdf, { 4: objectIn(pdfText(pdf), 4).replace('10000', '90000') });
 
 /** @param rect such as `[72 700 300 740]`, which makes the stamp visible */
-export async function withStamp(
+export function withStamp(
   pdf: Uint8Array,
-  askTsa: (request: Uint8Array) => Promise<Uint8Array> | Uint8Array,
+  askTsa: AskTsa,
   { rect = [0, 0, 0, 0] }: { readonly rect?: readonly number[] } = {},
 ): Promise<Buffer> {
-  const [text, contents, range] = [pdfText(pdf), `<${'0'.repeat(8_192)}>`, `[${' '.repeat(40)}]`];
+  const text = pdfText(pdf);
   const field = sizeOf(text);
   const listing = (number: number): string =>
     objectIn(text, number).replace(/\/(Fields|Annots) \[[^\]]*/, `$& ${field} 0 R`);
@@ -125,20 +160,7 @@ export async function withStamp(
     1: listing(1),
     3: listing(3),
     [field]: `<< /Subtype /Widget /FT /Sig /T (Stamp ${field}) /F 132 /Rect [${rect.join(' ')}] /P 3 0 R /V ${field + 1} 0 R >>`,
-    [field + 1]:
-      `<< /Type /DocTimeStamp /Filter /Adobe.PPKLite /SubFilter /ETSI.RFC3161 /Contents ${contents} /ByteRange ${range} >>`,
+    [field + 1]: emptyStamp,
   });
-  const start = prepared.lastIndexOf(contents);
-  const end = start + contents.length;
-  prepared.write(`[0 ${start} ${end} ${prepared.length - end}`, prepared.lastIndexOf(range));
-  const digest = createHash('sha256')
-    .update(prepared.subarray(0, start))
-    .update(prepared.subarray(end))
-    .digest();
-  const response = readTimeStampResponse(
-    await askTsa(encodeTimeStampRequest({ digest, nonce: 1n, wantsCertificate: true })),
-  );
-  if (response?.status !== 'granted') throw new Error('the TSA refused');
-  prepared.write(Buffer.from(response.token).toString('hex'), start + 1);
-  return prepared;
+  return fillStamp(prepared, askTsa);
 }

@@ -153,21 +153,63 @@ test('the defaults of a form are free only if all its fields are signatures', as
   t.regex(await afterEdit(edit, (d) => d.replace(6, '9 0 R', '')), /^changed/);
 });
 
-test('an encrypted PDF is compared as far as that needs no key', async (t) => {
-  const trailer = '/Root 1 0 R /Encrypt << /V 4 >> /ID [<01> <02>]';
-  t.regex(await afterEdit(edits.unchanged['a further stamp'], undefined, trailer), /^unchanged/);
-  t.regex(await afterEdit(edits.changed['a cropped page'], undefined, trailer), /^changed/);
-  t.regex(await afterEdit(edits.changed['another amount'], undefined, trailer), /^cannotTell.*encrypted/);
-  t.regex(
-    await afterEdit((d) => d.replace(9, '(North)', d.add('(North)')), undefined, trailer),
-    /^cannotTell.*encrypted/,
-  );
-  const first = newPdf(contract, { trailer });
-  for (const other of ['/Root 1 0 R', trailer.replace('01', '03'), trailer.replace('4', '2')])
-    t.is(
-      await summary(appendRevision(first, {}, { trailer: other }), first),
-      'changed: the encryption differs',
+test('the numbers of each box of a page may be rounded by 0.000001, unless the box is tiny', async (t) => {
+  const moved = (key: string, from: string, to: string): Promise<string> =>
+    afterEdit(
+      (d) => d.replace(7, from, to),
+      (d) => d.extend(7, key, `[0 0 ${from} 100]`),
     );
+  for (const key of ['MediaBox', 'CropBox', 'BleedBox', 'TrimBox', 'ArtBox'])
+    t.is(await moved(key, '595.303937007874', '595.3039370079'), 'unchanged: ', key);
+  t.is(await moved('CropBox', '14400', '14399.999999'), 'unchanged: ');
+  t.is(await moved('CropBox', '14400', '14400.0000011'), 'changed: page 2 differs');
+  t.is(await moved('CropBox', '0.0', '0.000001'), 'changed: page 2 differs');
+  t.is(await moved('OtherBox', '100.5', '100.5000001'), 'changed: page 2 differs');
+  t.is(
+    await afterEdit(
+      (d) => d.replace(16, '99.5', '99.5000001'),
+      (d) => d.extend(7, 'CropBox', d.add('[0 0 99.5 100]')),
+    ),
+    'unchanged: ',
+  );
+});
+
+const shareResources: Edit = (d) => d.replace(6, /\/DR .*/, '/DR 8 0 R >>');
+const sharings: Record<string, readonly [prepare: Edit, add: (entry: string) => Edit]> = {
+  'all resources': [shareResources, (entry) => (d) => d.replace(8, '/F1', `${entry} $&`)],
+  'the list of fonts': [
+    (d) => [d.add('<< /F1 5 0 R >>'), [6, 8].map((number) => d.replace(number, '<< /F1 5 0 R >>', '16 0 R'))],
+    (entry) => (d) => d.replace(16, '/F1', `${entry} $&`),
+  ],
+  'resources without fonts': [
+    (d) => [shareResources(d), d.replace(8, '/Font << /F1 5 0 R >>', '')],
+    (entry) => (d) => d.extend(8, 'Font', `<< ${entry} >>`),
+  ],
+};
+for (const [name, [prepare, add]] of Object.entries(sharings))
+  test(`if form and pages share ${name}, a further font gives "cannot tell", and hides no change`, async (t) => {
+    const addFont = add('/F2 << /Type /Font /Subtype /Type1 /BaseFont /Courier >>');
+    t.regex(
+      await afterEdit(addFont, prepare),
+      /^cannotTell: a font was added to resources that the form and/,
+    );
+    t.regex(await afterEdit(add('/F2 10 0 R'), prepare), /^changed/);
+    for (const edit of [
+      edits.changed['another amount'],
+      edits.changed['another font'],
+      edits.changed['a copy in place of a hidden layer'],
+    ])
+      t.regex(await afterEdit((d) => [addFont(d), edit?.(d)], prepare), /^changed/);
+  });
+
+test('an object of the stamped revision must end within the stamped bytes', async (t) => {
+  // The contents of page 2 state a length that ends with a stream of the next revision, which thus draws on the page.
+  const stating = (length: number): Buffer =>
+    newPdf({ ...contract, 13: `<< /Length ${String(length).padStart(6, '0')} >>\nstream\nq Q\nendstream` });
+  const extended = (first: Buffer): Buffer => appendRevision(first, { 16: stream('0 0 99 99 re f') });
+  const draft = extended(stating(0));
+  const first = stating(draft.lastIndexOf('\nendstream') - draft.indexOf('q Q'));
+  t.regex(await summary(extended(first), first), /^cannotTell.*object 13 is not where it is listed/);
 });
 
 test('every byte after a stamp must belong to a revision that builds on it', async (t) => {
