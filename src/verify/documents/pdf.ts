@@ -174,8 +174,9 @@ async function examineMisplaced(
   const bytes = await readBetween(source, start, at + reach);
   const text = new TextDecoder('latin1').decode(bytes);
   const from = text.lastIndexOf('endobj', at - start) + 1;
-  const key = /\/Contents\s*(?=[<(])|endobj/.exec(text.slice(from));
-  if (key === null || key[0] === 'endobj') return [];
+  // The MAC of ISO/TS 32004 has its range in a trailer, which ends with its revision.
+  const key = /\/Contents\s*(?=[<(])|endobj|startxref\s+\d+\s+%%EOF/.exec(text.slice(from));
+  if (key?.[0].startsWith('/Contents') !== true) return [];
   const stringAt = from + key.index + key[0].length;
   // The range of an attached PDF counts from that file's own header.
   const origin = start + stringAt - gapStart;

@@ -3,7 +3,7 @@
 import { equalBytes } from '../../base/bytes.js';
 import { inflate } from '../../base/inflate.js';
 import { LimitError, ZIP_LIMITS } from './limits.js';
-import { decodeName } from './names.js';
+import { decodeName, isSkippedName } from './names.js';
 import {
   bytesSource,
   readBetween,
@@ -22,10 +22,13 @@ const LOCATOR_64 = { signature: 0x07064b50, length: 20 };
 const MAX_COMMENT = 0xffff;
 /** A field with this value has its real one in the extra field of ZIP64. */
 const IN_EXTRA = 0xffffffff;
+/** The identifiers of extra fields. */
+const [ZIP_64, UNICODE_PATH] = [0x0001, 0x7075];
 const [STORED, DEFLATED] = [0, 8];
 
 interface Entry {
   readonly name: Uint8Array;
+  readonly extra: Uint8Array;
   readonly isEncrypted: boolean;
   readonly method: number;
   readonly crc: number;
@@ -54,11 +57,21 @@ export async function filesInZip(zip: DocumentFile): Promise<readonly DocumentFi
     throw new LimitError(`${ZIP_LIMITS.totalBytes / 1e9} GB in a ZIP file`);
   return entries.flatMap((entry) => {
     // Only after decoding, because the second byte of 表 or ソ in Shift_JIS is that of a backslash.
-    const name = `${zip.name}/${decodeName(entry.name).replaceAll('\\', '/')}`;
+    const name = `${zip.name}/${nameOf(entry).replaceAll('\\', '/')}`;
     const open = (): Promise<ByteSource> =>
       withOpenFile(zip, (source) => unpack(source, entry)).then(bytesSource);
     return name.endsWith('/') && entry.size === 0 ? [] : [{ name, open }];
   });
+}
+
+/** APPNOTE §4.6.9: an extra field may give the name in UTF-8. Its checksum shows whether a program has renamed the file since. */
+function nameOf({ name, extra }: Entry): string {
+  const [plain, field] = [decodeName(name), extraField(extra, UNICODE_PATH)];
+  if (field.length <= 5 || field[0] !== 1 || numberAt(field, 1, 4) !== crc32(name)) return plain;
+  const unicode = new TextDecoder().decode(field.subarray(5));
+  // Many programs ignore the field, so it must not hide a file that they unpack as a document.
+  const hidesFile = isSkippedName(unicode) && !isSkippedName(plain);
+  return hidesFile || unicode.includes('\ufffd') ? plain : unicode;
 }
 
 async function readDirectory(source: ByteSource): Promise<Uint8Array> {
@@ -98,9 +111,12 @@ function readEntries(directory: Uint8Array): readonly Entry[] {
     const extra = directory.subarray(nameEnd, nameEnd + field(30, 2));
     let widened = 0;
     const wideField = (offset: number): number =>
-      field(offset, 4) === IN_EXTRA ? numberAt(zip64Field(extra), 8 * widened++, 8) : field(offset, 4);
+      field(offset, 4) === IN_EXTRA
+        ? numberAt(extraField(extra, ZIP_64), 8 * widened++, 8)
+        : field(offset, 4);
     entries.push({
       name: directory.subarray(at + CENTRAL.length, nameEnd),
+      extra,
       isEncrypted: (field(8, 2) & 1) === 1,
       method: field(10, 2),
       crc: field(16, 4),
@@ -115,10 +131,14 @@ function readEntries(directory: Uint8Array): readonly Entry[] {
   return entries;
 }
 
-function zip64Field(extra: Uint8Array): Uint8Array {
-  let at = 0;
-  while (numberAt(extra, at, 2) !== 1) at += 4 + numberAt(extra, at + 2, 2);
-  return extra.subarray(at + 4, at + 4 + numberAt(extra, at + 2, 2));
+/** A missing field is an empty one. */
+function extraField(extra: Uint8Array, id: number): Uint8Array {
+  for (let at = 0; at + 4 <= extra.length;) {
+    const end = at + 4 + numberAt(extra, at + 2, 2);
+    if (numberAt(extra, at, 2) === id) return extra.subarray(at + 4, end);
+    at = end;
+  }
+  return extra.subarray(0, 0);
 }
 
 async function unpack(

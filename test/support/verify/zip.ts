@@ -8,9 +8,19 @@ const numbers = (width: 2 | 4, ...values: readonly number[]): Buffer => {
   return bytes;
 };
 
+/** The extra field that gives the name in UTF-8, beside the name of the header. */
+export function unicodePathField(headerName: string, name: string): Buffer {
+  const data = Buffer.concat([
+    Buffer.of(1),
+    numbers(4, crc32(Buffer.from(headerName, 'latin1'))),
+    Buffer.from(name),
+  ]);
+  return Buffer.concat([numbers(2, 0x7075, data.length), data]);
+}
+
 /** @param claimed what the headers say instead of the truth */
 export function zipOf(
-  entries: readonly (readonly [name: string, bytes: Uint8Array])[],
+  entries: readonly (readonly [name: string, bytes: Uint8Array, extra?: Uint8Array])[],
   claimed: {
     readonly flags?: number;
     readonly method?: number;
@@ -19,13 +29,13 @@ export function zipOf(
   } = {},
 ): Buffer {
   let [body, directory] = [Buffer.alloc(0), Buffer.alloc(0)];
-  for (const [text, bytes] of entries) {
+  for (const [text, bytes, extra = Buffer.alloc(0)] of entries) {
     const { flags = 0, method = 8, size = bytes.length, crc = crc32(bytes) } = claimed;
     const [name, packed] = [Buffer.from(text, 'latin1'), method === 0 ? bytes : deflateRawSync(bytes)];
     const header = [
       numbers(2, 20, flags, method, 0, 33),
       numbers(4, crc, packed.length, size),
-      numbers(2, name.length, 0),
+      numbers(2, name.length, extra.length),
     ];
     directory = Buffer.concat([
       directory,
@@ -35,8 +45,9 @@ export function zipOf(
       numbers(2, 0, 0, 0),
       numbers(4, 0, body.length),
       name,
+      extra,
     ]);
-    body = Buffer.concat([body, numbers(4, 0x04034b50), ...header, name, packed]);
+    body = Buffer.concat([body, numbers(4, 0x04034b50), ...header, name, extra, packed]);
   }
   const end = [
     numbers(4, 0x06054b50, 0),
