@@ -99,6 +99,8 @@ export const firstVersionWith = {
   outageGrace: 10,
   /** The level of a comparison follows the difference that it proves. */
   provedLevels: 10,
+  /** The register has the kind `line-contract`. */
+  lineContracts: 10,
 } as const;
 
 export type Feature = keyof typeof firstVersionWith;
