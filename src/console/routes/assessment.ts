@@ -85,7 +85,9 @@ export function assess(
   const byToken = devices.filter((device) => device.byToken).length;
   const inState = (wanted: Device['state']): number => devices.filter(({ state }) => state === wanted).length;
   return {
-    ...{ leader, members, links, concerns },
+    ...{ leader, members, links },
+    // Notes do not change the verdict.
+    concerns: [...concerns, ...(staff === null ? [] : notesOf(survey))],
     now: now === 0n ? null : label(now),
     laboratory: best.laboratory,
     verdict: 'matters' in known ? ownVerdictOf(concerns, known) : verdictOf(survey, concerns, known),
@@ -179,6 +181,12 @@ function clusterConcerns(
   ];
 }
 
+const notesOf = ({ seen }: Survey): readonly Concern[] =>
+  groupSimilarMessages(
+    'note',
+    seen.flatMap(({ node, status }) => status.notes.map(({ message }) => ({ node, says: message }))),
+  );
+
 function groupsOf<T>(
   items: readonly T[],
   keyOf: (item: T) => string,
@@ -215,7 +223,7 @@ function impairmentsOf({ node, status, clock }: SurveyedNode, isLed: boolean): r
 
 /** Makes one concern for all nodes whose messages differ only in the node name and in numbers. */
 const groupSimilarMessages = (
-  kind: 'impaired' | 'warning',
+  kind: 'impaired' | 'warning' | 'note',
   sayings: readonly NodeMessage[],
 ): readonly Concern[] =>
   groupsOf(sayings, ({ node, says }) =>

@@ -32,7 +32,7 @@ export interface DueExpiry {
   readonly commands: readonly string[];
 }
 
-/** Something that needs a person. */
+/** Something that needs a person, or a node's note, which is only advice. */
 export type Concern =
   | { readonly kind: 'noLeader' }
   | { readonly kind: 'silent' | 'notAsked'; readonly node: string }
@@ -41,7 +41,7 @@ export type Concern =
   | { readonly kind: 'clock'; readonly nodes: readonly string[]; readonly state: string }
   | { readonly kind: 'uncertain'; readonly nodes: readonly string[] }
   /** Nodes whose messages differ only in names and numbers. */
-  | { readonly kind: 'impaired' | 'warning'; readonly sayings: readonly NodeMessage[] }
+  | { readonly kind: 'impaired' | 'warning' | 'note'; readonly sayings: readonly NodeMessage[] }
   /** Within the last day. `last` is the time of the newest, and `jumpNs` the largest difference that a record names. */
   | {
       readonly kind: 'disrupted';

@@ -89,6 +89,8 @@ export const messages = bilingual({
     ],
     impaired: (nodes: Child): Child => ['Cannot do all of its work: ', nodes],
     warning: (nodes: Child): Child => ['Warning from ', nodes],
+    note: (nodes: Child): Child => ['Note from ', nodes],
+    notes: 'Notes',
     devices: {
       compromised: (count: number) => `${tsas(count)} with a stolen key and no other`,
       failed: (count: number) => `${tsas(count)} failed the audit`,
@@ -229,6 +231,8 @@ export const messages = bilingual({
     ],
     impaired: (node) => [node, ' の機能が一部停止しています'],
     warning: (node) => [node, ' からの警告'],
+    note: (node) => [node, ' からの参考情報'],
+    notes: '参考情報',
     disrupted: (nodes, jump, last) => [
       [
         jump === null

@@ -45,7 +45,9 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
 
 export function overviewView(shown: Overview, language: Language): Child {
   const say = messages[language];
-  const { verdict, members, links, devices, byToken, concerns, otherMatters } = shown;
+  const { verdict, members, links, devices, byToken, otherMatters } = shown;
+  const concerns = shown.concerns.filter(({ kind }) => kind !== 'note');
+  const notes = shown.concerns.filter(({ kind }) => kind === 'note');
   const answering = members.filter(({ clock }) => clock !== null);
   const bounds = answering.flatMap(({ clock }) => clock?.bound ?? []);
   const item = (concern: Concern): Tag => concernItem(concern, language, links === null);
@@ -63,6 +65,7 @@ export function overviewView(shown: Overview, language: Language): Child {
     ]),
     concerns.length > 0 &&
       card(links === null ? say.ownConcerns : say.concerns, h('ul', { class: 'items' }, concerns.map(item))),
+    notes.length > 0 && card(say.notes, h('ul', { class: 'items' }, notes.map(item))),
     otherMatters.length > 0 && card(say.otherMatters, matterList(otherMatters, language)),
     columns(
       links !== null && card(say.sites, siteMap(members, links, shown.leader, language)),
@@ -186,7 +189,8 @@ function concernText(
         time(concern.last),
       );
     case 'impaired':
-    case 'warning': {
+    case 'warning':
+    case 'note': {
       const nodes = [...new Set(concern.sayings.map(({ node }) => node))];
       return [
         say[concern.kind](listed(nodes.map(untrustedText), say.comma)),
