@@ -101,6 +101,8 @@ export const firstVersionWith = {
   provedLevels: 10,
   /** The register has the kind `line-contract`. */
   lineContracts: 10,
+  /** A node records who dismisses its findings. Programs that support this version also check that the keys were copied. */
+  nodeFindings: 10,
 } as const;
 
 export type Feature = keyof typeof firstVersionWith;
