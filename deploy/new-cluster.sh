@@ -25,8 +25,8 @@ key_uri() { :; }
 policy() {
   cat <<POLICY
 audit: { limit: 500ms, interval: 60s, maxDelay: 100ms, certificateLife: 24h, lease: 180s }
-taaAlarm: 10ms
-taaStop: 50ms
+taaAlarm: 30ms
+taaStop: 100ms
 approvals: { permits: 2 }
 POLICY
 }

@@ -121,14 +121,14 @@ groups:
           runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaClockInHoldover
         expr: taa_clock_state{state="holdover"} == 1
-        for: 5m
+        for: 10m
         labels: { severity: warning }
         annotations:
           summary: 'The clock of {{ $labels.instance }} is in holdover: it hears no reference, or only over a long way, and becomes less certain.'
           runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaClockBeyondAlarmLimit
         expr: taa_clock_uncertainty_seconds >= ignoring (limit) taa_clock_limit_seconds{limit="alarm"}
-        for: 1m
+        for: 10m
         labels: { severity: warning }
         annotations:
           summary: 'The clock of {{ $labels.instance }} is only certain to {{ $value | humanizeDuration }}, the alarm limit of the policy.'

@@ -341,20 +341,21 @@ tests:
           values: '_x59 1x20',
         }
     alert_rule_test:
+      - { alertname: TaaClockInHoldover, eval_time: 15m, exp_alerts: [] }
       - alertname: TaaClockInHoldover
-        eval_time: 12m
+        eval_time: 17m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, state: holdover, severity: warning }
             exp_annotations:
               summary: 'The clock of tokyo is in holdover: it hears no reference, or only over a long way, and becomes less certain.'
               runbook: docs/guides/troubleshooting.md#the-clock
-      - { alertname: TaaClockBeyondAlarmLimit, eval_time: 12m, exp_alerts: [] }
+      - { alertname: TaaClockBeyondAlarmLimit, eval_time: 21m, exp_alerts: [] }
       - alertname: TaaClockBeyondAlarmLimit
-        eval_time: 18m
+        eval_time: 28m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, severity: warning }
             exp_annotations:
-              summary: 'The clock of tokyo is only certain to 15ms, the alarm limit of the policy.'
+              summary: 'The clock of tokyo is only certain to 25ms, the alarm limit of the policy.'
               runbook: docs/guides/troubleshooting.md#the-clock
       - { alertname: TaaClockNearStopLimit, eval_time: 40m, exp_alerts: [] }
       - alertname: TaaClockNearStopLimit
