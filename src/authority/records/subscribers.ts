@@ -47,6 +47,7 @@ const facts = map('The values for the text of the notice. Its kind decides which
   ),
   outcome: optional(text('Why the audit by token got no usable token.'), 7),
   gap: optional(text('Why the tokens that the TSA issues would get no Yes.'), 8),
+  count: optional(uint('How many tokens with a wrong time the gate has withheld.'), 9),
 });
 
 export const subscriberRecords = {
