@@ -45,6 +45,12 @@ groups:
         annotations:
           summary: 'The cluster {{ $labels.job }} has no leader: nothing is certified. Bring back any node or link.'
           runbook: docs/guides/troubleshooting.md#the-majority-is-lost
+      - alert: TaaServiceLost
+        expr: max by (job) (taa_node_findings{code="SERVICE_LOST"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'Most TSAs of {{ $labels.job }} have lost their leases together, and may not issue. Run taactl doctor.'
+          runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
       - alert: TaaOneMoreLossStopsService
         expr: max by (job, site) (taa_raft_critical_site) == 1
         for: 2m

@@ -695,6 +695,27 @@ tests:
               summary: The last local backup of osaka is more than two days old. Check taad-backup.timer there.
               runbook: docs/guides/troubleshooting.md#alarms
 
+  - name: a firewall cuts off every TSA for ten minutes
+    interval: 1m
+    input_series:
+      - {
+          series: 'taa_node_findings{job="taa",instance="tokyo",code="SERVICE_LOST",level="problem"}',
+          values: '1x10 stale',
+        }
+      - {
+          series: 'taa_node_findings{job="taa",instance="osaka",code="SERVICE_LOST",level="problem"}',
+          values: '1x10 stale',
+        }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: TaaServiceLost
+        exp_alerts:
+          - exp_labels: { severity: critical, job: taa }
+            exp_annotations:
+              summary: Most TSAs of taa have lost their leases together, and may not issue. Run taactl doctor.
+              runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
+      - { eval_time: 12m, alertname: TaaServiceLost, exp_alerts: [] }
+
   - name: public evidence that is old, lacks a day, or is not watched
     interval: 5m
     input_series:

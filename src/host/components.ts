@@ -36,6 +36,7 @@ import { startNoticeDelivery, oldestWaitingAge } from './delivery/index.js';
 import { ReplicationMonitor } from './monitors/replication.js';
 import { diskProbeIn } from './monitors/disk-probe.js';
 import { ProgressMonitor } from './monitors/progress.js';
+import { ServiceMonitor } from './monitors/service.js';
 import { RebuildSpaceMonitor } from './monitors/rebuild-space.js';
 import { currentCriticalSites } from './backends/node-status.js';
 import { requireSpaceForMove } from '../store/ledger/directory.js';
@@ -148,6 +149,9 @@ export function openComponents(
       links: hostEnvironment.links,
     }),
   );
+  const service = closers.add(
+    new ServiceMonitor({ core, findings, replication: serving, links: hostEnvironment.links }),
+  );
   const rebuildSpace = closers.add(
     new RebuildSpaceMonitor(
       () =>
@@ -214,6 +218,7 @@ export function openComponents(
       notices: delivery,
       serving,
       progress,
+      service,
       rebuildSpace,
       integrity,
       history,
@@ -256,6 +261,7 @@ export function openComponents(
     history,
     integrity,
     progress,
+    service,
     rebuildSpace,
     served,
     compliance,
@@ -277,6 +283,7 @@ export function renderMetrics(
     compliance,
     ntp,
     progress,
+    service,
     history,
   }: Components,
 ): Promise<string> {
@@ -288,7 +295,8 @@ export function renderMetrics(
   return hostEnvironment.metrics.render({
     ...coreSnapshot(core),
     brokenLinks: hostEnvironment.links.broken,
-    criticalSites: currentCriticalSites(core, hostEnvironment.links.broken, progress),
+    criticalSites: currentCriticalSites(core, hostEnvironment.links.broken, progress, service),
+    service: service.figures,
     unindexedRecords: history.backlog,
     engine: hostEnvironment.store.identity.engine,
     impairments: served.impairments(),

@@ -216,6 +216,11 @@ export class NodeCore {
     return this.#sessions.count;
   }
 
+  /** What the TSAs that are connected here report of their way to each node. */
+  get reach(): Sessions['reach'] {
+    return this.#sessions.reach;
+  }
+
   /** The numbers of clients that are being admitted, are queued, or were told to come back later. */
   get arrivals(): AdmissionCounts {
     return this.#sessions.arrivals;
@@ -241,7 +246,7 @@ export class NodeCore {
   }
 
   work(): ReturnType<typeof workOf> {
-    return workOf(this.#node, this.#own.outcomes.certified);
+    return workOf(this.#node, this.#own.outcomes.certified, this.#sessions.progress);
   }
 
   /** Records that a person read log records about others. */

@@ -84,7 +84,9 @@ export class Connections {
   }
 
   send(link: number, message: SessionRequest): void {
-    this.#streams.get(link)?.send(message);
+    this.#streams
+      .get(link)
+      ?.send(message.kind === 'timeQuery' ? { ...message, reach: this.#nodes.reach } : message);
   }
 
   hangUp(link: number): void {

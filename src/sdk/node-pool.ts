@@ -3,10 +3,12 @@
 import { randomBytes } from 'node:crypto';
 import type { Directory } from './core/directory.js';
 import type { ClientEvent } from './core/events.js';
+import { NodeReach } from './core/node-reach.js';
 import { distanceTo } from './distance.js';
 import { type DurNs, durNs } from '../time/types.js';
 import { NodeChannel, type SessionListener, type SessionStream, type TimeSurvey } from './node-channel.js';
 import type { CheckedOptions, Endpoint } from './options.js';
+import type { ReachReport } from '../wire/messages.js';
 import { SharedQueryCache } from './shared-query-cache.js';
 
 /** Longest time that the first session waits to learn which node is near and fit. */
@@ -14,6 +16,10 @@ export const FIRST_SURVEY_MS = 400;
 
 /** Nodes whose round trips differ by less than this count as equally near, and each client picks one at random. Unit: ns. */
 const EQUALLY_NEAR = 500_000;
+
+/** A node that could not be reached is tried again after these pauses, so that the report about the node soon follows its return. */
+const FIRST_RETRY_MS = 4_000;
+const LONGEST_RETRY_MS = 60_000;
 
 const knownDistances = new SharedQueryCache<DurNs>();
 /** Only positive results are shared between clients, because a node may refuse one client and accept the next. */
@@ -26,6 +32,8 @@ export class NodePool {
   readonly #directory: Directory;
   readonly #onEvent: (event: SurveyEvent) => void;
   readonly #channels = new Map<string, NodeChannel>();
+  readonly #reach = new NodeReach();
+  readonly #retries = new Map<string, NodeJS.Timeout>();
   #closed = false;
 
   constructor(
@@ -36,6 +44,10 @@ export class NodePool {
     this.#options = options;
     this.#directory = directory;
     this.#onEvent = found;
+  }
+
+  get reach(): ReachReport {
+    return this.#reach.report(this.#directory.nodes);
   }
 
   channelTo(node: string): NodeChannel {
@@ -83,6 +95,7 @@ export class NodePool {
     const distances = await Promise.all(
       endpoints.map(async ({ node, address }) => {
         const distance = await knownDistances.get(address, () => distanceTo(address, FIRST_SURVEY_MS));
+        this.#tried(node, distance !== null);
         if (distance === null) {
           this.#directory.failed(node, address);
           this.#onEvent({ kind: 'unanswered', node });
@@ -121,6 +134,7 @@ export class NodePool {
 
   close(): void {
     this.#closed = true;
+    for (const retry of this.#retries.values()) clearTimeout(retry);
     for (const channel of this.#channels.values()) channel.close();
   }
 
@@ -152,5 +166,23 @@ export class NodePool {
 
   #noteIfUnreachable(node: string, channel: NodeChannel): void {
     if (!channel.isConnected) this.#directory.failed(node, channel.address);
+    this.#tried(node, channel.isConnected);
+  }
+
+  #tried(node: string, isConnected: boolean): void {
+    this.#reach.tried(node, isConnected);
+    if (!isConnected && !this.#retries.has(node)) this.#retryAfter(node, FIRST_RETRY_MS);
+  }
+
+  /** The jitter spreads out the handshakes at a node that has come back. */
+  #retryAfter(node: string, pauseMs: number): void {
+    if (this.#closed) return;
+    const isWanted = (): boolean => this.#reach.hasFailed(node) && this.#directory.nodes.includes(node);
+    const retry = async (): Promise<void> => {
+      if (isWanted()) await this.answerOf(node);
+      if (isWanted()) this.#retryAfter(node, Math.min(2 * pauseMs, LONGEST_RETRY_MS));
+      else this.#retries.delete(node);
+    };
+    this.#retries.set(node, setTimeout(() => void retry(), (pauseMs * (1 + Math.random())) / 2).unref());
   }
 }

@@ -1,5 +1,7 @@
 /** The report in which a node tells its peers what it receives from each member (docs/internals/node-formats.md, Link reports). */
 
+import type { ReachTally } from './reach-tally.js';
+
 /** `all` also stands for a connected peer whose large messages were not tried. */
 export type Reception = 'all' | 'small' | 'none';
 
@@ -14,15 +16,24 @@ export interface LinkReport {
   readonly receptions: ReadonlyMap<string, Reception>;
   /** Of the sender; null if its program does not say. */
   readonly contribution: Contribution | null;
+  /** Of the sender's sessions; null if it has none, or its program does not say. */
+  readonly reach: ReachTally | null;
 }
 
 const linePattern = /^([a-z0-9-]{1,63}) (all|small|none)$/;
+const connectedPattern = /^tsas: (\d{1,6})$/;
+const reachPattern = /^reach: ([a-z0-9-]{1,63}) (\d{1,6}) (\d{1,6})$/;
 /** Far more than the members of any cluster need. */
 const MAX_BYTES = 4_000;
 
-export function encodeLinkReport({ receptions, contribution }: LinkReport): Uint8Array {
+export function encodeLinkReport({ receptions, contribution, reach }: LinkReport): Uint8Array {
   const lines = [...receptions].map(([node, reception]) => `${node} ${reception}\n`);
   if (contribution !== null) lines.push(`contributes: ${contribution}\n`);
+  if (reach !== null && reach.connected > 0) {
+    lines.push(`tsas: ${reach.connected}\n`);
+    for (const [node, { reached, failed }] of reach.nodes)
+      lines.push(`reach: ${node} ${reached} ${failed}\n`);
+  }
   return Buffer.from(lines.join(''), 'latin1');
 }
 
@@ -35,5 +46,16 @@ export function decodeLinkReport(bytes: Uint8Array): LinkReport {
     if (node !== undefined) receptions.set(node, reception as Reception);
   }
   const contribution = contributions.find((level) => lines.includes(`contributes: ${level}`)) ?? null;
-  return { receptions, contribution };
+  return { receptions, contribution, reach: reachIn(lines) };
+}
+
+function reachIn(lines: readonly string[]): ReachTally | null {
+  const matching = (pattern: RegExp): readonly RegExpExecArray[] =>
+    lines.map((line) => pattern.exec(line)).filter((found) => found !== null);
+  const [connected] = matching(connectedPattern);
+  if (connected === undefined) return null;
+  const nodes = matching(reachPattern).map(
+    ([, node = '', reached, failed]) => [node, { reached: Number(reached), failed: Number(failed) }] as const,
+  );
+  return { connected: Number(connected[1]), nodes: new Map(nodes) };
 }

@@ -33,6 +33,12 @@ export interface TimeMessage {
   readonly uncertified: boolean;
 }
 
+/** The nodes to which a client could connect when it last tried, and those to which it repeatedly could not. */
+export interface ReachReport {
+  readonly reached: readonly string[];
+  readonly failed: readonly string[];
+}
+
 /** A message from the client. */
 export type SessionRequest =
   | {
@@ -50,7 +56,7 @@ export type SessionRequest =
       /** The client takes `deviceState`. */
       readonly deviceState?: boolean | undefined;
     }
-  | { readonly kind: 'timeQuery'; readonly nonce: Uint8Array }
+  | { readonly kind: 'timeQuery'; readonly nonce: Uint8Array; readonly reach?: ReachReport | undefined }
   | { readonly kind: 'auditRequest'; readonly request: number }
   | {
       readonly kind: 'probeReply';

@@ -17,6 +17,7 @@ import type { GetTimeRequest__Output } from './gen/taa/v1/GetTimeRequest.js';
 import type { GetTimeResponse } from './gen/taa/v1/GetTimeResponse.js';
 import type {
   NodeAddress,
+  ReachReport,
   SessionRequest,
   SessionResponse,
   StopOrderMessage,
@@ -31,6 +32,7 @@ const probeNonce = field.bytes(16);
 /** A request number: 1, 2, 3 … */
 const number = field.count(1);
 const signed = { statement: field.bytes(1, 65_536), signature: field.bytes(1, 1_024) };
+const nodes = field.repeated(field.text(64));
 const stop = { order: field.count(), reason: field.anyText };
 const optionalStop = field.optional(field.message<StopOrderMessage>(stop));
 
@@ -54,7 +56,7 @@ export const { toProto: requestToProto, fromProto: requestFromProto } = field.on
       follows: field.optionalFlag,
       deviceState: field.optionalFlag,
     },
-    timeQuery: { nonce },
+    timeQuery: { nonce, reach: field.later(field.message<ReachReport>({ reached: nodes, failed: nodes })) },
     auditRequest: { request: number },
     probeReply: {
       nonce: probeNonce,

@@ -94,6 +94,7 @@ export function assess(
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
     limits: staff?.limits ?? null,
     devices: { all: devices.length - byToken, issuing: inState('certified') },
+    leases: staff && best.service && { expected: best.service.expected, leased: best.service.leased },
     byToken: { all: byToken, passing: inState('withoutInterlock') },
     records: Number(best.logSize),
   };
@@ -110,6 +111,7 @@ function verdictOf({ seen }: Survey, concerns: readonly Concern[], staff: StaffO
   if (has('noLeader')) return 'noMajority';
   if (!seen.some(({ clock }) => servesTime(clock))) return 'noTime';
   if (staff.interruptions.some(({ scope }) => scope === 'all')) return 'interrupted';
+  if (seen.some(({ status }) => status.warningSubjects.includes('SERVICE_LOST'))) return 'notServed';
   if (has('fragile')) return 'fragile';
   if (concerns.length === 0) return 'well';
   // A doubt can stay for years, and must not hide that something new needs a person.

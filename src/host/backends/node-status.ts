@@ -8,6 +8,7 @@ import type { StatusMessage } from '../../rpc/backend.js';
 import { criticalSites, type BrokenLink } from '../../verify/members/membership.js';
 import { clockStates } from '../../wire/common-mapping.js';
 import type { ProgressMonitor } from '../monitors/progress.js';
+import type { ServiceMonitor } from '../monitors/service.js';
 
 const raftRoles = {
   follower: 'RAFT_ROLE_FOLLOWER',
@@ -27,6 +28,7 @@ type HostStatus = Pick<
   | 'links'
   | 'brokenLinks'
   | 'criticalSites'
+  | 'service'
   | 'backups'
   | 'alarms'
   | 'warningSubjects'
@@ -80,6 +82,7 @@ export function currentCriticalSites(
   { raft, authority }: Pick<NodeCore, 'raft' | 'authority'>,
   broken: readonly BrokenLink[],
   progress: Pick<ProgressMonitor, 'contributionOf'>,
+  { unreachable }: Pick<ServiceMonitor, 'unreachable'>,
 ): string[] {
   const status = raft.status();
   const { current } = authority.membership();
@@ -87,8 +90,8 @@ export function currentCriticalSites(
   const members = current.members.map(({ id, site, kind }) => ({
     id,
     site,
-    // A full member that cannot audit does the work of a witness.
-    kind: kind === 'full' && contributions.get(id) !== 'all' ? 'witness' : kind,
+    // A full member that cannot audit, or that the TSAs cannot reach, does the work of a witness.
+    kind: kind === 'full' && (contributions.get(id) !== 'all' || unreachable.includes(id)) ? 'witness' : kind,
     lacksTime: contributions.get(id) === 'votes',
   }));
   const counts = (id: string): boolean => isUp(status, id) && contributions.get(id) !== 'nothing';

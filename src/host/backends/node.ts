@@ -44,6 +44,7 @@ import type { BackupMonitor } from '../monitors/backups.js';
 import type { LinkMonitor } from '../monitors/links.js';
 import type { PeerMonitor } from '../monitors/peers.js';
 import type { ProgressMonitor } from '../monitors/progress.js';
+import type { ServiceMonitor } from '../monitors/service.js';
 import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
 import { maxTokensFor } from '../../authority/token-audits/policy.js';
@@ -75,6 +76,7 @@ export interface NodeBackendOptions {
   readonly serving: Pick<ReplicationMonitor, 'impairment'>;
   readonly integrity: Pick<IntegrityMonitor, 'impairment' | 'suspect' | 'mayHaveLost'>;
   readonly progress: Pick<ProgressMonitor, 'impairments' | 'warnings' | 'contributionOf'>;
+  readonly service: Pick<ServiceMonitor, 'figures' | 'unreachable'>;
   readonly rebuildSpace: { readonly warnings: readonly string[] };
   readonly history: HistoryBackend & { readonly warnings?: readonly string[] };
   readonly ntp: Pick<NtpService, 'issueKey' | 'warnings'> | null;
@@ -342,7 +344,8 @@ export class NodeBackendAdapter {
   }
 
   #nodeStatus(): StatusMessage {
-    const { storageEngine, disk, backups, progress, links } = this.#options;
+    const { storageEngine, disk, backups, progress, links, service } = this.#options;
+    const { figures } = service;
     const findings = this.findings();
     const problems = findings.filter(({ isNote }) => !isNote);
     return nodeStatus(
@@ -353,7 +356,8 @@ export class NodeBackendAdapter {
         storageEngine,
         links: links.statuses(this.#status?.peers ?? []),
         brokenLinks: [...links.broken],
-        criticalSites: currentCriticalSites(this.#core, links.broken, progress),
+        criticalSites: currentCriticalSites(this.#core, links.broken, progress, service),
+        service: { ...figures, reach: [...figures.reach] },
         reportIssuer: this.#options.reportIssuer ?? '',
         warnings: problems.map(({ message }) => message),
         warningSubjects: problems.map(({ subject }) => subject),

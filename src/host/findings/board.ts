@@ -44,7 +44,13 @@ const MAX_SHOWN_PER_CODE = 5;
 
 function isDismissible(code: string): boolean {
   const lifetime = lifetimeOf(code);
+  if (lifetime.kind === 'kept') return !lifetime.isNote;
   return lifetime.kind === 'untilCalledOff' ? lifetime.isDismissible : lifetime.kind !== 'shownBy';
+}
+
+function isAlwaysNote(code: string): boolean {
+  const lifetime = lifetimeOf(code);
+  return 'isNote' in lifetime && lifetime.isNote;
 }
 
 export class FindingBoard implements Logger {
@@ -62,7 +68,8 @@ export class FindingBoard implements Logger {
 
   /** Raises the findings of the last process again, and keeps findings in this store from now on. */
   restore(store: FindingStore): void {
-    for (const finding of store.kept) this.notify({ severity: 'alarm', ...finding });
+    for (const finding of store.kept)
+      this.notify({ severity: isAlwaysNote(finding.code) ? 'warning' : 'alarm', ...finding });
     this.#store = store;
   }
 
@@ -74,7 +81,7 @@ export class FindingBoard implements Logger {
     if (severity === 'info') {
       if (!entries.delete(about)) return;
     } else {
-      const isAdvice = isNote || (lifetime.kind === 'event' && lifetime.isNote);
+      const isAdvice = isNote || isAlwaysNote(code);
       entries.set(about, { code, about, message, data, isNote: isAdvice, raisedMs: this.#now() });
       this.#entries.set(code, entries);
     }

@@ -9,14 +9,14 @@ export type Lifetime =
   /** Until an event of severity info has the same code, and is about the same thing. */
   | { readonly kind: 'untilCalledOff'; readonly isDismissible: boolean }
   /** Like `untilCalledOff`, but beyond restarts, because the node could not find the cause again. */
-  | { readonly kind: 'kept' }
+  | { readonly kind: 'kept'; readonly isNote: boolean }
   /** Something that happened. Each repetition starts the time again. */
   | { readonly kind: 'event'; readonly durationMs: number; readonly isNote: boolean }
   /** The status reads the cause afresh: as an impairment, in the list of expiries, or as a warning with this subject. */
   | { readonly kind: 'shownBy'; readonly source: string };
 
 const untilCalledOff: Lifetime = { kind: 'untilCalledOff', isDismissible: false };
-const kept: Lifetime = { kind: 'kept' };
+const kept: Lifetime = { kind: 'kept', isNote: false };
 const event = (durationMs: number, isNote = false): Lifetime => ({ kind: 'event', durationMs, isNote });
 const shownBy = (source: string): Lifetime => ({ kind: 'shownBy', source });
 
@@ -24,6 +24,7 @@ export const lifetimes: Readonly<Record<string, Lifetime>> = {
   FAILURE_NOT_RECORDED: kept,
   MEMBER_CONTRADICTS: kept,
   MEMBER_SUSPECT: kept,
+  SERVICE_LOSS_DISMISSED: { kind: 'kept', isNote: true },
   SERVICE_LOST: kept,
 
   // The clock calls off a failed write, but not a file that it rejected at its start.

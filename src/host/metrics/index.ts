@@ -18,6 +18,7 @@ import type { Expiry } from '../../authority/expiry/expiry.js';
 import { expiryMetrics } from '../monitors/expiry.js';
 import type { ShownFinding } from '../findings/board.js';
 import { findingMetrics } from '../findings/shown.js';
+import type { ServiceFigures } from '../monitors/service.js';
 import { clockMetrics, type ClockSnapshot } from './clock.js';
 import type { DeviceCounts } from './device-counts.js';
 import type { IntegrityFigures } from '../integrity/monitor.js';
@@ -57,6 +58,7 @@ export interface MetricsSnapshot {
   /** Audits whose next step this node has to make. */
   readonly pending: number;
   readonly devices: DeviceCounts;
+  readonly service: ServiceFigures;
   readonly publicDevices: number;
   readonly waitingOrders: number;
   /** Age of the oldest notice that is still queued for a contact; 0 if there is none. */
@@ -232,6 +234,19 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     'TSAs by state: certified (a current certificate), expired, failed (a wrong clock or signer), stopped, or new (never audited).',
     ({ devices }) => Object.entries(devices.states).map(([state, count]) => [{ state }, count] as const),
     ['state'],
+  ],
+  taa_audit_expected_leases: [
+    'TSAs that should have a lease: their policy gives one, and they are not stopped, suspended or failing their audits.',
+    ({ service }) => service.expected,
+  ],
+  taa_audit_leases: [
+    'TSAs among taa_audit_expected_leases that have a lease now. Only the leader surely knows the newest leases.',
+    ({ service }) => service.leased,
+  ],
+  taa_link_failing_tsas: [
+    'Connected TSAs that report that they cannot connect to this member.',
+    ({ service }) => service.reach.map(({ node, failed }) => [{ to: node }, failed] as const),
+    ['to'],
   ],
   taa_audit_public_devices: [
     'TSAs that have opted in to public evidence, which taactl coverage publish must keep up to date.',

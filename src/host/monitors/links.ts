@@ -18,6 +18,7 @@ import {
   type LinkReport,
   type Reception,
 } from '../../wire/link-report.js';
+import type { ReachTally } from '../../wire/reach-tally.js';
 
 const LINK_CHECK_MS = 2_000;
 /** More than two packets of an Ethernet, so that TCP sends at least one of the full size. */
@@ -57,6 +58,7 @@ export class LinkMonitor {
   #logged = '';
   #checks = 0;
   #contribution: Contribution = 'nothing';
+  #reach: ReachTally | null = null;
 
   constructor(options: LinkMonitorOptions) {
     this.#options = options;
@@ -87,6 +89,16 @@ export class LinkMonitor {
     if (contribution === this.#contribution) return;
     this.#contribution = contribution;
     this.#sendReport();
+  }
+
+  /** Sets what this node reports of its sessions, from the next report on. */
+  announceReach(reach: ReachTally): void {
+    this.#reach = reach;
+  }
+
+  /** What the peers have reported of their sessions lately. */
+  get peerReach(): readonly ReachTally[] {
+    return [...this.#peers.values()].flatMap(({ report }) => report?.reach ?? []);
   }
 
   /** What a peer has reported of itself lately; null if nothing. */
@@ -166,7 +178,11 @@ export class LinkMonitor {
   }
 
   #sendReport(): void {
-    const report = encodeLinkReport({ receptions: this.#receptions(), contribution: this.#contribution });
+    const report = encodeLinkReport({
+      receptions: this.#receptions(),
+      contribution: this.#contribution,
+      reach: this.#reach,
+    });
     for (const name of this.#peers.keys()) this.#options.send(name, 'control', 'linkReport', report);
   }
 

@@ -30,6 +30,7 @@ const stallTexts: Readonly<Record<Stage, string>> = {
   command: `no command of this node was committed in time; ${LINKS_AND_DISKS}`,
   certificate:
     'no audit of this node was certified; taactl clock status shows whether the peers or the reference confirm its clock',
+  verdict: `no TSA that asked here got a verdict, because each step took too long; ${LINKS_AND_DISKS}`,
 };
 
 /** Impairments with which a node still votes and cosigns, given its log key. With any other, it is not counted on. */

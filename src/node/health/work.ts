@@ -4,12 +4,22 @@ import { votersOf } from '../../verify/members/membership.js';
 import type { NodeContext } from '../components.js';
 import type { Progress } from './stall-timer.js';
 
-/** In the order of the pipeline, so that the first stalled stage is nearest to the cause. */
-export const stages = ['commit', 'apply', 'command', 'certificate'] as const;
+/**
+ * In the order of the pipeline, so that the first stalled stage is nearest to the cause. The last stage is the result: every other stage may
+ * advance in fits, each time too late for the client that asked.
+ */
+export const stages = ['commit', 'apply', 'command', 'certificate', 'verdict'] as const;
 export type Stage = (typeof stages)[number];
 
-/** @param certified how many audits this node has certified */
-export function workOf({ components, options }: NodeContext, certified: number): Record<Stage, Progress> {
+/**
+ * @param certified how many audits this node has certified
+ * @param sessions the work that its clients wait for
+ */
+export function workOf(
+  { components, options }: NodeContext,
+  certified: number,
+  sessions: Progress,
+): Record<Stage, Progress> {
   const { raft, proposals, authority } = components();
   const { lastIndex, commitIndex, appliedIndex } = raft.status();
   // Unless peers confirm it, an audit rightly waits for the next sample of the reference, which may take minutes.
@@ -20,5 +30,6 @@ export function workOf({ components, options }: NodeContext, certified: number):
     apply: { isWaiting: commitIndex > appliedIndex, position: appliedIndex },
     command: proposals.progress,
     certificate: { isWaiting: isPrompt && authority.pending(options.node).length > 0, position: certified },
+    verdict: { ...sessions, isWaiting: isPrompt && sessions.isWaiting },
   };
 }

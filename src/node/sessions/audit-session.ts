@@ -19,6 +19,7 @@ import { equalBytes } from '../../base/bytes.js';
 import { isStopSigned } from '../../verify/device-statements.js';
 import type {
   MembersMessage,
+  ReachReport,
   Refusal,
   SessionRequest,
   SessionResponse,
@@ -106,6 +107,8 @@ export class AuditSession {
   /** Null for a client that does not take the state of its device. */
   #reports: SessionReports | null = null;
   #follows = false;
+  #waitingSince: MonoNs | null = null;
+  #reach: ReachReport = { reached: [], failed: [] };
   /** Null before Welcome, and for a client that does not follow the cluster. */
   #updates: ClusterUpdates | null = null;
   /**
@@ -141,6 +144,16 @@ export class AuditSession {
     return this.#live;
   }
 
+  /** Since when the client has waited for the cluster, to open the session or to decide an audit; null if it does not wait. */
+  get waitingSince(): MonoNs | null {
+    return this.#waitingSince;
+  }
+
+  /** What the client has last reported of its way to the members. */
+  get reach(): ReachReport {
+    return this.#reach;
+  }
+
   receive(message: SessionRequest): void {
     if (this.#closed) return;
     // Read T4 before anything else: the answer to a probe is a measurement.
@@ -162,6 +175,7 @@ export class AuditSession {
     switch (message.kind) {
       case 'timeQuery':
         this.#answerTime(message.nonce, reading as ClockReading);
+        if (message.reach !== undefined) this.#reachReported(message.reach);
         // No event reports that a peer has announced another address, or that a proof is ready.
         this.#sendUpdates();
         break;
@@ -286,6 +300,7 @@ export class AuditSession {
       return;
     }
     const { address } = this.#caller;
+    this.#waitingSince = this.#node.env.mono();
     this.#node.nodeCommands.sessionOpen(device.id, session, software.slice(0, 64), address, (result) =>
       this.#openingDecided(result),
     );
@@ -372,6 +387,13 @@ export class AuditSession {
     });
   }
 
+  /** Each member counts once, whatever the client has sent. */
+  #reachReported({ reached, failed }: ReachReport): void {
+    const members = (names: readonly string[]): readonly string[] =>
+      [...new Set(names)].filter((name) => this.#node.authority.member(name) !== undefined);
+    this.#reach = { reached: members(reached), failed: members(failed) };
+  }
+
   #auditRequested(request: number): void {
     const { env, authority, lastAudits } = this.#node;
     const session = this.#session;
@@ -424,6 +446,7 @@ export class AuditSession {
   #commit(facts: MeasurementFacts): void {
     const { env, authority, issuance, nodeCommands } = this.#node;
     const { session, request } = facts;
+    this.#waitingSince = env.mono();
     // Start the peer rounds that will confirm the measurement now, in parallel with the commit.
     if (authority.policy().confirmBy === 'peers') env.requestPeerRounds(ROUNDS_TO_CONFIRM);
     // Restrictions act first: a failure is sent at once, and recorded afterwards.
@@ -486,6 +509,7 @@ export class AuditSession {
   }
 
   #write(message: SessionResponse): void {
+    if (message.kind === 'welcome' || message.kind === 'outcome') this.#waitingSince = null;
     // After an inconclusive audit the client retries and keeps its place: otherwise all would retry at once, and delay each other's probes.
     if (message.kind === 'outcome' && message.verdict !== 'inconclusive') this.#finishAdmission();
     if (!this.#closed && !this.#send(message)) {

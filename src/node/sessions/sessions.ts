@@ -5,14 +5,16 @@
 
 import type { AuthorityEvent } from '../../authority/api.js';
 import type { OrderCommand } from '../../authority/commands/commands.js';
-import type { MonoNs } from '../../time/types.js';
+import { NS_PER_S, type MonoNs } from '../../time/types.js';
 import type { Refusal, SessionResponse } from '../../wire/messages.js';
+import { tallyReports, type ReachTally } from '../../wire/reach-tally.js';
 import { admissionRefusal } from './admission.js';
 import { AdmissionQueue, type AdmissionCounts } from './admission-queue.js';
 import { AuditSession, type SessionNode } from './audit-session.js';
 import { DistrustProofs, MembersAnnouncement } from './cluster-updates.js';
 import type { NoticeRenderer } from './notice-renderer.js';
 import { measuringRefusal } from '../health/impairments.js';
+import type { Progress } from '../health/stall-timer.js';
 import { RecoveryGate } from '../recovery/gate.js';
 import { ReportedStops, type ReportedStop } from '../recovery/reported-stops.js';
 import { SessionNotices } from './session-notices.js';
@@ -26,6 +28,9 @@ const NO_LOG_KEY: Refusal = {
   detail: 'this node cannot sign at the moment; connect to another',
 };
 
+/** A shorter wait is ordinary work, such as that of a stopped client which keeps connecting and asks for no audit. */
+const LONG_WAIT = NS_PER_S;
+
 export class Sessions {
   readonly #node: NodeContext;
   readonly #certified: () => boolean;
@@ -38,6 +43,7 @@ export class Sessions {
   readonly #distrustProofs = new DistrustProofs();
   /** Devices that were told to stop by an order that is not committed yet. */
   readonly #stoppedAhead = new Set<string>();
+  #verdictsSent = 0;
 
   /** @param certified whether a client that stays here can get a certificate */
   constructor(node: NodeContext, noticeRenderer: NoticeRenderer, certified: () => boolean) {
@@ -58,6 +64,20 @@ export class Sessions {
 
   get count(): number {
     return this.#open.size;
+  }
+
+  /** The work as clients see it: only a verdict that is sent to one is progress. */
+  get progress(): Progress {
+    const now = this.#node.env.mono();
+    const isWaiting = [...this.#open].some(({ waitingSince }) => now - (waitingSince ?? now) >= LONG_WAIT);
+    return { isWaiting, position: this.#verdictsSent };
+  }
+
+  /** A device has one voice, however many sessions it opens. */
+  get reach(): ReachTally {
+    const live = [...this.#open].filter((session) => session.live);
+    const reports = new Map(live.map(({ device, reach }) => [device, reach]));
+    return tallyReports(this.#node.options.node, [...reports.values()]);
   }
 
   isConnected(device: string): boolean {
@@ -89,7 +109,11 @@ export class Sessions {
       if (!this.#open.delete(session) || session.openedAs === null) return;
       components().nodeCommands.sessionClose(device.id, session.openedAs, reason);
     };
-    const session: AuditSession = new AuditSession(this.#sessionNode(), device, caller, send, (reason) => {
+    const write = (message: SessionResponse): boolean => {
+      if (message.kind === 'outcome' && message.sequence > 0 && !message.voided) this.#verdictsSent += 1;
+      return send(message);
+    };
+    const session: AuditSession = new AuditSession(this.#sessionNode(), device, caller, write, (reason) => {
       ended(reason?.reason ?? 'ENDED_BY_NODE');
       end(reason);
     });

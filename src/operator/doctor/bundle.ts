@@ -32,6 +32,10 @@ export function supportBundle(
         ...pick(status, 'membershipVersion', 'membershipPending', 'membershipAttested', 'membershipAwaits'),
         ...pick(status, 'criticalSites', 'preferredSite', 'stateMachineVersion', 'supportsVersion'),
         ...pick(status, 'diskFreeBytes', 'diskSizeBytes'),
+        service: status.service && {
+          ...pick(status.service, 'expected', 'leased', 'connected'),
+          reach: status.service.reach.map((counts) => pick(counts, 'node', 'reached', 'failed')),
+        },
         members: status.nodes.map((member) => ({
           ...pick(member, 'node', 'site', 'kind', 'standing', 'inForce', 'suspect', 'recentlyActive'),
           ...pick(member, 'matchIndex', 'cosignedSize', 'programVersion', 'supportsVersion'),

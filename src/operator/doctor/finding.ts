@@ -1,6 +1,7 @@
 /** What `taactl doctor` reports: findings, which decide the state of their area, and notes, which do not. */
 
 export const areas = [
+  'tsas',
   'cluster',
   'links',
   'clocks',

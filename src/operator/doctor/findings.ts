@@ -18,6 +18,7 @@ import {
 } from '../../client/answers.js';
 import { clockFindings, clockNotes } from './clocks.js';
 import { areas, notChecked, problem, type Area, type Finding, type Note } from './finding.js';
+import { tsaFindings, tsaNotes } from './tsas.js';
 
 type Status = GetStatusResponse__Output;
 
@@ -52,7 +53,7 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly F
         `add ${node}=HOST:PORT, its administration listener, to --endpoints or the context`,
       ),
     ),
-    ...(best === undefined ? [] : clusterFindings(best, statuses)),
+    ...(best === undefined ? [] : [...tsaFindings(best), ...clusterFindings(best, statuses)]),
     ...(best?.laboratory === true ? [] : missingBackup(views, statuses.length + unasked.length)),
     ...mixedVersions(views),
     ...(expiry?.map((warning) => problem('expiry', null, 'EXPIRY_DUE', warningLine(warning))) ?? [
@@ -63,11 +64,13 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly F
 }
 
 export function notesOn({ statuses, clocks }: Observations): readonly Note[] {
-  const { nodes: members = [], laboratory = false } = bestView(statuses) ?? {};
+  const best = bestView(statuses);
+  const { nodes: members = [], laboratory = false } = best ?? {};
   const views = viewsOf(statuses);
   const kindOf = (name: string): string | undefined => members.find(({ node }) => node === name)?.kind;
   const message = 'no node has made a backup, which a laboratory does not need';
   return [
+    ...(best === undefined ? [] : tsaNotes(best)),
     ...views.flatMap(({ node, notes }) =>
       notes.map((note) => ({ ...classify(note.subject), node, message: note.message })),
     ),
@@ -106,16 +109,14 @@ const subjectAreas = new Map<string, Area>([
 ]);
 
 const reasonAreas: readonly (readonly [RegExp, Area])[] = [
+  [/^SERVICE_LOS[ST]/, 'tsas'],
   [/^(CLOCK|LEAP)_/, 'clocks'],
   [/^(SIGNER_|SIGNING_|NO_ISSUING_KEY|ISSUING_)/, 'signers'],
   [/^(DISK|FINDINGS|LEDGER|LOG|SCRUB|SPOOL|STORAGE)_/, 'disks'],
   [/^LINK_/, 'links'],
   [/^BACKUP_/, 'backups'],
   [/^(CERTIFICATE|ROOT|EXPIRY)_/, 'expiry'],
-  [
-    /^(ANCHOR|COMPLIANCE|COVERAGE|FAILURE|NOTICES?|NTP|PRACTICE|REPORT|SERVICE_LOST|STAFF|STOP|TSA)(_|$)/,
-    'service',
-  ],
+  [/^(ANCHOR|COMPLIANCE|COVERAGE|FAILURE|NOTICES?|NTP|PRACTICE|REPORT|STAFF|STOP|TSA)(_|$)/, 'service'],
 ];
 
 const areaOf = (code: string): Area => reasonAreas.find(([pattern]) => pattern.test(code))?.[1] ?? 'cluster';
@@ -218,7 +219,7 @@ function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): reado
         'cluster',
         null,
         'criticalSites',
-        `the loss of ${criticalSites.join(' or ')} would stop the service; repair the nodes, disks, clocks and links that do not work, or add a site`,
+        `the loss of ${criticalSites.join(' or ')} would stop the service; repair the nodes, disks, clocks, links and client ports that do not work, or add a site`,
       ),
     membershipProblem !== '' &&
       !warningSubjects.includes('MEMBERSHIP_NOT_POSSIBLE') &&

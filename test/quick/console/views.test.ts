@@ -318,3 +318,16 @@ test('the overview shows a certificate that ends, with the command that renews i
   t.regex(textOf(overviewView(shown, 'en')), /admin\/ada expires on 1970-01-02.*taactl expiry export/);
   t.regex(textOf(overviewView(shown, 'ja')), /admin\/ada の証明書は 1970-01-02 に期限が切れます/);
 });
+
+test('the overview counts the leases, and says first that the TSAs are not served', (t) => {
+  const lost = seen('tokyo', {
+    service: { expected: 12, leased: 1 },
+    warnings: ['SERVICE_LOST: 11 of 12 TSAs have lost their leases together'],
+    warningSubjects: ['SERVICE_LOST'],
+  });
+  const shown = assess(surveyOf([fukuoka, osaka, lost], []), [], inside);
+  t.regex(
+    textOf(overviewView(shown, 'en')),
+    /The TSAs are not served.*with a lease\s*1 of 12.*11 of 12 TSAs/s,
+  );
+});

@@ -85,6 +85,11 @@ const requests = (random: Random): readonly SessionRequest[] => [
     ]),
   },
   { kind: 'timeQuery', nonce: random.bytes(8) },
+  {
+    kind: 'timeQuery',
+    nonce: new Uint8Array(8),
+    reach: { reached: ['tokyo'], failed: ['osaka', 'fukuoka'] },
+  },
   { kind: 'auditRequest', request: 1 + random.below(1_000) },
   {
     kind: 'probeReply',

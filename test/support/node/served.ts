@@ -44,6 +44,7 @@ export function doorsOf(
     notices: { warnings: [], testMail: () => Promise.reject(new Error('no mail in this test')) },
     integrity: { impairment: null, suspect: () => undefined, mayHaveLost: () => false },
     progress: { impairments: [], warnings: [], contributionOf: () => null },
+    service: { figures: { expected: 0, leased: 0, connected: 0, reach: [] }, unreachable: [] },
     rebuildSpace: { warnings: [] },
     serving: { impairment: null },
     history: fakeHistory([]),

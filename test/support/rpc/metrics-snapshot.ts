@@ -47,6 +47,7 @@ export const snapshot: MetricsSnapshot = {
   voters: 3,
   oldestWaitingNoticeNs: 90n * NS_PER_S,
   criticalSites: ['osaka'],
+  service: { expected: 3, leased: 2, connected: 2, reach: [{ node: 'osaka', reached: 1, failed: 1 }] },
   brokenLinks: [{ from: 'tokyo', to: 'fukuoka', passesSmallMessages: true }],
   raft: {
     id: nodeId('n1'),

@@ -2,7 +2,7 @@
 import { statementOf, type Order } from '../../../src/authority/orders/index.js';
 import { deviceIdOf } from '../../../src/authority/orders/register-client.js';
 import { orderToBeSigned, type SignedOrder } from '../../../src/verify/orders.js';
-import type { ConfirmBy } from '../../../src/authority/model.js';
+import type { AuditPolicy, ConfirmBy } from '../../../src/authority/model.js';
 import type { SignedCommandSubmission } from '../../../src/node/node-api.js';
 import { NS_PER_S, taiNs } from '../../../src/time/types.js';
 import { bytesOf } from '../../../src/base/bytes.js';
@@ -111,6 +111,7 @@ export const signedBy = (signer: Administrator, statement: Uint8Array): SignedOr
 export function registrationOf(
   name: string,
   subscriber = 'subscriber',
+  policy: Partial<AuditPolicy> = {},
 ): { command: SignedCommandSubmission; device: string } {
   const nonce = sha256(bytesOf(`registration of ${name}`)).slice(0, 16);
   const act: Order = {
@@ -118,7 +119,7 @@ export function registrationOf(
     subscriber,
     identity: `taa://${CLUSTER}/client/${name}`,
     spki: clientKey(name),
-    policy: {},
+    policy,
     details: null,
   };
   return { command: orderCommand(act, nonce), device: deviceIdOf(nonce) };

@@ -10,6 +10,7 @@ import {
   type Note,
 } from '../../../../src/operator/doctor/finding.js';
 import { viewsOf } from '../../../../src/operator/doctor/findings.js';
+import { leaseSummary } from '../../../../src/operator/doctor/tsas.js';
 import { safeText } from '../../../../src/base/safe-text.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { stateMachine } from '../node/list.js';
@@ -24,6 +25,7 @@ function subjectsOf(statuses: readonly StatusAnswer[]): Readonly<Record<Area, st
     .map(({ node, diskFreeBytes }) => `${node} ${(Number(diskFreeBytes) / 2 ** 30).toFixed(1)} GiB`);
   const ages = (kind: string): string => backupAges(statuses, kind) ?? 'none reported';
   return {
+    tsas: (best && leaseSummary(best)) ?? '',
     cluster: 'leader, members, and whether one site may fail',
     links: 'TCP, large messages and UDP between all members',
     clocks: 'clocks and their time sources',

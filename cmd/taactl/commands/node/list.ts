@@ -1,5 +1,6 @@
 /** `taactl node list`: the members, their progress, and whether a change of members is under way. */
 
+import { untriedNodes } from '../../../../src/operator/doctor/tsas.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/GetStatusResponse.js';
 import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
@@ -151,9 +152,11 @@ export function survivalOf(view: GetStatusResponse__Output): string {
   const { criticalSites, leader } = view;
   if (!isLeader(view))
     return leader === '' ? `${UNKNOWN}: nobody leads` : `${UNKNOWN}: the leader did not answer`;
-  return criticalSites.length === 0
+  if (criticalSites.length > 0) return `no: the loss of ${criticalSites.join(' or ')} stops the service`;
+  const untried = untriedNodes(view);
+  return untried.length === 0
     ? 'yes, any'
-    : `no: the loss of ${criticalSites.join(' or ')} stops the service`;
+    : `yes, if the TSAs can reach ${untried.join(' and ')}, which is not checked`;
 }
 
 /** The version in force, and what prevents raising it. */

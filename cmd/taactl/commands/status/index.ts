@@ -9,6 +9,7 @@ import { warningLine } from '../../../../src/authority/expiry/texts.js';
 import { fetchExpiryWarnings } from '../../../../src/operator/renewal/list.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { backupAges } from '../../../../src/operator/backup-ages.js';
+import { leaseSummary } from '../../../../src/operator/doctor/tsas.js';
 import { command } from '../../cli/options.js';
 import { exitCodes } from '../../../../src/client/errors.js';
 import {
@@ -105,9 +106,11 @@ export function statusTable(
   answers: readonly StatusAnswer[],
 ): string {
   const best = bestView(answers);
+  const leases = best === undefined ? null : leaseSummary(best);
   const head = renderFields([
     ['cluster', `${document.cluster}${document.laboratory === true ? ' (laboratory: not UTC(NICT))' : ''}`],
     ['leader', document.leader ?? 'none: nothing can be committed'],
+    ...(leases === null ? [] : [['TSAs', leases] as const]),
     ...(best === undefined ? [] : preferenceOf(best)),
     ...waitingFields(document.waitingOrders ?? 0),
     ...backupFields(answers),

@@ -80,6 +80,7 @@ export type Verdict =
   | 'noMajority'
   | 'noTime'
   | 'interrupted'
+  | 'notServed'
   | 'fragile'
   | 'attention'
   | 'doubts'
@@ -101,6 +102,8 @@ export interface Overview {
   readonly limits: ClockLimits | null;
   /** Those with an interlock. */
   readonly devices: { readonly all: number; readonly issuing: number };
+  /** Of the devices that should have a lease. Null for a subscriber, and if the node does not say. */
+  readonly leases: { readonly expected: number; readonly leased: number } | null;
   readonly byToken: { readonly all: number; readonly passing: number };
   readonly records: number;
   /** The most serious first. */

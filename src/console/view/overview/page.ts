@@ -39,13 +39,14 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
   ownUnknown: 'quiet',
   fragile: 'warn',
   interrupted: 'warn',
+  notServed: 'bad',
   noTime: 'bad',
   noMajority: 'bad',
 };
 
 export function overviewView(shown: Overview, language: Language): Child {
   const say = messages[language];
-  const { verdict, members, links, devices, byToken, otherMatters } = shown;
+  const { verdict, members, links, devices, leases, byToken, otherMatters } = shown;
   const concerns = shown.concerns.filter(({ kind }) => kind !== 'note');
   const notes = shown.concerns.filter(({ kind }) => kind === 'note');
   const answering = members.filter(({ clock }) => clock !== null);
@@ -55,7 +56,9 @@ export function overviewView(shown: Overview, language: Language): Child {
     heading(say.title, [shown.now !== null && time(shown.now), shown.laboratory && [' · ', say.laboratory]]),
     h('div', { role: 'status' }, banner(verdictTones[verdict], say.verdicts[verdict])),
     figures([
-      { name: say.issuing, value: say.of(count(devices.issuing), count(devices.all)) },
+      leases === null
+        ? { name: say.issuing, value: say.of(count(devices.issuing), count(devices.all)) }
+        : { name: say.leased, value: say.of(count(leases.leased), count(leases.expected)) },
       ...(byToken.all === 0
         ? []
         : [{ name: say.byToken, value: say.of(count(byToken.passing), count(byToken.all)) }]),

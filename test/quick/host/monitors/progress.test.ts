@@ -3,7 +3,6 @@
 import test from 'ava';
 import { MonitoredCluster } from '../../../support/simulation/health/cluster.js';
 import type { Site } from '../../../support/simulation/health/site.js';
-import { freeze } from '../../../support/simulation/health/world.js';
 import { MS } from '../../../support/simulation/units.js';
 
 function threeSites() {
@@ -18,7 +17,7 @@ function threeSites() {
 test('an idle cluster finds a frozen volume without a record, and counts on the other two sites', (t) => {
   const { cluster, leader, one, other, sitesBut } = threeSites();
   const size = leader.node.core?.ledger.size;
-  freeze(one);
+  one.freeze();
   cluster.run(19);
   t.deepEqual(cluster.findings, []);
   cluster.run(7);
@@ -29,7 +28,7 @@ test('an idle cluster finds a frozen volume without a record, and counts on the 
 
 test('no node is ready while both followers are frozen, the leader stays, and no finding outlasts the fault', (t) => {
   const { cluster, leader, one, other } = threeSites();
-  for (const site of [one, other]) freeze(site);
+  for (const site of [one, other]) site.freeze();
   cluster.startTsas();
   cluster.run(23);
   t.deepEqual(
@@ -74,4 +73,19 @@ test('a member without its issuing key still keeps the majority, and one without
   one.brokenKeys.set('log', 'absent');
   cluster.run(12);
   t.deepEqual(leader.criticalSites, sitesBut(one));
+});
+
+test('no node is ready while the volumes of both followers thaw only for a moment every 12 s', (t) => {
+  const { cluster, leader, one, other } = threeSites();
+  cluster.startTsas();
+  for (const site of [one, other]) site.stutter(12_000 * MS, 5 * MS);
+  cluster.run(26);
+  for (let second = 0; second < 14; second += 1) {
+    cluster.run(1);
+    t.deepEqual(leader.unready, ['WORK_STALLED']);
+  }
+  t.is(cluster.leader, leader);
+  cluster.heal();
+  cluster.run(15);
+  t.deepEqual(cluster.findings, []);
 });

@@ -48,7 +48,7 @@ async function healthyNodes(t: ExecutionContext) {
 }
 
 const ofAllAreas = (rest: string, except: readonly string[] = []): string[] =>
-  ['cluster', 'links', 'clocks', 'signers', 'disks', 'backups', 'versions', 'expiry', 'service']
+  ['tsas', 'cluster', 'links', 'clocks', 'signers', 'disks', 'backups', 'versions', 'expiry', 'service']
     .filter((area) => !except.includes(area))
     .map((area) => `${area} ${rest}`);
 
@@ -117,6 +117,7 @@ const warning = (subject: string): Partial<StatusMessage> => ({
 test('every area of doctor has a fault that turns it, and no other, into a problem, and status shows it too', async (t) => {
   const { doctor, ask } = await healthyNodes(t);
   const faults: Readonly<Record<Area, readonly Partial<StatusMessage>[]>> = {
+    tsas: [warning('SERVICE_LOST')],
     cluster: [{ impairments: ['WORK_STALLED'] }, warning('member')],
     links: [warning('link')],
     clocks: [{ impairments: ['CLOCK_DISRUPTED'] }, warning('clock')],
@@ -134,6 +135,26 @@ test('every area of doctor has a fault that turns it, and no other, into a probl
       const [shown] = status.impairments ?? status.warnings ?? [];
       if (shown !== undefined) t.regex((await ask('status')).out, new RegExp(`^n2.* ${shown}$`, 'm'));
     }
+});
+
+test('doctor counts the leases, notes what single TSAs lack, and calls no site ok that no TSA has tried', async (t) => {
+  const { doctor, first } = await healthyNodes(t);
+  const status = first.backend.admin.status();
+  for (const [leased, reached, failed, code, expected] of [
+    [3, 3, 0, 0, /^tsas +ok +3 of 3 have a lease\n/m],
+    [2, 3, 0, 0, /^\[tsas\] cluster: note: 1 of 3 TSAs may not issue/m],
+    [3, 1, 2, 0, /^\[tsas\] n2: note: 2 of 3 connected TSAs cannot reach/m],
+    [3, 0, 1, 6, /^\[tsas\] n2: not checked: no TSA reports/m],
+    [3, 0, 0, 6, /^tsas +not checked/m],
+  ] as const) {
+    const service = { expected: 3, leased, connected: 3, reach: [{ node: 'n2', reached, failed }] };
+    first.backend.admin.status = () => ({ ...status, service });
+    const ran = await doctor({});
+    t.is(ran.code, code);
+    t.regex(ran.out, expected);
+  }
+  first.backend.admin.status = () => ({ ...status, service: null });
+  t.regex((await doctor({})).out, /^\[tsas\] n1: not checked: its program does not count/m);
 });
 
 test('every kind of entry of expiry can be ok and over, and one without a known end is not ok', async (t) => {

@@ -139,6 +139,8 @@ test('taactl status names a node with a damaged log as such, and says below what
     impairmentDetails: [found],
     warnings: [],
     backups: [],
+    service: null,
+    notes: [],
     nodes: [{ node: 'osaka' }, { node: 'nagoya' }],
   };
   const answers = [{ node: 'osaka', value: value as unknown as GetStatusResponse__Output }];
@@ -149,11 +151,22 @@ test('taactl status names a node with a damaged log as such, and says below what
 });
 
 test('without a leader, node list does not say whether a site may fail', (t) => {
-  const view = (role: string, leader: string, criticalSites: readonly string[] = []) =>
-    survivalOf({ role, leader, criticalSites } as unknown as GetStatusResponse__Output);
+  const view = (
+    role: string,
+    leader: string,
+    criticalSites: readonly string[] = [],
+    service: unknown = null,
+  ) => survivalOf({ role, leader, criticalSites, service } as unknown as GetStatusResponse__Output);
   t.is(view('RAFT_ROLE_CANDIDATE', ''), 'unknown: nobody leads');
   t.is(view('RAFT_ROLE_FOLLOWER', 'tokyo'), 'unknown: the leader did not answer');
   t.is(view('RAFT_ROLE_LEADER', 'tokyo'), 'yes, any');
+  t.is(
+    view('RAFT_ROLE_LEADER', 'tokyo', [], {
+      connected: 1,
+      reach: [{ node: 'osaka', reached: 0, failed: 0 }],
+    }),
+    'yes, if the TSAs can reach osaka, which is not checked',
+  );
   t.is(
     view('RAFT_ROLE_LEADER', 'tokyo', ['osaka', 'fukuoka']),
     'no: the loss of osaka or fukuoka stops the service',

@@ -2,7 +2,10 @@
 import { SUPPORTED_VERSION } from '../../../../src/authority/state.js';
 import { initialMembership } from '../../../../src/node/membership/initial.js';
 import { LAN_TIMING } from '../../../../src/raft/timing.js';
+import { NodeReach } from '../../../../src/sdk/core/node-reach.js';
+import { durNs } from '../../../../src/time/types.js';
 import { ed25519Spki } from '../../../../src/verify/log/checkpoint-policy.js';
+import type { SessionRequest } from '../../../../src/wire/messages.js';
 import { Invariants } from '../checks/invariants.js';
 import { Quorums } from '../checks/quorums.js';
 import { Host, Reference } from '../environment/clock.js';
@@ -21,11 +24,18 @@ import { Site } from './site.js';
 /** Longer than a command may take, so that a slow answer counts as service. */
 const PATIENCE = 10 * S;
 const REDIAL_AFTER = S;
+const INTERVAL = 3 * S;
+export const LEASE_S = 9;
+const POLICY = { interval: durNs(BigInt(INTERVAL)), lease: durNs(BigInt(LEASE_S * S)) };
 
 export class MonitoredCluster {
   readonly sites: Site[] = [];
   /** The network of the clocks' datagrams, which a firewall treats apart from the connections. */
   readonly udp: SimulatedNetwork;
+  /** The sites whose TSA its owner has switched off. */
+  readonly switchedOff = new Set<Site>();
+  /** When the TSA of each site last got a certificate. Unit: s. */
+  readonly certifiedAt = new Map<Site, number>();
   readonly #scheduler = new Scheduler();
   readonly #reference = new Reference(this.#scheduler);
   readonly #prng: Prng;
@@ -67,7 +77,8 @@ export class MonitoredCluster {
     this.run(1);
     for (const site of this.sites) site.startMonitors();
     this.run(3);
-    for (const { id, core } of nodes) core?.submitSigned(registrationOf(id).command, () => undefined);
+    for (const { id, core } of nodes)
+      core?.submitSigned(registrationOf(id, 'subscriber', POLICY).command, () => undefined);
     this.run(4);
     demand(this.findings.length === 0, 'SoundIsOk', () => this.findings.join());
   }
@@ -78,6 +89,11 @@ export class MonitoredCluster {
 
   get findings(): readonly string[] {
     return this.sites.flatMap(({ node, findings }) => findings.map((finding) => `${node.id} ${finding}`));
+  }
+
+  /** Unit: s. */
+  get now(): number {
+    return this.#scheduler.now / S;
   }
 
   run(seconds: number): void {
@@ -103,13 +119,15 @@ export class MonitoredCluster {
       new SimulatedTsa(
         this.#scheduler,
         this.#prng.fork(),
-        this.#diallerOf(site.node),
+        this.#diallerOf(site),
         {
           outcome: ({ receipt }) => {
-            if (receipt.length > 0) served();
+            if (receipt.length === 0) return;
+            served();
+            this.certifiedAt.set(site, this.now);
           },
         },
-        { name, cluster: CLUSTER, lies: 0, interval: 3 * S, patience: PATIENCE, sign },
+        { name, cluster: CLUSTER, lies: 0, interval: INTERVAL, patience: PATIENCE, sign },
         0n,
       ).start();
     }
@@ -117,14 +135,25 @@ export class MonitoredCluster {
 
   heal(): void {
     this.udp.heal();
+    this.switchedOff.clear();
     for (const site of this.sites) site.heal();
   }
 
-  #diallerOf(node: SimulatedNode): Dialler {
+  #diallerOf(site: Site): Dialler {
+    const { node } = site;
     const caller = {
       identity: `taa://${CLUSTER}/client/${node.id}`,
       spki: clientKey(node.id),
       address: 'simulated',
+    };
+    const isCutOff = (): boolean => site.isClientPortClosed || this.switchedOff.has(site);
+    const reach = new NodeReach();
+    /** Like the SDK, the TSA tries the other sites now and then, and tells its own node. */
+    const survey = (): SessionRequest => {
+      for (const { node, isClientPortClosed } of this.sites)
+        reach.tried(node.id, node.life.alive && !isClientPortClosed);
+      const nodes = this.sites.map(({ node }) => node.id);
+      return { kind: 'timeQuery', nonce: new Uint8Array(16), reach: reach.report(nodes) };
     };
     let dialledAt = 0;
     return {
@@ -132,11 +161,16 @@ export class MonitoredCluster {
       reference: () => this.#reference.now(),
       allowance: () => 0n,
       dial: (_, send, ended) => {
-        if (node.core === null || this.#scheduler.now - dialledAt < REDIAL_AFTER) return null;
+        if (node.core === null || isCutOff() || this.#scheduler.now - dialledAt < REDIAL_AFTER) return null;
         dialledAt = this.#scheduler.now;
         const peer = node.core.openSession(caller, send, () => this.#scheduler.after(0, ended));
         return {
-          receive: (message) => this.#scheduler.inLife(node.life, 0, () => peer.receive(message)),
+          receive: (message) =>
+            this.#scheduler.inLife(node.life, 0, () => {
+              if (isCutOff()) return;
+              if (message.kind === 'auditRequest') peer.receive(survey());
+              peer.receive(message);
+            }),
           closed: () => this.#scheduler.inLife(node.life, 0, () => peer.closed()),
         };
       },

@@ -1,14 +1,16 @@
 /** A simulated node with the health monitors that its host runs in production, and with faults that last until they are healed. */
 import { currentCriticalSites } from '../../../../src/host/backends/node-status.js';
 import { AlarmAges } from '../../../../src/host/metrics/alarm-ages.js';
+import { FindingBoard } from '../../../../src/host/findings/board.js';
 import { LinkMonitor } from '../../../../src/host/monitors/links.js';
 import { ProgressMonitor } from '../../../../src/host/monitors/progress.js';
 import { ReplicationMonitor } from '../../../../src/host/monitors/replication.js';
+import { ServiceMonitor, type ServiceFigures } from '../../../../src/host/monitors/service.js';
 import type { Environment, NodeSigner, SigningKey } from '../../../../src/node/environment.js';
 import type { PeerNetwork } from '../../../../src/node/peer-network.js';
 import { nodeId } from '../../../../src/raft/types.js';
 import type { Host } from '../environment/clock.js';
-import type { DiskFile } from '../environment/disk.js';
+import { diskFiles, type DiskFile } from '../environment/disk.js';
 import type { Prng } from '../prng.js';
 import { SimulatedNode, type NodeContext } from '../simulated-node.js';
 import { MS, S } from '../units.js';
@@ -19,22 +21,29 @@ const SMALL_BYTES = 600;
 export class Site {
   readonly node: SimulatedNode;
   readonly alarms: AlarmAges;
+  readonly board: FindingBoard;
   /** The peers that receive nothing from here, and those that receive only small messages. */
   readonly cutTowards = new Set<string>();
   readonly smallTowards = new Set<string>();
   readonly brokenKeys = new Map<SigningKey, 'absent' | 'silent' | 'wrong'>();
   readonly hungFiles = new Set<DiskFile | 'probe'>();
+  /** A firewall drops whatever TSAs send here. */
+  isClientPortClosed = false;
   readonly #hungWrites: (() => void)[] = [];
   readonly #context: NodeContext;
   readonly #peers: () => readonly Site[];
+  /** Changes when the stutter ends. */
+  #stutters = 0;
   #links!: LinkMonitor;
   #replication!: ReplicationMonitor;
   #progress!: ProgressMonitor;
+  #service!: ServiceMonitor;
 
   constructor(id: string, host: Host, prng: Prng, context: NodeContext, sites: readonly Site[]) {
     this.#context = context;
     this.#peers = () => sites.filter((site) => site !== this);
     this.alarms = new AlarmAges({ notify: ({ code, message }) => context.trace(id, `${code} ${message}`) });
+    this.board = new FindingBoard(this.alarms, () => context.scheduler.now / MS);
     this.node = new SimulatedNode(nodeId(id), host, prng, { ...context, wrap: (env) => this.#wrap(env) });
   }
 
@@ -52,7 +61,15 @@ export class Site {
 
   get criticalSites(): readonly string[] {
     const { core } = this.node;
-    return core === null ? [] : currentCriticalSites(core, this.#links.broken, this.#progress);
+    return core === null ? [] : currentCriticalSites(core, this.#links.broken, this.#progress, this.#service);
+  }
+
+  get service(): ServiceFigures {
+    return this.#service.figures;
+  }
+
+  get reportsLostService(): boolean {
+    return this.node.life.alive && this.board.standing('SERVICE_LOST').length > 0;
   }
 
   /** To be called once the node has started. */
@@ -80,18 +97,54 @@ export class Site {
       replication: this.#replication,
       links: this.#links,
     });
+    this.startServiceMonitor();
+  }
+
+  /** A second call stands for a restart, after which the monitor knows only what the board has kept. */
+  startServiceMonitor(): void {
+    const { core } = this.node;
+    if (core === null) throw new Error('the node does not run');
+    (this.#service as ServiceMonitor | undefined)?.close();
+    const [replication, links] = [this.#replication, this.#links];
+    this.#service = new ServiceMonitor({ core, findings: this.board, replication, links });
+  }
+
+  freeze(): void {
+    for (const file of [...diskFiles, 'probe'] as const) this.hungFiles.add(file);
+  }
+
+  /** The volume is frozen, but thaws for a moment at every multiple of `period`. Unit: ns. */
+  stutter(period: number, moment: number): void {
+    const { scheduler } = this.#context;
+    const stutter = (this.#stutters += 1);
+    const cycle = (): void => {
+      if (stutter !== this.#stutters) return;
+      this.freeze();
+      scheduler.after(period - (scheduler.now % period), () => {
+        if (stutter !== this.#stutters) return;
+        this.#thaw();
+        scheduler.after(moment, cycle);
+      });
+    };
+    cycle();
   }
 
   heal(): void {
     const { disk, host, clock } = this.node;
-    for (const faults of [this.cutTowards, this.smallTowards, this.brokenKeys, this.hungFiles])
-      faults.clear();
+    for (const faults of [this.cutTowards, this.smallTowards, this.brokenKeys]) faults.clear();
     disk.heal();
-    for (const write of this.#hungWrites.splice(0)) write();
+    this.#stutters += 1;
+    this.#thaw();
+    this.isClientPortClosed = false;
     host.reachable = true;
     if (!host.isBeyondSpecification) return;
     host.setRateError(null);
     clock?.assumptionBroke();
+  }
+
+  #thaw(): void {
+    this.hungFiles.clear();
+    for (const write of this.#hungWrites.splice(0)) write();
   }
 
   #reaches({ node }: Site): boolean {

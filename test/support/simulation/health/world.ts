@@ -1,15 +1,17 @@
 /**
- * Compares what nodes say of their health with what their TSAs experience, under lasting faults of disks, links, signers and clocks.
+ * Compares what nodes say of their health with what their TSAs experience, under lasting faults of disks, links, client ports,
+ * signers and clocks.
  *
- *  - ReadyServes: a node whose TSA has asked in vain for 30 s is not ready.
+ *  - ReadyServes: a node whose TSA has asked in vain for 30 s is not ready, unless a firewall hides that TSA from the node.
+ *  - OutageIsReported: 45 s after most TSAs have lost their leases together, the loss of service is a finding, or no leader is ready.
+ *  - NoFalseOutage: the loss of service is a finding only if that has really happened.
  *  - SiteMayFail: after 30 s of unchanged faults, a site that the leader does not call critical can be stopped, and the service goes on.
  *  - FindingsEnd: two minutes after healing, with the clocks released, no finding is left.
  */
-import { diskFiles } from '../environment/disk.js';
 import { Prng } from '../prng.js';
-import { MS } from '../units.js';
+import { MS, S } from '../units.js';
 import { demand } from '../violation.js';
-import { MonitoredCluster } from './cluster.js';
+import { LEASE_S, MonitoredCluster } from './cluster.js';
 import type { Site } from './site.js';
 
 interface Target {
@@ -20,12 +22,8 @@ interface Target {
   readonly prng: Prng;
 }
 
-export function freeze({ hungFiles }: Site): void {
-  for (const file of [...diskFiles, 'probe'] as const) hungFiles.add(file);
-}
-
 const faults = {
-  frozenVolume: ({ site }) => freeze(site),
+  frozenVolume: ({ site }) => site.freeze(),
   slowDisk: ({ site, prng }) => (site.node.disk.faults.stall = prng.pick([50, 200, 500, 2_000, 8_000]) * MS),
   cutLink: ({ site, peers }) => peers.forEach((peer) => site.cutTowards.add(peer)),
   smallMtu: ({ site, peers }) => peers.forEach((peer) => site.smallTowards.add(peer)),
@@ -43,13 +41,29 @@ const faults = {
 } satisfies Record<string, (target: Target) => unknown>;
 const faultKinds = Object.keys(faults) as (keyof typeof faults)[];
 
+/** Faults that have one cause at several sites, such as a firewall rule or a storage system. Each part of a node still works. */
+const sharedFaults = {
+  closedClientPorts: (sites) => sites.forEach((site) => (site.isClientPortClosed = true)),
+  stutteringVolumes: (sites, prng) => {
+    const [period, moment] = [prng.pick([4, 7, 12, 18]) * S, prng.pick([5, 30, 200]) * MS];
+    for (const site of sites) site.stutter(period, moment);
+  },
+} satisfies Record<string, (sites: readonly Site[], prng: Prng) => unknown>;
+const sharedFaultKinds = Object.keys(sharedFaults) as (keyof typeof sharedFaults)[];
+
 const IN_VAIN_S = 30;
+const REPORTED_AFTER_S = 45;
+/** A node looks at the leases every 5 s. */
+const CALLED_OFF_AFTER_S = 12;
 
 class HealthWorld {
   readonly cluster: MonitoredCluster;
   readonly story: string[] = [];
   /** The nodes that were rightly not ready. */
   readonly unserving = new Set<Site>();
+
+  /** When a node could last have been right about a loss of service. Unit: s. */
+  #lostAt = -Infinity;
 
   /** Runs until the faults have not changed for 30 s. */
   constructor(seed: number, trace?: (line: string) => void) {
@@ -58,8 +72,12 @@ class HealthWorld {
     this.cluster = cluster;
     if (prng.chance(0.7)) cluster.startTsas();
     else this.story.push('idle');
+    // A generator of its own, so that the other worlds stay the same.
+    const shared = new Prng(seed ^ 0x5a4e);
+    const hasSharedFault = shared.chance(0.4);
+    if (hasSharedFault) this.#addSharedFault(shared);
     let kind = prng.pick(faultKinds);
-    for (let left = prng.between(1, 4); left > 0; left -= 1) {
+    for (let left = hasSharedFault ? shared.between(0, 1) : prng.between(1, 4); left > 0; left -= 1) {
       this.run(prng.between(0, 3));
       const site = prng.pick(cluster.sites);
       const others = cluster.sites.filter((other) => other !== site).map(({ node }) => node.id);
@@ -76,7 +94,9 @@ class HealthWorld {
     const { cluster } = this;
     for (let step = 0; step < 4 * seconds && !isDone(); step += 1) {
       cluster.run(0.25);
-      for (const site of cluster.sites.filter((each) => cluster.secondsInVain(each) >= IN_VAIN_S)) {
+      this.#checkOutage();
+      for (const site of cluster.sites) {
+        if (cluster.secondsInVain(site) < IN_VAIN_S || site.isClientPortClosed) continue;
         this.#demand(
           site.unready.length > 0,
           'ReadyServes',
@@ -110,18 +130,53 @@ class HealthWorld {
     this.#demand(isWell(), 'FindingsEnd', cluster.findings.join() || 'a TSA is not served');
   }
 
+  #addSharedFault(prng: Prng): void {
+    const { sites } = this.cluster;
+    this.run(5);
+    const kind = prng.pick(sharedFaultKinds);
+    const spared = prng.chance(0.7) ? prng.pick(sites) : null;
+    const affected = sites.filter((site) => site !== spared);
+    sharedFaults[kind](affected, prng);
+    this.story.push(`${kind} at ${affected.map(({ node }) => `${node.id} (${node.role})`).join(' and ')}`);
+  }
+
+  #checkOutage(): void {
+    const { sites, certifiedAt, now, leader } = this.cluster;
+    const certified = [...certifiedAt.values()];
+    const lapsedFor = (seconds: number): number[] => certified.filter((at) => now - at > LEASE_S + seconds);
+    // A lease counts from the measurement, which may be seconds before the TSA has its certificate.
+    if (2 * lapsedFor(-5).length > certified.length) this.#lostAt = now;
+    const reporting = sites.filter((site) => site.reportsLostService);
+    this.#demand(
+      now - this.#lostAt <= CALLED_OFF_AFTER_S || reporting.every(({ unready }) => unready.length > 0),
+      'NoFalseOutage',
+      'the service is reported as lost, but most TSAs are served',
+    );
+    const lapsed = lapsedFor(REPORTED_AFTER_S);
+    const isTogether = Math.max(...lapsed) - Math.min(...lapsed) < LEASE_S / 2;
+    if (2 * lapsed.length <= certified.length || !isTogether) return;
+    this.#demand(
+      reporting.length > 0 || leader === undefined || leader.unready.length > 0,
+      'OutageIsReported',
+      'most TSAs have no lease, and no node says so',
+    );
+  }
+
   #demand(holds: boolean, rule: string, problem: string): void {
     demand(holds, rule, () => `${problem}, after ${this.story.join(', ')}`);
   }
 }
 
-/** @returns how often the first two rules were put to the test @throws Violation */
+/** @returns how often ReadyServes and SiteMayFail were put to the test @throws Violation */
 export function runHealthWorld(
   seed: number,
   trace?: (line: string) => void,
 ): { unserving: number; stopped: number } {
   const world = new HealthWorld(seed, trace);
-  const critical = world.cluster.leader?.criticalSites;
+  const { leader, sites } = world.cluster;
+  // Without a connected TSA the leader says that the way to the sites is not checked, which promises nothing.
+  const isUnchecked = sites.some((site) => site.isClientPortClosed) && leader?.service.connected === 0;
+  const critical = isUnchecked ? undefined : leader?.criticalSites;
   const spare = [0, 1, 2].filter((at) => critical?.includes(`site${at + 1}`) === false);
   world.cluster.startTsas();
   world.run(IN_VAIN_S + 2);

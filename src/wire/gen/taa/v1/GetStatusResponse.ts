@@ -8,6 +8,7 @@ import type { BrokenLink as _taa_v1_BrokenLink, BrokenLink__Output as _taa_v1_Br
 import type { BackupStatus as _taa_v1_BackupStatus, BackupStatus__Output as _taa_v1_BackupStatus__Output } from '../../taa/v1/BackupStatus.js';
 import type { AlarmStatus as _taa_v1_AlarmStatus, AlarmStatus__Output as _taa_v1_AlarmStatus__Output } from '../../taa/v1/AlarmStatus.js';
 import type { NodeNote as _taa_v1_NodeNote, NodeNote__Output as _taa_v1_NodeNote__Output } from '../../taa/v1/NodeNote.js';
+import type { ServiceStatus as _taa_v1_ServiceStatus, ServiceStatus__Output as _taa_v1_ServiceStatus__Output } from '../../taa/v1/ServiceStatus.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetStatusResponse {
@@ -173,6 +174,10 @@ export interface GetStatusResponse {
    * Advice about states that are deliberate or pass by themselves. Empty before release 0.6.0.
    */
   'notes'?: (_taa_v1_NodeNote)[];
+  /**
+   * The service as TSAs see it. Only the leader surely knows the newest leases. Absent before release 0.6.0.
+   */
+  'service'?: (_taa_v1_ServiceStatus | null);
 }
 
 export interface GetStatusResponse__Output {
@@ -338,4 +343,8 @@ export interface GetStatusResponse__Output {
    * Advice about states that are deliberate or pass by themselves. Empty before release 0.6.0.
    */
   'notes': (_taa_v1_NodeNote__Output)[];
+  /**
+   * The service as TSAs see it. Only the leader surely knows the newest leases. Absent before release 0.6.0.
+   */
+  'service': (_taa_v1_ServiceStatus__Output | null);
 }

@@ -1,5 +1,6 @@
 // Original file: proto/taa/v1/time.proto
 
+import type { ReachReport as _taa_v1_ReachReport, ReachReport__Output as _taa_v1_ReachReport__Output } from '../../taa/v1/ReachReport.js';
 
 /**
  * Answered by `time` in SessionResponse with the same nonce.
@@ -9,6 +10,10 @@ export interface TimeQuery {
    * Chosen by the client, 8–32 bytes; returned unchanged.
    */
   'nonce'?: (Buffer | Uint8Array | string);
+  /**
+   * Optional. It stands until the session ends or another query brings a new one.
+   */
+  'reach'?: (_taa_v1_ReachReport | null);
 }
 
 /**
@@ -19,4 +24,8 @@ export interface TimeQuery__Output {
    * Chosen by the client, 8–32 bytes; returned unchanged.
    */
   'nonce': (Buffer);
+  /**
+   * Optional. It stands until the session ends or another query brings a new one.
+   */
+  'reach': (_taa_v1_ReachReport__Output | null);
 }
