@@ -185,3 +185,27 @@ export function runHealthWorld(
   for (const at of spare) new HealthWorld(seed, trace).stop(at);
   return { unserving: world.unserving.size, stopped: spare.length };
 }
+
+/**
+ * A sound cluster whose TSAs are switched off and on, one at a time.
+ * @returns for how many seconds a TSA was without a lease @throws Violation
+ */
+export function runChurnWorld(seed: number): number {
+  const prng = new Prng(seed ^ 0xc4a2);
+  const cluster = new MonitoredCluster(seed);
+  const { sites, switchedOff } = cluster;
+  let withoutLease = 0;
+  cluster.startTsas();
+  cluster.run(4);
+  for (let change = 0; change < 5; change += 1) {
+    const site = prng.pick(sites);
+    if (!switchedOff.delete(site)) switchedOff.add(site);
+    // TSAs that leave within one lease have lost it together.
+    for (let left = prng.between(LEASE_S + 5, 60); left > 0; left -= 1) {
+      cluster.run(1);
+      demand(cluster.findings.length === 0, 'SoundIsOk', () => cluster.findings.join());
+      if (sites.some((each) => cluster.secondsInVain(each) > LEASE_S)) withoutLease += 1;
+    }
+  }
+  return withoutLease;
+}
