@@ -15,7 +15,9 @@ import { signAndSubmit } from '../../src/operator/submit-order.js';
 import { entryKindNames, entryKinds, stagesOf } from '../../src/register/kinds.js';
 import { encodeTexts } from '../../src/register/texts.js';
 
-const papers = entryKindNames.filter((kind) => kind !== 'taa-policy' && stagesOf(kind).length === 1);
+const papers = entryKindNames.filter(
+  (kind) => kind !== 'taa-policy' && entryKinds[kind].since === undefined && stagesOf(kind).length === 1,
+);
 
 /** @param bytes of the document of each entry */
 export async function fillRegister(cluster: LabCluster, count: number, bytes: number): Promise<void> {

@@ -33,7 +33,10 @@ const policyKeys = {
     '0 to 3,653 days',
   ],
   'audit.voidAfter': ['A passed measurement that has no certificate after this time is voided.', LENGTH],
-  taaAlarm: ['A node whose bound on TAA − UTC(NICT) exceeds this value is in `holdover`: it goes on working, and raises an alert.', '1 ns to `taaStop`'],
+  taaAlarm: [
+    'A node whose bound on TAA − UTC(NICT) exceeds this value is in `holdover`: it goes on working, and raises an alert.',
+    '1 ns to `taaStop`',
+  ],
   taaStop: [
     'A node whose bound on TAA − UTC(NICT) exceeds this value serves no time and measures nothing, and subscribers are told. `taactl` warns above a quarter of `audit.limit`.',
     '`taaAlarm` to 3,653 days',

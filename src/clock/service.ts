@@ -44,8 +44,7 @@ interface NamedSource {
   /** Unique name, for records. */
   readonly name: string;
   /**
-   * The organisation that runs the source. Monitors of three operators are needed to confirm an anomaly of the reference. Default: the
-   * source's name.
+   * The organisation that runs the source. Monitors of two named operators can stop the clock; without names it takes three.
    */
   readonly operator?: string;
 }
@@ -110,6 +109,8 @@ export interface ClockOptions {
   readonly hasRunBefore?: boolean;
   /** UDP addresses at which this node and its peers compare clocks. Left out for a single clock. */
   readonly peering?: WorkerPeers;
+  /** Command interface of the chronyd that disciplines the host. At a first start, the clock trusts no rate until it has settled. */
+  readonly hostChronyd?: { readonly address: string; readonly port: number } | null;
   /** VMClock device, which reports disruptions of a virtual machine. Default: /dev/vmclock0, if it exists. */
   readonly vmClockPath?: string;
   /** File with the name of the kernel's clocksource. Default: that of Linux. */
@@ -127,7 +128,7 @@ export interface ClockService {
   status(): Promise<ClockStatus>;
   /**
    * Carries out an operator's release, which the caller has recorded first. It clears the latches (quarantine, dispute, absurd
-   * rate), a high-water mark that a forward jump has moved into the future, or a leap contradiction. `number` grows with every
+   * rate, DENY), a high-water mark that a forward jump has moved into the future, or a leap contradiction. `number` grows with every
    * release of this node; one that is not larger than the last has been carried out already and does nothing.
    */
   release(what: ReleaseWhat, number: number): void;
@@ -261,6 +262,7 @@ function startMessage(options: ClockOptions, shared: SharedArrayBuffer, loaded: 
     memory: loaded.memory,
     seed: randomBytes(4).readUInt32BE(),
     peering: options.peering ?? null,
+    hostChronyd: options.hostChronyd ?? null,
     probed: { vmClock: options.vmClockPath, clocksource: options.clocksourcePath },
   };
 }

@@ -39,6 +39,7 @@ export interface WorkerStart {
   readonly memory: ClockMemory;
   readonly seed: number;
   readonly peering: WorkerPeers | null;
+  readonly hostChronyd: Omit<ChronydTransport, 'kind'> | null;
   readonly probed: ProbedPaths;
 }
 

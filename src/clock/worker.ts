@@ -9,6 +9,7 @@ import { Discipline } from './core/discipline.js';
 import type { ClockEffect, ClockInput, WithoutInputTime } from './core/inputs.js';
 import type { PeersConfig } from './core/peers.js';
 import { ChronydLink } from './chronyd/link.js';
+import { queryChronyd } from './chronyd/query.js';
 import { hostProbes, type HostProbes } from './host-probes.js';
 import { readMono, readWall } from './monotonic.js';
 import { NtsLink } from './nts/link.js';
@@ -25,6 +26,8 @@ const PROBE_EVERY_NS = 1_000_000_000n;
 const DELAY_RESOLUTION_MS = 100;
 /** If two ticks are further apart than this, the process or the machine was paused. */
 const PAUSED_NS = 500_000_000n;
+/** How often the host's chronyd is asked during a first start, and how long it may take to answer. */
+const CHRONYD_EVERY_MS = 1000;
 
 function linkTo({ name, transport, profile }: WorkerSource, host: LinkHost): SourceLink {
   switch (transport.kind) {
@@ -45,6 +48,7 @@ class ClockWorker {
   readonly #timers = new Set<NodeJS.Timeout>();
   readonly #probes: HostProbes;
   readonly #peering: WorkerPeers | null;
+  readonly #hostChronyd: WorkerStart['hostChronyd'];
   #peers: PeerSocket | null = null;
   #probedMono = readMono();
   #tickedMono = readMono();
@@ -62,11 +66,16 @@ class ClockWorker {
       establish: (source) => send({ kind: 'establish', source }),
     };
     this.#links = new Map(start.sources.map((source) => [source.name, linkTo(source, host)]));
-    const { peering } = start;
+    const { peering, hostChronyd } = start;
+    this.#hostChronyd = hostChronyd;
     this.#peering = peering;
     this.#probes = hostProbes(start.probed);
     this.#discipline = new Discipline(
-      peering === null ? start : { ...start, peers: peersOf(peering) },
+      {
+        ...start,
+        hasChronyd: hostChronyd !== null,
+        ...(peering === null ? {} : { peers: peersOf(peering) }),
+      },
       start.memory,
       { mono: readMono(), wallNs: readWall() },
     );
@@ -92,6 +101,15 @@ class ClockWorker {
     if (this.#peering !== null) this.#peers = this.#openPeers(this.#peering);
     for (const link of this.#links.values()) link.start();
     this.#tick();
+    void this.#watchChronyd();
+  }
+
+  async #watchChronyd(): Promise<void> {
+    if (this.#hostChronyd === null || !this.#discipline.awaitsChronyd) return;
+    const { address, port } = this.#hostChronyd;
+    const view = await queryChronyd(address, port, CHRONYD_EVERY_MS).view.catch(() => null);
+    this.#handle({ kind: 'hostView', view: view && { ...view, wallNs: readWall() } });
+    this.#later(CHRONYD_EVERY_MS, () => void this.#watchChronyd());
   }
 
   receive(message: ToWorker): void {

@@ -74,6 +74,7 @@ async function startNodeClock(
   limits: BoundLimits,
 ): Promise<ClockService> {
   await makeDirectory(store.directory.clock);
+  const chronyd = config.clock.hostClock?.chronyd;
   return startClock({
     sources: config.clock.sources,
     profile: config.clock.profile,
@@ -83,6 +84,7 @@ async function startNodeClock(
     leap: { list, entries: [] },
     memoryPath: join(store.directory.clock, 'memory'),
     hasRunBefore: await hasRunBefore(store),
+    hostChronyd: chronyd === undefined ? null : { address: chronyd.host, port: chronyd.port },
     peering: {
       listen: config.listen.peerClock,
       peers: config.peers.map(({ node, clock }) => ({ name: node, votes: true, ...clock })),

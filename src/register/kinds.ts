@@ -6,6 +6,7 @@
  * machine version; everything else may change at any time.
  */
 
+import { firstVersionWith } from '../verify/features.js';
 import type { Readers } from './entry.js';
 
 /**
@@ -38,6 +39,8 @@ export interface EntryKindInfo {
   readonly needed: boolean;
   /** Rows of the accreditation criteria; H: the obligation in a heading. */
   readonly rows: readonly string[];
+  /** The state machine version that introduced the kind; absent if it came with the register. */
+  readonly since?: number;
 }
 
 const YEAR = 366;
@@ -169,6 +172,13 @@ const kinds = {
     ['S1', 'S2'],
     { each: 'site' },
   ),
+  // It names no row, because only a site whose reference is not a public server of NICT needs one. The check of the reference asks for it.
+  'line-contract': documentKind('Contract for a line to NICT', 'NICT との専用線の契約書', [], {
+    each: 'site',
+    days: null,
+    needed: false,
+    since: firstVersionWith.lineContracts,
+  }),
 
   // ---- readings of each site, imported every month
   'environment-readings': documentKind('Temperature and humidity readings', '温湿度の記録', ['F6'], {
@@ -239,6 +249,9 @@ const kinds = {
 export type EntryKind = keyof typeof kinds;
 export const entryKinds: Readonly<Record<EntryKind, EntryKindInfo>> = kinds;
 export const entryKindNames = Object.keys(kinds) as readonly EntryKind[];
+
+/** The state machine version that an order about such an entry needs. */
+export const versionOfKind = (kind: EntryKind): number => entryKinds[kind].since ?? 0;
 
 export const stagesOf = (kind: EntryKind): readonly string[] => Object.keys(entryKinds[kind].stages);
 

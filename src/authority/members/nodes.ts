@@ -1,6 +1,7 @@
 /** Applies the commands in which nodes report on themselves and their clocks. */
 
 import { sha256 } from '../../base/crypto.js';
+import { hasFeature } from '../../verify/features.js';
 import { personNamed } from '../../verify/members/people.js';
 import { voidForClock, voidForRun } from '../audits/apply.js';
 import { updateDoubts } from '../doubts.js';
@@ -51,14 +52,17 @@ export function clockTransition(context: ApplyContext, command: Of<'clockTransit
 
 /**
  * Records TAA − source, which is TAA − UTC(NICT) if the source is a reference. `level` says which limit of the policy
- * is exceeded: by the uncertainty of the clock if that is stated, otherwise by the largest difference that this
- * comparison allows.
+ * is exceeded. For a reference, that is by the uncertainty of the clock if that is stated, otherwise by the largest
+ * difference that this comparison allows. For a monitor, it is by the difference that is proved: a long path says
+ * nothing against the clock.
  */
 export function clockComparison(context: ApplyContext, command: Of<'clockComparison'>): CommandOutcome {
   const { taaAlarm, taaStop } = context.state.policy;
   const { offset, uncertainty, role, halfWidth } = command;
-  const compared = (offset < 0n ? 0n - offset : offset) + uncertainty;
-  const size = role === 'reference' ? (halfWidth ?? compared) : compared;
+  const distance = offset < 0n ? 0n - offset : offset;
+  const [proved, possible] = [distance - uncertainty, distance + uncertainty];
+  const ofMonitor = hasFeature(context.state.version, 'provedLevels') ? proved : possible;
+  const size = role === 'reference' ? (halfWidth ?? possible) : ofMonitor;
   const level = size > taaStop ? 'stop' : size > taaAlarm ? 'alarm' : 'ok';
   return accept(context.record('clockComparison', { ...command, kind: undefined, level }));
 }

@@ -1,6 +1,6 @@
 import { oneOf, orderFormat, orNull, text, uint, type Field } from '../../verify/order-fields.js';
 import { readFields, writeFields, type EntryFields } from '../../register/entry.js';
-import { entryKindNames, entryKinds, firstStage, stagesOf } from '../../register/kinds.js';
+import { entryKindNames, entryKinds, firstStage, stagesOf, versionOfKind } from '../../register/kinds.js';
 import { checkAudienceKept, notifyEntryChange } from '../subscribers/entry-notices.js';
 import { accept, refuse } from '../refusals.js';
 import {
@@ -29,6 +29,7 @@ export const changeEntry = orderKind(
   }),
   {
     since: 6,
+    requiredVersion: ({ kind }) => versionOfKind(kind),
     notes: { after: 'leaf of the last step that the signer saw', stage: '`null`: as it was' },
     roles: ['admin', 'operator', 'security-officer'],
     approval: 'routine',

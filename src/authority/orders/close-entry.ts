@@ -1,6 +1,6 @@
 import { oneOf, orderFormat, reason, uint } from '../../verify/order-fields.js';
 import { outcomes } from '../../register/entry.js';
-import { entryKindNames, entryKinds } from '../../register/kinds.js';
+import { entryKindNames, entryKinds, versionOfKind } from '../../register/kinds.js';
 import { notifyEntryChange } from '../subscribers/entry-notices.js';
 import { accept } from '../refusals.js';
 import { findOpenEntry } from '../entries/register.js';
@@ -18,6 +18,7 @@ export const closeEntry = orderKind(
   }),
   {
     since: 6,
+    requiredVersion: ({ kind }) => versionOfKind(kind),
     notes: { outcome: '`done`, `replaced`, `mistaken`' },
     roles: ['admin', 'operator', 'security-officer'],
     approval: 'routine',

@@ -1,6 +1,6 @@
 import { orderFormat, type Field } from '../../verify/order-fields.js';
 import { readFields, writeFields } from '../../register/entry.js';
-import { entryKindNames, entryKinds, firstStage, strictest } from '../../register/kinds.js';
+import { entryKindNames, entryKinds, firstStage, strictest, versionOfKind } from '../../register/kinds.js';
 import { notifyEntryChange } from '../subscribers/entry-notices.js';
 import { accept, refuse } from '../refusals.js';
 import { addEntry, documentsOf, checkNewEntries, type NewEntry } from '../entries/register.js';
@@ -26,6 +26,7 @@ const newEntries: Field<readonly NewEntry[]> = {
 /** Opens entries of the register. They get the next numbers, beginning with `first` of the record. */
 export const openEntry = orderKind(orderFormat('openEntry', { entries: newEntries }), {
   since: 6,
+  requiredVersion: ({ entries }) => Math.max(0, ...entries.map(({ kind }) => versionOfKind(kind))),
   notes: { entries: '1 to 100 of `{kind, …}`, see [Register](formats.md#register)' },
   roles: ['admin', 'operator', 'security-officer'],
   approval: 'routine',

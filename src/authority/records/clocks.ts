@@ -54,7 +54,10 @@ export const clockRecords = {
     state: clockState,
     sample: uint('The number of the sample.'),
     halfWidth: optional(int64('The bound on the error of the served time, in ns, if the time was known.')),
-    level: oneOf(['ok', 'alarm', 'stop'], 'Whether `taaAlarm` or `taaStop` of the policy was exceeded.'),
+    level: oneOf(
+      ['ok', 'alarm', 'stop'],
+      'Whether `taaAlarm` or `taaStop` of the policy was exceeded. From version 10, a monitor’s level follows the difference that is proved: |`offset`| − `uncertainty`.',
+    ),
   }),
   clockTransition: operation(5, 'A node’s clock changed its state.', {
     from: oneOf(clockStates, 'The previous state.'),

@@ -39,6 +39,8 @@ export interface HostClockFinding {
   readonly code: HostClockCode;
   /** What is wrong and what to do. */
   readonly detail: string;
+  /** chronyd looks like this after each of its starts, too. */
+  readonly maySettle?: boolean;
 }
 
 const WINDOW_MS = 1000;
@@ -55,8 +57,8 @@ const freeRunningMessage = (view: HostView, why: string): string =>
 
 const failureMessages: Readonly<Record<HostSyncTest, (view: HostView) => string>> = {
   hostSynchronised: () =>
-    'chronyd runs, but has no source that it trusts. With deploy/chrony.conf that takes 70 minutes after its start; ' +
-    'on a host that was never disciplined stop taad until "chronyc waitsync 0 0 1" returns. ' +
+    'chronyd runs, but has no source that it trusts. With deploy/chrony.conf that takes 70 minutes after its start, ' +
+    'and taad need not wait for it. ' +
     'If it lasts, see "chronyc sources" and correct its configuration',
   hostFollowsSource: () =>
     'chronyd calls itself synchronised, but follows only the clock of this host, which nothing disciplines: "local" in its ' +
@@ -125,9 +127,9 @@ function trackingFinding(
   const host: HostView = { ...view, wallNs: readWall() };
   const syncResults = checkHostSync(host);
   const failed = hostSyncTests.find((name) => !syncResults[name]);
-  return failed === undefined
-    ? null
-    : { code: 'hostClockUnsynchronised', detail: failureMessages[failed](host) };
+  if (failed === undefined) return null;
+  const detail = failureMessages[failed](host);
+  return { code: 'hostClockUnsynchronised', detail, maySettle: failed === 'hostSynchronised' };
 }
 
 async function queryWithRetries({ address, port }: HostClockOptions): Promise<ChronydView | Error> {

@@ -42,9 +42,9 @@ export function isLow(budget: Budget, profile: ClockProfile): boolean {
   return budget.milliTokens < BigInt(profile.budgetStartShare) * ONE;
 }
 
-/** Whether one more request leaves the share reserved for a start untouched. */
-export function hasToSpare(budget: Budget, profile: ClockProfile): boolean {
-  return budget.milliTokens >= BigInt(profile.budgetStartShare + 1) * ONE;
+/** Whether one more request leaves the share reserved for a start untouched, and `kept` requests beside it. */
+export function hasToSpare(budget: Budget, profile: ClockProfile, kept = 0): boolean {
+  return budget.milliTokens >= BigInt(profile.budgetStartShare + 1 + kept) * ONE;
 }
 
 /** Time until the budget allows `questions` requests, nanoseconds of wall clock. */
@@ -66,6 +66,8 @@ export interface BackOff {
   readonly pollFactor: number;
   /** For each excluded address, the wall-clock instant from which it may be polled again. */
   readonly notBefore: Readonly<Record<string, bigint>>;
+  /** Those of the excluded addresses that refused service. The others gave a wrong time. */
+  readonly denied?: readonly string[];
 }
 
 export const noBackOff: BackOff = { pollFactor: 1, notBefore: {} };
@@ -95,8 +97,10 @@ export function afterKiss(
       return limitBackOff({ ...backOff, pollFactor: backOff.pollFactor * 2 }, profile);
     }
     case 'DENY':
-    case 'RSTR':
-      return excludeAddress(backOff, address, wallNs);
+    case 'RSTR': {
+      const excluded = excludeAddress(backOff, address, wallNs);
+      return { ...excluded, denied: [...(excluded.denied ?? []), address] };
+    }
     default:
       return backOff;
   }
@@ -104,7 +108,17 @@ export function afterKiss(
 
 /** Excludes an address from polling for a day. */
 export function excludeAddress(backOff: BackOff, address: string, wallNs: bigint): BackOff {
-  return { ...backOff, notBefore: { ...backOff.notBefore, [address]: wallNs + tuning.denyBackOffNs } };
+  return {
+    pollFactor: backOff.pollFactor,
+    notBefore: { ...backOff.notBefore, [address]: wallNs + tuning.denyBackOffNs },
+    denied: (backOff.denied ?? []).filter((other) => other !== address),
+  };
+}
+
+/** Lets the addresses that refused service be asked again. A server that gave a wrong time stays excluded. */
+export function withoutDenials({ pollFactor, notBefore, denied = [] }: BackOff): BackOff {
+  const others = Object.entries(notBefore).filter(([address]) => !denied.includes(address));
+  return { pollFactor, notBefore: Object.fromEntries(others) };
 }
 
 /**

@@ -13,6 +13,7 @@ import { taiMinusUtcAt, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs, type MonoNs } from '../../time/types.js';
 import { ResponseHandler } from './sources/response-handler.js';
 import { LEASE_NS } from './high-water.js';
+import type { HostView } from './host-clock/host-sync.js';
 import type { ClockEffect, ClockInput, ClockReleaseOrder, DisciplineConfig, InputTime } from './inputs.js';
 import { LeapTracker, type PossibleLeap } from './leap/leap-tracker.js';
 import { mergeEarlierEntries, type LeapKnowledge } from './leap/leap-policy.js';
@@ -48,6 +49,14 @@ export interface DisciplineStatus {
   readonly delayOfRestartNs: bigint | null;
   /** Sum of the absolute slews and steps of the served time within the last 24 hours, nanoseconds. */
   readonly correctionsNs: bigint;
+  /** For how long the clock has been in holdover, nanoseconds; null in any other state. */
+  readonly holdoverAgeNs: bigint | null;
+  /** Monotonic instant up to which time is served if no further sample comes; null while no time is served. */
+  readonly servesUntilMono: MonoNs | null;
+  /** Names of the authenticated monitors that keep contradicting the reference. */
+  readonly contradictingMonitors: readonly string[];
+  /** Why the clock serves no time although it needs no release and may have samples; null if there is no such reason. */
+  readonly waitsFor: 'chronyd' | 'narrowerBound' | null;
 }
 
 export class Discipline {
@@ -117,6 +126,9 @@ export class Discipline {
       case 'hostReport':
         this.#responses.onHostReport(input.source, input.address, input.report);
         return;
+      case 'hostView':
+        this.#onHostView(input.view);
+        return;
       case 'answer':
         this.#responses.onResponse(input.source, input.address, input.exchange);
         return;
@@ -165,6 +177,22 @@ export class Discipline {
         this.#onReleasesOnRecord(input.releases);
         return;
     }
+  }
+
+  /** Whether the clock needs further `hostView` inputs. */
+  get awaitsChronyd(): boolean {
+    return this.#time.firstStart.isWaiting;
+  }
+
+  #onHostView(view: HostView | null): void {
+    const { firstStart, now, tracker, isServing, out } = this.#time;
+    if (!firstStart.isWaiting) return;
+    firstStart.onView(view, now.mono);
+    if (!this.awaitsChronyd) out.requestPersist();
+    if (view === null || !firstStart.isRateUnbounded || tracker.bound === null) return;
+    const detail = `chronyd corrects the oscillator by ${view.tracking.frequencyPpm.toFixed(1)} ppm, and has not settled yet`;
+    if (isServing) this.#time.disrupt('oscillatorDoubted', detail);
+    else this.#time.step({ kind: 'moved' }, detail);
   }
 
   /** Measurements of peers and sources from before a new epoch cannot be compared with later ones. */
@@ -233,7 +261,18 @@ export class Discipline {
       toSynchronisationNs: this.#poller.timeToSynchronisation(),
       delayOfRestartNs: this.#poller.delayOfRestart(),
       correctionsNs: this.#time.corrections(),
+      holdoverAgeNs: this.#time.holdoverAgeNs,
+      servesUntilMono: this.#time.servesUntil(),
+      contradictingMonitors: this.#responses.contradictingMonitors,
+      waitsFor: this.#waitsFor(),
     };
+  }
+
+  #waitsFor(): DisciplineStatus['waitsFor'] {
+    const { firstStart, machine, tracker, limits } = this.#time;
+    if (firstStart.isRateUnbounded) return 'chronyd';
+    const hasSamples = machine.state === 'acquiring' && tracker.samples >= limits.samplesNeeded;
+    return hasSamples && !this.#time.canServeFor(0n) ? 'narrowerBound' : null;
   }
 
   get rate(): Tracker['rate'] {
@@ -346,6 +385,7 @@ export class Discipline {
     switch (what) {
       case 'latch':
         this.#responses.released();
+        this.#sources.forgetDenials();
         this.#time.step({ kind: 'released', inDoubt: this.#time.inDoubt }, 'released by an operator');
         break;
       case 'highWater':

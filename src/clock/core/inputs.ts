@@ -3,6 +3,7 @@
 import type { MonoNs } from '../../time/types.js';
 import type { ClockEvent, SourceFaultCode } from './events.js';
 import type { HostReport } from './host-clock/host-report.js';
+import type { HostView } from './host-clock/host-sync.js';
 import type { PeerExchange } from './peer-relation.js';
 import type { PeersConfig } from './peers.js';
 import type { LeapKnowledge } from './leap/leap-policy.js';
@@ -22,6 +23,8 @@ export interface DisciplineConfig {
   readonly seed: number;
   /** The other nodes of the cluster; left out where there are none. */
   readonly peers?: PeersConfig;
+  /** Whether `hostView` inputs come for as long as the clock waits for the host's chronyd. */
+  readonly hasChronyd?: boolean;
 }
 
 /** The time at which an input happened. */
@@ -57,6 +60,8 @@ export type ClockInput = InputTime &
         readonly address: string;
         readonly report: HostReport;
       }
+    /** What the chronyd that disciplines the host says during a first start; null if it does not answer. */
+    | { readonly kind: 'hostView'; readonly view: HostView | null }
     /** A source cannot be polled. The fault ends when the source has addresses again. */
     | {
         readonly kind: 'trouble';

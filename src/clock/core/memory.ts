@@ -41,6 +41,8 @@ export interface ClockMemory {
   readonly sources: Readonly<Record<string, SourceMemory>>;
   /** The limits of the policy, which a start needs before the log has been replayed. Absent until the node has passed them. */
   readonly limits?: PolicyLimits;
+  /** The host's chronyd has not settled since the node's first start. */
+  readonly awaitsChronyd?: boolean;
 }
 
 export const freshMemory: ClockMemory = {
@@ -133,7 +135,11 @@ function source(value: unknown): SourceMemory {
   );
   return {
     budget: { milliTokens: bigint(budget['milliTokens']), updatedWallNs: bigint(budget['updatedWallNs']) },
-    backOff: { pollFactor, notBefore: Object.fromEntries(notBefore) },
+    backOff: {
+      pollFactor,
+      notBefore: Object.fromEntries(notBefore),
+      ...(backOff['denied'] === undefined ? {} : { denied: list(backOff['denied']).map(String) }),
+    },
   };
 }
 
@@ -165,6 +171,7 @@ export function decodeMemory(text: string): ClockMemory | null {
       disruptions: list(fields['disruptions']).map(bigint),
       sources: Object.fromEntries(sources),
       ...(fields['limits'] === undefined ? {} : { limits: limits(fields['limits']) }),
+      ...(fields['awaitsChronyd'] === undefined ? {} : { awaitsChronyd: flag(fields['awaitsChronyd']) }),
     };
   } catch {
     return null;

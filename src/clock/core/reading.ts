@@ -5,6 +5,8 @@
 
 import { taiMinusUtcAt, type LeapTable } from '../../time/leap-table.js';
 import {
+  monoNs,
+  NS_PER_S,
   taiNs,
   type ClockReading,
   type ClockState,
@@ -95,6 +97,27 @@ export function halfWidthOf(reading: { earliest: TaiNs; best: TaiNs; latest: Tai
   const below = reading.best - reading.earliest;
   const above = reading.latest - reading.best;
   return below > above ? below : above;
+}
+
+/** The last instant, to a second and not before `from`, up to which the half-width stays within `limitNs` without further samples. */
+export function lastWithin(
+  known: NonNullable<PublishedClockState['known']>,
+  from: MonoNs,
+  limitNs: bigint,
+): MonoNs {
+  const isWithin = (mono: bigint): boolean => halfWidthOf(knownAt(known, monoNs(mono))) <= limitNs;
+  // The half-width is convex while the served time is slewed, and again afterwards. So it crosses the limit once in each part at most.
+  const slewEnds = known.overlay.untilMono;
+  const endsInSlew = slewEnds > from && !isWithin(slewEnds);
+  let within: bigint = slewEnds > from && !endsInSlew ? slewEnds : from;
+  // The interval grows by ρ on either side, whatever the served time does.
+  let beyond = endsInSlew ? slewEnds : within + (limitNs * NS_PER_S) / known.bound.rhoPpb + NS_PER_S;
+  while (beyond - within > NS_PER_S) {
+    const middle = (within + beyond) / 2n;
+    if (isWithin(middle)) within = middle;
+    else beyond = middle;
+  }
+  return monoNs(within);
 }
 
 /**

@@ -10,6 +10,7 @@ import type { Bound } from './bound.js';
 import { Corrections } from './corrections.js';
 import type { EventTime } from './events.js';
 import { HighWater } from './high-water.js';
+import { FirstStart } from './host-clock/first-start.js';
 import type { DisciplineConfig, InputTime } from './inputs.js';
 import { isFirmRate } from './leap/leap-policy.js';
 import {
@@ -25,18 +26,27 @@ import { EffectQueue } from './effect-queue.js';
 import { overlayAt } from './overlay.js';
 import { isServing } from './peer-relation.js';
 import type { ClockProfile } from './profile.js';
-import { halfWidthOf, knownAt } from './reading.js';
+import { halfWidthOf, knownAt, lastWithin } from './reading.js';
 import type { Sample } from './sample.js';
 import { Tracker } from './tracker.js';
 
 /** The part of the memory that concerns the served time. */
 type TimeMemory = Pick<
   ClockMemory,
-  'driftPpb' | 'highWaterTai' | 'epoch' | 'quarantined' | 'rateHeld' | 'disputed' | 'disruptions' | 'limits'
+  | 'driftPpb'
+  | 'highWaterTai'
+  | 'epoch'
+  | 'quarantined'
+  | 'rateHeld'
+  | 'disputed'
+  | 'disruptions'
+  | 'limits'
+  | 'awaitsChronyd'
 >;
 
 export class Timekeeper {
   readonly out = new EffectQueue(() => this.eventTime());
+  readonly firstStart: FirstStart;
   readonly #profile: ClockProfile;
   readonly #epochEnded: () => void;
   readonly #highWater: HighWater;
@@ -48,18 +58,20 @@ export class Timekeeper {
   #driftPpb: number | null;
   #accepted = 0;
   #disruptedMono: MonoNs;
+  #stateSinceMono: MonoNs;
   /** In the last round this clock's bound contradicted the bound that a peer serves. */
   inDoubt = false;
 
   /** @param epochEnded called when an epoch ends, after which earlier measurements cannot be compared with later ones */
   constructor(
-    { profile, limits }: Pick<DisciplineConfig, 'profile' | 'limits'>,
+    { profile, limits, hasChronyd = false }: Pick<DisciplineConfig, 'profile' | 'limits' | 'hasChronyd'>,
     memory: TimeMemory,
     now: InputTime,
     epochEnded: () => void,
   ) {
     const { samplesNeeded, addressesNeeded, staleAfterNs } = profile;
     this.#limits = { samplesNeeded, addressesNeeded, staleAfterNs, ...(memory.limits ?? limits) };
+    this.firstStart = new FirstStart(profile, hasChronyd, memory, now.mono);
     this.#profile = profile;
     this.#epochEnded = epochEnded;
     this.#machine = {
@@ -74,6 +86,7 @@ export class Timekeeper {
     this.#tracker = new Tracker(profile, memory.driftPpb);
     this.#highWater = new HighWater(memory.highWaterTai);
     this.#disruptedMono = now.mono;
+    this.#stateSinceMono = now.mono;
     this.#now = now;
   }
 
@@ -108,6 +121,12 @@ export class Timekeeper {
   get waitsForOperator(): boolean {
     const { state, rateHeld, disputed } = this.#machine;
     return state === 'quarantined' || rateHeld || disputed || this.#highWater.waitsForRelease;
+  }
+
+  /** False while the oscillator is in such doubt that samples of the reference prove nothing. */
+  get takesSamples(): boolean {
+    const { state, rateHeld } = this.#machine;
+    return state !== 'quarantined' && !rateHeld && !this.firstStart.isRateUnbounded;
   }
 
   /** Bound, estimate and served time of the current epoch. */
@@ -159,6 +178,7 @@ export class Timekeeper {
       disputed,
       disruptions,
       ...(policyVersion === undefined ? {} : { limits: { policyVersion, syncNs, holdNs } }),
+      ...(this.firstStart.isWaiting ? { awaitsChronyd: true } : {}),
     };
   }
 
@@ -197,6 +217,7 @@ export class Timekeeper {
     const { machine, reason } = machineStep(before, event, this.limits);
     this.#machine = machine;
     if (reason === null) return;
+    this.#stateSinceMono = this.#now.mono;
     // Take the event's time before the tracker of this epoch is dropped.
     const time = this.eventTime();
     // Readers have served time since the high-water mark was last raised.
@@ -253,6 +274,17 @@ export class Timekeeper {
 
   releaseHighWater(): void {
     this.#highWater.release();
+  }
+
+  /** For how long the clock has been in holdover; null in any other state. */
+  get holdoverAgeNs(): bigint | null {
+    return this.#machine.state === 'holdover' ? this.#now.mono - this.#stateSinceMono : null;
+  }
+
+  /** The last instant at which time is served if no further sample comes; null while no time is served. */
+  servesUntil(): MonoNs | null {
+    const { known } = this.#tracker;
+    return known === null || !this.isServing ? null : lastWithin(known, this.#now.mono, this.#limits.holdNs);
   }
 
   /** Whether the bound would still be narrow enough to serve this long after the last sample. */

@@ -65,7 +65,8 @@ export class Tracker {
   #estimate: Estimate | null = null;
   #window: readonly Sample[] = [];
   readonly #rateMonitor = new RateMonitor();
-  readonly #rateProof: RateProof;
+  #rateProof: RateProof;
+  #hasReceiver = false;
   #suspects = 0;
   #slowInARow = 0;
   #absurdInARow = 0;
@@ -99,9 +100,19 @@ export class Tracker {
     return this.#samples;
   }
 
-  /** Number of different addresses that samples came from. */
+  /** Number of different addresses that samples came from. A receiver counts as enough of them, because no network lies before it. */
   get addresses(): number {
-    return this.#addresses.size;
+    return Math.max(this.#addresses.size, this.#hasReceiver ? this.#profile.addressesNeeded : 0);
+  }
+
+  /** The last accepted sample came from a receiver on this host. */
+  heardReceiver(): void {
+    this.#hasReceiver = true;
+  }
+
+  /** The oscillator's rate may be about to change, so the samples so far must not prove a narrower assumption. */
+  forgetRateProof(): void {
+    this.#rateProof = new RateProof(this.#profile.coldForNs / 2n);
   }
 
   /** Everything a reading needs, or null before the first sample. */

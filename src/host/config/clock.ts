@@ -102,9 +102,10 @@ function requireAddresses(
   const addresses = new Set<string>();
   for (const source of sources.filter(canSteer)) {
     if ('nts' in source) continue;
-    const hosts = 'host' in source ? [source.host].flat() : [source.chronyd.address];
-    if (hosts.some((host) => isIP(host) === 0)) return;
-    for (const host of hosts) addresses.add(host);
+    // Among chronyd's references, what is no address is the refid of a receiver, which is enough by itself.
+    const names = 'host' in source ? [source.host].flat() : source.chronyd.references;
+    if (names.some((name) => isIP(name) === 0)) return;
+    for (const host of 'host' in source ? names : [source.chronyd.address]) addresses.add(host);
   }
   if (addresses.size >= needed) return;
   throw clock.error(

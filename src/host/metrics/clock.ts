@@ -10,6 +10,7 @@ import {
 import { halfWidthOf } from '../../clock/core/reading.js';
 import type { ClockStatus, PeerStatus, SourceStatus } from '../../clock/index.js';
 import { flag, perItem, seconds, type PulledMetrics, type Sample } from '../../daemon/pulled-metric.js';
+import { holdoverLeft } from '../timekeeping/holdover.js';
 
 /** Event counts since the start of the process. The keys come from fixed lists. */
 export interface ClockCounts {
@@ -74,6 +75,10 @@ export const clockMetrics: PulledMetrics<WithClock> = {
     'Uncertainty at which the policy wants an alarm, and beyond which the node measures nothing (stop).',
     ({ clock }) => Object.entries(clock.limits).map(([limit, ns]) => [{ limit }, seconds(ns)] as const),
     ['limit'],
+  ],
+  taa_clock_holdover_left_seconds: [
+    'For how long the clock goes on serving time if no further sample of the reference comes; 0 while it serves none.',
+    ({ clock }) => seconds(holdoverLeft(clock.status, clock.reading)),
   ],
   taa_clock_rate_error_ratio: [
     "Assumed bound of the oscillator's rate error.",

@@ -11,7 +11,7 @@ import {
   type HostClockFinding,
 } from '../../clock/index.js';
 import { posixNsFromTai } from '../../time/leap-table.js';
-import { durNs, type ClockReading } from '../../time/types.js';
+import { durNs, HOUR_MS, type ClockReading } from '../../time/types.js';
 import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import type { Comparison } from '../../node/proposing/node-commands.js';
@@ -25,6 +25,8 @@ const CHECK_AGAIN_MS = 60_000;
 const WRONG_NS = 1_000_000_000n;
 /** The retry delay while the TAA clock does not know the time. */
 const COMPARE_RETRY_MS = 5_000;
+/** A chronyd that has just started needs 70 minutes for its first correction, and longer if a packet is lost. */
+const SETTLING_MS = 3 * HOUR_MS;
 
 /** Host's clock − TAA clock, nanoseconds: within offset ± uncertainty. */
 export interface HostClockOffset {
@@ -82,6 +84,8 @@ export class HostClockMonitor {
   #wrong: HostClockFinding | null = null;
   /** The findings that were reported last; null before the first report. */
   #findings: readonly HostClockFinding[] | null = null;
+  /** Since when chronyd has been without a source, as after its start; null if it is not. */
+  #settlingSinceMs: number | null = null;
   #closed = false;
 
   constructor(core: NodeCore, clock: ClockService, config: ClockConfig, logger: Logger) {
@@ -96,6 +100,16 @@ export class HostClockMonitor {
   /** What is wrong with the host's clock, for metrics and status. */
   get findings(): readonly HostClockFinding[] {
     return this.#findings ?? [];
+  }
+
+  /** The findings as sentences. A chronyd that may still be settling is a note, and becomes a warning after three hours. */
+  sentences(nowMs = performance.now()): Readonly<Record<'warnings' | 'notes', readonly string[]>> {
+    const isEarly = nowMs - (this.#settlingSinceMs ?? nowMs) < SETTLING_MS;
+    const textsOf = (isNote: boolean): readonly string[] =>
+      this.findings.flatMap(({ detail, maySettle = false }) =>
+        (maySettle && isEarly) === isNote ? [detail] : [],
+      );
+    return { warnings: textsOf(false), notes: textsOf(true) };
   }
 
   /** The current offset. Sampling the host's clock takes a millisecond. */
@@ -116,6 +130,8 @@ export class HostClockMonitor {
     });
     if (this.#closed) return;
     this.#disciplineFindings = findings;
+    const maySettle = findings.some((finding) => finding.maySettle === true);
+    this.#settlingSinceMs = maySettle ? (this.#settlingSinceMs ?? performance.now()) : null;
     this.#reportChanges();
     if (this.#checking !== null) clearTimeout(this.#checking);
     this.#checking = setTimeout(() => void this.check(), findings.length === 0 ? CHECK_MS : CHECK_AGAIN_MS);

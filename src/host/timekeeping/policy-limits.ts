@@ -11,7 +11,10 @@ export interface PolicyHolder {
   onGrowth(listener: () => void): () => void;
 }
 
-export const limitsOf = ({ taaAlarm, taaStop }: Policy): BoundLimits => ({ syncNs: taaAlarm, holdNs: taaStop });
+export const limitsOf = ({ taaAlarm, taaStop }: Policy): BoundLimits => ({
+  syncNs: taaAlarm,
+  holdNs: taaStop,
+});
 
 /** A node with one of these impairments may not have applied the newest policy yet. */
 const BEHIND: ReadonlySet<string> = new Set(['NO_QUORUM', 'CATCHING_UP', 'LOG_SUSPECT', 'SHUTTING_DOWN']);
@@ -22,7 +25,10 @@ const BEHIND: ReadonlySet<string> = new Set(['NO_QUORUM', 'CATCHING_UP', 'LOG_SU
  *
  * @returns a function that ends the subscription
  */
-export function followPolicy(node: PolicyHolder, clock: Pick<ClockService, 'limits' | 'setLimits'>): () => void {
+export function followPolicy(
+  node: PolicyHolder,
+  clock: Pick<ClockService, 'limits' | 'setLimits'>,
+): () => void {
   const follow = (): void => {
     const policy = node.authority.policy();
     const { policyVersion = 0, syncNs, holdNs } = clock.limits;

@@ -89,7 +89,12 @@ export class ClockRecorder {
 
   /** Warnings for the operator about this node's clocks, one sentence each. */
   get warnings(): readonly string[] {
-    return [...this.#concerns.warnings, ...this.host.findings.map(({ detail }) => detail)];
+    return [...this.#concerns.warnings, ...this.host.sentences().warnings];
+  }
+
+  /** Like `warnings`, for states that pass by themselves. */
+  get notes(): readonly string[] {
+    return [...this.#concerns.notes, ...this.host.sentences().notes];
   }
 
   close(): void {

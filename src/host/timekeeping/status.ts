@@ -6,6 +6,7 @@ import type { ClockMessage } from '../../rpc/backend.js';
 import { builtinLeapTable, leapTableDaysLeft, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, type ClockReading, type MonoNs } from '../../time/types.js';
 import { clockStates, instantToProto, leapStates } from '../../wire/common-mapping.js';
+import { holdoverLeft } from './holdover.js';
 
 export interface ClockKnowledge {
   readonly clock: Pick<ClockService, 'limits' | 'reading'>;
@@ -39,8 +40,9 @@ export function clockStatus(
     holdLimitNs: String(clock.limits.holdNs),
     toSynchronisationNs: String(status?.toSynchronisationNs ?? -1),
     correctionsNs: String(status?.correctionsNs ?? 0),
-    holdoverAgeNs: '0',
-    holdoverLeftNs: '0',
+    // The worker's status may be older than a holdover that has just begun.
+    holdoverAgeNs: String(reading.state === 'holdover' ? (status?.holdoverAgeNs ?? 0n) + 1n : 0n),
+    holdoverLeftNs: String(holdoverLeft(status, reading)),
     leapStatus: leapMessage(leapList, approvedLeap, status?.leap ?? null, reading),
   };
 }
@@ -66,9 +68,9 @@ const sourceMessage = (source: SourceStatus, now: MonoNs): ClockMessage['sources
   gives: 'phase and label',
   pollFactor: source.pollFactor,
   refusals: source.refusals
-    .map(({ address, untilWallNs }) => ({ address, until: untilWallNs / NS_PER_S }))
+    .map(({ address, untilWallNs, denied }) => ({ address, denied, until: untilWallNs / NS_PER_S }))
     .filter(({ until }) => until > BigInt(Date.now()) / 1000n)
-    .map(({ address, until }) => ({ address, untilPosixS: String(until), denied: false })),
+    .map(({ address, until, denied }) => ({ address, untilPosixS: String(until), denied })),
 });
 
 const peerMessage = (peer: PeerStatus, now: MonoNs): ClockMessage['clockPeers'][number] => ({

@@ -4,8 +4,9 @@
  */
 
 import type { AnomalyEvent, ClockService, ClockStatus } from '../../clock/index.js';
-import { NS_PER_S } from '../../time/types.js';
+import { NS_PER_MS, NS_PER_S } from '../../time/types.js';
 import type { Logger } from '../../node/environment.js';
+import { ClockAlarms } from './alarms.js';
 
 const CHECK_MS = 10_000;
 /** A start takes about a minute anyway. */
@@ -48,24 +49,36 @@ export function budgetWarning(
 export class ClockWarnings {
   readonly #clock: Pick<ClockService, 'status' | 'reading'>;
   readonly #logger: Logger;
+  readonly #alarms: ClockAlarms;
   readonly #timer: NodeJS.Timeout;
   /** By source, why its responses are not used. */
   readonly #refused = new Map<string, string>();
+  /** By source, why it cannot be asked at all, and since when. */
+  readonly #faults = new Map<string, Pick<AnomalyEvent, 'detail' | 'mono'>>();
   #budget: BudgetWarning | null = null;
 
   constructor(clock: Pick<ClockService, 'status' | 'reading'>, logger: Logger) {
     this.#clock = clock;
     this.#logger = logger;
+    this.#alarms = new ClockAlarms(logger, clock.reading().mono);
     this.#timer = setInterval(() => void this.check(), CHECK_MS);
   }
 
   get warnings(): readonly string[] {
-    const budget = this.#budget === null ? [] : [this.#budget.message];
-    return [...budget, ...[...this.#refused].map(([source, detail]) => `${source}: ${detail}`)];
+    const budget = this.#budget?.isWaiting === true ? [this.#budget.message] : [];
+    const faults = [...this.#faults].map(([source, { detail }]) => [source, detail] as const);
+    return [...budget, ...[...this.#refused, ...faults].map(([source, detail]) => `${source}: ${detail}`)];
   }
 
-  onAnomaly({ code, source, detail }: AnomalyEvent): void {
+  /** A budget that only a restart would have to wait for refills by itself. */
+  get notes(): readonly string[] {
+    return this.#budget?.isWaiting === false ? [this.#budget.message] : [];
+  }
+
+  onAnomaly({ code, source, detail, mono }: AnomalyEvent): void {
     if (source === null) return;
+    if (code === 'sourceUnresolved' || code === 'keysNotEstablished')
+      this.#faults.set(source, { detail, mono });
     if (code === 'sourceRefused') this.#refused.set(source, detail);
     if (code === 'sourceUsable') this.#refused.delete(source);
   }
@@ -74,7 +87,11 @@ export class ClockWarnings {
     // A worker that has stopped ends the process.
     const status = await this.#clock.status().catch(() => null);
     if (status === null) return;
-    const { state } = this.#clock.reading();
+    const { state, mono } = this.#clock.reading();
+    this.#alarms.update(status, mono, BigInt(Date.now()) * NS_PER_MS);
+    for (const { name, lastMono } of status.sources)
+      if (lastMono !== null && lastMono > (this.#faults.get(name)?.mono ?? lastMono))
+        this.#faults.delete(name);
     const before = this.#budget;
     this.#budget = budgetWarning(status, state === 'synchronised' || state === 'holdover');
     if (this.#budget?.isWaiting !== true || before?.isWaiting === true) return;

@@ -1,21 +1,33 @@
 /** The findings and notes of `taactl doctor` about a node's clock and its time sources. */
 
 import { enumLabel } from '../../client/answers.js';
-import { MONITOR_VOTES_NEEDED, monitorVotes } from '../../time/monitor-votes.js';
+import { boundOf } from '../../client/clocks.js';
+import { noticedErrors } from '../../time/monitor-votes.js';
+import { MINUTE, NS_PER_MS } from '../../time/types.js';
 import type { GetClockResponse__Output } from '../../wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
 import { notChecked, problem, type Finding, type Note } from './finding.js';
 
 type Status = GetStatusResponse__Output;
 
-export function clockFindings({ node, nodes }: Status, clock: GetClockResponse__Output): readonly Finding[] {
+/** The delay of the alert TaaClockInHoldover. A long path or a lost packet causes a holdover of a few minutes. */
+export const HOLDOVER_DELAY = 10n * MINUTE;
+
+/** A node of an earlier release states no age, and so gets no delay. */
+const isInBriefHoldover = ({ holdoverAgeNs }: GetClockResponse__Output): boolean =>
+  holdoverAgeNs !== '0' && BigInt(holdoverAgeNs) < HOLDOVER_DELAY;
+
+export function clockFindings(
+  { node, nodes }: Pick<Status, 'node' | 'nodes'>,
+  clock: GetClockResponse__Output,
+): readonly Finding[] {
   const findings: Finding[] = [];
   const add = (code: string, message: string): number =>
     findings.push(problem('clocks', node, code, message));
   const state = enumLabel(clock.state) ?? 'unknown';
   const kind = nodes.find((member) => member.node === node)?.kind;
   // A witness or a standby needs no clock to be healthy.
-  if (state !== 'synchronised' && kind !== 'witness' && kind !== 'standby')
+  if (state !== 'synchronised' && !isInBriefHoldover(clock) && kind !== 'witness' && kind !== 'standby')
     add(
       'clockState',
       `its clock is in the state ${state}; taactl clock status and taactl clock sources say why`,
@@ -26,8 +38,10 @@ export function clockFindings({ node, nodes }: Status, clock: GetClockResponse__
         'peerDisagrees',
         `its clock contradicts that of ${name}; compare their references with taactl clock sources`,
       );
-  for (const { name, reach, unanswered, rejected } of clock.sources) {
-    if (reach !== 0) continue;
+  for (const { name, address, reach, unanswered, rejected, refusals } of clock.sources) {
+    const denied = refusals.flatMap((refusal) => (refusal.denied ? [refusal.address] : []));
+    // The node's own finding CLOCK_DENIED names the cause, which is not the firewall.
+    if (reach !== 0 || address.split(', ').every((one) => denied.includes(one))) continue;
     if (unanswered === '0' && rejected === '0')
       findings.push(
         notChecked('clocks', node, 'untried', `the source ${name} has not answered yet; ask again later`),
@@ -48,11 +62,33 @@ export function clockNotes(
   clock: GetClockResponse__Output,
 ): readonly Note[] {
   if (kind === 'witness') return [];
-  const votes = monitorVotes(
-    clock.sources.filter(
-      ({ role, authenticated, reach }) => role === 'monitor' && authenticated && reach !== 0,
-    ),
-  );
-  const message = `a false reference would not stop its clock: that takes authenticated monitors of ${MONITOR_VOTES_NEEDED} operators, and it hears ${votes}; add them to clock.sources (docs/guides/operator.md)`;
-  return votes < MONITOR_VOTES_NEEDED ? [{ area: 'clocks', node, code: 'fewMonitors', message }] : [];
+  const message =
+    'its clock has been in holdover for less than ten minutes, which passes by itself after a start or a lost packet';
+  const holdover: readonly Note[] = isInBriefHoldover(clock)
+    ? [{ area: 'clocks', node, code: 'holdover', message }]
+    : [];
+  return [...holdover, { area: 'clocks', node, ...monitorsNote(clock) }];
+}
+
+/** What the monitors that answer would notice of a false reference. */
+function monitorsNote(clock: GetClockResponse__Output): Pick<Note, 'code' | 'message'> {
+  const heard = clock.sources
+    .filter(({ role, authenticated, reach }) => role === 'monitor' && authenticated && reach !== 0)
+    // A monitor that answered while the clock had no time was not compared. Half its round trip is the least that it leaves open.
+    .map((source) => ({
+      ...source,
+      uncertaintyNs: BigInt(source.lastUncertaintyNs) || BigInt(source.lastDelayNs) / 2n,
+    }));
+  const { alarmNs, stopNs } = noticedErrors(heard, boundOf(clock) ?? 0n);
+  const about = (ns: bigint): string => `about ${(ns + NS_PER_MS - 1n) / NS_PER_MS} ms`;
+  const reported =
+    alarmNs === null ? '' : `its monitors would report an error of the reference from ${about(alarmNs)}`;
+  if (stopNs !== null)
+    return { code: 'monitors', message: `${reported}, and stop the clock from ${about(stopNs)}` };
+  return {
+    code: 'fewMonitors',
+    message:
+      `${reported && `${reported}, but `}a false reference would not stop its clock: that takes authenticated monitors of two named ` +
+      `operators, or of three, and it hears ${heard.length}; add them to clock.sources (docs/guides/time-sources.md)`,
+  };
 }

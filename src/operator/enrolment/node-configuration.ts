@@ -13,7 +13,7 @@ interface Settings {
 
 /** It continues `clock.sources`. Whether a node may contact servers abroad is for its operator to decide. */
 const OFFERED_MONITORS = `\
-    # Only authenticated monitors of three operators stop the clock if the reference is false. To use these, remove the "#",
+    # Only authenticated monitors of two named operators stop the clock if the reference is false. To use these, remove the "#",
     # and let this host reach them on TCP 4460 and by UDP.
     #- { name: ptb, operator: PTB, role: monitor, nts: { server: ptbtime1.ptb.de } }
     #- { name: netnod, operator: Netnod, role: monitor, nts: { server: nts.netnod.se } }

@@ -43,6 +43,7 @@ import {
 import { Random } from '../../support/clock/random.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { until } from '../../support/clock/waiting.js';
+import { until as untilAnswered } from '../../support/cluster/until.js';
 import { toChronyFloat } from '../../support/clock/chrony-float.js';
 
 // ---- packets ----------------------------------------------------------------------------------------------------------
@@ -492,7 +493,7 @@ chronyTest(
       rhoFloorPpb: 15_000,
     });
     t.is(finding?.code, 'hostClockUnsynchronised');
-    t.regex(finding?.detail ?? '', /never disciplined stop taad until "chronyc waitsync 0 0 1" returns/);
+    t.regex(finding?.detail ?? '', /takes 70 minutes after its start, and taad need not wait/);
   },
 );
 
@@ -595,3 +596,20 @@ chronyTest('the answers of a real chronyd are decoded', async (t) => {
   t.true(Math.abs(Number(view.tracking.referenceTimeNs / 1_000_000n) - Date.now()) < 30_000);
   await t.throwsAsync(queryChronyd('127.0.0.1', await freePort(), 300).view);
 });
+
+chronyTest(
+  'at a first start, the clock asks chronyd, and waits while its unsettled frequency is too large',
+  async (t) => {
+    const drift = join(directoryFor(t), 'drift');
+    writeFileSync(drift, '46.0 0.5\n');
+    const { commandPort } = await chronydWith(t, `driftfile ${drift}`);
+    const clock = await startClock({
+      sources: [{ name: 'reference', role: 'reference', host: '127.0.0.1', port: await freePort() }],
+      profile: 'lab',
+      hostChronyd: { address: '127.0.0.1', port: commandPort },
+    });
+    t.teardown(() => clock.stop());
+    await untilAnswered('the answer of chronyd', async () => (await clock.status()).waitsFor !== null);
+    t.is((await clock.status()).waitsFor, 'chronyd');
+  },
+);

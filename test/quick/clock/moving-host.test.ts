@@ -13,6 +13,7 @@ import { readingAt } from '../../../src/clock/core/reading.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { NS_PER_MS, NS_PER_S, monoNs, taiNs } from '../../../src/time/types.js';
 import type { ClockReading, TaiNs } from '../../../src/time/types.js';
+import { followingView } from '../../support/clock/chronyd-view.js';
 import { SimulatedCluster } from '../../support/clock/simulated-cluster.js';
 
 const PPM = 1_000n;
@@ -84,35 +85,7 @@ class MovingHost {
     const report: HostReport = {
       m1: mono,
       m4: mono,
-      tracking: {
-        kind: 'tracking',
-        refid: 0xc000_0209,
-        address: '192.0.2.9',
-        stratum: 2,
-        leap: 0,
-        referenceTimeNs: wall,
-        correction: Number(this.#posix - wall) / 1e9,
-        lastOffset: 0,
-        rmsOffset: 0,
-        frequencyPpm: 0,
-        residualFrequencyPpm: 0,
-        skewPpm: 0,
-        rootDelay: this.#rootDelay,
-        rootDispersion: 0,
-        lastUpdateInterval: 1,
-      },
-      selected: {
-        kind: 'sourceData',
-        address: '192.0.2.9',
-        refid: null,
-        poll: 0,
-        stratum: 1,
-        selected: true,
-        combined: false,
-        mode: 'client',
-        reachability: 255,
-        sinceSample: 0,
-      },
+      ...followingView(wall, { correction: Number(this.#posix - wall) / 1e9, rootDelay: this.#rootDelay }),
       combined: [],
       wallMinusMono: { lo: this.wallMinusMono - 1_000n, hi: this.wallMinusMono + 1_000n },
     };

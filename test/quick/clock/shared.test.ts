@@ -169,13 +169,7 @@ test('without the worker, a reader’s bound grows and its state degrades, and i
   for (const [age, silence, expected] of rows) {
     const mono = monoNs(age * second);
     // The bound reaches the sync limit (100 µs) after one second and the hold limit (300 µs) after five.
-    const reading = readingAt(
-      state,
-      mono,
-      monoNs(mono - silence * 1_000_000n),
-      builtinLeapTable,
-      null,
-    );
+    const reading = readingAt(state, mono, monoNs(mono - silence * 1_000_000n), builtinLeapTable, null);
     t.is(reading.state, expected, `${age.toString()} s old, silent for ${silence.toString()} ms`);
     t.is(reading.latest - reading.earliest, 100_000n + 2n * age * 50_000n);
   }
@@ -187,13 +181,7 @@ test('without the worker, a reader’s bound grows and its state degrades, and i
     'disrupted',
     'quarantined',
   ] as const) {
-    const reading = readingAt(
-      { ...state, state: low },
-      monoNs(0n),
-      monoNs(0n),
-      builtinLeapTable,
-      null,
-    );
+    const reading = readingAt({ ...state, state: low }, monoNs(0n), monoNs(0n), builtinLeapTable, null);
     t.is(reading.state, low);
   }
 });

@@ -314,7 +314,9 @@ test('a key ceremony takes two people, counts after the state has forgotten it, 
 
 test('a paper is amber with a blank file or with one file for everything, until it has one of its own', async (t) => {
   const story = new Story();
-  const papers = entryKindNames.filter((kind) => isPaper(kind) && kind !== 'taa-policy');
+  const papers = entryKindNames.filter(
+    (kind) => isPaper(kind) && entryKinds[kind].needed && kind !== 'taa-policy',
+  );
   const [chart = 0] = papers.map((kind) => story.open(kind, { sites, documents: [file('manual')] }));
   t.regex(await story.faults('O3.1'), new RegExp(`^amber: .*its file stands for ${papers.length} kinds`));
   story.sizes.set(hexOf(file('blank')), 1);
@@ -343,7 +345,7 @@ const weaknesses: readonly (readonly [
   says: RegExp,
   (report: NodeReport) => Partial<NodeReport>,
 ])[] = [
-  ['T2', /monitors of 3 operators, and it has 2/, source('ntp.nict.jp', { authentication: 'none' })],
+  ['T2', /it hears 2 of the 2 that it has/, source('ntp.nict.jp', { authentication: 'none' })],
   ['T2', /reference \(192.0.2.1\) gives UTC\(NICT\)/, source('192.0.2.1')],
   ['T2', /reference \(ntp.nict.jp.example.com\)/, source('ntp.nict.jp.example.com')],
   [
@@ -380,6 +382,7 @@ for (const [row, says, weaken] of weaknesses)
     story.drill('drill-site-loss', 'passed');
     const good = { ...publish(story), ...source('ntp.nict.jp')() };
     story.report(() => good);
+    story.hear({ a: 1, b: 1, c: 1 });
     t.is(await story.faults(row), '');
     story.report((report) => ({ ...good, ...weaken(report) }));
     t.is(await story.colour(row), 'amber');
@@ -389,9 +392,10 @@ for (const [row, says, weaken] of weaknesses)
 test('two monitors of one operator count once for T2', async (t) => {
   const story = new Story(9);
   story.report(source('ntp.nict.jp', { operator: 'third' }));
+  story.hear({ a: 1, b: 1, c: 1 });
   t.is(await story.faults('T2'), '');
   story.report(source('ntp.nict.jp', { operator: 'a' }));
-  t.regex(await story.faults('T2'), /amber: .*and it has 2/);
+  t.regex(await story.faults('T2'), /amber: .*would not stop its clock/);
 });
 
 test('addresses that only the operator reaches are not public', (t) => {

@@ -141,7 +141,8 @@ test.serial(
     t.true(widthNs(await clockOf(cluster, refusal()?.node ?? '')) / 2 > ms(TAA_STOP_MS) - ms(5));
     await until('the end of the lease', () => interlockOf(client) !== 'open');
     await allClocksAre(/OUT_OF_TOLERANCE/);
-    for (const name of cluster.names) t.is(Number((await clockOf(cluster, name)).holdLimitNs), ms(TAA_STOP_MS));
+    for (const name of cluster.names)
+      t.is(Number((await clockOf(cluster, name)).holdLimitNs), ms(TAA_STOP_MS));
     await leafOf('notice', (record) => record.get('kind') === 'clockOut');
     await cluster.reference.start();
     await allClocksAre(/_SYNCHRONISED/);
@@ -265,25 +266,28 @@ test.serial('a certificate that the TSA never stored comes with the next one', a
   t.deepEqual(kept, before);
 });
 
-test.serial('a taaStop that stops every clock holds after a restart, and an order can raise it again', async (t) => {
-  const setLimits = (basedOn: number, ns: bigint) =>
-    signAndSubmit(cluster.operator, cluster.files.administrator, {
-      command: 'setClusterPolicy',
-      basedOn,
-      change: { audit: {}, taaAlarm: durNs(ns), taaStop: durNs(ns) },
-    });
-  await setLimits(1, 1n);
-  await allClocksAre(/OUT_OF_TOLERANCE|ACQUIRING/);
-  await cluster.process('osaka').stop();
-  cluster.launch('osaka');
-  const limitOfOsaka = async (): Promise<string | undefined> =>
-    (await clockOf(cluster, 'osaka').catch(() => null))?.holdLimitNs;
-  await until('an answer', async () => (await limitOfOsaka()) !== undefined);
-  t.is(await limitOfOsaka(), '1');
-  await setLimits(2, 100n * NS_PER_MS);
-  await allClocksAre(/_SYNCHRONISED/);
-  t.is(await limitOfOsaka(), '100000000');
-});
+test.serial(
+  'a taaStop that stops every clock holds after a restart, and an order can raise it again',
+  async (t) => {
+    const setLimits = (basedOn: number, ns: bigint) =>
+      signAndSubmit(cluster.operator, cluster.files.administrator, {
+        command: 'setClusterPolicy',
+        basedOn,
+        change: { audit: {}, taaAlarm: durNs(ns), taaStop: durNs(ns) },
+      });
+    await setLimits(1, 1n);
+    await allClocksAre(/OUT_OF_TOLERANCE|ACQUIRING/);
+    await cluster.process('osaka').stop();
+    cluster.launch('osaka');
+    const limitOfOsaka = async (): Promise<string | undefined> =>
+      (await clockOf(cluster, 'osaka').catch(() => null))?.holdLimitNs;
+    await until('an answer', async () => (await limitOfOsaka()) !== undefined);
+    t.is(await limitOfOsaka(), '1');
+    await setLimits(2, 100n * NS_PER_MS);
+    await allClocksAre(/_SYNCHRONISED/);
+    t.is(await limitOfOsaka(), '100000000');
+  },
+);
 
 test.serial(
   'a node that forges an administrator’s order is refused by every node, and that is on record',

@@ -39,6 +39,8 @@ export interface SimulatedServer {
   refid: string;
   /** Answers at all. */
   up: boolean;
+  /** Share of the exchanges that get no answer. */
+  loss: number;
   authenticated: boolean;
   /** How much further off it is at some of its addresses. */
   readonly errorAt: Map<string, bigint>;
@@ -64,7 +66,10 @@ export interface WorldOptions {
   readonly dead?: readonly string[];
   /** Beside one reference `nict`, monitors with these names. */
   readonly monitors?: readonly string[];
+  /** The operators that the configuration names, by monitor. */
+  readonly operators?: Readonly<Record<string, string>>;
   readonly peers?: DisciplineConfig['peers'];
+  readonly hasChronyd?: boolean;
 }
 
 export function symmetricPath(least: bigint, jitter: bigint): SimulatedServer['path'] {
@@ -108,7 +113,10 @@ export class SimulatedWorld {
     this.#tai = options.start ?? NOVEMBER_2026;
     this.#wallOffset = -37_000_000_000n;
     const reference = this.#addServer('nict', 'reference');
-    const monitors = (options.monitors ?? []).map((name) => this.#addServer(name, 'monitor'));
+    const monitors = (options.monitors ?? []).map((name) => {
+      const operator = options.operators?.[name];
+      return { ...this.#addServer(name, 'monitor'), ...(operator === undefined ? {} : { operator }) };
+    });
     this.discipline = new Discipline(
       {
         sources: [reference, ...monitors],
@@ -116,6 +124,7 @@ export class SimulatedWorld {
         limits: options.limits ?? { syncNs: 10_000_000n, holdNs: 50_000_000n },
         leap: { list: this.table, entries: options.entries ?? [] },
         seed: options.seed,
+        hasChronyd: options.hasChronyd ?? false,
         ...(options.peers === undefined ? {} : { peers: options.peers }),
       },
       options.memory ?? freshMemory,
@@ -149,13 +158,7 @@ export class SimulatedWorld {
   reading(heartbeat: MonoNs = this.#mono): ClockReading {
     const published = this.discipline.published();
     if (published.epoch !== this.#floorEpoch) [this.#floorEpoch, this.#floor] = [published.epoch, null];
-    const reading = readingAt(
-      published,
-      this.#mono,
-      heartbeat,
-      this.discipline.table,
-      this.#floor,
-    );
+    const reading = readingAt(published, this.#mono, heartbeat, this.discipline.table, this.#floor);
     if (reading.state === 'synchronised' || reading.state === 'holdover') this.#floor = reading.best;
     return reading;
   }
@@ -212,6 +215,7 @@ export class SimulatedWorld {
       stratum: 1,
       refid: 'NICT',
       up: true,
+      loss: 0,
       authenticated: false,
       errorAt: new Map(),
       path: symmetricPath(4_000_000n, 400_000n),
@@ -254,7 +258,7 @@ export class SimulatedWorld {
   #exchange(name: string, address: string): void {
     const server = this.server(name);
     const m1 = this.#mono;
-    if (!server.up || this.#dead.includes(address)) {
+    if (!server.up || this.#dead.includes(address) || (server.loss > 0 && this.random.chance(server.loss))) {
       const at = m1 + this.profile.windowNs;
       this.#answers.push({ at, input: (moment) => ({ kind: 'noAnswer', source: name, address, ...moment }) });
       return;

@@ -15,7 +15,7 @@ import { matchesFilter, subjectOf } from '../../../src/history/subject.js';
 import { PASSED } from '../../../src/register/drills.js';
 import type { EntryFields } from '../../../src/register/entry.js';
 import { stagesOf, type EntryKind } from '../../../src/register/kinds.js';
-import { taiNs } from '../../../src/time/types.js';
+import { durNs, taiNs } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { Cluster, genesisOf, runOf, S, type Step } from '../authority/cluster.js';
 import { sampleNodeReport } from '../authority/sample-node-report.js';
@@ -140,6 +140,18 @@ export class Story {
     const report = { ...sampleNodeReport(this.now), safeguards };
     for (const node of of)
       this.cluster.propose(node, { kind: 'nodeReport', report: { ...report, ...change(report) } });
+  }
+
+  /** Every node compares its clock, which is certain to 5 ms, with these monitors: each agrees exactly, to so many milliseconds. */
+  hear(uncertaintiesMs: Readonly<Record<string, number>>, authenticated = true): void {
+    const [offset, halfWidth] = [durNs(0n), durNs(5_000_000n)];
+    const same = { address: 'a', role: 'monitor', state: 'synchronised', sample: 0, authenticated } as const;
+    for (const node of nodes)
+      for (const [source, ms] of Object.entries(uncertaintiesMs)) {
+        const uncertainty = durNs(BigInt(ms) * 1_000_000n);
+        const measured = { source, offset, uncertainty, delay: uncertainty, halfWidth };
+        this.cluster.propose(node, { kind: 'clockComparison', ...same, ...measured });
+      }
   }
 
   /** @returns the hash of the details */

@@ -139,6 +139,10 @@ export const snapshot: MetricsSnapshot = {
       toSynchronisationNs: 0n,
       delayOfRestartNs: null,
       correctionsNs: 2_500_000n,
+      holdoverAgeNs: null,
+      servesUntilMono: null,
+      contradictingMonitors: [],
+      waitsFor: null,
     },
     counts: {
       disruptions: 1,

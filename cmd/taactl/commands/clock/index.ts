@@ -36,6 +36,7 @@ const status = command(
   'status',
   {
     summary: 'Show the state, error bound and sources of every clock',
+    details: 'LASTS is the time for which a clock goes on serving if its reference gives no further sample.',
     examples: ['taactl clock status'],
   },
   (sub) => sub,
@@ -109,6 +110,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       { title: 'anomaly', value: answerCell(({ anomaly }) => anomalies[anomaly] ?? anomaly) },
       { title: 'peers', value: answerCell(({ peers }) => peers) },
       { title: 'serves in', value: answerCell(servesIn) },
+      { title: 'lasts', value: answerCell(lastsFor), right: true },
       {
         title: 'corrected in 24 h',
         detail: true,
@@ -160,6 +162,13 @@ const servesIn = ({ state, toSynchronisationNs }: GetClockResponse__Output): str
   const seconds = BigInt(toSynchronisationNs) / 1_000_000_000n;
   return seconds === 0n ? 'at the next answer' : formatNs(seconds * 1_000_000_000n);
 };
+
+/** How long the clock would serve without its reference, rounded down. */
+function lastsFor({ holdoverLeftNs }: GetClockResponse__Output): string {
+  const seconds = BigInt(holdoverLeftNs) / 1_000_000_000n;
+  if (holdoverLeftNs === '0') return '-';
+  return seconds < 120n ? `${seconds} s` : `${seconds / 60n} min`;
+}
 
 const lengthOf = (ns: string): string => (ns === '-1' ? '-' : formatNs(BigInt(ns)));
 
@@ -274,8 +283,11 @@ export function sourceFields(
       ? [['asked', `${source.pollFactor} times less often than usual: it demanded that (RATE)`] as const]
       : []),
     ...source.refusals.map(
-      ({ address, untilPosixS }) =>
-        ['left alone', `${address} until ${posixLabel(Number(untilPosixS))}: it refused service`] as const,
+      ({ address, untilPosixS, denied }) =>
+        [
+          'left alone',
+          `${address} until ${posixLabel(Number(untilPosixS))}: ${denied ? 'it refused service; taactl clock release ends the wait' : 'it gave a wrong time, or refused service'}`,
+        ] as const,
     ),
   ]);
 }

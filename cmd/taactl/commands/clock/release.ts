@@ -24,7 +24,7 @@ export const releaseCommand = command(
         choices: Object.keys(releases),
         default: 'latch',
         describe:
-          'what to clear: latch after a quarantine, an impossible rate or a dispute; high-water after a forward jump; leap after a contradiction about a leap second',
+          'what to clear: latch after a quarantine, an impossible rate, a dispute, or a server’s refusal of service; high-water after a forward jump; leap after a contradiction about a leap second',
       })
       .option('reason', requiredString('what was found, for the audit log')),
   async (flags, session) => {

@@ -4,7 +4,7 @@
  */
 
 import type { MonoNs, ReferenceAnomaly } from '../../../time/types.js';
-import { verdictOf, type MonitorView } from './monitors.js';
+import { keepsContradicting, verdictOf, type MonitorView } from './monitors.js';
 
 /** A change of the verdict, for a record. */
 export interface PanelFinding {
@@ -15,6 +15,12 @@ export interface PanelFinding {
 
 export class MonitorPanel {
   #verdict: ReferenceAnomaly = 'none';
+  #contradicting: readonly string[] = [];
+
+  /** The monitors that had a vote against the reference when one last answered. */
+  get contradicting(): readonly string[] {
+    return this.#contradicting;
+  }
 
   /** The last verdict. It stands until the monitors say otherwise or an operator releases the clock. */
   get verdict(): ReferenceAnomaly {
@@ -24,11 +30,13 @@ export class MonitorPanel {
   /** After an operator's release the next verdict is reported as new. */
   forget(): void {
     this.#verdict = 'none';
+    this.#contradicting = [];
   }
 
   /** @param views of the monitors that may vote @returns null if the verdict has not changed */
   judge(views: readonly MonitorView[], now: MonoNs): PanelFinding | null {
     const latest = views.reduce((mono, view) => (view.says.mono > mono ? view.says.mono : mono), now);
+    this.#contradicting = views.filter(keepsContradicting).map(({ name }) => name);
     const verdict = verdictOf(views, latest);
     if (verdict === this.#verdict) return null;
     this.#verdict = verdict;

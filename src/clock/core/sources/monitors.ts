@@ -5,16 +5,13 @@
  * stop, never a correction.
  */
 
-import { MONITOR_VOTES_NEEDED, monitorVotes } from '../../../time/monitor-votes.js';
+import { canStopClock, type Monitor } from '../../../time/monitor-votes.js';
 import type { MonoNs, ReferenceAnomaly } from '../../../time/types.js';
 import { boundAt, boundFromSample, type Bound } from '../bound.js';
 import { tuning } from '../profile.js';
 import type { Sample } from '../sample.js';
 
-export interface MonitorView {
-  readonly name: string;
-  /** The organisation that runs the monitor. Monitors of one operator share one vote. */
-  readonly operator: string;
+export interface MonitorView extends Monitor {
   readonly authenticated: boolean;
   /** Bound of TAI − mono from the monitor's last sample. */
   readonly says: Bound;
@@ -31,7 +28,7 @@ const overlap = (a: { lo: bigint; hi: bigint }, b: { lo: bigint; hi: bigint }): 
  */
 export function observe(
   previous: MonitorView | undefined,
-  { name, operator }: { readonly name: string; readonly operator?: string },
+  { name, operator }: Monitor,
   authenticated: boolean,
   sample: Sample,
   own: Bound | null,
@@ -41,7 +38,7 @@ export function observe(
   const at = own !== null && own.mono > says.mono ? own.mono : says.mono;
   const before = previous?.disagreements ?? 0;
   const disagreements = own === null ? before : overlap(boundAt(own, at), boundAt(says, at)) ? 0 : before + 1;
-  return { name, operator: operator ?? name, authenticated, says, disagreements };
+  return { name, operator, authenticated, says, disagreements };
 }
 
 /**
@@ -55,18 +52,22 @@ export function looksSmeared(view: MonitorView, own: Bound): boolean {
   return apart > 0n && apart <= tuning.smearMaxNs;
 }
 
+/** Whether the monitor has a vote against the reference: a single sample may be an accident, and an unauthenticated one forged. */
+export const keepsContradicting = ({ authenticated, disagreements }: MonitorView): boolean =>
+  authenticated && disagreements >= tuning.monitorRoundsToConfirm;
+
 /** The monitors' joint verdict at `mono`, which is not before any of their samples. */
 export function verdictOf(views: readonly MonitorView[], mono: MonoNs): ReferenceAnomaly {
-  const against = views.filter((view) => view.disagreements > 0);
-  if (against.length === 0) return 'none';
-  const firm = against.filter(
-    (view) => view.authenticated && view.disagreements >= tuning.monitorRoundsToConfirm,
-  );
-  const ranges = firm.map((view) => ({ ...view, ...boundAt(view.says, mono) }));
-  // The largest group whose intervals share a point. As in Marzullo's algorithm, it is enough to test every lower end.
-  const agreeing = Math.max(
-    0,
-    ...ranges.map((one) => monitorVotes(ranges.filter((other) => other.lo <= one.lo && one.lo <= other.hi))),
-  );
-  return agreeing >= MONITOR_VOTES_NEEDED ? 'confirmed' : 'suspected';
+  if (views.every(({ disagreements }) => disagreements === 0)) return 'none';
+  const ranges = views.map((view) => ({ ...view, ...boundAt(view.says, mono) }));
+  const firm = ranges.filter(keepsContradicting);
+  const content = ranges.filter(({ authenticated, disagreements }) => authenticated && disagreements === 0);
+  // The groups whose intervals share a point. As in Marzullo's algorithm, it is enough to test every lower end.
+  const isConfirmed = firm.some(({ lo }) => {
+    const group = firm.filter((other) => other.lo <= lo && lo <= other.hi);
+    // A monitor that is too far away to tell the group from the reference supports neither.
+    const supporting = content.filter((one) => group.some((other) => !overlap(one, other)));
+    return canStopClock(group, supporting);
+  });
+  return isConfirmed ? 'confirmed' : 'suspected';
 }

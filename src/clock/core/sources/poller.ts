@@ -47,12 +47,12 @@ export class SourcePoller {
   /**
    * Time until there are enough samples to serve time, if every request is answered: from the polling intervals and budgets of
    * the references, which are asked in parallel. 0 while time is served; null if an operator must act, a peer contradicts this
-   * clock, or no reference can be asked.
+   * clock, chronyd must settle first, or no reference can be asked.
    */
   timeToSynchronisation(): bigint | null {
-    const { isServing, waitsForOperator, inDoubt, limits, tracker, now } = this.#time;
+    const { isServing, waitsForOperator, takesSamples, inDoubt, limits, tracker, now } = this.#time;
     if (isServing) return 0n;
-    if (waitsForOperator || inDoubt || this.#addresses.isShort) return null;
+    if (waitsForOperator || !takesSamples || inDoubt || this.#addresses.isShort) return null;
     const missing = Math.max(1, limits.samplesNeeded - tracker.samples);
     return this.#sources.timeFor(missing, now.mono, now.wallNs);
   }
@@ -102,8 +102,8 @@ export class SourcePoller {
    * Whether samples are still missing, so that requests are sent at the interval of a start and from its share of the budget.
    */
   #isStartingUp(): boolean {
-    const { machine, isServing, tracker, limits } = this.#time;
-    if (machine.rateHeld || machine.state === 'quarantined' || isServing) return false;
+    const { takesSamples, isServing, tracker, limits } = this.#time;
+    if (!takesSamples || isServing) return false;
     return tracker.samples < limits.samplesNeeded;
   }
 

@@ -10,6 +10,7 @@ import {
   hasToSpare,
   isLow,
   excludeAddress,
+  withoutDenials,
   mayAsk,
   noBackOff,
   refill,
@@ -32,8 +33,13 @@ const RESPONSES_TO_RELAX = 24;
 /** One in this many polls goes to a skipped address, to notice when it answers again. */
 const POLLS_PER_RETRY = 8;
 
-/** Maximum number of follow-up requests in a row after a doubtful sample. */
-const maxFollowUps = { late: 3, displaced: 1 } as const satisfies Record<SampleDoubt['kind'], number>;
+type FollowUpCause = SampleDoubt['kind'] | 'unanswered';
+
+/** Maximum number of follow-up requests in a row after a doubtful sample or a timeout. */
+const maxFollowUps: Readonly<Record<FollowUpCause, number>> = { late: 3, displaced: 1, unanswered: 4 };
+
+/** On a path with jitter, late samples would use up every spare request. They leave this many for lost packets, which cost more. */
+const KEPT_FOR_LOSSES = 2;
 
 export class SourcePolling {
   readonly #profile: ClockProfile;
@@ -52,7 +58,7 @@ export class SourcePolling {
   #wanted: number;
   #canWait = true;
   #exhausted = false;
-  /** The next request follows up a doubtful sample. */
+  /** The next request follows up a doubtful sample or a timeout. */
   #isFollowUp = false;
   /** Number of follow-up requests in a row. */
   #followUps = 0;
@@ -126,6 +132,10 @@ export class SourcePolling {
   /** Excludes an address for a day because its server gives a wrong time. */
   exclude(address: string, wallNs: bigint): void {
     this.#backOff = excludeAddress(this.#backOff, address, wallNs);
+  }
+
+  forgetDenials(): void {
+    this.#backOff = withoutDenials(this.#backOff);
   }
 
   /** There was no usable response from this address. */
@@ -220,14 +230,16 @@ export class SourcePolling {
   }
 
   /**
-   * Schedules an early request after a doubtful sample, if the budget has one to spare.
+   * Schedules an early request after a doubtful sample or a timeout, if the budget has one to spare.
    *
    * @returns whether it was scheduled
    */
-  scheduleFollowUp(doubt: SampleDoubt['kind'], mono: bigint, wallNs: bigint): boolean {
-    if (this.#followUps >= maxFollowUps[doubt] || this.#backOff.pollFactor > 1) return false;
+  scheduleFollowUp(cause: FollowUpCause, mono: bigint, wallNs: bigint): boolean {
+    // A profile that polls faster than a request times out has asked again already.
+    if (cause === 'unanswered' && this.#profile.pollNs <= this.#profile.windowNs) return false;
+    if (this.#followUps >= maxFollowUps[cause] || this.#backOff.pollFactor > 1) return false;
     this.#budget = refill(this.#budget, this.#profile, wallNs);
-    if (!hasToSpare(this.#budget, this.#profile)) return false;
+    if (!hasToSpare(this.#budget, this.#profile, cause === 'late' ? KEPT_FOR_LOSSES : 0)) return false;
     const soon = mono + this.#profile.startPollNs;
     if (soon < this.#nextMono) this.#nextMono = soon;
     this.#isFollowUp = true;

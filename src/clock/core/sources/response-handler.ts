@@ -54,6 +54,11 @@ export class ResponseHandler {
     return this.#panel.verdict;
   }
 
+  /** The authenticated monitors that keep contradicting the reference. Falling silent does not take that back; a later verdict does. */
+  get contradictingMonitors(): readonly string[] {
+    return this.#panel.contradicting;
+  }
+
   /** No monitor has answered lately, so nothing independent confirms the reference. */
   get isUnmonitored(): boolean {
     return !this.#sources.recentlyActive(this.#time.now.mono).some(({ role }) => role === 'monitor');
@@ -109,7 +114,10 @@ export class ResponseHandler {
   onTimeout(name: string, address: string): void {
     const source = this.#sources.get(name);
     if (source === undefined) return;
+    const { mono, wallNs } = this.#time.now;
     source.polling.unanswered(address);
+    // Otherwise every lost packet, and every retry of an address without a route, would let the bound grow for a second interval.
+    if (source.role === 'reference') source.polling.scheduleFollowUp('unanswered', mono, wallNs);
     this.#reject(source, address, 'answered');
   }
 
@@ -192,8 +200,8 @@ export class ResponseHandler {
   // ── references ─────────────────────────────────────────────────────────────────────────────────────────────────
 
   #onReferenceSample(source: TimeSource, address: string, sample: Sample, authenticated: boolean): void {
-    const { machine, tracker, out } = this.#time;
-    if (machine.state === 'quarantined' || machine.rateHeld) return;
+    const { takesSamples, tracker, out } = this.#time;
+    if (!takesSamples) return;
     this.#recordLeapIndicator(source, sample, true);
     const { name, profile } = source.config;
     const verdict = tracker.judgeSample(sample, address, profile.innovationFloorNs);
@@ -212,12 +220,20 @@ export class ResponseHandler {
       }
       case 'fits':
         this.#time.accept(sample, address, verdict.bound);
+        if (source.isReceiver) this.#time.tracker.heardReceiver();
+        if (this.#time.firstStart.isWaiting) this.#forgetRate();
         this.#smear.recordAgreement(address, this.#time.instant);
         this.#leap.confirmed(this.#time.instant, this.#time.machine.epoch);
         this.#compare(source, address, sample, authenticated);
         this.#excludeOutlier(address, sample);
         if (!this.#followUpIfDoubtful(source, sample)) this.#updateEstimate(sample);
     }
+  }
+
+  /** A chronyd that has not settled will change the oscillator's rate, which is then neither a fault nor a smeared leap second. */
+  #forgetRate(): void {
+    this.#time.tracker.forgetRateProof();
+    this.#smear.forgetRate();
   }
 
   /** Rejects a server that has been a second off since the last leap second, and excludes it until any smear is over. */

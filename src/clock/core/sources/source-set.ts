@@ -112,6 +112,11 @@ export class SourceSet {
     for (const source of this.#sources.values()) source.monitor = undefined;
   }
 
+  /** After an operator's release, addresses that refused service are asked again. */
+  forgetDenials(): void {
+    for (const { polling } of this.#sources.values()) polling.forgetDenials();
+  }
+
   /** Sources from which a sample was accepted lately. */
   recentlyActive(now: MonoNs): readonly TimeSource[] {
     return [...this.#sources.values()].filter((source) => source.hasRecentSample(now));

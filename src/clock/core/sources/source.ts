@@ -55,7 +55,11 @@ export interface SourceStatus {
   /** Factor by which the polling interval is longer than usual, because the source demanded it. */
   readonly pollFactor: number;
   /** Addresses that refused service, or that most others contradicted, and until when (wall clock) they are not asked. */
-  readonly refusals: readonly { readonly address: string; readonly untilWallNs: bigint }[];
+  readonly refusals: readonly {
+    readonly address: string;
+    readonly untilWallNs: bigint;
+    readonly denied: boolean;
+  }[];
 }
 
 /** The result of judging one datagram. */
@@ -73,6 +77,7 @@ export class TimeSource {
   #role: SourceRole;
   /** The source that chronyd followed last. */
   #follows: string | null = null;
+  #isReceiver = false;
   #fault: SourceFaultCode | null = null;
   readonly #rejectedBy = new Map<RejectionTest, number>();
   #accepted = 0;
@@ -117,6 +122,11 @@ export class TimeSource {
     return this.#follows;
   }
 
+  /** Whether this is the host's chronyd, and it follows a reference clock such as a GNSS receiver. */
+  get isReceiver(): boolean {
+    return this.#isReceiver;
+  }
+
   /** Judges a report of the host's chronyd. An accepted report may change the role of this source. */
   judgeHost(report: HostReport, table: LeapTable): SourceResponse {
     const { profile, references = [] } = this.config;
@@ -129,6 +139,7 @@ export class TimeSource {
     if (judgement.kind === 'rejected') return { kind: 'rejected', test: judgement.failed };
     this.#role = judgement.role;
     this.#follows = judgement.follows;
+    this.#isReceiver = report.selected?.mode === 'referenceClock';
     // Samples taken while the source was a monitor no longer count as votes against the reference.
     if (judgement.role === 'reference') this.monitor = undefined;
     return { kind: 'sample', sample: judgement.sample, authenticated: false };
@@ -194,6 +205,7 @@ export class TimeSource {
       refusals: Object.entries(this.polling.backOff.notBefore).map(([address, untilWallNs]) => ({
         address,
         untilWallNs,
+        denied: this.polling.backOff.denied?.includes(address) ?? false,
       })),
     };
   }

@@ -1,67 +1,142 @@
 /** Compliance checks on the hosts, based on the nodes' daily reports. */
 
-import type { ComparedClock } from '../../../authority/members/node-report.js';
-import { MONITOR_VOTES_NEEDED, monitorVotes } from '../../../time/monitor-votes.js';
-import { NS_PER_S, DAY_S } from '../../../time/types.js';
+import type { ComparedClock, ReportedSource } from '../../../authority/members/node-report.js';
+import { canStopClock, noticedErrors } from '../../../time/monitor-votes.js';
+import { NS_PER_MS, NS_PER_S, DAY_S, HOUR_S } from '../../../time/types.js';
+import { firstVersionWith, hasFeature } from '../../../verify/features.js';
 import { isLoopback, isOfNict } from '../addresses.js';
-import { amber, dateOf, finding, green, millisecondsOf, red, YEAR, type Finding } from '../finding.js';
+import {
+  amber,
+  dateOf,
+  finding,
+  green,
+  millisecondsOf,
+  red,
+  YEAR,
+  type CheckContext,
+  type Finding,
+} from '../finding.js';
 import { closeCommand, openingCommands, REPORT_NOW, RESTART } from '../remedies.js';
 import { evidenceOf } from './entry-evidence.js';
 import { dailyReportCheck, withoutSafeguards } from './node-reports.js';
-import { entriesAt } from './register.js';
+import { entriesAt, paperOf } from './register.js';
 
 const RECONFIGURE = ['sudoedit /etc/taad/taad.yaml', RESTART];
 
-export const sourceRoles = dailyReportCheck(({ sources }, { facts }, node) => {
-  const votes = monitorVotes(
-    sources.filter(({ role, authentication }) => role === 'monitor' && authentication !== 'none'),
-  );
-  const isWitness = facts.members.some(({ id, kind }) => id === node && kind === 'witness');
-  if (votes < MONITOR_VOTES_NEEDED && !isWitness)
-    return amber(
-      `a false reference would not stop its clock: that takes authenticated monitors of ${MONITOR_VOTES_NEEDED} operators, and it has ${votes}`,
-      `基準時刻源が誤っていても時計は隔離されません。隔離には運用機関の異なる認証付きの監視用時刻源が ${MONITOR_VOTES_NEEDED} 件必要ですが、現在は ${votes} 件です`,
-      { remedy: RECONFIGURE },
+/** Enough comparisons for a quarter of an hour with the busiest references. A monitor is compared every four minutes. */
+const COMPARISONS = 256;
+
+/** The monitors with an authenticated comparison on record from the last hour. A monitor that is only configured protects nothing. */
+const heardAmong = (monitors: readonly ReportedSource[], { past, now }: CheckContext, node: string) =>
+  monitors.flatMap((monitor) => {
+    const record = past.newestWhere(
+      { type: 'clockComparison', node },
+      COMPARISONS,
+      ({ fields }) => fields('clockComparison').source === monitor.name,
     );
+    if (record === undefined || now - record.time > HOUR_S) return [];
+    const { authenticated, uncertainty, halfWidth = 0n } = record.fields('clockComparison');
+    return authenticated ? [{ ...monitor, uncertaintyNs: uncertainty + halfWidth, record }] : [];
+  });
+
+export const sourceRoles = dailyReportCheck(({ sources }, context, node) => {
   const named = (role: string): string =>
     sources
       .flatMap((source) => (source.role === role ? [`${source.name} (${source.address})`] : []))
       .join(', ');
-  return green(
+  const roles = green(
     `only ${named('reference')} steers the clock; sources that only watch it: ${named('monitor') || 'none'}`,
     `時計を制御するのは ${named('reference')} のみです。監視専用の時刻源：${named('monitor') || 'なし'}`,
     {},
   );
+  const isWitness = context.facts.members.some(({ id, kind }) => id === node && kind === 'witness');
+  return isWitness ? roles : [roles, monitorsFinding(sources, context, node)];
 });
+
+function monitorsFinding(sources: readonly ReportedSource[], context: CheckContext, node: string): Finding {
+  const monitors = sources.filter(
+    ({ role, authentication }) => role === 'monitor' && authentication !== 'none',
+  );
+  const heard = heardAmong(monitors, context, node);
+  const { alarmNs, stopNs } = noticedErrors(heard, 0n);
+  const records = heard.map(({ record }) => record);
+  const from = (ns: bigint): string => millisecondsOf(((ns + NS_PER_MS - 1n) / NS_PER_MS) * NS_PER_MS);
+  if (alarmNs !== null && stopNs !== null)
+    return green(
+      `its monitors would report an error of the reference from about ${from(alarmNs)}, and stop the clock from about ${from(stopNs)}`,
+      `基準時刻源の誤差が約 ${from(alarmNs)} 以上なら監視用時刻源が警報を出し、約 ${from(stopNs)} 以上なら時計を止めます`,
+      { records },
+    );
+  const [en, ja] =
+    alarmNs === null
+      ? ['', '']
+      : [
+          `; an error from about ${from(alarmNs)} would be reported`,
+          `。約 ${from(alarmNs)} 以上の誤差には警報が出ます`,
+        ];
+  return amber(
+    `a false reference would not stop its clock: that takes authenticated monitors of two named operators, or of three, and it hears ${heard.length} of the ${monitors.length} that it has${en}`,
+    `基準時刻源が誤っていても時計は隔離されません。隔離には、運用機関（operator）を明記した 2 機関、または 3 機関の認証付き監視用時刻源が必要ですが、設定済みの ${monitors.length} 件のうち応答があるのは ${heard.length} 件です${ja}`,
+    { records, remedy: canStopClock(monitors) ? ['taactl clock sources'] : RECONFIGURE },
+  );
+}
 
 /** NICT publishes its data for common view every day; a TAA that relies on them imports them at least monthly. */
 const COMMON_VIEW_LASTS = 45 * DAY_S;
 /** Enough records for daily imports from seven nodes during COMMON_VIEW_LASTS. */
 const COMMON_VIEWS = 320;
 
-/** A server's name proves nothing. Only its address, or a comparison with NICT's own data, shows that it gives UTC(NICT). */
-export const referenceIsNict = dailyReportCheck(({ sources }, { past, now, facts }, node) => {
+const addressesOf = (sources: readonly ReportedSource[]): string =>
+  sources.map(({ address }) => address).join(', ');
+
+/**
+ * A server's name proves nothing. Only its address, a comparison with NICT's own data, or the contract for a line shows that it gives
+ * UTC(NICT).
+ */
+export const referenceIsNict = dailyReportCheck(({ sources }, context, node) => {
   const references = sources.filter(({ role }) => role === 'reference');
   const others = references.filter(({ address }) => !address.split(' ').every(isOfNict));
-  const addresses = (others.length === 0 ? references : others).map(({ address }) => address).join(', ');
   if (others.length === 0)
     return green(
-      `its reference is a server of NICT (${addresses})`,
-      `基準時刻源は NICT のサーバ（${addresses}）です`,
+      `its reference is a server of NICT (${addressesOf(references)})`,
+      `基準時刻源は NICT のサーバ（${addressesOf(references)}）です`,
       {},
     );
+  const receivers = others.filter(({ address }) => address.startsWith('chronyd '));
+  const lines = others.filter((source) => !receivers.includes(source));
+  return [
+    ...(lines.length === 0 ? [] : [lineFinding(addressesOf(lines), context, node)]),
+    ...(receivers.length === 0 ? [] : [receiverFinding(addressesOf(receivers), context, node)]),
+  ];
+});
+
+function lineFinding(addresses: string, context: CheckContext, node: string): Finding {
+  const { members, version, laboratory } = context.facts;
+  const site = members.find(({ id }) => id === node)?.site ?? '';
+  const hasKind = hasFeature(version, 'lineContracts');
+  const since = firstVersionWith.lineContracts;
+  const [en, ja] = hasKind
+    ? ['', '']
+    : [`, which takes version ${since} of the state machine`, `（状態機械のバージョン ${since} が必要です）`];
+  // No paper makes a laboratory's reference a line to NICT.
+  return (
+    (laboratory ? undefined : paperOf(context, 'line-contract', site)) ??
+    amber(
+      `nothing in the log shows that its reference (${addresses}) gives UTC(NICT); put the contract for that line into the register${en}`,
+      `基準時刻源（${addresses}）が UTC(NICT) であることはログから確認できません。回線の契約書を台帳に登録してください${ja}`,
+      { remedy: hasKind && !laboratory ? openingCommands({ kind: 'line-contract', site }) : [] },
+    )
+  );
+}
+
+function receiverFinding(addresses: string, { past, now, facts }: CheckContext, node: string): Finding {
   const compared = past.newestWhere(
     { type: 'commonView' },
     COMMON_VIEWS,
     ({ fields }) => fields('commonView').of === node,
   );
-  const isReceiver = others.every(({ address }) => address.startsWith('chronyd '));
   // A comparison is dated by its satellite tracks, because old files can be imported at any time.
-  if (
-    isReceiver &&
-    compared !== undefined &&
-    now - Number(compared.fields('commonView').to) <= COMMON_VIEW_LASTS
-  ) {
+  if (compared !== undefined && now - Number(compared.fields('commonView').to) <= COMMON_VIEW_LASTS) {
     const offsetNs = compared.fields('commonView').nictMinusOwnPs / 1000n;
     if ((offsetNs < 0n ? -offsetNs : offsetNs) > facts.policy.taaStop)
       return red(
@@ -76,10 +151,10 @@ export const referenceIsNict = dailyReportCheck(({ sources }, { past, now, facts
     );
   }
   return amber(
-    `nothing in the log shows that its reference (${addresses}) gives UTC(NICT); show the examiner the contract for that line, or import common-view data for a receiver`,
-    `基準時刻源（${addresses}）が UTC(NICT) であることはログから確認できません。回線の契約書を審査で示すか、受信機の場合はコモンビューのデータを取り込んでください`,
+    `nothing in the log shows that its reference (${addresses}) gives UTC(NICT); import common-view data for that receiver`,
+    `基準時刻源（${addresses}）が UTC(NICT) であることはログから確認できません。受信機のコモンビューのデータを取り込んでください`,
   );
-});
+}
 
 /** Notices name subscribers and their faults, and whoever has the mail account can send false ones. */
 export const mailProtected = dailyReportCheck(({ safeguards }, context) => {
@@ -133,8 +208,8 @@ export const algorithms = dailyReportCheck(({ algorithms: { list, tls, exception
         {},
       )
     : amber(
-        `${exceptions.join(', ')} uses cryptography that ${list} does not have; explain it, or remove the sources with nts from taad.yaml`,
-        `${exceptions.join(', ')} は ${list} にない暗号を使います。説明するか、taad.yaml から nts の時刻源を外してください`,
+        `${exceptions.join(', ')} uses cryptography that ${list} does not have; explain that it only serves monitors, or replace the sources with nts in taad.yaml by monitors with an AES-CMAC key`,
+        `${exceptions.join(', ')} は ${list} にない暗号を使います。監視専用であることを説明するか、taad.yaml の nts の時刻源を AES-CMAC 鍵の監視用時刻源に置き換えてください`,
         { remedy: RECONFIGURE },
       ),
 );

@@ -66,6 +66,13 @@ export function entryFindings(context: CheckContext, kind: EntryKind, stage?: st
   });
 }
 
+/** The best finding among a site's papers of a kind that only some sites need; undefined if the site has none. */
+export function paperOf(context: CheckContext, kind: EntryKind, site: string): Finding | undefined {
+  const papers = entriesAt(context, kind, firstStage(kind)).filter(({ sites }) => sites.includes(site));
+  const best = bestOf(papers.map((entry) => judge(context, entry, firstStage(kind))));
+  return best && named(kind, site, best);
+}
+
 /** The best finding among work entries signed after `leaf` and held on or after `day`; undefined if there are none. */
 export function workSince(
   context: CheckContext,

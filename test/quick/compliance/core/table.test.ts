@@ -54,7 +54,8 @@ test('documents alone do not turn green the rows that need a running service', a
 test('every red finding has a remedy, and taactl knows each command of one', async (t) => {
   const [born, old, later] = [new Story(), new Story(5), new Story()];
   later.cluster.device('tsa');
-  for (const kind of entryKindNames) later.open(kind, { sites, subscribers: ['all'] });
+  for (const kind of entryKindNames.filter((name) => entryKinds[name].since === undefined))
+    later.open(kind, { sites, subscribers: ['all'] });
   later.order({ command: 'compromiseKey', spki: personKey('lost'), since: null, reason: 'lost' });
   later.passDays(100);
   later.report(({ files }) => ({

@@ -34,6 +34,10 @@ test('a single address is refused if the profile needs two, but a host name is a
   t.throws(withReference('addresses: [192.0.2.1:123, 192.0.2.1:123]'), { instanceOf: ConfigError });
   t.notThrows(withReference('addresses: [192.0.2.1:123, "[2001:db8::1]:123"]'));
   t.notThrows(withReference('address: ntp.example:123'));
+  const behindChronyd = (references: string) => () =>
+    clockOf(folder, `profile: public-nict\nsources: [{ name: s, chronyd: { references: ${references} } }]`);
+  t.notThrows(behindChronyd('[PPS0]'), 'a receiver is enough');
+  t.throws(behindChronyd('[192.0.2.1, 192.0.2.2]'), { message: /1 address/ });
   for (const wrong of [
     '[]',
     '[192.0.2.1:123, 192.0.2.2:124]',

@@ -7,7 +7,13 @@ import type { ClockService } from '../../../../src/clock/index.js';
 import type { NodeCore } from '../../../../src/node/node.js';
 import type { ClockConfig } from '../../../../src/host/config/clock.js';
 import { HostClockMonitor } from '../../../../src/host/timekeeping/host-clock.js';
-import { chronydClient, chronydServer, chronyTest } from '../../../support/clock/chronyd-process.js';
+import { HOUR_MS } from '../../../../src/time/types.js';
+import {
+  chronydClient,
+  chronydServer,
+  chronydWith,
+  chronyTest,
+} from '../../../support/clock/chronyd-process.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
@@ -45,4 +51,25 @@ chronyTest('a healthy host clock is recorded at the start, and after each proble
   await host.check();
   await host.check();
   t.deepEqual(told, ['warning HOST_CLOCK', 'hostSlewUnbounded', 'info HOST_CLOCK', 'hostClockInOrder']);
+});
+
+chronyTest('a chronyd without a source is a note for three hours, and then a warning', async (t) => {
+  const configuration = join(directoryFor(t, 'taa-host-'), 'chrony.conf');
+  writeFileSync(configuration, '');
+  const chronyd = { host: '127.0.0.1', port: (await chronydWith(t)).commandPort };
+  const host = new HostClockMonitor(
+    { nodeCommands: { clockAnomaly: () => undefined } } as unknown as NodeCore,
+    { reading: () => ({ state: 'unsynchronised' }) } as unknown as ClockService,
+    { hostClock: { chronyd, configuration }, rhoFloorPpb: 15_000 } as unknown as ClockConfig,
+    { notify: () => undefined },
+  );
+  t.teardown(() => host.close());
+  await until('an answer of chronyd', async () => {
+    await host.check();
+    return host.sentences().notes.length > 0;
+  });
+  t.regex(host.sentences().notes.join(), /^chronyd runs, but has no source/);
+  t.regex(host.sentences().warnings.join(), /^\S+ lets chronyd slew/);
+  const later = host.sentences(performance.now() + 3 * HOUR_MS);
+  t.deepEqual([later.notes.length, later.warnings.length], [0, 2]);
 });

@@ -26,9 +26,16 @@ function told(events: readonly ClockEvent[]) {
   new ClockRecorder(
     {
       nodeCommands: { clockAnomaly: (code: string) => records.push(code) },
+      authority: { policy: () => ({ version: 1 }) },
+      onGrowth: silent,
       fail: (error: Error) => fatal.push(error),
     } as unknown as NodeCore,
-    { on: silent, onPeerRound: silent } as unknown as ClockService,
+    {
+      on: silent,
+      onPeerRound: silent,
+      reading: () => ({ mono: 0n }),
+      limits: { policyVersion: 1 },
+    } as unknown as ClockService,
     { sources: [], hostClock: null } as unknown as ClockConfig,
     { notify: ({ severity, code, message }) => journal.push(`${severity} ${code} ${message}`) },
     events,

@@ -51,9 +51,10 @@ test('a node warns when a restart would leave it waiting for its query budget', 
 test('waiting for the polling budget is logged once, and a refused source is a warning until it is used again', async (t) => {
   const journal: string[] = [];
   let [state, wait]: [ClockState, bigint] = ['acquiring', 564n * NS_PER_S];
-  const sources = [{ name: 'nict', role: 'reference', questionsLeft: 0 }];
+  const sources = [{ name: 'nict', role: 'reference', questionsLeft: 0, refusals: [], lastMono: 0n }];
+  const quiet = { sources, contradictingMonitors: [], waitsFor: null };
   const clock = {
-    status: () => Promise.resolve({ sources, toSynchronisationNs: wait, delayOfRestartNs: wait }),
+    status: () => Promise.resolve({ ...quiet, toSynchronisationNs: wait, delayOfRestartNs: wait }),
     reading: () => ({ state }),
   } as unknown as ClockService;
   const concerns = new ClockWarnings(clock, {
@@ -69,7 +70,11 @@ test('waiting for the polling budget is logged once, and a refused source is a w
     'Do not restart it: a restart does not shorten the wait';
   t.deepEqual(journal, [`warning CLOCK_SOURCE ${told}`]);
   t.deepEqual(concerns.warnings, [told]);
-  [state, wait] = ['synchronised', 0n];
+  state = 'synchronised';
+  await concerns.check();
+  t.deepEqual(concerns.warnings, []);
+  t.regex(concerns.notes.join(), /^a restart now would/);
+  wait = 0n;
   await concerns.check();
   t.deepEqual(concerns.warnings, []);
   const anomaly = (code: AnomalyEvent['code'], detail: string): AnomalyEvent => ({
@@ -84,6 +89,12 @@ test('waiting for the polling budget is logged once, and a refused source is a w
   concerns.onAnomaly(anomaly('sourceRefused', 'no usable time from 192.0.2.1: no answer'));
   t.deepEqual(concerns.warnings, ['nict: no usable time from 192.0.2.1: no answer']);
   concerns.onAnomaly(anomaly('sourceUsable', ''));
+  t.deepEqual(concerns.warnings, []);
+  concerns.onAnomaly(anomaly('sourceUnresolved', 'the name has no address'));
+  await concerns.check();
+  t.deepEqual(concerns.warnings, ['nict: the name has no address']);
+  for (const source of sources) source.lastMono = 1n;
+  await concerns.check();
   t.deepEqual(concerns.warnings, []);
 });
 

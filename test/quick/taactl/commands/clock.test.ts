@@ -51,6 +51,11 @@ test('clock status tells UTC with the TAI − UTC of the node, whatever list thi
   t.regex(shown({ now: instant(noon, 38) }), /2026-12-30T11:59:59\.0/);
 });
 
+test('clock status says how long a clock would last without its reference, rounded down', (t) => {
+  t.regex(shown({ holdoverLeftNs: '6299000000000' }), /LASTS[^]* 104 min/);
+  t.regex(shown({ holdoverLeftNs: '59900000000' }), / 59 s/);
+});
+
 const source: GetClockResponse__Output['sources'][number] = {
   name: 'ntp.example',
   address: '192.0.2.1',

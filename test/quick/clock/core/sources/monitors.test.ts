@@ -235,10 +235,9 @@ test('an exhausted polling budget is reported once, and polling waits', (t) => {
   t.true(answers <= 20 + 6, `${answers} answers in five minutes`);
 });
 
-test('a fault is confirmed only by authenticated votes of three operators in one round', (t) => {
+test('without named operators, a fault is confirmed only by three authenticated votes in one round', (t) => {
   const view = (name: string, part: Partial<MonitorView> = {}): MonitorView => ({
     name,
-    operator: name,
     authenticated: true,
     says: { mono: monoNs(0n), lo: 0n, hi: 10n, ratePpb: 0n, rhoPpb: 0n },
     disagreements: 3,

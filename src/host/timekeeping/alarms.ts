@@ -1,0 +1,70 @@
+/** The alarms about the clock's sources, and about a clock that waits for something other than a release. */
+
+import type { ClockStatus, SourceStatus } from '../../clock/index.js';
+import type { Logger } from '../../node/environment.js';
+import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { HOUR, type MonoNs } from '../../time/types.js';
+
+const MAX_MONITOR_SILENCE_NS = HOUR;
+
+const waits: Readonly<Record<NonNullable<ClockStatus['waitsFor']>, string>> = {
+  chronyd:
+    'chronyd has not settled yet, and corrects the oscillator of this host by more than the clock allows for; ' +
+    'the clock serves time by itself once "chronyc waitsync 0 0 1" returns, about two hours after the start of chronyd',
+  narrowerBound:
+    'the reference answers, but the bound of the clock is wider than taaStop; ' +
+    'raise taaStop with taactl policy change, or name a nearer reference (taactl clock sources shows the round trip)',
+};
+
+export class ClockAlarms {
+  readonly #startedMono: MonoNs;
+  readonly #contradicted: StandingAlarm;
+  readonly #silent: StandingAlarm;
+  readonly #denied: StandingAlarm;
+  readonly #waiting: StandingAlarm;
+
+  constructor(logger: Logger, startedMono: MonoNs) {
+    this.#startedMono = startedMono;
+    this.#contradicted = new StandingAlarm('CLOCK_CONTRADICTED', logger);
+    this.#silent = new StandingAlarm('CLOCK_MONITOR_SILENT', logger, 'warning');
+    this.#denied = new StandingAlarm('CLOCK_DENIED', logger, 'warning');
+    this.#waiting = new StandingAlarm('CLOCK_WAITS', logger, 'warning');
+  }
+
+  update({ sources, contradictingMonitors, waitsFor }: ClockStatus, mono: MonoNs, wallNs: bigint): void {
+    const bySource = (problemOf: (source: SourceStatus) => string | null): ReadonlyMap<string, string> =>
+      new Map(
+        sources.flatMap((source) => {
+          const problem = problemOf(source);
+          return problem === null ? [] : [[source.name, problem] as const];
+        }),
+      );
+    this.#contradicted.updateAll(
+      bySource(({ name }) =>
+        contradictingMonitors.includes(name)
+          ? `the monitor ${name} keeps contradicting the reference, so one of the two gives a wrong time; compare all sources with taactl clock sources`
+          : null,
+      ),
+    );
+    this.#silent.updateAll(
+      bySource(({ name, role, lastMono }) =>
+        role === 'monitor' && mono - (lastMono ?? this.#startedMono) >= MAX_MONITOR_SILENCE_NS
+          ? `the monitor ${name} has given no time for an hour, and so does not check the reference; taactl clock sources says why`
+          : null,
+      ),
+    );
+    this.#denied.updateAll(bySource((source) => denialOf(source, wallNs)));
+    this.#waiting.update(waitsFor === null ? null : waits[waitsFor]);
+  }
+}
+
+function denialOf({ name, refusals }: SourceStatus, wallNs: bigint): string | null {
+  const addresses = refusals.flatMap(({ address, denied, untilWallNs }) =>
+    denied && untilWallNs > wallNs ? [address] : [],
+  );
+  if (addresses.length === 0) return null;
+  return (
+    `the source ${name} refused service (DENY or RSTR) at ${addresses.join(', ')}, which is not asked for a day; ` +
+    'ask its operator whether this node may use it, then end the wait with taactl clock release'
+  );
+}

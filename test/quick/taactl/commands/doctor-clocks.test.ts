@@ -1,0 +1,71 @@
+/** What doctor makes of the answer of a production clock. */
+
+import test from 'ava';
+import type { ApprovedLeap } from '../../../../src/authority/model.js';
+import { profiles } from '../../../../src/clock/core/profile.js';
+import { clockStatus } from '../../../../src/host/timekeeping/status.js';
+import { clockFindings, clockNotes, HOLDOVER_DELAY } from '../../../../src/operator/doctor/clocks.js';
+import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '../../../../src/time/types.js';
+import type { GetClockResponse__Output } from '../../../../src/wire/gen/taa/v1/GetClockResponse.js';
+import { alertDelay, distantSite } from '../../../support/clock/distant-site.js';
+import { SimulatedWorld, symmetricPath } from '../../../support/clock/simulated-world.js';
+
+const answerOf = (world: SimulatedWorld): GetClockResponse__Output =>
+  clockStatus(
+    {
+      clock: { limits: world.discipline.limits, reading: () => world.reading() },
+      status: { ...world.discipline.status(), workerDelayMs: 0 },
+      leapList: world.table,
+      approvedLeap: { table: null, entries: [] } as ApprovedLeap,
+    },
+    { node: 'n1', site: 'tokyo', sourceName: 'UTC(NICT)' },
+  ) as GetClockResponse__Output;
+
+const problemsOf = (clock: GetClockResponse__Output): readonly string[] =>
+  clockFindings({ node: 'n1', nodes: [] }, clock).map(({ code }) => code);
+
+test('a holdover is a note to doctor for as long as the alert waits, and then a problem', (t) => {
+  t.is(HOLDOVER_DELAY, alertDelay('TaaClockInHoldover'));
+  const world = distantSite({ seed: 1, roundTripMs: 11 });
+  world.run(3n * HOUR);
+  world.server().up = false;
+  while (world.reading().state !== 'holdover') world.run(NS_PER_S);
+  const isProblemAfter = (minutes: bigint): boolean => {
+    // The worker ticks ten times a second.
+    for (let minute = 0n; minute <= minutes; minute++) {
+      if (minute > 0n) world.run(MINUTE);
+      world.input({ kind: 'tick' });
+    }
+    return problemsOf(answerOf(world)).includes('clockState');
+  };
+  t.false(isProblemAfter(9n));
+  t.is(clockNotes('n1', 'full', answerOf(world))[0]?.code, 'holdover');
+  t.true(isProblemAfter(1n));
+});
+
+test('doctor does not blame the firewall for a server that refused service', (t) => {
+  // The status leaves out a ban that has ended by the host's clock, so the world begins now.
+  const start = taiNs(BigInt(Date.now()) * NS_PER_MS);
+  const world = new SimulatedWorld({ seed: 1, profile: profiles.leased, start });
+  Object.assign(world.server(), { stratum: 0, refid: 'DENY' });
+  world.run(MINUTE);
+  t.deepEqual(problemsOf(answerOf(world)), ['clockState']);
+});
+
+test('doctor states the errors that the monitors which answer would report, and would stop the clock for', (t) => {
+  const operators = { near: 'A', far: 'B' };
+  const world = new SimulatedWorld({ seed: 1, monitors: ['near', 'far'], operators });
+  const oneWayMs = { nict: 1n, near: 10n, far: 60n };
+  for (const [name, ms] of Object.entries(oneWayMs))
+    Object.assign(world.server(name), { authenticated: true, path: symmetricPath(ms * NS_PER_MS, 0n) });
+  const noteAfter = (seconds: bigint): string => {
+    world.run(seconds * NS_PER_S);
+    return clockNotes('n1', 'full', answerOf(world)).at(-1)?.message ?? '';
+  };
+  t.regex(
+    noteAfter(10n),
+    /report an error of the reference from about 12 ms, and stop the clock from about 62 ms$/,
+  );
+  world.server('near').up = false;
+  t.regex(noteAfter(10n), /from about 62 ms, but a false reference would not stop its clock: .* it hears 1;/);
+});
