@@ -50,7 +50,7 @@ clock:
   profile: public-nict
   sources:
     - { name: UTC(NICT), address: ntp.nict.jp:123, role: reference }
-    # Only authenticated monitors of three operators stop the clock if the reference is false. To use these, remove the "#",
+    # Only authenticated monitors of two named operators stop the clock if the reference is false. To use these, remove the "#",
     # and let this host reach them on TCP 4460 and by UDP.
     #- { name: ptb, operator: PTB, role: monitor, nts: { server: ptbtime1.ptb.de } }
     #- { name: netnod, operator: Netnod, role: monitor, nts: { server: nts.netnod.se } }

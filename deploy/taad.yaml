@@ -54,8 +54,8 @@ timing: wan
 clock:
   # How often the source may be asked: public-nict, or leased for your own line to it. "lab" is for laboratories.
   profile: leased
-  # A reference steers the clock. A monitor only detects anomalies of UTC(NICT): three of three operators, authenticated, can
-  # confirm one; several monitors of one operator have one vote.
+  # A reference steers the clock. A monitor only detects anomalies of UTC(NICT): authenticated monitors of two named
+  # operators can stop the clock; several monitors of one operator have one vote. See docs/guides/time-sources.md.
   sources:
     # With profile public-nict there is only one reference: a name ("address: ntp.nict.jp:123"), or several servers that are
     # asked in turn ("addresses: [192.0.2.1:123, 192.0.2.2:123]"). The file of a key holds 32 or 64 hexadecimal digits.
