@@ -82,7 +82,7 @@ const modules = {
     'operator',
     'auditor',
   ],
-  'public-pages': [...foundation, 'files'],
+  'public-pages': [...foundation, 'files', 'daemon'],
   lab: [
     ...foundation,
     'files',

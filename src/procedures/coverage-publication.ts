@@ -81,7 +81,11 @@ export async function publishCoverage(
       );
     const hasLists = client.publishesLists;
     await writeFileAtomically(evidence, file, READABLE_FOR_ALL);
-    await writeFileAtomically(page, bytesOf(checkPage(file, genesisFile, { hasLists })), READABLE_FOR_ALL);
+    await writeFileAtomically(
+      page,
+      bytesOf(checkPage({ evidence: file, genesis: genesisFile, hasLists })),
+      READABLE_FOR_ALL,
+    );
     const lists = await (hasLists
       ? publishLists(log, directory, device, trustOfGenesis(genesis))
       : withdrawLists(directory, device));

@@ -35,6 +35,11 @@ const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: str
     'この検証では、変更があったかどうかを判別できません。',
   ],
   [
+    headwords.unstampedBytes,
+    'Data were added to the file after its last stamp.',
+    '最後のタイムスタンプの後に、ファイルにデータが追加されています。',
+  ],
+  [
     headwords.noStamp,
     'No time-stamp was found. If it is a file of its own, add it.',
     'タイムスタンプが見つかりません。別のファイルになっている場合は、追加してください。',

@@ -8,7 +8,6 @@ import {
   joinSentences,
   untranslated,
   type Bilingual,
-  type Line,
   type Section,
 } from '../verify/answer/text.js';
 import { MAX_DOUBTS_AGE } from '../verify/answer/findings.js';
@@ -16,26 +15,43 @@ import type { EvidenceSummary } from '../verify/coverage/judge.js';
 import { abridged } from '../verify/documents/record.js';
 import { counted, timeText } from '../verify/documents/table.js';
 import type { VerifiedGenesis } from '../verify/genesis.js';
+import { reportTitle } from './check-report.js';
 import type { Headline } from './markup.js';
-import { verifyWords } from './page-messages.js';
 
 export const checkWords = {
-  title: bilingual('Check time-stamped documents', 'タイムスタンプ付き文書の一括検証'),
-  about: verifyWords.about,
+  title: bilingual('Check time-stamped documents', 'タイムスタンプ付き文書の検証'),
+  reportTitle,
+  about: bilingual(
+    'This page works without a network. Your files stay on this computer.',
+    'このページはネットワークなしで動作します。ファイルがこの端末の外に送られることはありません。',
+  ),
   aboutLists: bilingual(
     'Your files stay on this computer. This page uses the network only when you ask it to.',
     'ファイルがこの端末の外に送られることはありません。通信は、取得のボタンを押したときにだけ行います。',
   ),
   drop: bilingual(
-    'Drop documents, folders or ZIP files here, with their .tsr, .tst, .p7s or .proof files if they have any. For stamps of another TSA, add its .evidence file.',
-    '文書、フォルダ、ZIP ファイルをここにドロップしてください。.tsr、.tst、.p7s、.proof ファイルがあれば添えてください。ほかの TSA のタイムスタンプには、その TSA の .evidence ファイルが必要です。',
+    'Drop documents, folders or ZIP files here, with their proof files (.proof) and stamp files (.tsr, .tst, .p7s) if they have any. Other evidence from the TAA works too.',
+    '文書、フォルダ、ZIP ファイルをここにドロップしてください。証明ファイル（.proof）やタイムスタンプのファイル（.tsr、.tst、.p7s）があれば添えてください。TAA から受け取ったほかの証拠も検証できます。',
   ),
-  choose: verifyWords.choose,
+  choose: bilingual('Choose files', 'ファイルを選択'),
   chooseFolder: bilingual('Choose a folder', 'フォルダを選択'),
   from: bilingual('First day (UTC, optional)', '開始日（日本時間、任意）'),
   until: bilingual('Last day (UTC, optional)', '終了日（日本時間、任意）'),
-  save: verifyWords.save,
-  print: verifyWords.print,
+  at: bilingual('Moment (optional)', '調べる時点（任意）'),
+  atHint: bilingual(
+    'For example 2026-11-24 21:00:00 JST. Without a zone it is UTC.',
+    '例: 2026-11-24 21:00:00 JST。タイムゾーンを省くと UTC です。',
+  ),
+  published: bilingual('Fingerprint of the TAA (optional)', 'TAA の識別値（任意）'),
+  publishedHint: bilingual(
+    'Take it from the TAA, not from whoever gave you the files.',
+    'ファイルの提供者からではなく、TAA の公表資料から転記してください。',
+  ),
+  verify: bilingual('Verify', '検証する'),
+  files: bilingual('Your files', '選択したファイル'),
+  remove: bilingual('Remove', '外す'),
+  save: bilingual('Save as CSV', 'CSV で保存'),
+  print: bilingual('Print the report', '報告書を印刷'),
   clear: bilingual('Start again', '選択を解除'),
   fetchLists: bilingual('Fetch the lists', '一覧を取得'),
 } as const;
@@ -103,8 +119,8 @@ export const headlines = {
     tone: 'doubt',
     title: bilingual('This page has failed', 'このページでエラーが発生しました'),
     lead: bilingual(
-      'That says nothing about your documents. Check them with taactl check.',
-      '文書の真偽とは関係ありません。taactl check で検証してください。',
+      'That says nothing about your files. Check them with taactl check or taactl cert verify.',
+      'ファイルの真偽とは関係ありません。taactl check か taactl cert verify で検証してください。',
     ),
   },
 } as const satisfies Record<string, Headline>;
@@ -125,8 +141,7 @@ function spanText({ span }: EvidenceSummary): Bilingual {
   return bilingual(`${from.en} to ${to.en}`, `${from.ja} から ${to.ja} まで`);
 }
 
-/** @param trusted the genesis, for the evidence that is built into the page */
-export function evidenceSection(evidence: EvidenceSummary, now: TaiNs, trusted?: VerifiedGenesis): Section {
+export function evidenceSection(evidence: EvidenceSummary, now: TaiNs, isBuiltIn = false): Section {
   const { tsa, device, knownAt } = evidence;
   const isOld = now - knownAt > MAX_DOUBTS_AGE;
   const old = bilingual(
@@ -134,7 +149,7 @@ export function evidenceSection(evidence: EvidenceSummary, now: TaiNs, trusted?:
     '（7 日以上前です。入手し直してください）',
   );
   return {
-    heading: trusted
+    heading: isBuiltIn
       ? bilingual('The evidence in this page', 'このページに含まれる証拠')
       : bilingual('Evidence that you added', '追加された証拠'),
     lines: [
@@ -145,16 +160,28 @@ export function evidenceSection(evidence: EvidenceSummary, now: TaiNs, trusted?:
         text: joinSentences(timeText(knownAt), isOld ? old : null),
         tone: isOld ? 'doubt' : 'plain',
       },
-      ...(trusted ? [taaLine(trusted)] : []),
     ],
   };
 }
 
-const taaLine = ({ genesis: { clusterId }, hash }: VerifiedGenesis): Line => ({
-  label: bilingual('TAA, and its fingerprint', 'TAA とその識別値'),
-  text: bilingual(
-    `${clusterId} measures the clock of this TSA. Take this page from there, not from whoever gave you the documents.`,
-    `${clusterId} が、この TSA の時計を測定しています。このページは、文書の提供者からではなく TAA から入手してください。`,
-  ),
-  exact: hexOf(hash),
+export const taaSection = ({ genesis: { clusterId }, hash }: VerifiedGenesis): Section => ({
+  heading: bilingual('The TAA of this page', 'このページの TAA'),
+  lines: [
+    {
+      label: untranslated('TAA'),
+      text: bilingual(
+        `This page trusts only ${clusterId}, which measures the clocks of TSAs. Take the page from there, not from whoever gave you the documents.`,
+        `このページは、TSA の時計を測定している ${clusterId} だけを信頼します。ページは、文書の提供者からではなく TAA から入手してください。`,
+      ),
+    },
+    { label: bilingual('Fingerprint', '識別値'), text: untranslated(''), exact: hexOf(hash) },
+  ],
 });
+
+/** For a page without a genesis, which needs one more file than the others. */
+export const needsGenesis = bilingual(
+  'For the clock, it needs the proof file and the file “genesis” of the TAA.',
+  '時計の判定には、証明ファイルと、TAA のファイル「genesis」が必要です。',
+);
+
+export const moreFiles = (count: number): Bilingual => bilingual(`and ${count} more`, `ほか ${count} 個`);

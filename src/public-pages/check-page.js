@@ -1,46 +1,48 @@
-// The script of a TSA's public page: checks the visitor's documents with the evidence that is built into the page.
+// The script of the page for checking: documents, certificates and moments, with or without a genesis and evidence in the page.
 
 import { fromBase64 } from '../base/base64.js';
-import { nodeVerifier } from '../base/crypto.js';
 import { taiFromDate } from '../time/leap-table.js';
 import { DAY_MS } from '../time/types.js';
-import { trustOfGenesis } from '../verify/certificate/bundle.js';
-import { FileEvidence } from '../verify/documents/evidence.js';
+import { joinSentences } from '../verify/answer/text.js';
 import { missingListsOf } from '../verify/documents/record.js';
-import { blobSource } from '../verify/documents/source.js';
-import { GenesisError, verifyGenesis } from '../verify/genesis.js';
-import { EvidencePool } from '../verify/proof/pool.js';
-import { checkWords, evidenceSection, headlines, listsRequest, progressHeadline } from './check-messages.js';
+import {
+  checkWords,
+  evidenceSection,
+  headlines,
+  listsRequest,
+  moreFiles,
+  needsGenesis,
+  progressHeadline,
+  taaSection,
+} from './check-messages.js';
 import { resultHeadline } from './check-report.js';
-import { checkOnPage } from './checking.js';
-import { inLanguage, language, show } from './drawing.js';
+import { checkOnPage, openPage } from './checking.js';
+import { whenChosen } from './choosing.js';
+import { element, inLanguage, language, show } from './drawing.js';
+import { examine, isDocument, subjectOf } from './examination.js';
+import { isInFolder, readGivenFile, withFiles } from './given-files.js';
+import { kindWords } from './input-messages.js';
 import { fetchLists, findFetchedList, wasAskedFor } from './list-fetching.js';
+import { answerOf } from './outcome-messages.js';
 import { showReport } from './report-drawing.js';
 
 const PROGRESS_EVERY_MS = 500;
+/** The report names all documents. This list is only for removing a file. */
+const MAX_FILES_LISTED = 50;
 
+const byId = (id) => document.getElementById(id);
 const form = document.querySelector('form');
-const { chosen, folder, from, until, clear } = form.elements;
+const { chosen, folder, from, until, at, published, clear } = form.elements;
 /** Only the page of a TSA that publishes its lists has this section. */
-const lists = document.getElementById('lists');
+const lists = byId('lists');
+const builtInFile = (name) => {
+  const text = document.querySelector('main').dataset[name];
+  return text === undefined ? undefined : (fromBase64(text) ?? new Uint8Array(0));
+};
+const builtIn = { genesis: builtInFile('genesis'), evidence: builtInFile('evidence') };
 let files = [];
 /** The state of the newest check. An older one ends when it sees that it was replaced. */
 let current = null;
-
-/** Called for each check, because the doubts grow old while the page stays open. Null if the page is damaged. */
-function openEvidence() {
-  const builtIn = (name) => fromBase64(document.querySelector('main').dataset[name]) ?? new Uint8Array(0);
-  const now = taiFromDate(Date.now());
-  try {
-    const trusted = verifyGenesis(builtIn('genesis'), nodeVerifier);
-    const pool = new EvidencePool(trustOfGenesis(trusted.genesis), nodeVerifier, now);
-    const own = pool.add(builtIn('evidence'));
-    return own.kind === 'evidence' ? { trusted, pool, own, now } : null;
-  } catch (error) {
-    if (error instanceof GenesisError) return null;
-    throw error;
-  }
-}
 
 /** Days are those of the zone in which the table shows times. */
 function chosenPeriod() {
@@ -52,24 +54,43 @@ function chosenPeriod() {
 }
 
 async function check() {
-  const [evidence, period] = [openEvidence(), chosenPeriod()];
-  const run = {
-    sections: evidence === null ? [] : [evidenceSection(evidence.own, evidence.now, evidence.trusted)],
-  };
+  const run = { sections: [], now: taiFromDate(Date.now()) };
   current = run;
-  form.hidden = evidence === null;
-  if (evidence === null) report(run, headlines.damaged);
-  else if ((period.from ?? -Infinity) >= (period.until ?? Infinity)) report(run, headlines.wrongPeriod);
-  else if (files.length === 0) report(run, headlines.waiting);
-  else
-    await checkFiles(run, evidence, period).catch((error) => {
-      if (run !== current) return;
-      report(run, headlines.failed);
-      throw error;
-    });
+  try {
+    await answer(run);
+  } catch (error) {
+    if (run !== current) return;
+    // Replace the previous answer, which was about other files.
+    report(run, headlines.failed);
+    throw error;
+  }
 }
 
-async function checkFiles(run, { trusted, pool, own, now }, period) {
+async function answer(run) {
+  const page = openPage(builtIn, run.now);
+  form.hidden = page === null;
+  if (page === null) return report(run, headlines.damaged);
+  run.sections = [
+    page.evidence && evidenceSection(page.evidence, run.now, true),
+    page.trusted && taaSection(page.trusted),
+  ].filter((section) => section !== null);
+  const asksMoment = files.length > 0 && subjectOf({ files, builtIn }) === 'audits';
+  byId('moment').hidden = !asksMoment;
+  for (const field of [from, until]) field.parentElement.hidden = asksMoment;
+  if (files.length === 0) {
+    const lead = joinSentences(headlines.waiting.lead, page.trusted === null ? needsGenesis : null);
+    return report(run, { ...headlines.waiting, lead });
+  }
+  const request = { files, builtIn, at: asksMoment ? at.value : '', published: published?.value ?? '' };
+  const outcome = examine(request, run.now);
+  return outcome.is === 'documents'
+    ? checkDocuments(run, page, outcome.trusted)
+    : report(run, answerOf(outcome, run.now));
+}
+
+async function checkDocuments(run, { pool, evidence }, trusted) {
+  const period = chosenPeriod();
+  if ((period.from ?? -Infinity) >= (period.until ?? Infinity)) return report(run, headlines.wrongPeriod);
   let nextReport = 0;
   const onProgress = (done, count) => {
     if (run !== current) throw new Error('a newer check has replaced this one');
@@ -78,21 +99,24 @@ async function checkFiles(run, { trusted, pool, own, now }, period) {
     report(run, progressHeadline(done, count));
   };
   onProgress(0, files.length);
-  const evidence = new FileEvidence(pool, findFetchedList);
-  const { record, further } = await checkOnPage({
+  const checked = await checkOnPage({
     files,
-    evidence,
     trusted,
-    pinned: true,
-    checkedAt: now,
+    pool,
+    findList: findFetchedList,
+    checkedAt: run.now,
     ...period,
     onProgress,
   });
-  run.sections.push(...further.map((summary) => evidenceSection(summary, now)));
+  if (checked === null) return report(run, answerOf({ is: 'lacking', lack: 'genesis' }, run.now));
+  const { record, further } = checked;
+  run.sections.push(...further.map((summary) => evidenceSection(summary, run.now)));
   // The server of this TSA's page is not told about the stamps of other TSAs.
-  const ownRows = record.documents.flatMap(({ rows }) => rows).filter(({ device }) => device === own.device);
+  const ownRows = record.documents
+    .flatMap(({ rows }) => rows)
+    .filter(({ device }) => device === evidence?.device);
   run.missingLists = missingListsOf(ownRows);
-  report(run, resultHeadline(record), record);
+  return report(run, resultHeadline(record), record);
 }
 
 function report(run, headline, record = null) {
@@ -102,9 +126,8 @@ function report(run, headline, record = null) {
 
 function draw() {
   const { headline, sections, record, missingLists = [] } = current;
-  show({ ...headline, sections });
+  show({ ...headline, sections: headline.sections?.length > 0 ? headline.sections : sections });
   showReport(record);
-  clear.hidden = files.length === 0;
   if (lists === null) return;
   const state = location.protocol === 'file:' ? 'onDisk' : missingLists.every(wasAskedFor) ? 'asked' : 'new';
   lists.hidden = record === null || missingLists.length === 0;
@@ -112,64 +135,58 @@ function draw() {
   lists.querySelector('button').hidden = state === 'onDisk';
 }
 
-/** Adds to the files so far, because a token is often chosen after its document. A file that is chosen again replaces itself. */
-function choose(documents) {
-  const names = new Set(documents.map(({ name }) => name));
-  files = [...files.filter(({ name }) => !names.has(name)), ...documents].sort((a, b) =>
-    a.name < b.name ? -1 : 1,
+function rowOf(file) {
+  const word = checkWords.remove[language()];
+  const remove = element('button', { type: 'button', 'aria-label': `${word}: ${file.name}` }, word);
+  remove.addEventListener('click', () => {
+    setFiles(files.filter((other) => other !== file));
+    chosen.focus();
+  });
+  const isStray = isDocument(file) && subjectOf({ files, builtIn }) === 'audits';
+  const kind = isStray ? 'unknown' : isDocument(file) ? 'document' : file.kind;
+  const label = element('span', { class: `kind ${kind}` }, kindWords[kind][language()]);
+  return element('li', {}, label, element('bdi', {}, file.name), remove);
+}
+
+function drawFiles() {
+  const listed = files.filter((file) => !isInFolder(file) || file.kind === 'genesis');
+  const rest = listed.length - MAX_FILES_LISTED;
+  byId('files').replaceChildren(
+    ...listed.slice(0, MAX_FILES_LISTED).map(rowOf),
+    ...(rest > 0 ? [element('li', {}, moreFiles(rest)[language()])] : []),
   );
+  byId('given').hidden = listed.length === 0;
+  clear.hidden = files.length === 0;
+}
+
+function setFiles(next) {
+  files = next;
+  drawFiles();
   void check();
 }
 
-const documentOf = (file) => ({
-  name: file.webkitRelativePath || file.name,
-  open: () => Promise.resolve(blobSource(file)),
-});
-
-/** All files in a dropped folder. */
-async function documentsBelow(entry) {
-  const name = entry.fullPath.slice(1);
-  if (entry.isFile)
-    return [
-      { name, open: () => new Promise((resolve, reject) => entry.file(resolve, reject)).then(blobSource) },
-    ];
-  const [reader, found] = [entry.createReader(), []];
-  // A browser lists at most 100 entries at a time.
-  for (;;) {
-    const entries = await new Promise((resolve, reject) => reader.readEntries(resolve, reject));
-    if (entries.length === 0) return found.flat();
-    for (const inner of entries) found.push(await documentsBelow(inner));
-  }
+/** Adds to the files so far, because a token is often chosen after its document. */
+async function add(documents) {
+  interrupt(progressHeadline(0, documents.length));
+  const added = [];
+  for (const file of documents) added.push(await readGivenFile(file));
+  setFiles(withFiles(files, added));
 }
 
-/** Chromium lists no dropped folder for a page that was opened from a disk. */
-function refuseFolder() {
+function interrupt(headline) {
   current = { sections: current.sections };
-  report(current, headlines.folderRefused);
+  report(current, headline);
 }
 
-for (const input of [chosen, folder])
-  input.addEventListener('change', () => {
-    choose([...input.files].map(documentOf));
-    // Reset the input, so that a file can be chosen again after it was changed.
-    input.value = '';
-  });
-for (const field of [from, until]) field.addEventListener('change', () => void check());
-// Listen on the whole window: a file dropped beside the field would otherwise replace the page.
-addEventListener('dragover', (event) => event.preventDefault());
-addEventListener('drop', (event) => {
-  const items = [...event.dataTransfer.items].filter(({ kind }) => kind === 'file');
-  if (items.length === 0) return;
+whenChosen([chosen, folder], add, () => interrupt(headlines.folderRefused));
+form.addEventListener('change', ({ target }) => target.type !== 'file' && void check());
+form.addEventListener('submit', (event) => {
   event.preventDefault();
-  const dropped = items.map((item) => {
-    const entry = item.webkitGetAsEntry();
-    return entry?.isDirectory ? documentsBelow(entry) : Promise.resolve([documentOf(item.getAsFile())]);
-  });
-  void Promise.all(dropped).then((documents) => choose(documents.flat()), refuseFolder);
+  void check();
+  byId('verdict').scrollIntoView({ block: 'nearest' });
 });
 clear.addEventListener('click', () => {
-  files = [];
-  void check();
+  setFiles([]);
   chosen.focus();
 });
 lists?.querySelector('button').addEventListener('click', () => {
@@ -178,5 +195,9 @@ lists?.querySelector('button').addEventListener('click', () => {
   onProgress(0, run.missingLists.length);
   void fetchLists(run.missingLists, onProgress).then(check);
 });
-// Another language has another zone, and so another period.
-inLanguage(checkWords, () => (current === null || from.value + until.value !== '' ? void check() : draw()));
+inLanguage(checkWords, () => {
+  drawFiles();
+  // Another language has another zone, and so another period.
+  if (current === null || from.value + until.value !== '') void check();
+  else draw();
+});

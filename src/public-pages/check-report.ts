@@ -1,30 +1,37 @@
 /** The result of a check as an examiner gets it: on a page, on paper, or from `taactl check --report`. */
 
 import type { Language } from '../base/language.js';
+import { safeText } from '../base/safe-text.js';
 import {
   bilingual,
+  instant,
   joinSentences,
   laboratoryCaveat,
   untranslated,
+  type Bilingual,
   type Line,
   type Section,
 } from '../verify/answer/text.js';
 import {
-  abridged,
   byName,
+  documentCount,
+  knownOnLine,
   noteLines,
-  periodLines,
+  hiddenLine,
   totalsLine,
   totalsOf,
   type CheckRecord,
 } from '../verify/documents/record.js';
-import { overallResult } from '../verify/documents/rows.js';
+import { isCovered, overallResult, type DocumentResult } from '../verify/documents/rows.js';
 import {
+  countsOf,
   documentCells,
   documentTitles,
   gravestFirst,
+  headwords,
   isExpired,
   notJudgedNote,
+  resultWord,
   timeText,
   type Cell,
 } from '../verify/documents/table.js';
@@ -62,6 +69,22 @@ const results = {
   },
 } as const;
 
+/** More kinds of results than this make a sentence that nobody reads. The table of totals has them all. */
+const MAX_RESULTS_IN_SENTENCE = 2;
+
+function summaryOf(record: CheckRecord): Bilingual {
+  const { documents } = record;
+  if (countsOf(totalsOf(documents)).length <= MAX_RESULTS_IN_SENTENCE) return totalsLine(record);
+  const [{ en, ja }, open] = [
+    documentCount(record),
+    documents.filter(({ answer }) => !isCovered(answer)).length,
+  ];
+  return joinSentences(
+    bilingual(`${en}: ${open} not confirmed.`, `${ja}のうち、確認できなかったものは ${open} 件です。`),
+    knownOnLine(record),
+  );
+}
+
 export function resultHeadline(record: CheckRecord): Headline {
   const totals = totalsOf(record.documents);
   const result = overallResult(totals);
@@ -72,48 +95,83 @@ export function resultHeadline(record: CheckRecord): Headline {
   return {
     ...results[result === 'incomplete' && 'changed' in totals ? 'changed' : result],
     lead: joinSentences(
-      totalsLine(record),
+      summaryOf(record),
       record.genesis?.pinned === false ? condition : null,
       record.genesis?.laboratory === true ? laboratoryCaveat : null,
     ),
   };
 }
 
-const fingerprintLine = (hash: string): Line => ({
-  label: bilingual('Fingerprint of the TAA', 'TAA の識別値'),
-  text: bilingual(
-    'All evidence is checked against the file that names the keys of the TAA (its genesis). Compare its hash with the one that the TAA publishes:',
-    '証拠はすべて、TAA の鍵を記載したファイル（ジェネシス）に基づいて検証します。そのハッシュを、TAA の公表値と照合してください。',
-  ),
-  exact: hash,
+const taaLine = ({ genesis }: CheckRecord): Line => ({
+  label: untranslated('TAA'),
+  ...(genesis === null
+    ? { text: bilingual('No evidence about clocks was given.', '時計についての証拠は指定されていません。') }
+    : {
+        text: bilingual(`${genesis.name}, with the fingerprint`, `${genesis.name}（識別値は次のとおり）`),
+        exact: genesis.hash,
+      }),
 });
 
-function circumstancesOf(record: CheckRecord): Section {
-  const { checkedAt, genesis, skipped } = record;
-  const period = periodLines(record);
+function periodText({ from, until }: CheckRecord): Bilingual {
+  const [first, end] = [from, until].map((time) => (time === null ? null : instant(time)));
+  if (first && end)
+    return bilingual(`From ${first.en} until before ${end.en}`, `${first.ja}から ${end.ja}の直前まで`);
+  if (first) return bilingual(`From ${first.en}`, `${first.ja}から`);
+  return end ? bilingual(`Before ${end.en}`, `${end.ja}の直前まで`) : bilingual('All dates', '指定なし');
+}
+
+function circumstancesOf(record: CheckRecord, version: string): Section {
   return {
     heading: bilingual('About this check', '検証の条件'),
     lines: [
-      { label: bilingual('Checked on', '検証日時'), text: timeText(checkedAt) },
-      {
-        label: bilingual('Period', '対象期間'),
-        text: period.length > 0 ? joinSentences(...period) : bilingual('All dates', '指定なし'),
-      },
-      genesis === null
-        ? {
-            label: untranslated('TAA'),
-            text: bilingual(
-              'No evidence about clocks was given.',
-              '時計についての証拠は指定されていません。',
-            ),
-          }
-        : fingerprintLine(genesis.hash),
-      { label: bilingual('Notes', '注意事項'), text: joinSentences(...noteLines(record), notJudgedNote) },
-      ...(skipped.length === 0
-        ? []
-        : [{ label: bilingual('Skipped', '対象外'), text: untranslated(abridged(skipped)) }]),
+      taaLine(record),
+      { label: bilingual('Period', '対象期間'), text: periodText(record) },
+      { label: bilingual('Checked on', '検証日時'), text: timeText(record.checkedAt) },
+      { label: bilingual('Program', '検証プログラム'), text: untranslated(`taa ${version}`) },
     ],
   };
+}
+
+function totalsMarkup({ documents }: CheckRecord, language: Language): Tag {
+  const row = (title: Markup, count: number): Tag =>
+    tag('tr', {}, tag('th', { scope: 'row' }, title), tag('td', {}, count.toLocaleString('en')));
+  const rows = countsOf(totalsOf(documents)).map(([answer, count]) =>
+    row(tag('strong', { class: headwords[answer][0] }, resultWord(answer)[language]), count),
+  );
+  return tag(
+    'section',
+    {},
+    tag('h3', {}, bilingual('Documents by result', '判定ごとの文書数')[language]),
+    tag(
+      'table',
+      { id: 'totals' },
+      tag('tbody', {}, rows),
+      tag('tfoot', {}, row(bilingual('Total', '合計')[language], documents.length)),
+    ),
+  );
+}
+
+function notesMarkup(record: CheckRecord, language: Language): Tag {
+  const notes = [
+    hiddenLine(record),
+    ...noteLines(record),
+    notJudgedNote,
+    record.genesis &&
+      bilingual(
+        'All evidence was checked against the keys of the TAA that is named above. Compare its fingerprint with the one that the TAA publishes.',
+        '証拠はすべて、上記の TAA の鍵に基づいて検証しています。識別値を、TAA の公表値と照合してください。',
+      ),
+  ].filter((note) => note !== null);
+  return tag(
+    'section',
+    { class: 'notes' },
+    tag('h3', {}, bilingual('Notes', '注意事項')[language]),
+    tag(
+      'ul',
+      {},
+      notes.map((note) => tag('li', {}, note[language])),
+    ),
+  );
 }
 
 const cellMarkup = ({ answers, text }: Cell): readonly Markup[] => [
@@ -121,11 +179,60 @@ const cellMarkup = ({ answers, text }: Cell): readonly Markup[] => [
   tag('bdi', {}, answers.length === 0 ? text : text.replace(/^,/, '')),
 ];
 
-/** Problems come first. @param maxDocuments how many the table lists */
+const hashMarkup = (sha256: string): Tag => tag('code', {}, `SHA-256 ${sha256}`);
+
+/** The files in a stamped ZIP file. Each has a row, so that a long list can run over printed pages. */
+function contentsMarkup(
+  { contents = [] }: DocumentResult,
+  language: Language,
+  maxFiles: number,
+): readonly Tag[] {
+  if (contents.length === 0) return [];
+  const row = (...children: readonly Markup[]): Tag =>
+    tag('tr', {}, tag('td', { colspan: String(documentTitles.length - 1) }, children));
+  const notUnpacked = tag('code', {}, bilingual('not unpacked', '未展開')[language]);
+  const rows = contents
+    .slice(0, maxFiles)
+    .map(({ file, sha256 }) =>
+      row(tag('bdi', {}, safeText(file)), sha256 === null ? notUnpacked : hashMarkup(sha256)),
+    );
+  const rest = contents.length - rows.length;
+  const more = bilingual(`${rest} more are in the printout.`, `残りの ${rest} 個は、印刷に入ります。`);
+  return [tag('tbody', { class: 'contents' }, rows, rest === 0 ? [] : row(more[language]))];
+}
+
+/** The reason and the hash are long, so they get a row of their own. */
+function documentMarkup(cells: readonly Cell[], sha256: string | null, titles: readonly string[]): Tag {
+  const short = cells
+    .slice(0, -1)
+    .map((cell, i) =>
+      tag(
+        'td',
+        { 'data-title': titles[i] ?? '', ...(cell.text === '-' && { class: 'none' }) },
+        cellMarkup(cell),
+      ),
+    );
+  const long = [...cells.slice(-1).flatMap(cellMarkup), ...(sha256 === null ? [] : [hashMarkup(sha256)])];
+  return tag(
+    'tbody',
+    {},
+    tag('tr', {}, short),
+    tag('tr', {}, tag('td', { colspan: String(titles.length) }, long)),
+  );
+}
+
+export interface ReportOptions {
+  /** Of the program that made the check. */
+  readonly version: string;
+  /** How many documents the table lists, and how many files of each ZIP file. */
+  readonly maxDocuments?: number;
+}
+
+/** The head comes first, and then the documents, beginning with the problems. */
 export function reportMarkup(
   record: CheckRecord,
   language: Language,
-  maxDocuments = Infinity,
+  { version, maxDocuments = Infinity }: ReportOptions,
 ): readonly Tag[] {
   const { documents, checkedAt } = record;
   const lines = documents
@@ -136,30 +243,8 @@ export function reportMarkup(
         byName(a, b),
     )
     .slice(0, maxDocuments)
-    .map((result) => ({ sha256: result.sha256, cells: documentCells(result, language, checkedAt) }));
-  // The reason and the hash are long, so they get a row of their own.
+    .map((result) => ({ result, cells: documentCells(result, language, checkedAt) }));
   const titles = documentTitles.slice(0, -1).map((title) => title[language]);
-  const bodies = lines.map(({ cells, sha256 }) =>
-    tag(
-      'tbody',
-      {},
-      tag(
-        'tr',
-        {},
-        cells.slice(0, -1).map((cell, i) => tag('td', { 'data-title': titles[i] ?? '' }, cellMarkup(cell))),
-      ),
-      tag(
-        'tr',
-        {},
-        tag(
-          'td',
-          { colspan: String(titles.length) },
-          cells.slice(-1).flatMap(cellMarkup),
-          sha256 === null ? [] : tag('code', {}, `SHA-256 ${sha256}`),
-        ),
-      ),
-    ),
-  );
   const head = tag(
     'thead',
     {},
@@ -169,6 +254,10 @@ export function reportMarkup(
       titles.map((title) => tag('th', { scope: 'col' }, title)),
     ),
   );
+  const bodies = lines.flatMap(({ result, cells }) => [
+    documentMarkup(cells, result.sha256, titles),
+    ...contentsMarkup(result, language, maxDocuments),
+  ]);
   const shortened = bilingual(
     `The table shows ${lines.length} documents, first those that need attention. The printout and the CSV file have all.`,
     `表には、確認が必要なものから順に ${lines.length} 件を表示しています。印刷と CSV にはすべて入ります。`,
@@ -182,9 +271,14 @@ export function reportMarkup(
   const words = new Set(
     lines.flatMap(({ cells }) => cells.flatMap(({ answers }) => answers.map(([, word]) => word))),
   );
-  const sections = [circumstancesOf(record), legendOf((word) => words.has(word[language]))];
+  const circumstances = sectionMarkup(circumstancesOf(record, version), language);
   return [
+    tag('div', { class: 'summary' }, circumstances, totalsMarkup(record, language)),
+    notesMarkup(record, language),
     ...(lines.length === 0 ? [] : [table]),
-    ...sections.map((section) => sectionMarkup(section, language)),
+    sectionMarkup(
+      legendOf((word) => words.has(word[language])),
+      language,
+    ),
   ];
 }

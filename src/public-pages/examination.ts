@@ -1,6 +1,6 @@
 /**
- * Verifies the files that a visitor gave to the page, with the same calls as `taactl cert verify`. No flags say which file is which, so
- * each is recognised by its contents.
+ * Decides what the files that a visitor gave to the page ask, and answers for certificates and moments with the same calls as
+ * `taactl cert verify`. No flags say which file is which, so each is recognised by its contents.
  */
 
 import { withoutArmour } from '../base/base64.js';
@@ -36,9 +36,6 @@ import { EvidencePool } from '../verify/proof/pool.js';
 import { readToken, readUnitCertificate } from '../verify/time-stamp-token.js';
 import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
 
-/** The same limit as `taactl` sets for a genesis and for evidence. */
-export const MAX_FILE_BYTES = 10_000_000;
-
 export type FileKind =
   | 'genesis'
   | 'receipt'
@@ -63,7 +60,16 @@ export interface GivenFile {
   readonly bytes: Uint8Array;
 }
 
+/** What the maker of the page put into it. */
+export interface BuiltIn {
+  /** If there is one, the page trusts no other. */
+  readonly genesis?: Uint8Array | undefined;
+  /** The evidence file of one TSA. */
+  readonly evidence?: Uint8Array | undefined;
+}
+
 export interface VerifyRequest {
+  readonly builtIn?: BuiltIn;
   readonly files: readonly GivenFile[];
   /** A moment as it was typed; empty for none. */
   readonly at: string;
@@ -76,6 +82,7 @@ export type InputProblem =
   | 'knownFiles'
   | 'evidence'
   | 'genesis'
+  | 'ownGenesis'
   | 'moment'
   | 'document'
   | 'oneKind'
@@ -85,15 +92,15 @@ export type InputProblem =
   | 'readableHash';
 
 export interface TrustedGenesis extends VerifiedGenesis {
-  /** True if the visitor typed a hash and the genesis matches it. */
-  readonly isCompared: boolean;
+  /** Null if the genesis only came with the other files. */
+  readonly pinnedBy: 'typedHash' | 'page' | null;
 }
 
 export type VerifyOutcome =
   | { readonly is: 'lacking'; readonly lack: InputProblem }
   | ({ readonly is: 'refused' } & Refusal)
-  /** The caller checks the documents with this evidence, which takes asynchronous reads. */
-  | { readonly is: 'documents'; readonly trusted: TrustedGenesis; readonly pool: EvidencePool }
+  /** The caller checks the documents, which takes asynchronous reads. Without a genesis it finds only changes. */
+  | { readonly is: 'documents'; readonly trusted: TrustedGenesis | null }
   /** A token that coverage statements decide, so that there are no audits to show. */
   | {
       readonly is: 'token';
@@ -151,38 +158,51 @@ const refused = (refusal: Refusal): VerifyOutcome => ({ ...refusal, is: 'refused
 const filesOf = ({ files }: VerifyRequest, ...kinds: readonly FileKind[]): readonly Uint8Array[] =>
   files.filter(({ kind }) => kinds.includes(kind)).map(({ bytes }) => bytes);
 
-const hasProof = (files: readonly GivenFile[]): boolean =>
-  files.some(({ kind }) => kind === 'proof' || kind === 'evidence');
+const hasKind = (files: readonly GivenFile[], ...kinds: readonly FileKind[]): boolean =>
+  files.some(({ kind }) => kinds.includes(kind));
 
-/** Beside a proof file or an evidence file, whatever is no evidence is a document. */
-export function kindAmong(files: readonly GivenFile[], { kind, bytes }: GivenFile): FileKind {
-  if (!hasProof(files)) return kind;
-  return kind === 'unknown' || kind === 'tooLarge' || (kind === 'token' && 'fault' in readToken(bytes))
-    ? 'document'
-    : kind;
+/** Whether the files ask about a certificate, a moment or a status. */
+const hasAudits = (files: readonly GivenFile[]): boolean =>
+  hasKind(files, 'receipt', 'bracket', 'supplement', 'certificate', 'status', 'anchors');
+
+/** A PDF or a signature passes for a token, so that beside a bracket the visitor learns why it is none. */
+export const isDocument = ({ kind, bytes }: GivenFile): boolean =>
+  kind === 'document' || (kind === 'token' && 'fault' in readToken(bytes));
+
+/** What the visitor asks about. With evidence for documents, the audits among them are only what `taactl cert get` left there. */
+export function subjectOf({
+  files,
+  builtIn,
+}: Pick<VerifyRequest, 'files' | 'builtIn'>): 'documents' | 'token' | 'audits' {
+  const [hasProof, hasOwnEvidence] = [hasKind(files, 'proof', 'evidence'), builtIn?.evidence !== undefined];
+  if (files.some(isDocument) && (hasProof || hasOwnEvidence || !hasAudits(files))) return 'documents';
+  return hasProof || (hasOwnEvidence && !hasAudits(files)) ? 'token' : 'audits';
 }
 
-function examineProofs(request: VerifyRequest, now: TaiNs): VerifyOutcome {
-  const [[genesisFile, second], tokens] = [filesOf(request, 'genesis'), filesOf(request, 'token')];
-  if (filesOf(request, 'unreadable').length > 0) return lacking('knownFiles');
-  if (
-    filesOf(request, 'receipt', 'bracket', 'supplement', 'certificate', 'status', 'anchors', 'roots').length >
-    0
-  )
-    return lacking('oneKind');
-  if (genesisFile === undefined || second !== undefined) return lacking(second ? 'oneOfEach' : 'genesis');
-  const trusted = verifyGivenGenesis(genesisFile, request.published);
+function examineDocuments(request: VerifyRequest): VerifyOutcome {
+  const hasGenesis = request.builtIn?.genesis !== undefined || hasKind(request.files, 'genesis');
+  if (!hasGenesis && !hasKind(request.files, 'proof', 'evidence')) return { is: 'documents', trusted: null };
+  const trusted = trustOf(request);
+  return 'is' in trusted ? trusted : { is: 'documents', trusted };
+}
+
+function examineToken(request: VerifyRequest, now: TaiNs): VerifyOutcome {
+  if (hasKind(request.files, 'unreadable', 'unknown', 'tooLarge')) return lacking('knownFiles');
+  if (hasAudits(request.files) || hasKind(request.files, 'roots')) return lacking('oneKind');
+  const trusted = trustOf(request);
   if ('is' in trusted) return trusted;
   const pool = new EvidencePool(trustOfGenesis(trusted.genesis), nodeVerifier, now);
-  for (const file of filesOf(request, 'proof', 'evidence', 'lists', 'doubts')) {
-    const added = pool.add(file);
-    if (!added.ok) return refused({ codes: [added.code], message: added.message });
+  for (const file of [
+    request.builtIn?.evidence,
+    ...filesOf(request, 'proof', 'evidence', 'lists', 'doubts'),
+  ]) {
+    const added = file && pool.add(file);
+    if (added?.ok === false) return refused({ codes: [added.code], message: added.message });
   }
-  if (request.at.trim() !== '') return lacking('document');
-  if (filesOf(request, 'document').length > 0) return { is: 'documents', trusted, pool };
-  return tokens.length === 1
-    ? examineProvenToken(tokens[0] as Uint8Array, pool, trusted)
-    : lacking('document');
+  const [token, second] = filesOf(request, 'token');
+  return token === undefined || second !== undefined || request.at.trim() !== ''
+    ? lacking('document')
+    : examineProvenToken(token, pool, trusted);
 }
 
 function examineProvenToken(bytes: Uint8Array, pool: EvidencePool, trusted: TrustedGenesis): VerifyOutcome {
@@ -196,23 +216,18 @@ function examineProvenToken(bytes: Uint8Array, pool: EvidencePool, trusted: Trus
 
 /** Never throws, whatever the files hold. */
 export function examine(request: VerifyRequest, now: TaiNs = taiFromDate(Date.now())): VerifyOutcome {
-  const { files } = request;
-  if (hasProof(files))
-    return examineProofs(
-      { ...request, files: files.map((file) => ({ ...file, kind: kindAmong(files, file) })) },
-      now,
-    );
+  const subject = subjectOf(request);
+  if (subject === 'documents') return examineDocuments(request);
+  if (subject === 'token') return examineToken(request, now);
   const count = (...kinds: readonly FileKind[]): number => filesOf(request, ...kinds).length;
   const audits = count('receipt', 'bracket', 'supplement', 'certificate');
   // An unrecognised file may be the one that the visitor meant, and a yes for the other files would seem to apply to it.
-  if (count('unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
+  if (count('document', 'unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
   if (audits + count('status') === 0) return lacking('evidence');
   const isCrowded = count('status') > 0 && audits + count('token', 'doubts', 'lists', 'anchors', 'roots') > 0;
-  if (isCrowded || (['genesis', 'certificate', 'token', 'status'] as const).some((kind) => count(kind) > 1))
+  if (isCrowded || (['certificate', 'token', 'status'] as const).some((kind) => count(kind) > 1))
     return lacking('oneOfEach');
-  const [genesisFile] = filesOf(request, 'genesis');
-  if (genesisFile === undefined) return lacking('genesis');
-  const trusted = verifyGivenGenesis(genesisFile, request.published);
+  const trusted = trustOf(request);
   if ('is' in trusted) return trusted;
   const [statusFile] = filesOf(request, 'status');
   if (statusFile === undefined) return examineAudits(request, trusted);
@@ -220,16 +235,23 @@ export function examine(request: VerifyRequest, now: TaiNs = taiFromDate(Date.no
   return status.ok ? { is: 'status', trusted, status } : refused({ ...status, codes: ['STATUS_NOT_SIGNED'] });
 }
 
-function verifyGivenGenesis(file: Uint8Array, typed: string): TrustedGenesis | VerifyOutcome {
-  const published = typed
+function trustOf(request: VerifyRequest): TrustedGenesis | VerifyOutcome {
+  const [own, given] = [request.builtIn?.genesis, filesOf(request, 'genesis')];
+  const file = own ?? given[0];
+  if (file === undefined) return lacking('genesis');
+  const published = request.published
     .normalize('NFKC')
     .toLowerCase()
     .replace(/[\s:-]/g, '');
   if (!/^([0-9a-f]{64})?$/.test(published)) return lacking('readableHash');
   try {
     const verified = verifyGenesis(file, nodeVerifier);
+    const isSame = (other: Uint8Array): boolean =>
+      other === file || equalBytes(verifyGenesis(other, nodeVerifier).hash, verified.hash);
+    if (!given.every(isSame)) return lacking(own === undefined ? 'oneOfEach' : 'ownGenesis');
     const hash = hexOf(verified.hash);
-    if (published === '' || published === hash) return { ...verified, isCompared: published !== '' };
+    if (published === '') return { ...verified, pinnedBy: own === undefined ? null : 'page' };
+    if (published === hash) return { ...verified, pinnedBy: 'typedHash' };
     return refused({ codes: ['OTHER_GENESIS'], message: `its hash is ${hash}` });
   } catch (error) {
     if (error instanceof GenesisError) return refused({ codes: [error.code], message: error.message });

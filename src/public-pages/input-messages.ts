@@ -36,36 +36,43 @@ export const inputProblemMessages: Readonly<
   evidence: [
     bilingual('Nothing to verify yet', '検証するものがまだありません'),
     bilingual(
-      'Give a proof file, a receipt or a bracket, and the genesis of the TAA that issued it.',
-      '証明ファイル、受領証、ブラケットのいずれかと、それを発行した TAA のジェネシスを指定してください。',
+      'Add the document with its proof file, or the evidence that you got from the TAA.',
+      '文書とその証明ファイル、または TAA から受け取った証拠を追加してください。',
     ),
   ],
   genesis: [
     bilingual('The genesis is missing', 'ジェネシスがありません'),
     bilingual(
-      'Add the genesis of the TAA. It names the keys, and evidence is verified against it.',
-      'TAA のジェネシスを追加してください。鍵が記載された、信頼の起点となるファイルです。',
+      'Add the file “genesis”, which names the keys of the TAA. Take it from the TAA, not from whoever gave you the documents.',
+      'TAA の鍵が記載されたファイル「genesis」を追加してください。文書の提供者からではなく、TAA から入手してください。',
+    ),
+  ],
+  ownGenesis: [
+    bilingual('This page trusts another TAA', 'このページが信頼する TAA とは別のものです'),
+    bilingual(
+      'The genesis file that you added is not that of the TAA of this page. Remove it, or use the page of its TAA.',
+      '追加されたジェネシスは、このページの TAA のものではありません。一覧から外すか、その TAA のページを使ってください。',
     ),
   ],
   moment: [
     bilingual('Which moment?', '時点を指定してください'),
     bilingual(
-      'A bracket, several receipts and outside time-stamps answer for a moment. Add the time-stamp token, or type the moment.',
-      'ブラケット、複数の受領証、外部タイムスタンプは、ある時点についての判定に使います。タイムスタンプトークンを追加するか、時点を入力してください。',
+      'This evidence answers for a moment. Add the time-stamp token, or type the moment.',
+      'この証拠は、ある時点についての判定に使います。タイムスタンプトークンを追加するか、時点を入力してください。',
     ),
   ],
   document: [
     bilingual('Which document?', '文書を指定してください'),
     bilingual(
-      'A proof file answers for a document or its time-stamp token. Add that, and leave the moment empty.',
-      '証明ファイルは、文書かそのタイムスタンプトークンについて判定します。どちらかを追加し、時点は空欄にしてください。',
+      'Add the time-stamped document, or one time-stamp token.',
+      'タイムスタンプ付きの文書か、タイムスタンプトークンを 1 つ追加してください。',
     ),
   ],
   oneKind: [
     bilingual('These files do not go together', 'この組み合わせは検証できません'),
     bilingual(
-      'A proof file holds all that is needed. Verify receipts, brackets, certificates and anchors without it.',
-      '証明ファイルには、必要な証拠がすべて入っています。受領証、ブラケット、時刻差証明書、アンカーは、証明ファイルを外して検証してください。',
+      'A proof file holds all that is needed. Verify the other evidence without it.',
+      '証明ファイルには、必要な証拠がすべて入っています。ほかの証拠は、証明ファイルを外して検証してください。',
     ),
   ],
   oneQuestion: [
@@ -90,10 +97,10 @@ export const inputProblemMessages: Readonly<
     ),
   ],
   readableHash: [
-    bilingual('The hash is not understood', 'ハッシュを解釈できません'),
+    bilingual('The fingerprint is not understood', '識別値を解釈できません'),
     bilingual(
       'It has 64 characters: digits, and letters from a to f.',
-      'ハッシュは、数字と a〜f からなる 64 文字です。',
+      '識別値は、数字と a〜f からなる 64 文字です。',
     ),
   ],
 };

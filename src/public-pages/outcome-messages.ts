@@ -29,6 +29,7 @@ import {
   describeRefusal,
   type AnswerWords,
 } from '../verify/answer/messages.js';
+import { inHolderTerms } from '../verify/documents/holder-terms.js';
 import { outcomes } from '../verify/documents/outcomes.js';
 import { headwords, timeText } from '../verify/documents/table.js';
 import type { VerifyOutcome, TrustedGenesis } from './examination.js';
@@ -77,33 +78,37 @@ export function refusalOf(refusal: Refusal): Presentation {
   };
 }
 
+const fingerprintSources = {
+  typedHash: bilingual('It is the one that you typed.', '入力された値と一致します。'),
+  page: bilingual('This page trusts this TAA only.', 'このページは、この TAA だけを信頼します。'),
+  files: bilingual(
+    'Anybody can make a genesis file. Compare this fingerprint with the one that the TAA publishes:',
+    'ジェネシスは誰でも作成できます。次の識別値を、TAA の公表値と照合してください。',
+  ),
+} as const;
+
 /** Adds the caveat that anybody can create a genesis and evidence under it. Every answer gets it; one about evidence has it in its lead. */
 function withGenesisCaveat(
   answer: Presentation,
-  { genesis, hash, isCompared }: TrustedGenesis,
+  { genesis, hash, pinnedBy }: TrustedGenesis,
   isEvidence = true,
 ): Presentation {
   const ofHash: Line = {
-    label: bilingual('Genesis', 'ジェネシス'),
-    tone: isCompared ? 'good' : 'doubt',
-    text: isCompared
-      ? bilingual('Its hash is the one that you typed.', 'ハッシュは、入力された値と一致します。')
-      : bilingual(
-          'Anybody can make a genesis. Compare this hash with the one that the TAA published:',
-          'ジェネシスは誰でも作成できます。次のハッシュを、TAA が公表した値と照合してください。',
-        ),
+    label: bilingual('Fingerprint', '識別値'),
+    tone: pinnedBy === null ? 'doubt' : 'good',
+    text: fingerprintSources[pinnedBy ?? 'files'],
     exact: hexOf(hash),
   };
   const condition = bilingual(
-    'All this holds if the genesis is the right one.',
-    'いずれも、ジェネシスが正しいことが前提です。',
+    'All this holds if the fingerprint of the TAA, below, is the published one.',
+    'いずれも、下記の TAA の識別値が、公表されたものと一致することが前提です。',
   );
   const lines = [{ label: untranslated('TAA'), text: untranslated(genesis.clusterId) }, ofHash];
   return {
     ...answer,
     lead: joinSentences(
       answer.lead,
-      isEvidence && !isCompared ? condition : null,
+      isEvidence && pinnedBy === null ? condition : null,
       genesis.lab ? laboratoryCaveat : null,
     ),
     sections: [...answer.sections, { heading: bilingual('Where trust starts', '信頼の起点'), lines }],
@@ -136,8 +141,8 @@ function certificateAnswer(judged: JudgedCertificate): Presentation {
 }
 
 function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' }>): Presentation {
-  const { answer, reason } = verdict ?? outcomes.noEvidence;
-  const [tone, word] = headwords[answer];
+  const found = verdict ?? outcomes.noEvidence;
+  const [[tone, word], reason] = [headwords[found.answer], inHolderTerms(found.reason)];
   const lines = [
     { label: bilingual('Time in the token', 'トークンに記載の時刻'), text: instant(genTime) },
     { label: untranslated('TSA'), text: untranslated(bidiIsolate(verdict?.tsa ?? '-')) },

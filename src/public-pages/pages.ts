@@ -5,12 +5,14 @@ import { toBase64 } from '../base/base64.js';
 import { bytesOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import type { Language } from '../base/language.js';
+import { packageVersion } from '../daemon/version.js';
 import { joinSentences } from '../verify/answer/text.js';
 import type { CheckRecord } from '../verify/documents/record.js';
 import { checkWords } from './check-messages.js';
 import { reportMarkup, reportTitle, resultHeadline } from './check-report.js';
+import type { BuiltIn } from './examination.js';
 import { headlineMarkup, htmlOf, tag } from './markup.js';
-import { statusWords, verifyWords } from './page-messages.js';
+import { statusWords } from './page-messages.js';
 import { statusSentences } from './status-messages.js';
 import type { PublicStatus } from './status.js';
 
@@ -22,8 +24,6 @@ const cspHash = (text: string): string => `'sha256-${toBase64(sha256(bytesOf(tex
 const needsScript =
   '<noscript><div><p>Allow this page to run its script.</p><p lang="ja">このページのスクリプトの実行を許可してください。</p></div></noscript>';
 const answer = '<div id="verdict" role="status"></div>\n<div id="sections"></div>';
-const report = `<div id="result" hidden><p class="actions"><button id="print" data-words="print"></button> <button id="save" data-words="save"></button></p><div id="report"></div></div>
-<div id="sections"></div>`;
 
 const head = (language: Language, title: string, policy: string, style: string): string => `<!DOCTYPE html>
 <html lang="${language}">
@@ -53,28 +53,6 @@ ${body}
 `;
 }
 
-const field = (name: 'at' | 'published'): string =>
-  `<div><label for="${name}" data-words="${name}"></label><input id="${name}" aria-describedby="${name}-hint" autocomplete="off" spellcheck="false"><small id="${name}-hint" data-words="${name}Hint"></small></div>`;
-
-/** The same bytes for everybody who has this version of the program. */
-export const verifyPage = (): string =>
-  page(
-    verifyWords.title.en,
-    'verify-page.js',
-    '<p data-words="about"></p>',
-    `<main>
-${needsScript}
-<form>
-<div class="drop"><p data-words="drop"></p><label class="choose"><span data-words="choose"></span><input id="chosen" type="file" multiple></label></div>
-<ul id="files"></ul>
-<div class="fields">${field('at')}${field('published')}</div>
-<button data-words="verify"></button>
-</form>
-<div id="verdict" role="status"></div>
-${report}
-</main>`,
-  );
-
 /**
  * @param signed the signed status file
  * @param genesis the signed genesis file
@@ -100,28 +78,38 @@ ${answer}
 const dayField = (name: 'from' | 'until'): string =>
   `<div><label for="${name}" data-words="${name}"></label><input id="${name}" type="date" max="2200-01-01"></div>`;
 
-/**
- * The page of one TSA, on which anybody checks documents.
- * @param evidence its evidence file
- * @param genesis the signed genesis file
- * @param hasLists whether the TSA's lists of tokens are published in the folder of the page
- */
-export const checkPage = (evidence: Uint8Array, genesis: Uint8Array, { hasLists = false } = {}): string =>
+const textField = (name: 'at' | 'published'): string =>
+  `<label for="${name}" data-words="${name}"></label><input id="${name}" aria-describedby="${name}-hint" autocomplete="off" spellcheck="false"><small id="${name}-hint" data-words="${name}Hint"></small>`;
+
+const dataAttribute = (name: keyof BuiltIn, bytes: Uint8Array | undefined): string =>
+  bytes === undefined ? '' : ` data-${name}="${Buffer.from(bytes).toString('base64')}"`;
+
+export interface CheckPageOptions extends BuiltIn {
+  /** Whether the TSA's lists of tokens are published in the folder of the page. */
+  readonly hasLists?: boolean;
+}
+
+/** The page on which anybody checks documents, certificates and moments. Without options it is the same for all who have this version. */
+export const checkPage = ({ genesis, evidence, hasLists = false }: CheckPageOptions = {}): string =>
   page(
     checkWords.title.en,
     'check-page.js',
-    `<p data-words="${hasLists ? 'aboutLists' : 'about'}"></p>`,
-    `<main data-evidence="${Buffer.from(evidence).toString('base64')}" data-genesis="${toBase64(genesis)}">
+    `<p data-words="${hasLists ? 'aboutLists' : 'about'}"></p>\n<h1 class="printed" data-words="reportTitle"></h1>`,
+    `<main data-version="${packageVersion()}"${dataAttribute('evidence', evidence)}${dataAttribute('genesis', genesis)}>
 ${needsScript}
+<div id="verdict" role="status"></div>
+${hasLists ? '<section id="lists" hidden><p></p><button data-words="fetchLists"></button></section>' : ''}
 <form>
 <div class="drop"><p data-words="drop"></p><label class="choose"><span data-words="choose"></span><input id="chosen" type="file" multiple></label>
 <label class="choose"><span data-words="chooseFolder"></span><input id="folder" type="file" webkitdirectory></label>
 <button id="clear" type="button" data-words="clear" hidden></button></div>
-<div class="fields">${dayField('from')}${dayField('until')}</div>
+<div class="fields">${dayField('from')}${dayField('until')}
+<div id="moment" hidden>${textField('at')}<button data-words="verify"></button></div>
+${genesis === undefined ? `<div>${textField('published')}</div>` : ''}</div>
 </form>
-<div id="verdict" role="status"></div>
-${hasLists ? '<section id="lists" hidden><p></p><button data-words="fetchLists"></button></section>' : ''}
-${report}
+<div id="result" hidden><p class="actions"><button id="print" data-words="print"></button> <button id="save" data-words="save"></button></p><div id="report"></div></div>
+<div id="sections"></div>
+<section id="given" hidden><h3 data-words="files"></h3><ul id="files"></ul></section>
 </main>`,
     hasLists,
   );
@@ -133,7 +121,7 @@ export function reportPage(record: CheckRecord, language: Language): string {
   return `${head(language, title, `default-src 'none'; style-src ${cspHash(style)}`, style)}
 <body>
 <header><h1>${title}</h1></header>
-${htmlOf(tag('main', {}, verdict, reportMarkup(record, language)))}
+${htmlOf(tag('main', {}, verdict, reportMarkup(record, language, { version: packageVersion() })))}
 </body>
 </html>
 `;

@@ -1,4 +1,4 @@
-// Shows the record of a check on either page, and lets the visitor print it or save it as CSV.
+// Shows the record of a check on the page, and lets the visitor print it or save it as CSV.
 
 import { csvOfCheck } from '../verify/documents/csv.js';
 import { reportMarkup } from './check-report.js';
@@ -8,6 +8,7 @@ import { element, language, nodeOf } from './drawing.js';
 const MAX_DOCUMENTS_SHOWN = 2_000;
 
 const byId = (id) => document.getElementById(id);
+const { version } = document.querySelector('main').dataset;
 let shown = null;
 
 /** @param record null removes the report */
@@ -15,7 +16,7 @@ export function showReport(record, maxDocuments = MAX_DOCUMENTS_SHOWN) {
   shown = record;
   byId('result').hidden = record === null;
   byId('report').replaceChildren(
-    ...(record === null ? [] : reportMarkup(record, language(), maxDocuments)).map(nodeOf),
+    ...(record === null ? [] : reportMarkup(record, language(), { version, maxDocuments })).map(nodeOf),
   );
 }
 

@@ -98,6 +98,7 @@ export {
   type CheckRow,
   type DocumentResult,
   type Integrity,
+  type PackedFile,
   type RowAnswer,
   type StampKind,
   type Totals,

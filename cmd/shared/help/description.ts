@@ -91,8 +91,7 @@ export const usageOf = ({ name }: ProgramDescription, { words, synopsis }: Comma
 
 /** For example `-o` and `--output`, or `--from` and `--since`. */
 export function spellings({ name, alias }: OptionDescription): readonly string[] {
-  if (alias === undefined) return [`--${name}`];
-  return alias.length === 1 ? [`-${alias}`, `--${name}`] : [`--${name}`, `--${alias}`];
+  return alias === undefined ? [`--${name}`] : [`-${alias}`, `--${name}`];
 }
 
 /** For example `-o, --output VALUE`. */

@@ -5,6 +5,7 @@ import { kindOfEvidence } from '../file-kinds.js';
 import { decodeProofFile, MAX_PROOF_BYTES } from '../proof/file.js';
 import type { AddedEvidence, EvidencePool } from '../proof/pool.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
+import { reworded } from './holder-terms.js';
 import type { TokenVerdict } from './judge.js';
 import { addTo, baseName } from './names.js';
 import { ReadError, withOpenFile, type DocumentFile } from './source.js';
@@ -65,7 +66,7 @@ export class FileEvidence {
     if (bytes === null) return null;
     const isProof = kindOfEvidence(bytes) === 'proof';
     const added = isProof ? this.#pool.addDoubtsOf(bytes) : this.#pool.add(bytes);
-    if (!added.ok) this.refused.set(file.name, added.message);
+    if (!added.ok) this.refused.set(file.name, reworded(added.message, 'en'));
     else if (isProof)
       for (const token of decodeProofFile(bytes).stamps.keys()) addTo(this.#proofs, token, file);
     return added.ok ? added : null;

@@ -3,6 +3,7 @@
 import { hexOf, latin1Of } from '../../base/bytes.js';
 import { revisionComparer } from '../pdf/revisions.js';
 import { examineLink, examineStampFile, type Link } from './pairing/detached.js';
+import type { CopyFinder } from './pairing/copies.js';
 import type { Digests } from './pairing/digests.js';
 import { requireFewSignatures } from './limits.js';
 import { isPdfName } from './names.js';
@@ -18,7 +19,7 @@ import {
   type DocumentFile,
 } from './source.js';
 import { readStampFile } from './stamp-file.js';
-import { isStamp, type Finding } from './stamp.js';
+import { faultOf, isStamp, type Finding } from './stamp.js';
 
 /** A PDF has its header within this many bytes. */
 const HEAD_BYTES = 1_024;
@@ -26,6 +27,8 @@ const HEAD_BYTES = 1_024;
 export interface Examination {
   readonly file: DocumentFile;
   readonly links: readonly Link[];
+  /** Asked if there are no `links`. */
+  readonly linksOfCopy?: CopyFinder;
   /** False if the stamps in the file itself belong to another line. */
   readonly isSearched: boolean;
   readonly withHash: boolean;
@@ -34,22 +37,28 @@ export interface Examination {
 export interface Examined {
   readonly findings: readonly Finding[];
   readonly sha256: string | null;
+  /** The bytes of the document could not be read. */
+  readonly isUnread?: boolean;
 }
 
 /** Never throws, whatever the files hold. */
 export async function examineDocument(
-  { file, links, isSearched, withHash }: Examination,
+  { file, links, linksOfCopy, isSearched, withHash }: Examination,
   digests: Digests,
 ): Promise<Examined> {
-  const examineLinks = async (document: Parameters<typeof examineLink>[1]): Promise<readonly Finding[]> => {
+  const examineLinks = async (
+    found: readonly Link[],
+    document: Parameters<typeof examineLink>[1],
+  ): Promise<readonly Finding[]> => {
     const findings: Finding[] = [];
-    for (const link of links) findings.push(...(await examineLink(link, document)));
+    for (const link of found) findings.push(...(await examineLink(link, document)));
     return findings;
   };
   try {
     requireFewSignatures(links.length);
     return await withSource(file, async (source) => {
-      const beside = await examineLinks({ file, source, digests });
+      const found = links.length > 0 ? links : ((await linksOfCopy?.(file, source)) ?? []);
+      const beside = await examineLinks(found, { file, source, digests });
       const inside = isSearched
         ? await examineSource(file.name, source).catch((error: unknown) => [outcomeOfError(error)])
         : [];
@@ -65,8 +74,10 @@ export async function examineDocument(
   } catch (error) {
     const outcome = outcomeOfError(error);
     return {
-      findings: links.length > 0 && error instanceof ReadError ? await examineLinks(outcome) : [outcome],
+      findings:
+        links.length > 0 && error instanceof ReadError ? await examineLinks(links, outcome) : [outcome],
       sha256: null,
+      isUnread: error instanceof ReadError,
     };
   }
 }
@@ -76,6 +87,7 @@ export const lacksOnlyStamp = (finding: Finding): boolean =>
   !isStamp(finding) &&
   (finding === outcomes.notPdf || finding.answer === 'notOpened' || finding.answer === 'unstampedBytes');
 
+/** Also for a stamp that cannot be read, since damaging a stamp must not hide an edit after it. */
 async function withLaterRevisions(
   findings: readonly Finding[],
   source: ByteSource,
@@ -83,8 +95,7 @@ async function withLaterRevisions(
   let compare: ReturnType<typeof revisionComparer> | undefined;
   const compared: Finding[] = [];
   for (const finding of findings) {
-    if (!isStamp(finding) || finding.revisionEnd === undefined || finding.fault?.answer === 'altered')
-      compared.push(finding);
+    if (finding.revisionEnd === undefined || faultOf(finding)?.answer === 'altered') compared.push(finding);
     else
       compared.push({ ...finding, later: await (compare ??= revisionComparer(source))(finding.revisionEnd) });
   }

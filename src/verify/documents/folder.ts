@@ -1,6 +1,6 @@
 /** Sorts the files that a person gave: ZIP files are opened, and what is no document is set aside. */
 
-import { isEvidenceName, isSkippedName, PROOF_EXTENSION } from './names.js';
+import { isEvidenceName, isSkippedName, mayBeStampName, PROOF_EXTENSION } from './names.js';
 import { outcomeOfError, outcomes, unlessUnreadable } from './outcomes.js';
 import { hasPdfHeader } from './pdf.js';
 import type { Outcome } from './rows.js';
@@ -45,11 +45,25 @@ export async function openFolder(given: readonly DocumentFile[]): Promise<Folder
   const skipped = new Set<DocumentFile>();
   for (const file of files)
     if (isAsked(file) && isSkippedName(file.name) && !(await isPdf(file))) skipped.add(file);
-  const proofNames = new Set(given.filter(isAsked).map(({ name }) => name + PROOF_EXTENSION));
-  const evidence = files.filter((file) =>
-    skipped.has(file) ? isEvidenceName(file.name) : proofNames.has(file.name),
-  );
+  const proofs = proofsBeside(given);
+  const evidence = files.filter((file) => (skipped.has(file) ? isEvidenceName(file.name) : proofs.has(file)));
   return { files, skipped, evidence, zips, containers };
+}
+
+/** A document that has no proof of its name may have been renamed, so then the proofs count whose document is gone. */
+function proofsBeside(given: readonly DocumentFile[]): ReadonlySet<DocumentFile> {
+  const proofs = given.filter(({ name }) => name.endsWith(PROOF_EXTENSION) && isEvidenceName(name));
+  if (proofs.length === 0) return new Set();
+  const byName = new Map(given.map((file) => [file.name, file]));
+  const isOneMissing = given.some(
+    (file) => isAsked(file) && !mayBeStampName(file.name) && !byName.has(file.name + PROOF_EXTENSION),
+  );
+  return new Set(
+    proofs.filter(({ name }) => {
+      const document = byName.get(name.slice(0, -PROOF_EXTENSION.length));
+      return document === undefined ? isOneMissing : isAsked(document);
+    }),
+  );
 }
 
 /** A name like `._invoice.pdf` must not hide a document. */

@@ -1,15 +1,17 @@
 /** What a check of documents asks of its evidence: the answer for one token. */
 
 import type { PosixSeconds } from '../../base/calendar.js';
+import { builtinLeapTable } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';
 import { answerOfRefusal, type Answer, type Judged, type Missing } from '../answer/answer.js';
 import { qualifiersOf, type Grounds } from '../answer/basis-messages.js';
 import { missingNames, settlementOf } from '../answer/findings-messages.js';
 import { momentReason } from '../answer/messages.js';
 import { refusalReason } from '../answer/refusal-messages.js';
-import { bilingual, joinClauses, type Bilingual } from '../answer/text.js';
+import { bilingual, joinClauses, wholeSecond, type Bilingual } from '../answer/text.js';
 import { tsaNameIn } from '../answer/tsa-name.js';
 import type { Basis } from '../moment/basis.js';
+import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
 import type { RecordAnswer } from '../moment/recording.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
@@ -102,13 +104,19 @@ export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerd
   const { device, knownAt, signer, missing } = judged;
   const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
   return {
-    ...outcomeOf(judged, judged.covered ? coveredReason(judged) : momentReason(judged)),
+    ...outcomeOf(judged, judged.covered ? coveredReason(judged, finalOn(judged)) : momentReason(judged)),
     tsa: tsaNameIn(judged),
     device,
     knownAt,
     ...(isUnsettled && { askAgainAt: settlementOf(judged) }),
     ...(signer?.registered === true && { certificateEnds: signer.unit.notAfter }),
   };
+}
+
+/** Null for audits of early versions, whose answer no later evidence makes final. */
+function finalOn(judged: JudgedMoment): TaiNs | null {
+  const { withoutInterlock, inForce } = judged;
+  return withoutInterlock || (inForce !== null && countsRestrictions(inForce)) ? settlementOf(judged) : null;
 }
 
 export type Outcome = Omit<TokenVerdict, keyof typeof unattributed>;
@@ -132,26 +140,30 @@ function recordFields(record: RecordAnswer): Partial<Outcome> {
   return record.askAgainAt === undefined ? {} : { askAgainAt: record.askAgainAt };
 }
 
-/** The reason of a yes or a provisional answer. */
-export function coveredReason({
-  missing,
-  withoutInterlock,
-  doubts,
-}: Pick<Judged, 'missing' | 'withoutInterlock' | 'doubts'>): Bilingual {
+/** The reason of a yes or a provisional answer. @param finalOn from when on new evidence can make the answer final */
+export function coveredReason(
+  { missing, withoutInterlock, doubts }: Pick<Judged, 'missing' | 'withoutInterlock' | 'doubts'>,
+  finalOn: TaiNs | null = null,
+): Bilingual {
   if (missing.length === 0) return yesReasons[withoutInterlock ? 'yesWithoutInterlock' : 'yes'];
-  const names = listMissing(missing);
   const { en, ja } =
     doubts.isStale === true && missing.length === 1
       ? bilingual(
           'the list of doubts is more than seven days old, so get newer evidence',
           '疑義の一覧が 7 日以上前のものです。新しい証拠を入手してください',
         )
-      : bilingual(`awaits ${names.en}`, `${names.ja}を待っています`);
-  return withoutInterlock ? bilingual(`without interlock; ${en}`, `${ja}（インターロックなし）`) : { en, ja };
+      : awaitedReason(missing, finalOn);
+  return withoutInterlock ? bilingual(`by spot checks; ${en}`, `${ja}（抜き取り検査）`) : { en, ja };
 }
 
-const listMissing = (missing: readonly Missing[]): Bilingual =>
-  bilingual(
-    missing.map((one) => missingNames[one].en).join(' and '),
-    missing.map((one) => missingNames[one].ja).join('と'),
-  );
+function awaitedReason(missing: readonly Missing[], finalOn: TaiNs | null): Bilingual {
+  if (missing.every((one) => one === 'doubts'))
+    return bilingual(`awaits ${missingNames.doubts.en}`, `${missingNames.doubts.ja}を待っています`);
+  if (finalOn === null || !(missing.includes('settlement') || missing.includes('nextAudit')))
+    return bilingual(
+      'a final answer needs more evidence from the TAA',
+      '確定には、TAA からの追加の証拠が必要です',
+    );
+  const { en, ja } = wholeSecond(finalOn, builtinLeapTable);
+  return bilingual(`final on ${en}, with newer evidence`, `${ja}以降の新しい証拠で確定します`);
+}

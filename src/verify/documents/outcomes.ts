@@ -4,13 +4,15 @@ import { DerError } from '../../base/der.js';
 import { bilingual } from '../answer/text.js';
 import type { TokenFault } from '../token/faults.js';
 import { LimitError } from './limits.js';
-import type { Outcome, RowAnswer } from './rows.js';
+import type { Fault, Outcome, RowAnswer } from './rows.js';
 import { ReadError } from './source.js';
 
 const outcome = (answer: RowAnswer, en: string, ja: string): Outcome => ({
   answer,
   reason: bilingual(en, ja),
 });
+
+export const unjudged = (cause: Outcome): Fault => ({ ...cause, isUnjudged: true });
 
 export const outcomes = {
   documentChanged: outcome(
@@ -89,27 +91,33 @@ export const outcomes = {
     'no time-stamp was found, but parts of the PDF could not be opened',
     'タイムスタンプは見つかりませんが、PDF に開けない部分があります',
   ),
-  notCades: outcome(
-    'unreadable',
-    'the file is not a CAdES signature in DER, BER, PEM or Base64',
-    'CAdES 署名（DER、BER、PEM、Base64）ではありません',
+  notCades: unjudged(
+    outcome(
+      'unreadable',
+      'the file is not a CAdES signature in DER, BER, PEM or Base64',
+      'CAdES 署名（DER、BER、PEM、Base64）ではありません',
+    ),
   ),
-  contentsUnreadable: outcome(
-    'unreadable',
-    'the /Contents of a signature is not a hexadecimal string',
-    '署名の /Contents が 16 進文字列ではありません',
+  contentsUnreadable: unjudged(
+    outcome(
+      'unreadable',
+      'the /Contents of a signature is not a hexadecimal string',
+      '署名の /Contents が 16 進文字列ではありません',
+    ),
   ),
 } as const;
 
-export const algorithmNotJudged = (name: string): Outcome =>
-  outcome(
-    'notShown',
-    `it rests on ${name}, which is not judged`,
-    `判定の対象外のアルゴリズム（${name}）が使われています`,
+export const algorithmNotJudged = (name: string): Fault =>
+  unjudged(
+    outcome(
+      'notShown',
+      `it rests on ${name}, which is not judged`,
+      `判定の対象外のアルゴリズム（${name}）が使われています`,
+    ),
   );
 
-export const unsupported = (format: string): Outcome =>
-  outcome('unsupported', `${format} is not supported`, `${format} には対応していません`);
+export const unsupported = (format: string): Fault =>
+  unjudged(outcome('unsupported', `${format} is not supported`, `${format} には対応していません`));
 
 export const notOpened = (en: string, ja: string): Outcome =>
   outcome(
@@ -125,11 +133,14 @@ export const unstampedBytes = (count: number): Outcome =>
     `最後のタイムスタンプの後に ${count} バイトが追加されています`,
   );
 
-export const outcomeOfFault = ({ fault, en, ja }: TokenFault): Outcome =>
-  outcome(fault === 'altered' ? 'altered' : 'unreadable', en, ja);
+export const outcomeOfFault = ({ fault, en, ja }: TokenFault): Fault =>
+  fault === 'altered' ? outcome('altered', en, ja) : unjudged(outcome('unreadable', en, ja));
 
-/** @throws the error itself unless a file caused it */
-export function outcomeOfError(error: unknown): Outcome {
+/**
+ * A limit is more than an unjudged stamp: a forger could exceed it, so that the stamps which show an edit are never looked at.
+ * @throws the error itself unless a file caused it
+ */
+export function outcomeOfError(error: unknown): Fault {
   if (error instanceof ReadError)
     return outcome(
       'unreadable',
@@ -137,10 +148,12 @@ export function outcomeOfError(error: unknown): Outcome {
       `ファイルを読み取れません（${error.message}）`,
     );
   if (error instanceof DerError)
-    return outcome(
-      'unreadable',
-      `a signature is malformed (${error.message})`,
-      `署名の形式が正しくありません（${error.message}）`,
+    return unjudged(
+      outcome(
+        'unreadable',
+        `a signature is malformed (${error.message})`,
+        `署名の形式が正しくありません（${error.message}）`,
+      ),
     );
   if (error instanceof LimitError)
     return outcome(

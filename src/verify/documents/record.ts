@@ -1,20 +1,39 @@
 /** The record of one check: its results and its circumstances. The table, the CSV file, the report and the page are made from it. */
 
+import { hexOf } from '../../base/bytes.js';
 import { safeText } from '../../base/safe-text.js';
 import type { TaiNs } from '../../time/types.js';
 import { bilingual, instant, joinSentences, type Bilingual } from '../answer/text.js';
+import type { VerifiedGenesis } from '../genesis.js';
 import type { CheckedDocument } from './check.js';
 import type { Folder } from './folder.js';
 import { countRow, type CheckRow, type DocumentResult, type Outcome, type Totals } from './rows.js';
 import { counted, isExpired, timeText, totalsAfter } from './table.js';
+
+/** The TAA whose evidence was trusted. */
+export interface TrustedTaa {
+  readonly name: string;
+  /** Of its genesis, in hexadecimal. People know it as the fingerprint of the TAA. */
+  readonly hash: string;
+  readonly laboratory: boolean;
+  /** Unless the user has pinned the genesis, it came with the evidence. */
+  readonly pinned: boolean;
+}
+
+export const trustedTaa = ({ genesis, hash }: VerifiedGenesis, pinned: boolean): TrustedTaa => ({
+  name: genesis.clusterId,
+  hash: hexOf(hash),
+  laboratory: genesis.lab,
+  pinned,
+});
 
 export interface Circumstances {
   readonly checkedAt: TaiNs;
   readonly from: TaiNs | null;
   /** The period ends before this. */
   readonly until: TaiNs | null;
-  /** Null without evidence. Unless the user has `pinned` it, it came with the evidence. */
-  readonly genesis: { readonly hash: string; readonly laboratory: boolean; readonly pinned: boolean } | null;
+  /** Null without evidence. */
+  readonly genesis: TrustedTaa | null;
   /** The files of evidence that could not be used, by name, with the cause. */
   readonly refusedEvidence: ReadonlyMap<string, string>;
 }
@@ -55,30 +74,35 @@ export function totalsOf(outcomes: readonly Outcome[]): Totals {
 export const byName = (a: DocumentResult, b: DocumentResult): number =>
   a.file < b.file ? -1 : Number(a.file > b.file);
 
-/** The totals, and the date of the oldest evidence. */
-export function totalsLine({ documents }: CheckRecord): Bilingual {
+export const documentCount = ({ documents }: CheckRecord): Bilingual =>
+  bilingual(counted(documents.length, 'document'), `文書 ${documents.length} 件`);
+
+/** A sentence with the date of the oldest evidence; null without evidence. */
+export function knownOnLine({ documents }: CheckRecord): Bilingual | null {
   const dates = documents.flatMap(({ rows }) => rows.flatMap(({ knownAt }) => knownAt ?? []));
-  const known = dates.length === 0 ? null : timeText(dates.reduce((a, b) => (a < b ? a : b)));
-  return joinSentences(
-    totalsAfter(
-      bilingual(counted(documents.length, 'document'), `文書 ${documents.length} 件`),
-      totalsOf(documents),
-    ),
-    known && bilingual(`As known on ${known.en}.`, `${known.ja}時点の情報に基づきます。`),
-  );
+  if (dates.length === 0) return null;
+  const { en, ja } = timeText(dates.reduce((a, b) => (a < b ? a : b)));
+  return bilingual(`As known on ${en}.`, `${ja}時点の情報に基づきます。`);
 }
 
+export const totalsLine = (record: CheckRecord): Bilingual =>
+  joinSentences(totalsAfter(documentCount(record), totalsOf(record.documents)), knownOnLine(record));
+
+export const hiddenLine = ({ hidden }: CheckRecord): Bilingual | null =>
+  hidden.documents === 0
+    ? null
+    : bilingual(
+        `Outside the period, and not listed: ${counted(hidden.documents, 'document')} with ${counted(hidden.stamps, 'stamp')}.`,
+        `期間外のため表示していない文書は ${hidden.documents} 件（タイムスタンプ ${hidden.stamps} 個）です。`,
+      );
+
 /** No sentence if there is no period. */
-export function periodLines({ from, until, hidden }: CheckRecord): readonly Bilingual[] {
-  const [first, end] = [from, until].map((time) => (time === null ? null : instant(time)));
+export function periodLines(record: CheckRecord): readonly Bilingual[] {
+  const [first, end] = [record.from, record.until].map((time) => (time === null ? null : instant(time)));
   return [
     first && bilingual(`The period begins at ${first.en}.`, `対象期間は ${first.ja}からです。`),
     end && bilingual(`The period ends before ${end.en}.`, `対象期間は ${end.ja}の直前までです。`),
-    (first ?? end) &&
-      bilingual(
-        `Outside the period, and not listed: ${counted(hidden.documents, 'document')} with ${counted(hidden.stamps, 'stamp')}.`,
-        `期間外のため表示していない文書は ${hidden.documents} 件（タイムスタンプ ${hidden.stamps} 個）です。`,
-      ),
+    hiddenLine(record),
   ].filter((line) => line != null);
 }
 
@@ -118,8 +142,8 @@ export function noteLines({
     }),
     skipped.length > 0 &&
       bilingual(
-        `Skipped ${counted(skipped.length, 'file')}: system files, requests and the like are not documents.`,
-        `文書ではない ${skipped.length} ファイル（システムファイル、タイムスタンプ要求など）は対象外としました。`,
+        `Skipped ${counted(skipped.length, 'file')}, since system files, requests and the like are not documents: ${abridged(skipped)}`,
+        `文書ではない ${skipped.length} ファイル（システムファイル、タイムスタンプ要求など）は対象外としました：${abridged(skipped)}`,
       ),
   ].filter((line) => line !== false);
 }

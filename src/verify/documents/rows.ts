@@ -43,14 +43,22 @@ export interface Outcome {
   readonly reason: Bilingual;
 }
 
+/** What was found out without evidence. */
+export interface Fault extends Outcome {
+  /** It says only that one stamp or signature cannot be judged, and so nothing against the document. */
+  readonly isUnjudged?: true;
+}
+
 /** Whether a document is the one that was stamped. */
 export type Integrity =
   /** Since a stamp whose answer is yes or provisional. */
   | 'unchanged'
   /** It matches a stamp whose time is only claimed. */
   | 'matches'
-  /** The stamped revision is intact, but a later one shows something else, or may. */
+  /** The stamped revision is intact, but a later one shows something else. */
   | 'changed'
+  /** The stamped revision is intact, and a later one adds only a visible signature. */
+  | 'visibleSignature'
   | 'altered'
   | 'cannotTell'
   /** There is no stamp to compare it with, or it cannot be read. */
@@ -91,13 +99,21 @@ export interface CheckRow extends Outcome {
   readonly missingLists?: readonly string[] | null;
 }
 
-/** The two answers about one document. `answer` is the gravest of its rows, or `cannotTell` if no stamp is shown to be for it. */
+/** A file in a stamped ZIP file. */
+export interface PackedFile {
+  /** Its path within the ZIP file. */
+  readonly file: string;
+  /** In hexadecimal. Null unless `withHashes` was set and the file can be unpacked. */
+  readonly sha256: string | null;
+}
+
+/** The one result of a document. `answer` is `clock` if the document is unchanged or matches its stamp, and otherwise says what is wrong with it. */
 export interface DocumentResult extends Outcome {
   readonly file: string;
   /** In hexadecimal. Null unless `withHashes` was set and the file can be read. */
   readonly sha256: string | null;
   readonly integrity: Integrity;
-  /** The time that the deciding stamp states: the earliest since which the document is unchanged, or the last before a change. */
+  /** The time that the deciding stamp states: the earliest with a yes, the last before a change, or the one that fails the document. */
   readonly time: TaiNs | null;
   /** The answer for the token of that stamp. */
   readonly clock: Answer | 'noEvidence' | null;
@@ -105,9 +121,11 @@ export interface DocumentResult extends Outcome {
   /** Of the newest stamp. */
   readonly certificateEnds: TaiNs | null;
   readonly rows: readonly Required<CheckRow>[];
+  /** Only for a stamped ZIP file: all files in it. */
+  readonly contents?: readonly PackedFile[];
 }
 
-/** The number of rows with each answer. */
+/** The number of rows, or of documents, with each answer. */
 export type Totals = Partial<Record<RowAnswer, number>>;
 
 /** Adds the answer of one row to `totals`, in place. */
@@ -118,7 +136,7 @@ export function countRow(totals: Totals, { answer }: Outcome): void {
 export const isCovered = (answer: string): boolean =>
   ['yes', 'yesWithoutInterlock', 'provisional'].includes(answer);
 
-/** Sums up a check of documents. A check without any row has shown nothing, and so is `incomplete`. */
+/** Sums up the totals of `documentResults`. A check without any document has shown nothing, and so is `incomplete`. */
 export function overallResult(totals: Totals): 'yes' | 'provisional' | 'incomplete' | 'altered' {
   const answers = Object.keys(totals).filter((answer) => answer !== 'signedLater');
   if (answers.includes('altered')) return 'altered';

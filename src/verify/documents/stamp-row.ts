@@ -5,15 +5,18 @@ import { bilingual, joinClauses, type Bilingual } from '../answer/text.js';
 import { unitName } from '../answer/tsa-name.js';
 import type { Addition } from '../pdf/revisions.js';
 import { carriedCertificates, checkSignature, isNamed, type TimeStampToken } from '../time-stamp-token.js';
+import { inHolderTerms } from './holder-terms.js';
 import { forgedToken, type TokenJudge, type TokenVerdict } from './judge.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
 import { isCovered, type CheckRow, type Integrity, type Outcome, type RowAnswer } from './rows.js';
-import { isStamp, type Finding, type FoundStamp } from './stamp.js';
+import { faultOf, isStamp, type Finding } from './stamp.js';
 
 export interface JudgedFinding {
   readonly row: Required<CheckRow>;
   /** The reason of the row, without the words that only repeat its integrity. */
   readonly remarks: readonly Bilingual[];
+  /** Its TSA is not in the evidence, its algorithm or format is not judged, or it cannot be read; and nothing speaks against its token. */
+  readonly isUnjudged: boolean;
 }
 
 type ClockVerdict = Partial<Omit<TokenVerdict, 'answer'>> & {
@@ -24,8 +27,21 @@ type ClockVerdict = Partial<Omit<TokenVerdict, 'answer'>> & {
 /** Null if the time does not matter, because the finding is no stamp of this document. */
 export async function judgeClock(finding: Finding, judge: TokenJudge): Promise<ClockVerdict | null> {
   if (!isStamp(finding) || (finding.fault !== null && finding.fault.answer !== 'notShown')) return null;
-  return (await judge(finding.token, finding.bytes)) ?? withoutEvidence(finding.token);
+  const verdict = await judge(finding.token, finding.bytes);
+  if (verdict === null) return withoutEvidence(finding.token);
+  return isCovered(verdict.answer) ? verdict : { ...verdict, reason: inHolderTerms(verdict.reason) };
 }
+
+function isUnjudged(finding: Finding, clock: ClockVerdict | null): boolean {
+  if (clock?.answer === 'noEvidence') return true;
+  if (clock !== null && speaksAgainst(clock)) return false;
+  if (faultOf(finding)?.isUnjudged === true) return true;
+  return (
+    isStamp(finding) && clock?.answer === 'notShown' && typeof checkSignature(finding.token, []) === 'object'
+  );
+}
+
+const speaksAgainst = ({ answer }: ClockVerdict): boolean => ['altered', 'no', 'inDoubt'].includes(answer);
 
 function withoutEvidence(token: TimeStampToken): ClockVerdict {
   const signature = checkSignature(token, []);
@@ -44,7 +60,7 @@ const additionNames: Readonly<Record<Addition, Bilingual>> = {
   metadata: bilingual('metadata', 'メタデータ'),
 };
 
-function additionsOf({ later }: FoundStamp): Bilingual | undefined {
+function additionsOf({ later }: Finding): Bilingual | undefined {
   const names = later?.verdict === 'unchanged' ? later.additions.map((one) => additionNames[one]) : [];
   if (names.length === 0) return undefined;
   return bilingual(
@@ -54,7 +70,8 @@ function additionsOf({ later }: FoundStamp): Bilingual | undefined {
 }
 
 /** What speaks against the document that people see; null if it is the stamped one. */
-function documentFault({ fault, later }: FoundStamp, hasGoodStamp: boolean): Outcome | null {
+function documentFault(finding: Finding, hasGoodStamp: boolean): Outcome | null {
+  const [fault, { later }] = [faultOf(finding), finding];
   if (later === undefined || later.verdict === 'unchanged') return fault;
   if ('reason' in later) return { answer: later.verdict, reason: later.reason };
   return hasGoodStamp ? (fault ?? outcomes.signedLater) : outcomes.visibleSignature;
@@ -63,8 +80,8 @@ function documentFault({ fault, later }: FoundStamp, hasGoodStamp: boolean): Out
 const integrityOfFault: Partial<Record<RowAnswer, Integrity>> = {
   altered: 'altered',
   changed: 'changed',
-  visibleSignature: 'changed',
-  signedLater: 'changed',
+  visibleSignature: 'visibleSignature',
+  signedLater: 'visibleSignature',
   cannotTell: 'cannotTell',
   notShown: 'cannotTell',
   unstampedBytes: 'cannotTell',
@@ -73,10 +90,7 @@ const integrityOfFault: Partial<Record<RowAnswer, Integrity>> = {
 /** What the evidence holds against a token outranks the document's fault, and the lack of evidence does not. */
 function answerOf(fault: Outcome | null, clock: ClockVerdict | null): RowAnswer {
   if (fault === null || clock === null) return (fault ?? clock ?? outcomes.noStamp).answer;
-  const isAgainst =
-    fault.answer === 'signedLater'
-      ? !isCovered(clock.answer)
-      : ['altered', 'no', 'inDoubt'].includes(clock.answer);
+  const isAgainst = fault.answer === 'signedLater' ? !isCovered(clock.answer) : speaksAgainst(clock);
   return (isAgainst ? clock : fault).answer;
 }
 
@@ -99,9 +113,7 @@ export function rowOf(
   clock: ClockVerdict | null,
   hasGoodStamp: boolean,
 ): JudgedFinding {
-  const [stamp, fault] = isStamp(finding)
-    ? [finding, documentFault(finding, hasGoodStamp)]
-    : [undefined, finding];
+  const [stamp, fault] = [isStamp(finding) ? finding : undefined, documentFault(finding, hasGoodStamp)];
   const integrity = integrityOf(fault, clock);
   const remarks = [fault?.reason, finding.remark, clock?.reason, stamp && additionsOf(stamp)].filter(
     (one) => one !== undefined,
@@ -134,5 +146,5 @@ export function rowOf(
     isAccuracyUnchecked: clock?.isAccuracyUnchecked === true,
     missingLists: clock?.missingLists ?? null,
   };
-  return { row, remarks };
+  return { row, remarks, isUnjudged: isUnjudged(finding, clock) };
 }

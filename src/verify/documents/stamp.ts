@@ -8,7 +8,7 @@ import { readToken, type TimeStampToken } from '../time-stamp-token.js';
 import { hashNameOf, notJudged, tokenHashes } from '../token/algorithms.js';
 import { readTstInfo } from '../token/tst-info.js';
 import { algorithmNotJudged, outcomeOfFault, outcomes } from './outcomes.js';
-import type { Outcome, StampKind } from './rows.js';
+import type { Fault, Outcome, StampKind } from './rows.js';
 import type { Content } from './source.js';
 
 export interface Imprint {
@@ -22,14 +22,14 @@ export interface FoundStamp {
   readonly token: TimeStampToken;
   readonly time: TaiNs;
   /** Why the token is not shown to be for this document; null if it is. */
-  readonly fault: Outcome | null;
+  readonly fault: Fault | null;
+}
+
+export type Finding = (FoundStamp | Fault) & {
   /** The length of the PDF's revision that the stamp covers, if bytes follow it. */
   readonly revisionEnd?: number | undefined;
   /** What those bytes did. */
   readonly later?: LaterRevisions;
-}
-
-export type Finding = (FoundStamp | Outcome) & {
   /** The token file or detached signature in which it was found; absent if that was the document itself. */
   readonly stampFile?: string;
   /** A clause on how that file was matched with the document. */
@@ -37,6 +37,9 @@ export type Finding = (FoundStamp | Outcome) & {
 };
 
 export const isStamp = (finding: Finding): finding is Finding & FoundStamp => 'token' in finding;
+
+/** Why the finding is no stamp of this document; null if it is one. */
+export const faultOf = (finding: Finding): Fault | null => (isStamp(finding) ? finding.fault : finding);
 
 /** The bytes of the document, or why there are none to compare. */
 export type Subject = Content | Outcome;

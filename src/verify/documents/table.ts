@@ -13,7 +13,8 @@ import type { CheckRow, DocumentResult, Integrity, RowAnswer, Totals } from './r
 export const headwords: Readonly<Record<RowAnswer, readonly [AnswerWords['tone'], Bilingual]>> = {
   signedLater: ['good', bilingual('Signed later', '後から署名')],
   yes: answers.yes,
-  yesWithoutInterlock: answers.yesWithoutInterlock,
+  // The holder of a document knows nothing of interlocks.
+  yesWithoutInterlock: ['good', bilingual('Yes, by spot checks', 'はい（抜き取り検査）')],
   provisional: answers.provisional,
   noStamp: ['doubt', bilingual('No stamp', 'タイムスタンプなし')],
   noEvidence: ['doubt', bilingual('No evidence', '証拠なし')],
@@ -31,7 +32,7 @@ export const headwords: Readonly<Record<RowAnswer, readonly [AnswerWords['tone']
   altered: answers.altered,
 };
 
-const gravity = Object.keys(headwords);
+const gravity = Object.keys(headwords) as readonly RowAnswer[];
 
 export const gravestFirst = (a: RowAnswer, b: RowAnswer): number => gravity.indexOf(b) - gravity.indexOf(a);
 
@@ -39,6 +40,7 @@ export const integrityWords: Readonly<Record<Integrity, readonly [AnswerWords['t
   unchanged: ['good', bilingual('Unchanged', '変更なし')],
   matches: ['doubt', bilingual('Matches its stamp', 'タイムスタンプと一致')],
   changed: headwords.changed,
+  visibleSignature: headwords.visibleSignature,
   altered: headwords.altered,
   cannotTell: headwords.cannotTell,
   unchecked: ['doubt', bilingual('Not checked', '未検証')],
@@ -109,12 +111,14 @@ function integrityDetail({ integrity, time }: DocumentResult): Bilingual | undef
   return integrity === 'changed' ? bilingual(` of ${en}`, ` 付与は ${ja}`) : undefined;
 }
 
-export const isExpired = ({ certificateEnds }: DocumentResult, now: TaiNs): boolean =>
-  certificateEnds !== null && certificateEnds < now;
+export const isExpired = (
+  { certificateEnds }: Pick<DocumentResult, 'certificateEnds'>,
+  now: TaiNs,
+): boolean => certificateEnds !== null && certificateEnds < now;
 
 export const expired = ['doubt', bilingual('Expired', '期限切れ')] as const;
 
-/** The line of one document. Where its stamps have several answers about their clocks, that of the deciding stamp comes first. */
+/** The line of one document. Its result is the answer about the clock if the document matches its stamp, and otherwise its state. */
 export function documentCells(result: DocumentResult, language: Language, now: TaiNs): readonly Cell[] {
   const { file, answer, integrity, clock, tsa, certificateEnds, reason, rows } = result;
   const cell = (text: string, ...words: readonly (typeof headwords.yes)[]): Cell => ({
@@ -122,13 +126,17 @@ export function documentCells(result: DocumentResult, language: Language, now: T
     text: safeText(text),
   });
   const beside = [...new Set(rows.filter(({ document }) => document !== null).map(stampFileText))];
-  const clocks = [...new Set([clock, ...rows.map((row) => row.clock)])].filter((one) => one !== null);
+  const isMatching = integrity === 'unchanged' || integrity === 'matches';
+  // Where the document itself fails, the clock of a later stamp may be the cause.
+  const others = isMatching ? [] : rows.map((row) => row.clock);
+  const clocks = [...new Set([clock, ...others])].filter((one) => one !== null);
   const lastDay = certificateEnds === null ? '-' : timeText(certificateEnds)[language].replace(/ .*/, '');
   return [
     cell(beside.length === 0 ? file : `${file} (${beside.join(', ')})`),
-    integrity === 'unchecked' || answer === 'visibleSignature'
-      ? cell('', headwords[answer])
-      : cell(integrityDetail(result)?.[language] ?? '', integrityWords[integrity]),
+    cell(
+      integrityDetail(result)?.[language] ?? '',
+      isMatching ? integrityWords[integrity] : headwords[answer],
+    ),
     clocks.length === 0 || integrity === 'altered'
       ? cell('-')
       : cell('', ...clocks.map((one) => headwords[one])),
@@ -144,13 +152,20 @@ export const counted = (count: number, noun: string): string => `${count} ${noun
 export const totalsText = (totals: Totals, fileCount: number): Bilingual =>
   totalsAfter(bilingual(counted(fileCount, 'file'), `${fileCount} ファイル`), totals);
 
+/** The word of a result where no question stands before it, which はい would need. */
+export function resultWord(answer: RowAnswer): Bilingual {
+  const { en, ja } = headwords[answer][1];
+  return bilingual(en, ja.replace('はい', '問題なし'));
+}
+
+/** The answers that occur, from the least to the most grave. */
+export const countsOf = (totals: Totals): readonly (readonly [RowAnswer, number])[] =>
+  gravity.flatMap((answer) => (totals[answer] === undefined ? [] : [[answer, totals[answer]] as const]));
+
 export function totalsAfter(subject: Bilingual, totals: Totals): Bilingual {
-  const counts = Object.entries(headwords).flatMap(([answer, [, { en, ja }]]) => {
-    const count = totals[answer as RowAnswer];
-    // In Japanese, はい needs a question before it.
-    return count === undefined
-      ? []
-      : [bilingual(`${count} ${en}`, `${ja.replace('はい', '問題なし')} ${count} 件`)];
+  const counts = countsOf(totals).map(([answer, count]) => {
+    const { en, ja } = resultWord(answer);
+    return bilingual(`${count} ${en}`, `${ja} ${count} 件`);
   });
   const parts =
     counts.length > 0 ? counts : [bilingual('no stamps to show', '該当するタイムスタンプはありません')];

@@ -9,11 +9,13 @@ import { nodeVerifier } from '../../../src/base/crypto.js';
 import { encodePem } from '../../../src/pki/pem.js';
 import type { Presentation } from '../../../src/verify/answer/text.js';
 import { examine, recognise } from '../../../src/public-pages/examination.js';
+import { readGivenFile, withFiles } from '../../../src/public-pages/given-files.js';
 import { answerOf } from '../../../src/public-pages/outcome-messages.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { taiNs } from '../../../src/time/types.js';
 import { formatUtc } from '../../../src/time/utc-label.js';
 import { decodeBracket } from '../../../src/verify/moment/bracket.js';
+import { bytesSource } from '../../../src/verify/documents/source.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { decodeReceipt } from '../../../src/verify/log/receipt.js';
 import { S } from '../../support/authority/cluster.js';
@@ -87,9 +89,53 @@ test('an answer depends on the genesis, and says so until its published hash is 
   const hash = hexOf(verifyGenesis(genesis, nodeVerifier).hash);
   const shown = (published: string) => answerOf(findingOf([genesis, first], { published }), taiNs(0n));
   const lead = (published: string): string => shown(published).lead.en;
-  t.regex(lead(''), /if the genesis is the right one.*laboratory/);
-  t.notRegex(lead(hash.toUpperCase().replace(/../g, '$&:')), /the right one|not the one/);
+  t.regex(lead(''), /if the fingerprint of the TAA, below, is the published one.*laboratory/);
+  t.notRegex(lead(hash.toUpperCase().replace(/../g, '$&:')), /the published one|not the one/);
   t.regex(shown('0'.repeat(64)).title.en, /^Not verified: this genesis is not the one whose hash you typed/);
+});
+
+test('a page with a genesis needs no other, and trusts no other', (t) => {
+  const other = golden('formats/members-genesis.cbor');
+  const on = (own: Uint8Array, ...files: readonly Uint8Array[]) =>
+    examine({ builtIn: { genesis: own }, files: files.map(recognise), at: '', published: '' });
+  for (const files of [[first], [first, genesis]])
+    t.like(on(genesis, ...files), { is: 'certificate', trusted: { pinnedBy: 'page' } });
+  t.like(on(other, first), { is: 'refused' });
+  t.like(on(other, first, genesis), { is: 'lacking', lack: 'ownGenesis' });
+  t.like(on(other, bytesOf('%PDF-1.7'), genesis), { is: 'lacking', lack: 'ownGenesis' });
+});
+
+test('the page tells documents from evidence about audits, and never passes over a damaged receipt', async (t) => {
+  const outcomeOf = async (given: Readonly<Record<string, Uint8Array>>) => {
+    const files = await Promise.all(
+      Object.entries(given).map(([name, bytes]) =>
+        readGivenFile({ name, open: () => Promise.resolve(bytesSource(bytes)) }),
+      ),
+    );
+    return examine({ files: withFiles([], files), at: '', published: '' });
+  };
+  const letter = bytesOf('Dear court');
+  t.like(await outcomeOf({ 'a.txt': letter, 'a.tsr': token }), { is: 'documents', trusted: null });
+  t.like(await outcomeOf({ 'x/a.txt': letter, 'x/a.bracket': bracket, 'x/genesis': genesis }), {
+    is: 'documents',
+    trusted: { pinnedBy: null },
+  });
+  t.like(await outcomeOf({ a: first, b: first, c: genesis, d: genesis }), { is: 'certificate' });
+  t.like(await outcomeOf({ 'a.receipt': first.subarray(9), genesis }), { lack: 'knownFiles' });
+  t.like(await outcomeOf({ 'a.txt': letter, 'a.receipt': first, genesis }), { lack: 'knownFiles' });
+});
+
+test('cert page builds in the genesis that it is given, and refuses a file that is none', async (t) => {
+  const out = join(directoryFor(t), 'verify.html');
+  const write = (file: string) => taactl(['cert', 'page', '--genesis', file, '--out', out]);
+  for (const file of [`${out}.missing`, fixture('formats/bracket.cbor')]) t.not((await write(file)).code, 0);
+  t.regex(
+    (await write(fixture('formats/bracket-genesis.cbor'))).out,
+    new RegExp(hexOf(verifyGenesis(genesis, nodeVerifier).hash)),
+  );
+  const html = readFileSync(out, 'utf8');
+  t.true(html.includes(`data-genesis="${Buffer.from(genesis).toString('base64')}"`));
+  t.regex(html, /content="default-src 'none'; script-src [^;]+; style-src /);
 });
 
 test('the page and taactl give the same answer for each moment of a story', async (t) => {

@@ -10,13 +10,14 @@ import test, { type ExecutionContext } from 'ava';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { stampedPdf } from '../../../src/lab/rfc3161/sample-pdf.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { checkPage, verifyPage } from '../../../src/public-pages/pages.js';
+import { checkPage } from '../../../src/public-pages/pages.js';
 import { DAY_MS, NS_PER_MS } from '../../../src/time/types.js';
 import { barriersOf, startBrowser } from '../../support/browser.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
 import { optIn, publishedEvidence } from '../../support/verify/coverage.js';
 import { requestFor } from '../../support/verify/documents.js';
+import { fixture } from '../../support/verify/fixtures.js';
 import { recordedInvoice } from '../../support/verify/recorded-invoice.js';
 import { zipOf } from '../../support/verify/zip.js';
 import { taactl } from '../../support/taactl/run.js';
@@ -39,7 +40,7 @@ async function writeFiles(directory: string) {
   writeFileSync(join(invoices, 'genuine.pdf'), sample);
   writeFileSync(join(invoices, '12月', '<img src=x>.pdf'), sample.replace('10000 yen', '90000 yen'));
   writeFileSync(join(invoices, 'notes.txt'), 'no stamp');
-  writeFileSync(file, checkPage(await publishedEvidence(tsa), tsa.genesisFile));
+  writeFileSync(file, checkPage({ evidence: await publishedEvidence(tsa), genesis: tsa.genesisFile }));
   const token = Buffer.from(answerTimeStampRequest(requestFor(Buffer.from('no stamp')), unit, time));
   return { file, invoices, token, now: Number(tsa.cluster.now / NS_PER_MS) };
 }
@@ -83,7 +84,7 @@ test.serial('the published page checks files and folders without a network, and 
   await page.emulateMedia({ media: 'print' });
   t.regex(
     await page.locator('body').innerText(),
-    /^(?!.*Choose).*3 documents.*SHA-256 \w{64}.*Checked on.*Period.*Fingerprint/s,
+    /^(?!.*Choose)Report on.*3 documents.*fingerprint.*Period.*Checked on.*taa \d.*Total\s+3.*SHA-256 \w{64}/s,
   );
   await page.emulateMedia({ media: 'screen' });
   const [download] = await Promise.all([
@@ -122,20 +123,22 @@ test.serial('the published page checks files and folders without a network, and 
 });
 
 test.serial(
-  'only the page of a consenting TSA fetches a list, after a click, and both pages take a proof instead',
+  'only the page of a consenting TSA fetches a list, after a click, and every page takes a proof instead',
   async (t) => {
     const { page, says } = await openPage(t, false);
     const { scene, genuine, forged, evidence, genesis, list, nowMs } = await recordedInvoice(directoryFor(t));
     const other = new AuditedDevice(9, undefined, scene.tsa.keyed, 'other');
     optIn(other);
+    const builtIn = { evidence: readFileSync(evidence), genesis: readFileSync(genesis) };
     const site = new Map<string, string | Buffer>([
-      ['/taa/consenting.html', checkPage(readFileSync(evidence), readFileSync(genesis), { hasLists: true })],
-      ['/taa/silent.html', checkPage(readFileSync(evidence), readFileSync(genesis))],
+      ['/taa/consenting.html', checkPage({ ...builtIn, hasLists: true })],
+      ['/taa/silent.html', checkPage(builtIn)],
       [
         '/taa/other.html',
-        checkPage(await publishedEvidence(other), readFileSync(genesis), { hasLists: true }),
+        checkPage({ ...builtIn, evidence: await publishedEvidence(other), hasLists: true }),
       ],
-      ['/taa/verify.html', verifyPage()],
+      ['/taa/verify.html', checkPage()],
+      ['/taa/pinned.html', checkPage({ genesis: builtIn.genesis })],
     ]);
     const requests: string[] = [];
     const server = createServer(({ url = '' }, response) => {
@@ -185,8 +188,20 @@ test.serial(
     await says('1 document: 1 Yes');
 
     await visit('verify');
-    await give(genuine, `${genuine}.proof`, genesis);
+    await give(genuine);
+    await says('1 document: 1 No evidence');
+    await give(`${genuine}.proof`);
+    await says('The genesis is missing');
+    await give(genesis);
     await says('1 document: 1 Yes');
+    await t.throwsAsync(page.evaluate(`fetch('${listUrl}')`));
+
+    await visit('pinned');
+    await give(genuine, `${genuine}.proof`);
+    await says('1 document: 1 Yes');
+    t.is(await page.locator('main > :visible').first().getAttribute('id'), 'verdict');
+    await give(fixture('formats/members-genesis.cbor'));
+    await says('This page trusts another TAA');
     t.deepEqual([requests, await barriersOf(page)], [[listUrl, listUrl], []]);
   },
 );

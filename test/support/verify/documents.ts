@@ -60,7 +60,7 @@ export async function recordOf(
   judge = trustingJudge,
 ): Promise<CheckRecord> {
   const folder = await openFolder(inMemory(files));
-  const genesis = { hash: 'ab'.repeat(32), laboratory: true, pinned: true };
+  const genesis = { name: 'example-taa', hash: 'ab'.repeat(32), laboratory: true, pinned: true };
   return recordCheck(folder, checkFolder(folder, judge, options), {
     checkedAt: april(30),
     from: null,
@@ -83,3 +83,10 @@ export async function rowsOf(
 
 export const replaced = (bytes: Uint8Array, from: string | RegExp, to: string): Buffer =>
   Buffer.from(Buffer.from(bytes).toString('latin1').replace(from, to), 'latin1');
+
+/** Gives the last token of a PDF a length that no reader accepts. */
+export function withLastStampBroken(pdf: Uint8Array): Buffer {
+  const broken = Buffer.from(pdf);
+  broken.write('3084ffffffff', broken.lastIndexOf('/Contents <') + '/Contents <'.length);
+  return broken;
+}

@@ -1,7 +1,9 @@
-/** `taactl cert page`: writes an HTML file that does what `taactl cert verify` does, in a browser. */
+/** `taactl cert page`: writes an HTML file that does what `taactl check` and `taactl cert verify` do, in a browser. */
 
 import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
+import { fileKinds } from '../../../../src/files/named-file.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { command } from '../../cli/options.js';
 import { printFields } from '../../cli/settings.js';
 import { optionalString } from '../../../shared/options.js';
@@ -9,18 +11,23 @@ import { optionalString } from '../../../shared/options.js';
 export const pageCommand = command(
   'page',
   {
-    summary: 'Write an HTML page that verifies certificates offline in a browser',
-    details: 'The page is one file, in English and Japanese.',
-    examples: ['taactl cert page --genesis genesis --out verify.html'],
+    summary: 'Write an HTML page that checks documents and certificates offline in a browser',
+    details:
+      'The page is one file, in English and Japanese. With --genesis on the command line, the page trusts that TAA only. Otherwise its visitors add the genesis.',
+    examples: ['taactl cert page --genesis genesis --out verify.html', 'taactl cert page'],
     offline: ['genesis'],
   },
   (sub) => sub.option('out', { ...optionalString('HTML file to write'), default: 'verify.html' }),
   async (flags, session) => {
-    const { verifyPage } = await import('../../../../src/public-pages/pages.js');
+    const { checkPage } = await import('../../../../src/public-pages/pages.js');
     const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
-    const contents = bytesOf(verifyPage());
+    // The genesis of a context is not taken, or its owner could no longer write the page that serves every TAA.
+    const path = flags.genesis;
+    const fingerprint = path === undefined ? {} : { genesis: hexOf(readGenesisFile(path).hash) };
+    const genesis = path === undefined ? undefined : readFileOf('--genesis', path, fileKinds.genesis);
+    const contents = bytesOf(checkPage({ genesis }));
     refuseExisting([flags.out]);
     writeTogether([{ file: flags.out, contents }]);
-    printFields(session, flags, { file: flags.out, sha256: hexOf(sha256(contents)) });
+    printFields(session, flags, { file: flags.out, sha256: hexOf(sha256(contents)), ...fingerprint });
   },
 );

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { LogJudge } from '../../../../src/auditor/evidence/token-judge.js';
-import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
+import { equalBytes } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { CliError, exitCodes, usageError } from '../../../../src/client/errors.js';
 import { diskFile } from '../../../../src/files/document-files.js';
@@ -12,8 +12,9 @@ import { taiFromDate } from '../../../../src/time/leap-table.js';
 import { trustOfGenesis, type BundleTrust } from '../../../../src/verify/certificate/bundle.js';
 import { MAX_EVIDENCE_BYTES } from '../../../../src/verify/coverage/file.js';
 import { FileEvidence } from '../../../../src/verify/documents/evidence.js';
+import { reworded } from '../../../../src/verify/documents/holder-terms.js';
 import type { TokenJudge } from '../../../../src/verify/documents/judge.js';
-import type { Circumstances } from '../../../../src/verify/documents/record.js';
+import { trustedTaa, type Circumstances } from '../../../../src/verify/documents/record.js';
 import type { DocumentFile } from '../../../../src/verify/documents/source.js';
 import { verifyGenesis, type Genesis } from '../../../../src/verify/genesis.js';
 import { EvidencePool } from '../../../../src/verify/proof/pool.js';
@@ -110,7 +111,7 @@ async function openFiles(
     );
     if (result.ok) continue;
     const exitCode = result.code === 'EVIDENCE_UNREADABLE' ? exitCodes.usage : exitCodes.verificationFailed;
-    throw new CliError(exitCode, result.code, `${path}: ${result.message}`);
+    throw new CliError(exitCode, result.code, `${path}: ${reworded(result.message, 'en')}`);
   }
   const folders = [...new Set(named.map((path) => dirname(path)))];
   const files = new FileEvidence(pool, (name) =>
@@ -128,14 +129,14 @@ async function evidenceOfFiles(
   found: readonly DocumentFile[],
   genesisPath: string,
 ): Promise<Evidence & ProofSource> {
-  const { genesis, hash } = readGenesisFile(genesisPath);
-  const { files, newPool } = await openFiles(named, found, genesis);
+  const trusted = readGenesisFile(genesisPath);
+  const { files, newPool } = await openFiles(named, found, trusted.genesis);
   return {
     judge: files.judge,
     partsFor: (token, bytes) => files.partsFor(token, bytes),
     newPool,
     refused: files.refused,
-    genesis: { hash: hexOf(hash), laboratory: genesis.lab, pinned: true },
+    genesis: trustedTaa(trusted, true),
   };
 }
 
@@ -146,7 +147,8 @@ async function evidenceOfLog(
   found: readonly DocumentFile[],
   judgeOf: (trust: BundleTrust) => LogJudge,
 ): Promise<Evidence & ProofSource> {
-  const { genesis, hash } = verifyGenesis(own, nodeVerifier);
+  const trusted = verifyGenesis(own, nodeVerifier);
+  const { genesis, hash } = trusted;
   const pinned = pinnedPath !== undefined;
   if (pinned && !equalBytes(readGenesisFile(pinnedPath).hash, hash))
     throw new CliError(
@@ -175,6 +177,6 @@ async function evidenceOfLog(
     partsFor: async (token, bytes) => files.partsFor(token, bytes, await fetch(token, bytes)),
     newPool,
     refused: files.refused,
-    genesis: { hash: hexOf(hash), laboratory: genesis.lab, pinned },
+    genesis: trustedTaa(trusted, pinned),
   };
 }

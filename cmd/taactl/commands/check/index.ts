@@ -4,18 +4,18 @@ import { resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { languages } from '../../../../src/base/language.js';
 import { documentFiles } from '../../../../src/files/document-files.js';
-import { exitCodes, usageError } from '../../../../src/client/errors.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { taiFromDate } from '../../../../src/time/leap-table.js';
 import { checkFolder } from '../../../../src/verify/documents/check.js';
 import { isAsked, openFolder } from '../../../../src/verify/documents/folder.js';
-import { recordCheck, totalsOf } from '../../../../src/verify/documents/record.js';
-import { overallResult } from '../../../../src/verify/documents/rows.js';
+import { recordCheck } from '../../../../src/verify/documents/record.js';
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';
 import { resolveFlags } from '../../cli/settings.js';
 import { withEvidence } from './evidence.js';
 import {
+  exitCodeOfCheck,
   printReport,
   progressPrinter,
   requireCsvPath,
@@ -126,20 +126,11 @@ export const checkCommand = command(
       if (flags.saveProof && 'partsFor' in evidence)
         checked = savingProofs(checked, folder, evidence, (proof) => proofs.push(proof));
       const record = await recordCheck(folder, checked, { checkedAt, from, until, genesis, refusedEvidence });
-      printReport(session, csv ? 'csv' : output, language, {
-        ...record,
-        fileCount: files.filter(isAsked).length,
-        proofs,
-      });
+      const result = { ...record, fileCount: files.filter(isAsked).length, proofs };
+      printReport(session, csv ? 'csv' : output, language, result);
       if (report !== undefined) await writeReport(report, record, language);
       if (csvFile !== undefined) await writeCsv(csvFile, record, language);
-      const ok = proofs.every(({ failure }) => failure === null) ? exitCodes.ok : exitCodes.notFullyChecked;
-      session.exitCode = {
-        yes: ok,
-        provisional: flags.final ? exitCodes.notFullyChecked : ok,
-        incomplete: exitCodes.notFullyChecked,
-        altered: exitCodes.verificationFailed,
-      }[overallResult(totalsOf(record.documents))];
+      session.exitCode = exitCodeOfCheck(result, flags.final);
     })
       // Back to the default, for whatever else runs in this process.
       .finally(() => setFlagsFromString('--semi-space-growth-factor=2'));

@@ -5,7 +5,7 @@ import { throttleProgress } from '../../../../src/auditor/progress.js';
 import { bytesOf } from '../../../../src/base/bytes.js';
 import type { Language } from '../../../../src/base/language.js';
 import { safeText } from '../../../../src/base/safe-text.js';
-import { usageError } from '../../../../src/client/errors.js';
+import { exitCodes, usageError } from '../../../../src/client/errors.js';
 import { diskFile } from '../../../../src/files/document-files.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import type { TaiNs } from '../../../../src/time/types.js';
@@ -52,7 +52,7 @@ export interface CheckReport extends CheckRecord {
 }
 
 export function printReport(
-  { stdout, stderr }: Session,
+  { stdout, stderr }: Pick<Session, 'stdout' | 'stderr'>,
   format: OutputFormat | 'csv',
   language: Language,
   report: CheckReport,
@@ -76,6 +76,20 @@ export function printReport(
       .map((result) => documentCells(result, language, report.checkedAt).map(cellText));
     stdout.write(renderTable(columns, lines) + summary);
   }
+}
+
+/** @param isFinalNeeded whether a provisional result fails */
+export function exitCodeOfCheck(
+  { documents, proofs }: CheckReport,
+  isFinalNeeded: boolean,
+): Session['exitCode'] {
+  const ok = proofs.every(({ failure }) => failure === null) ? exitCodes.ok : exitCodes.notFullyChecked;
+  return {
+    yes: ok,
+    provisional: isFinalNeeded ? exitCodes.notFullyChecked : ok,
+    incomplete: exitCodes.notFullyChecked,
+    altered: exitCodes.verificationFailed,
+  }[overallResult(totalsOf(documents))];
 }
 
 /** `--report a.pdf b.pdf`, with the name of the report forgotten, must not replace a document. @throws CliError usage */
@@ -114,8 +128,8 @@ function summaryOf(report: CheckReport): readonly Bilingual[] {
     genesis?.laboratory === true ? laboratoryCaveat : null,
     genesis?.pinned === false
       ? bilingual(
-          `The genesis came with the evidence; compare its hash with the one that you know: ${genesis.hash}`,
-          `ジェネシスは証拠に付属していたものです。既知のハッシュと照合してください：${genesis.hash}`,
+          `The evidence itself named its TAA. Compare this fingerprint with the one that the TAA publishes: ${genesis.hash}`,
+          `どの TAA を信頼するかは、証拠自体の記載によります。次の識別値を、TAA の公表値と照合してください：${genesis.hash}`,
         )
       : null,
   ].filter((line) => line !== null);
@@ -134,7 +148,7 @@ function proofLine({ file, failure, isSettled, saveAgainAt, freeText }: SavedPro
     isSettled
       ? null
       : bilingual(
-          `It is not settled; save it again ${when.en}.`,
+          `It is not final yet; save it again ${when.en}.`,
           `まだ確定していないため、${when.ja}保存し直してください。`,
         ),
     ...freeText.map((text) =>
@@ -151,15 +165,15 @@ const utcOrNull = (time: TaiNs | null): string | null => (time === null ? null :
 function jsonOfReport(report: CheckReport, language: Language): Json {
   const { documents, checkedAt } = report;
   const rows = documents.flatMap((result) => result.rows);
-  const totals = totalsOf(rows);
+  const documentTotals = totalsOf(documents);
   let nextRow = 0;
   return {
-    result: overallResult(totals),
+    result: overallResult(documentTotals),
     files: report.fileCount,
-    totals,
+    totals: totalsOf(rows),
     from: utcOrNull(report.from),
     until: utcOrNull(report.until),
-    genesis: report.genesis,
+    genesis: report.genesis && { ...report.genesis },
     note: notJudgedNote[language],
     rows: rows.map((row) => ({
       ...row,
@@ -171,14 +185,15 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
       reason: row.reason[language],
     })),
     checkedAt: utc(checkedAt),
-    documentTotals: totalsOf(documents),
-    documents: documents.map((result) => ({
+    documentTotals,
+    documents: documents.map(({ contents, ...result }) => ({
       ...result,
       time: utcOrNull(result.time),
       certificateEnds: utcOrNull(result.certificateEnds),
       isCertificateExpired: isExpired(result, checkedAt),
       reason: result.reason[language],
       rows: result.rows.map(() => nextRow++),
+      ...(contents && { contents: contents.map((file) => ({ ...file })) }),
     })),
     hidden: report.hidden,
     skipped: report.skipped,

@@ -34,7 +34,7 @@ export const pageCommand = command(
   async (flags, session) => {
     const { MAX_FRESH_SECONDS, signStatus, verifyStatus } =
       await import('../../../../src/public-pages/status.js');
-    const { statusPage, verifyPage } = await import('../../../../src/public-pages/pages.js');
+    const { checkPage, statusPage } = await import('../../../../src/public-pages/pages.js');
     const fresh = Number(parseDuration('--stale-after', flags.staleAfter) / NS_PER_S);
     if (fresh < LEAST_FRESH_SECONDS || fresh > MAX_FRESH_SECONDS)
       throw usageError('--stale-after must be between 1min and 1d');
@@ -64,7 +64,7 @@ export const pageCommand = command(
           `no visitor would accept your signature: ${verdict.message}; --genesis and --cert must be of one cluster`,
         );
       await replaceFiles(flags.out, {
-        'verify.html': verifyPage(),
+        'verify.html': checkPage(),
         'status.json': signed,
         'index.html': statusPage(status, signed, readFileOf('--genesis', file, fileKinds.genesis)),
       });

@@ -21,14 +21,27 @@ export type FileSearch = (imprint: Imprint) => Promise<readonly DocumentFile[]>;
 
 /** A file that cannot be read has no digests, and so matches nothing. */
 export class Digests {
-  readonly #whole = new Map<DocumentFile, Map<HashName, Uint8Array>>();
+  readonly #whole = new Map<
+    DocumentFile,
+    { readonly size: number; readonly digests: Map<HashName, Uint8Array> }
+  >();
   readonly #parts = new Map<HashName, Map<DocumentFile, Promise<ReadonlyMap<string, Part>>>>();
 
   contentOf(file: DocumentFile, source: ByteSource): Content {
-    return new Content(
-      [source],
-      cached(this.#whole, file, () => new Map<HashName, Uint8Array>()),
-    );
+    const { digests } = cached(this.#whole, file, () => ({
+      size: source.size,
+      digests: new Map<HashName, Uint8Array>(),
+    }));
+    return new Content([source], digests);
+  }
+
+  /** A digest of the whole file, if one has been computed. */
+  knownOf(
+    file: DocumentFile,
+  ): { readonly size: number; readonly hash: HashName; readonly digest: Uint8Array } | undefined {
+    const whole = this.#whole.get(file);
+    const [first] = whole?.digests ?? [];
+    return whole && first && { size: whole.size, hash: first[0], digest: first[1] };
   }
 
   /** Frees the memory for a file whose check is over. */
@@ -36,9 +49,10 @@ export class Digests {
     this.#whole.delete(file);
   }
 
-  async #digestOf(file: DocumentFile, hash: HashName): Promise<Uint8Array | undefined> {
+  /** Undefined if the file cannot be read. */
+  async digestOf(file: DocumentFile, hash: HashName): Promise<Uint8Array | undefined> {
     return (
-      this.#whole.get(file)?.get(hash) ??
+      this.#whole.get(file)?.digests.get(hash) ??
       unlessUnreadable(withOpenFile(file, (source) => this.contentOf(file, source).digest(hash)))
     );
   }
@@ -63,7 +77,7 @@ export class Digests {
   /** The part of the file that has this digest. */
   async match({ hashOid, digest }: Imprint, file: DocumentFile): Promise<Part | undefined> {
     const hash = hashNameOf(hashOid);
-    const whole = hash && (await this.#digestOf(file, hash));
+    const whole = hash && (await this.digestOf(file, hash));
     if (hash === undefined || whole === undefined) return undefined;
     return equalBytes(whole, digest)
       ? { kind: 'whole' }
@@ -97,7 +111,7 @@ export class Digests {
       if (scope === 'parts')
         for (const digest of (await this.#partsOf(file, hash)).keys()) addTo(index, digest, file);
       else {
-        const digest = await this.#digestOf(file, hash);
+        const digest = await this.digestOf(file, hash);
         if (digest !== undefined) addTo(index, hexOf(digest), file);
       }
     }

@@ -6,6 +6,8 @@
  * 3. Any file that matches it.
  * 4. A file after which it is named, beside it or one folder up, and which no other stamp file matches.
  *
+ * A token file that holds no token, such as a TSA's refusal, belongs to the file after which it is named.
+ *
  * Pairing proves nothing. Every pair is compared when its document is examined.
  */
 
@@ -20,6 +22,7 @@ import {
   folderOf,
   isCadesName,
   isPdfName,
+  isSkippedName,
   isTokenName,
   mayBeStampName,
   namesakeFinder,
@@ -63,6 +66,7 @@ export async function pairFiles(
   const stampFiles = new Set(stamps.map(({ file }) => file));
   pairing.byGuess(left, stampFiles);
   await pairing.withNeighbours(stampFiles);
+  pairing.withBrokenTokens(stampFiles);
   return { links: followChains(pairing.links, stamps), remarks: pairing.remarks };
 }
 
@@ -167,6 +171,27 @@ class Pairing {
     ))
       if (stamp.hasStamps && stamp.imprint !== null)
         for (const file of await search(stamp.imprint)) this.#link(stamp, file);
+  }
+
+  /** Without the full name, only a file that has no other stamp file is meant. */
+  withBrokenTokens(stampFiles: ReadonlySet<DocumentFile>): void {
+    const isBroken = (file: DocumentFile): boolean =>
+      isAsked(file) &&
+      isTokenName(file.name) &&
+      !isSkippedName(file.name) &&
+      !stampFiles.has(file) &&
+      !this.links.has(file);
+    for (const stampFile of this.#files.filter(isBroken)) {
+      const { files, isFullName } = this.#namesakesOf(stampFile.name);
+      const document = files.find(
+        (file) =>
+          isAsked(file) &&
+          !mayBeStampName(file.name) &&
+          !stampFiles.has(file) &&
+          (isFullName || !this.links.has(file)),
+      );
+      if (document !== undefined) addTo(this.links, document, { stampFile });
+    }
   }
 
   async #isMatch({ file: stampFile, imprint, isSignature }: Detached, file: DocumentFile): Promise<boolean> {

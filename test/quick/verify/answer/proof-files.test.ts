@@ -70,7 +70,7 @@ test('a proof gives Yes for seven days, and again with the doubts of a newer evi
 test('the list in an old proof lifts the theft that a new evidence file reports, and the statement settles the answer', async (t) => {
   const scene = new RecordingScene().recorded();
   const proof = await proofOf(scene);
-  t.regex(answerOf(scene, proof), /^provisional: awaits the settlement/);
+  t.regex(answerOf(scene, proof), /^provisional: final on 2026-12-25 /);
   const evidence = await publishedEvidence(scene.reportStolenUnit().tsa);
   t.regex(answerOf(scene, evidence), /^inDoubt: .*list not given/);
   t.regex(answerOf(scene, evidence, proof), /^yes/);

@@ -16,7 +16,8 @@ import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
 import { needs } from '../../../support/needs.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 import { coveredTsa } from '../../../support/verify/covered-tsa.js';
-import { replaced, requestFor, sample, type Files } from '../../../support/verify/documents.js';
+import { askOn, replaced, requestFor, sample, type Files } from '../../../support/verify/documents.js';
+import { withStamp } from '../../../support/verify/pdf-updates.js';
 
 function folderWith(t: ExecutionContext, files: Files): string {
   const folder = mkdtempSync(join(tmpdir(), 'taa-check-'));
@@ -109,6 +110,19 @@ test('check answers from an evidence file, but only under its own genesis', asyn
     t.regex(out + err, text);
     t.is(code, exitCode);
   }
+});
+
+test("check exits with 0 for a supplier's invoice under the company's own stamp", async (t) => {
+  const folder = folderWith(t, {});
+  const [{ ask, flags }, file] = [await coveredTsa(folder), join(folder, 'a.pdf')];
+  writeFileSync(file, await withStamp((await stampedPdf(askOn(1))) ?? pdf, ask));
+  const ran = await taactl(['check', file, ...flags, '-o', 'json']);
+  t.like(ran.json(), { totals: { noEvidence: 1 }, documents: [{ integrity: 'unchanged', rows: [0, 1] }] });
+  t.is(ran.code, 0);
+  t.regex(
+    (await taactl(['check', file, ...flags, '--until', '2026-04'])).out,
+    /not listed: 1 document with 2 stamps/,
+  );
 });
 
 test('check counts a document and its token as one, passes over litter and its own files, and writes a report', async (t) => {

@@ -1,16 +1,23 @@
 /** Folders as people have them: which token belongs to which document, what is opened, and what is skipped. */
 
 import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
 import { readSignedData, readSignerInfo } from '../../../../src/verify/documents/signed-data.js';
 import { CHUNK_BYTES } from '../../../../src/verify/documents/source.js';
-import { bytesSource, checkDocuments, type DocumentFile } from '../../../../src/verify/index.js';
+import {
+  bytesSource,
+  checkDocuments,
+  type DocumentFile,
+  type TokenJudge,
+} from '../../../../src/verify/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { needs } from '../../../support/needs.js';
 import {
+  april,
   askOn,
   recordOf,
   replaced,
@@ -43,6 +50,8 @@ const zip = zipOf([
   ['a.pdf', pdf],
   ['b.txt', other],
 ]);
+/** A response with the status "rejection". */
+const refusal = Buffer.from('30053003020102', 'hex');
 const catalog = (entries: string): string => `<< /Type /Catalog ${entries} >>`;
 
 const folders: readonly (readonly [string, Files, string])[] = [
@@ -130,7 +139,29 @@ const folders: readonly (readonly [string, Files, string])[] = [
     { a: invoice, ...Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`${i}.tsr`, tsr])) },
     'a unreadable',
   ],
-  ['a damaged token', { a: invoice, 'a.tsr': tsr.subarray(0, 200) }, 'a noStamp, a.tsr unreadable'],
+  ['a damaged token', { a: invoice, 'a.tsr': tsr.subarray(0, 200) }, 'a unreadable'],
+  ['a refusal in place of a token', { 'a.txt': invoice, 'a.tsr': refusal }, 'a.txt unreadable'],
+  ['a refusal without a document', { 'b.txt': invoice, 'a.tsr': refusal }, 'a.tsr unreadable, b.txt noStamp'],
+  [
+    'identical copies, and another file of their size',
+    { 'x/a': invoice, 'x/a.tsr': tsr, 'x/a - コピー': invoice, 'y/b': invoice, 'y/c': edited(invoice) },
+    'x/a - コピー yes, x/a yes, y/b yes, y/c noStamp',
+  ],
+  [
+    'a copy of an edited document',
+    { a: edited(invoice), 'a.tsr': tsr, b: edited(invoice) },
+    'a altered, b noStamp',
+  ],
+  [
+    'a copy of a signed document',
+    { 'a.txt': invoice, 'a.p7s': p7s, 'a.tsr': tokenOver(p7s), 'b.txt': invoice },
+    'a.txt yes yes yes, b.txt yes yes yes',
+  ],
+  [
+    'a copy of a stamped ZIP file',
+    { 'w.zip': zip, 'x.zip': zip, 'x.tsr': tokenOver(zip) },
+    'w.zip yes, w.zip/a.pdf yes, x.zip yes, x.zip/a.pdf yes',
+  ],
   [
     'other containers',
     { 'a.eml': other, 'b.tsd': other, 'c.7z': other },
@@ -205,6 +236,53 @@ test('a token over an earlier revision counts only if the document has not chang
     t.is(await linesOf({ 'a.pdf': withValidationData(first), 'a.pdf.tsr': token }), 'a.pdf yes yes');
     t.is(await linesOf({ 'a.pdf': withAmountChanged(first), 'a.pdf.tsr': token }), 'a.pdf changed changed');
   }
+});
+
+test('the line of a document says that its TSA refused to stamp it', async (t) => {
+  t.regex(await reasonOf({ 'stamp.txt': invoice, 'stamp.tsr': refusal }, 'stamp.txt'), /the TSA refused/);
+});
+
+test('a stamped ZIP file lists every file in it, with its hash unless it has a password', async (t) => {
+  const entries = [
+    ['x/a.txt', invoice],
+    ['x/a.txt.tsr', tsr],
+    ['b.txt', other],
+  ] as const;
+  const hashOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
+  for (const [flags, lines] of [
+    [0, ['x.zip yes', 'x.zip/x/a.txt yes']],
+    [1, ['x.zip yes']],
+  ] as const) {
+    const packed = zipOf(entries, { flags });
+    const { documents } = await recordOf(
+      { 'x.zip': packed, 'x.zip.tsr': tokenOver(packed) },
+      { withHashes: true },
+    );
+    t.deepEqual(
+      documents.map(({ file, answer }) => `${file} ${answer}`),
+      [...lines],
+    );
+    t.deepEqual(
+      documents[0]?.contents,
+      entries.map(([file, bytes]) => ({ file, sha256: flags === 0 ? hashOf(bytes) : null })),
+    );
+    t.is(documents[0]?.reason.en.includes('password'), flags === 1);
+  }
+});
+
+test("the stamp of a ZIP file vouches for a supplier's invoice in it, but not for an edited one", async (t) => {
+  const packed = zipOf([
+    ['a.pdf', pdf],
+    ['b.pdf', edited(pdf)],
+  ]);
+  const judge: TokenJudge = (token, bytes) =>
+    token.genTime.startsWith('20260401') ? trustingJudge(token, bytes) : null;
+  const { documents } = await recordOf({ 'x.zip': packed, 'x.zip.tsr': tokenOver(packed) }, {}, judge);
+  t.like(documents, [
+    { answer: 'yes' },
+    { file: 'x.zip/a.pdf', answer: 'yes', time: april(1) },
+    { answer: 'altered' },
+  ]);
 });
 
 test('the litter of operating systems is skipped and named', async (t) => {

@@ -1,6 +1,6 @@
 /** Proof files and hourly lists as a user of `taactl check` and of verify.html meets them. The log has a fixed date, so a yes may be provisional. */
 
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { freeTextIn } from '../../../../src/auditor/evidence/free-text.js';
@@ -75,6 +75,14 @@ test('a saved proof is enough offline, but only under the genesis that the user 
     '--genesis',
     fixture('formats/coverage/genesis.cbor'),
   ]);
+});
+
+test('a renamed document finds the proof that was saved under its old name', async (t) => {
+  const { expect, genuine, saving } = await setUp(t);
+  await expect([genuine, ...saving], 0, ON_RECORD);
+  const renamed = join(dirname(genuine), '請求書.pdf');
+  renameSync(genuine, renamed);
+  await expect([renamed], 0, ON_RECORD);
 });
 
 test('the file that macOS puts beside a proof is skipped, and not taken for damaged evidence', async (t) => {

@@ -1,6 +1,7 @@
 /** The one line of a document: whether it is unchanged and since when, and whether the clock was right. */
 
 import test from 'ava';
+import { packageVersion } from '../../../../src/daemon/version.js';
 import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
 import { reportPage } from '../../../../src/public-pages/pages.js';
 import { untranslated } from '../../../../src/verify/answer/text.js';
@@ -19,8 +20,17 @@ import {
   type TokenJudge,
   type TokenVerdict,
 } from '../../../../src/verify/index.js';
-import { april, askOn, recordOf, sample, tokenOver, type Files } from '../../../support/verify/documents.js';
+import {
+  april,
+  askOn,
+  recordOf,
+  sample,
+  tokenOver,
+  withLastStampBroken,
+  type Files,
+} from '../../../support/verify/documents.js';
 import { withAmountChanged, withStamp, withValidationData } from '../../../support/verify/pdf-updates.js';
+import { zipOf } from '../../../support/verify/zip.js';
 
 type Step = (pdf: Uint8Array) => Uint8Array | Promise<Uint8Array>;
 
@@ -160,7 +170,7 @@ const stories: readonly (readonly [
     ['inDoubt', 'yes'],
     'inDoubt yes',
     'incomplete',
-    /^Unchanged since 2026-04-02 .* \| Yes; In doubt /,
+    /^Matches its stamp, which claims 2026-04-01 .* \| In doubt \| .*present version was stamped on 2026-04-02/,
   ],
   [
     'with a visible signature and another amount is changed',
@@ -187,12 +197,60 @@ const stories: readonly (readonly [
     /^Matches its stamp, which claims .* \| No \| /,
   ],
   [
-    'is unchanged only since its first good stamp',
+    'fails by a stamp of a known TSA that is not shown',
     [stamp],
     ['notShown', 'yes'],
     'notShown yes',
     'incomplete',
-    /^Unchanged since 2026-04-02 .*another stamp, of 2026-04-01 .*clock notShown/,
+    /^Matches its stamp, which claims 2026-04-01 .* \| Not shown \| .*clock notShown; .*the present version was stamped on 2026-04-02/,
+  ],
+  [
+    "with a supplier's stamp under a good one is unchanged since the good one",
+    [stamp],
+    [null, 'yes'],
+    'noEvidence yes',
+    'yes',
+    /^Unchanged since 2026-04-02 .* \| Yes \| .*another stamp, of 2026-04-01 .*no evidence/,
+  ],
+  [
+    'with a broken signature under a good stamp is unchanged since that',
+    [withLastStampBroken, stamp],
+    ['yes', 'yes'],
+    'unreadable yes',
+    'yes',
+    /^Unchanged since 2026-04-02 .* \| Yes \| .*a signature is malformed/,
+  ],
+  [
+    'whose stamp was broken to hide an edit is changed',
+    [withLastStampBroken, withAmountChanged, stamp],
+    ['yes', 'yes'],
+    'changed yes',
+    'incomplete',
+    /^Changed after the stamp \| /,
+  ],
+  [
+    'with a final stamp stays final under a provisional one',
+    [stamp],
+    ['yes', 'provisional'],
+    'yes provisional',
+    'yes',
+    /^Unchanged since 2026-04-01 .* \| Yes \| /,
+  ],
+  [
+    'of two parties without evidence has a visible signature added',
+    [visibleStamp],
+    [null, null],
+    'visibleSignature noEvidence',
+    'incomplete',
+    /^Visible signature added \| No evidence /,
+  ],
+  [
+    'of two parties in doubt has a visible signature added',
+    [visibleStamp],
+    ['inDoubt', 'inDoubt'],
+    'inDoubt inDoubt',
+    'incomplete',
+    /^Visible signature added \| In doubt /,
   ],
 ];
 for (const [title, steps, answers, expectedRows, result, line] of stories)
@@ -201,7 +259,7 @@ for (const [title, steps, answers, expectedRows, result, line] of stories)
     const { documents } = await recordOf(files, {}, judge);
     const rows = documents.flatMap((one) => one.rows);
     t.is(rows.map(({ answer }) => answer).join(' '), expectedRows);
-    t.deepEqual([rows, documents].map(totalsOf).map(overallResult), [result, result]);
+    t.is<string, string>(overallResult(totalsOf(documents)), result);
     t.regex(await linesOf(files, judge), line);
   });
 
@@ -251,7 +309,7 @@ test('without evidence, the Japanese line still says that the document matches',
   );
 });
 
-test('a period shows a document whole if a stamp lies inside or it is changed, and counts the others', async (t) => {
+test('a period shows a document whole if it is unchanged since a time inside, or is changed, and counts the others', async (t) => {
   const files = {
     'once.pdf': await invoiceAfter(withValidationData),
     'renewed.pdf': await invoiceAfter(stamp),
@@ -267,14 +325,38 @@ test('a period shows a document whole if a stamp lies inside or it is changed, a
       );
       return [...documents.map(({ file, rows }) => `${file} ${rows.length}`), hidden];
     };
-    t.deepEqual(await shownFrom(2), [
-      'renewed.pdf 2',
-      'contract.pdf 2',
-      'edited.pdf 2',
-      { documents: 1, stamps: 1 },
-    ]);
+    t.deepEqual(await shownFrom(2), ['contract.pdf 2', 'edited.pdf 2', { documents: 2, stamps: 3 }]);
     t.deepEqual(await shownFrom(3), ['edited.pdf 2', { documents: 3, stamps: 5 }]);
   }
+});
+
+test("the period of an invoice is that of its good stamp, whatever a supplier's stamp claims", async (t) => {
+  const [files, judge] = [{ 'a.pdf': await invoiceAfter(stamp) }, judgeOf(null, 'yes')];
+  const countIn = async (from: number, until: number): Promise<number> =>
+    (await recordOf(files, { from: april(from), until: april(until) }, judge)).documents.length;
+  t.deepEqual([await countIn(1, 2), await countIn(2, 3), await countIn(3, 4)], [0, 1, 0]);
+});
+
+test('a stamp whose algorithm is not judged is a remark beside a good one, unless the evidence speaks against it', async (t) => {
+  const invoice = sample('invoice.txt');
+  const files = { a: invoice, 'a.tsr': sample('sha1.tsr'), 'a.tst': tokenOver(invoice, 2) };
+  for (const [clock, answer] of [
+    ['notShown', 'yes'],
+    ['yes', 'yes'],
+    ['inDoubt', 'cannotTell'],
+  ] as const) {
+    const judge: TokenJudge = ({ genTime }) => verdict(genTime.startsWith('20260402') ? 'yes' : clock);
+    t.like((await recordOf(files, {}, judge)).documents, [{ answer, rows: { length: 2 } }]);
+  }
+});
+
+test('a fresh token does not make good a PDF that overwhelms the reader', async (t) => {
+  const ranges = Array.from({ length: 201 }, (_, i) => `% /ByteRange [0 1 2 ${i}]\n`).join('');
+  const pdf = Buffer.concat([await invoiceAfter(withAmountChanged), Buffer.from(ranges)]);
+  t.regex(
+    await linesOf({ 'a.pdf': pdf, 'a.pdf.tsr': tokenOver(pdf, 2) }, judgeOf('yes', 'yes')),
+    /^Unreadable .*limit/,
+  );
 });
 
 test('the line gives the end of the newest certificate, and warns after it without changing the answer', async (t) => {
@@ -332,21 +414,38 @@ test('a row says that a doubt awaits a decision, that an accuracy is disproved, 
   t.like(documents[0]?.rows[0], details);
 });
 
-test('the report gives period, date, genesis, totals and hashes, with problems first and names as text', async (t) => {
-  const files = { a: abc, 'a.tsr': tokenOver(abc), 'z<script>.pdf': await invoiceAfter(withAmountChanged) };
+test('the head of the report names TAA, period, date and program, and gives the totals before the first document', async (t) => {
+  const files = {
+    a: abc,
+    'a.tsr': tokenOver(abc),
+    b: Buffer.from('b'),
+    'z<script>.pdf': await invoiceAfter(withAmountChanged),
+  };
   const record = await recordOf(files, { from: april(1), withHashes: true });
   const html = reportPage(record, 'en');
   const inOrder = [
-    '2 documents: 1 Yes; 1 Changed',
+    '3 documents: 2 not confirmed',
     'laboratory',
+    'example-taa',
+    record.genesis?.hash,
+    'From 2026-04-01',
+    '2026-04-30',
+    `taa ${packageVersion()}`,
+    '<table id="totals">.*Yes</strong></th><td>1<.*No stamp</strong></th><td>1<.*Changed after the stamp</strong></th><td>1<.*Total</th><td>3<',
     'z&lt;script&gt;',
     HASH_OF_ABC,
-    '2026-04-30',
-    'begins at 2026-04-01',
-    record.genesis?.hash,
     'was edited afterwards',
   ];
   t.regex(html, new RegExp(inOrder.join('.*')));
   t.notRegex(html, /<script/);
   t.notRegex(reportPage(record, 'ja').split('用語の説明')[1] ?? 'ブラケット', /ブラケット|ジェネシス|疑義/);
+});
+
+test('the report lists the files in a stamped ZIP file with their hashes', async (t) => {
+  const zip = zipOf([['april/<b>.txt', abc]]);
+  const record = await recordOf({ 'x.zip': zip, 'x.zip.tsr': tokenOver(zip) }, { withHashes: true });
+  t.regex(
+    reportPage(record, 'en'),
+    new RegExp(`1 document: 1 Yes.*x\\.zip.*april/&lt;b&gt;\\.txt.*${HASH_OF_ABC}`),
+  );
 });

@@ -79,7 +79,7 @@ test.serial('one file of evidence gives a court one answer about a moment', asyn
   t.regex(judged.out, /^signer +Yes: the token was signed by CN=Example Unit 7, a registered/m);
   const checked = await admin('check', file('document'), '--save-proof');
   t.regex(checked.out, /document \(\.tsr\) +Unchanged since .* Provisional +Example Unit 7 /, checked.err);
-  t.regex(checked.out, /^Saved \S+document\.proof\. It is not settled; save it again after 20/m);
+  t.regex(checked.out, /^Saved \S+document\.proof\. It is not final yet; save it again after 20/m);
   const offline = async (): Promise<string> =>
     (await taactl(['check', file('document'), '--genesis', cluster.files.genesisFile])).out;
   t.regex(await offline(), /1 document: 1 Provisional/);
@@ -122,7 +122,7 @@ test.serial('one file of evidence gives a court one answer about a moment', asyn
   rmSync(file('document.proof'));
   for (const source of [[], ['--data-dir', file('archive')]]) {
     const { code, out, err } = await admin('check', token, ...source);
-    t.regex(out, / In doubt .* the key of a time-stamping unit was reported stolen/, err);
+    t.regex(out, / In doubt .* a signing key of the TSA was reported stolen/, err);
     t.is(code, 6);
   }
   const audited = await admin('audit', 'verify');
