@@ -17,7 +17,6 @@ const browserCrypto = {
 
 /** Maps output paths below dist/src to their sources below src. */
 const entries = {
-  'public-pages/bundles/verify-page': 'public-pages/verify-page.js',
   'public-pages/bundles/status-page': 'public-pages/status-page.js',
   'public-pages/bundles/check-page': 'public-pages/check-page.js',
   'public-pages/bundles/page': 'public-pages/page.css',
