@@ -55,6 +55,7 @@ export async function handLeadershipTo(cluster: LabCluster, node: string): Promi
   await until(`${node} leads`, async () => {
     const { role, leader } = await statusOf(cluster, node);
     if (role === 'RAFT_ROLE_LEADER') return true;
+    if (leader === '') return false;
     await cluster.ask(leader, (connection) =>
       connection.call('TransferLeadership', { node }, ANSWER_WITHIN_MS),
     );

@@ -9,15 +9,40 @@ const MAX_PAUSE_MS = 1_000;
 /** A check such as `taactl compliance status` would otherwise take the processors from the work that it waits for. */
 const PAUSE_PER_CHECK_TIME = 3;
 
-/** @throws if the condition does not hold in time; a check that fails is repeated */
-export async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + TIMEOUT_MS;
-  const answered = async (): Promise<boolean> => holds();
+/**
+ * Whether the error may only mean "not yet": a call, a command or the reading of a file has failed. The errors of the language itself
+ * mean a bug, and a failed assertion has already failed the test.
+ */
+function isExpected(error: unknown): error is Error {
+  // fetch reports a lost connection as a TypeError with a cause.
+  if (error instanceof TypeError) return error.cause !== undefined;
+  // A command that has failed prints no JSON.
+  if (error instanceof SyntaxError) return error.message.includes('JSON');
+  if (error instanceof RangeError || error instanceof ReferenceError) return false;
+  return error instanceof Error && !/^(AssertionError|TestFailure)$/.test(error.name);
+}
+
+/** @throws at once what a check throws unexpectedly; otherwise, with the last expected error, if the condition does not hold in time */
+export async function until(
+  what: string,
+  holds: () => boolean | Promise<boolean>,
+  timeoutMs = TIMEOUT_MS,
+): Promise<void> {
+  const deadline = performance.now() + timeoutMs;
+  let lastError: Error | undefined;
   for (;;) {
     const begun = performance.now();
-    if (await answered().catch(() => false)) return;
+    try {
+      if (await holds()) return;
+    } catch (error) {
+      if (!isExpected(error)) throw error;
+      lastError = error;
+    }
     const now = performance.now();
-    if (now > deadline) throw new Error(`waited in vain for ${what}`);
+    if (now > deadline) {
+      const last = lastError === undefined ? '' : `; the last error was: ${lastError.message}`;
+      throw new Error(`waited in vain for ${what}${last}`, { cause: lastError });
+    }
     await delay(Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, PAUSE_PER_CHECK_TIME * (now - begun))));
   }
 }

@@ -55,6 +55,7 @@ async function callConsole<Query extends Readonly<Record<string, string>>, Answe
     headers,
     body: JSON.stringify(query),
   });
+  if (!response.ok) throw new Error(`${name}: ${await response.text()}`);
   return ((await response.json()) as { readonly answer: Answer }).answer;
 }
 
