@@ -16,7 +16,7 @@ import { sha256 } from '../base/crypto.js';
 import { fetchUnits } from '../operator/units.js';
 import { clientOf } from '../client/devices.js';
 import { readWall } from '../clock/monotonic.js';
-import { detailsOf, signAndSubmit } from '../operator/submit-order.js';
+import { detailsOf } from '../operator/submit-order.js';
 import { encodePem, pemContents } from '../pki/pem.js';
 import { spkiOf } from '../pki/signer.js';
 import type { TsaClient } from '../sdk/index.js';
@@ -55,7 +55,7 @@ export class GatedTsa {
   async start(device: RegisteredClient, onClient: (client: TsaClient) => void): Promise<void> {
     const directory = dirname(device.files.certificate);
     const [cluster, unit] = [this.#cluster, openUnit(device)];
-    const client = await clientOf(cluster.operator, device.device);
+    const client = await cluster.retry(() => clientOf(cluster.operator, device.device));
     // Before the first audit, because a token is tied to the units that the audit before it names.
     if (client.units.length === 0) await addUnit(cluster, device, unit, client.lastSequence === '0');
     const server = await startTimeStampServer({ unit, now: () => this.now() });
@@ -155,10 +155,10 @@ async function addUnit(
   { certificate, key }: TimeStampingUnit,
   isNew: boolean,
 ): Promise<void> {
-  const { operator, files } = cluster;
-  const version = (await cluster.status()).value.stateMachineVersion;
-  const current = new Uint8Array((await clientOf(operator, device)).units);
-  const details = detailsOf(encodeUnits([...(await fetchUnits(cluster.access, current)), certificate]));
+  const version = (await cluster.retry(() => cluster.status())).value.stateMachineVersion;
+  const current = new Uint8Array((await cluster.retry(() => clientOf(cluster.operator, device))).units);
+  const units = await cluster.retry(() => fetchUnits(cluster.access, current));
+  const details = detailsOf(encodeUnits([...units, certificate]));
   const order = {
     command: 'registerUnits',
     device,
@@ -166,5 +166,5 @@ async function addUnit(
     details: details.hash,
     recording: isNew && hasFeature(version, 'tokenLog') ? [sha256(spkiOf(key))] : undefined,
   } as const;
-  if (version >= versionFor(order)) await signAndSubmit(operator, files.administrator, order, details);
+  if (version >= versionFor(order)) await cluster.order(order, details);
 }

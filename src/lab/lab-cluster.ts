@@ -5,10 +5,11 @@
 
 import { join } from 'node:path';
 import { makeDirectorySync } from '../files/new-file.js';
-import { signAndSubmit } from '../operator/submit-order.js';
+import { prepareOrder, submitSigned, type CommittedOrder, type Details } from '../operator/submit-order.js';
 import { Connection, type ClusterAccess } from '../client/connection.js';
 import { readCredentials } from '../client/credentials.js';
 import type { AuditPolicy } from '../authority/model.js';
+import type { Order } from '../authority/orders/index.js';
 import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
 import { connect, type ConnectOptions, type TsaClient } from '../sdk/index.js';
 import { builtinLeapTable, taiFromPosixNs } from '../time/leap-table.js';
@@ -26,6 +27,7 @@ import {
 } from './cluster-files.js';
 import { freePorts } from './ports.js';
 import { startReferenceServer, type ReferenceServer } from './reference-server.js';
+import { retry } from './retry.js';
 import { TaadProcess, type TaadOptions } from './taad-process.js';
 
 export const LAB_SITES = ['tokyo', 'osaka', 'fukuoka'] as const;
@@ -264,13 +266,25 @@ export class LabCluster {
     }));
   }
 
+  /** Repeats a call that fails for a passing reason, while a majority of the nodes is running. */
+  retry<T>(call: () => Promise<T>): Promise<T> {
+    const hasMajority = (): boolean =>
+      2 * this.names.filter((name) => this.isRunning(name)).length > this.names.length;
+    return retry(call, () => !this.#closed && hasMajority());
+  }
+
+  /** Gives an order as the administrator. If its outcome is unknown, the same statement is sent again: its nonce lets it take effect once. */
+  async order(order: Order, details: Details | null = null): Promise<CommittedOrder> {
+    const prepared = await this.retry(() => prepareOrder(this.#connection, order));
+    return this.retry(() => submitSigned(this.#connection, this.files.administrator, prepared, details));
+  }
+
   /** Issues a certificate for a new TSA, and registers the TSA as the administrator. */
   async register(name: string, policy: Partial<AuditPolicy> = {}): Promise<RegisteredClient> {
     const holder = this.files.enrol('client', name);
     const known = await this.#deviceOf(holder.identity);
     if (known !== null) return { ...holder, device: known };
-    const { administrator } = this.files;
-    const committed = await signAndSubmit(this.#connection, administrator, {
+    const committed = await this.order({
       command: 'registerClient',
       subscriber: subscriberOf(name),
       identity: holder.identity,
@@ -282,7 +296,7 @@ export class LabCluster {
   }
 
   async #deviceOf(identity: string): Promise<string | null> {
-    const { value } = await this.#connection.call('ListClients', {});
+    const { value } = await this.retry(() => this.#connection.call('ListClients', {}));
     return value.clients.find((client) => client.identity === identity)?.device ?? null;
   }
 

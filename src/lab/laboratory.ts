@@ -9,7 +9,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { CborMap, CborValue } from '../base/cbor.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { writeFileAtomically } from '../files/atomic-file.js';
-import { signAndSubmit } from '../operator/submit-order.js';
 import { NS_PER_MS, taiNs, type TaiNs } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
 import { trustOfGenesis, type BundleTrust } from '../verify/certificate/bundle.js';
@@ -153,7 +152,8 @@ export class Laboratory {
     const deadline = performance.now() + CLOCKS_TIMEOUT_MS;
     for (const node of this.cluster.names) {
       const isSynchronised = async (): Promise<boolean> =>
-        (await this.cluster.statusOf(node)).clockState === 'CLOCK_STATE_SYNCHRONISED';
+        (await this.cluster.retry(() => this.cluster.statusOf(node))).clockState ===
+        'CLOCK_STATE_SYNCHRONISED';
       while (!(await isSynchronised()) && performance.now() < deadline) await delay(50);
     }
   }
@@ -195,20 +195,14 @@ export class Laboratory {
    */
   async releaseClocks(reason: string): Promise<readonly string[]> {
     const held = heldClocks(await this.observe());
-    const { operator, files } = this.cluster;
     for (const clock of held)
-      await signAndSubmit(operator, files.administrator, {
-        command: 'releaseClock',
-        clock,
-        what: 'latch',
-        reason,
-      });
+      await this.cluster.order({ command: 'releaseClock', clock, what: 'latch', reason });
     return held;
   }
 
   /** Summarises a run in which no control was used. */
   async report(): Promise<LaboratoryReport> {
-    const { value } = await this.cluster.status();
+    const { value } = await this.cluster.retry(() => this.cluster.status());
     const [honest, wrong] = [this.honest.observation.certificates, this.wrong.observation.certificates];
     return {
       certificates: honest + wrong,

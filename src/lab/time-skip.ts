@@ -1,7 +1,7 @@
 /** The steps that the leap second and the end of a month have in common: both skip days of a running laboratory. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { detailsOf, signAndSubmit } from '../operator/submit-order.js';
+import { detailsOf } from '../operator/submit-order.js';
 import { leapListOf, type LeapTable } from '../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../time/types.js';
 import type { Laboratory } from './laboratory.js';
@@ -37,10 +37,9 @@ export async function waitForAudits({ honest }: Laboratory, signal: AbortSignal)
 
 /** Has the administrator approve a leap-second list, and waits until every running node uses it. */
 export async function installLeapList(lab: Laboratory, table: LeapTable, signal: AbortSignal): Promise<void> {
-  const { operator, files } = lab.cluster;
   const details = detailsOf(leapListOf(table));
   const order = { command: 'approveLeapTable', details: details.hash, source: table.source } as const;
-  await signAndSubmit(operator, files.administrator, order, details);
+  await lab.cluster.order(order, details);
   await lab.time.install(table);
   await pollUntil(lab, signal, (observation) =>
     allRunning(observation, ({ leapList }) => leapList === table.hash),

@@ -9,7 +9,6 @@ import { versionFor } from '../../authority/orders/index.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { selectDevice } from '../../client/device-lookup.js';
 import { LogReader } from '../../client/log-reader.js';
-import { signAndSubmit } from '../../operator/submit-order.js';
 import { publishCoverage, type PublishedCoverage } from '../../procedures/coverage-publication.js';
 import { verifyGenesis } from '../../verify/genesis.js';
 import type { LabCluster } from '../lab-cluster.js';
@@ -55,24 +54,23 @@ export class LabSite {
 
   /** Opts the TSA in, unless a choice is on record or an old release made the laboratory. */
   async start(): Promise<void> {
-    const { operator, files } = this.#cluster;
+    const cluster = this.#cluster;
+    const { operator } = cluster;
     await once(this.#server.listen(this.#port, '127.0.0.1'), 'listening');
     await operator.askNewest();
-    const { device, recordingKeys } = selectDevice(
-      (await operator.call('ListClients', {})).value.clients,
-      this.#tsa,
-    );
+    const { clients } = (await cluster.retry(() => operator.call('ListClients', {}))).value;
+    const { device, recordingKeys } = selectDevice(clients, this.#tsa);
     const order = {
       command: 'setCoverage',
       device,
       choice: 'public',
       reason: 'the laboratory shows it',
     } as const;
-    const isKnown = (await this.#cluster.status()).value.stateMachineVersion >= versionFor(order);
-    if (!isKnown || (await coverageChoices(new LogReader(operator))).has(device)) return;
-    if (recordingKeys.length > 0)
-      await signAndSubmit(operator, files.administrator, { ...order, command: 'setListPublication' });
-    await signAndSubmit(operator, files.administrator, order);
+    const { stateMachineVersion } = (await cluster.retry(() => cluster.status())).value;
+    if (stateMachineVersion < versionFor(order)) return;
+    if ((await cluster.retry(() => coverageChoices(new LogReader(operator)))).has(device)) return;
+    if (recordingKeys.length > 0) await cluster.order({ ...order, command: 'setListPublication' });
+    await cluster.order(order);
   }
 
   close(): void {
