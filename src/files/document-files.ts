@@ -3,12 +3,13 @@
 import {
   closeSync,
   constants,
+  existsSync,
   fstatSync,
   openSync,
   readdirSync,
   readSync,
+  realpathSync,
   statSync,
-  type BigIntStats,
 } from 'node:fs';
 import { dirname, join, normalize, sep } from 'node:path';
 import {
@@ -19,6 +20,7 @@ import {
   namesakeFinder,
 } from '../verify/documents/names.js';
 import type { ByteSource, DocumentFile } from '../verify/documents/source.js';
+import { expandWildcards, hasWildcard } from './wildcards.js';
 
 class DiskFile implements DocumentFile {
   readonly name: string;
@@ -37,6 +39,7 @@ class DiskFile implements DocumentFile {
 
   /** Reads synchronously, which for many small files is several times as fast. */
   open(): Promise<ByteSource> {
+    if (hasWildcard(this.name) && !existsSync(this.path)) throw new Error('no file matches this pattern');
     // Without O_NONBLOCK, opening a named pipe would wait for a writer.
     const descriptor = openSync(this.path, constants.O_RDONLY | constants.O_NONBLOCK);
     const close = (): void => closeSync(descriptor);
@@ -76,17 +79,31 @@ function isRegularFile({ path }: DiskFile): boolean {
   }
 }
 
-/** Identifies a folder, whichever links lead to it; null for anything else. */
-function folderId({ path }: DiskFile): string | null {
+/**
+ * Identifies a folder, whichever links lead to it; null for anything else. Its file id would not do: network drives such as WebDAV give
+ * every file the same one.
+ */
+function folderId(file: DiskFile): string | null {
   try {
-    const stats: BigIntStats = statSync(path, { bigint: true });
-    return stats.isDirectory() ? `${stats.dev} ${stats.ino}` : null;
+    return statSync(file.path).isDirectory() ? realPathOf(file) : null;
   } catch {
     return null;
   }
 }
 
-/** Follows links, and enters each folder once. What cannot be read is listed as a file, so that it gets a row with the cause. */
+function realPathOf({ name, path }: DiskFile): string {
+  try {
+    return realpathSync.native(path, 'latin1');
+  } catch {
+    // Windows cannot resolve the paths of some virtual drives. Node's own resolution can, but needs a name in UTF-8.
+    return realpathSync(name);
+  }
+}
+
+/**
+ * Expands wildcards, follows links, and enters each folder once. What cannot be read is listed as a file, so that it gets a row with the
+ * cause.
+ */
 export function documentFiles(paths: readonly string[]): readonly DocumentFile[] {
   const files = new Map<string, DiskFile>();
   const add = (file: DiskFile, isNeighbour = false): void => {
@@ -103,7 +120,7 @@ export function documentFiles(paths: readonly string[]): readonly DocumentFile[]
     if (entries === null) add(file);
     else entries.forEach(walk);
   };
-  const named = paths.map((path) => new DiskFile(normalize(path)));
+  const named = expandWildcards(paths).map((path) => new DiskFile(normalize(path)));
   named.forEach(walk);
   const names = new Set(named.filter((file) => folderId(file) === null).map(({ name }) => name));
   for (const folder of new Set([...names].map((name) => dirname(name)))) {

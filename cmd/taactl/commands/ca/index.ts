@@ -24,6 +24,7 @@ import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { command, group } from '../../cli/options.js';
 import { wholeNumber, usageError } from '../../../../src/client/errors.js';
+import { expandWildcards } from '../../../../src/files/wildcards.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 import { enrolCommand } from './enrol.js';
 import { checkFirstPolicy, readAuthorityPassphrase, readNewKeyPassphrase } from './shared.js';
@@ -341,7 +342,7 @@ const renew = command(
     const { openAuthorityDirectory } = await import('../../../../src/operator/issuing.js');
     const { readHolderCertificates } = await import('../../../../src/operator/renewal/certificates.js');
     const { planRenewals, signRenewals } = await import('../../../../src/operator/renewal/sign.js');
-    const holders = readHolderCertificates(flags.files);
+    const holders = readHolderCertificates(expandWildcards(flags.files));
     const request = {
       genesis: readGenesisFile(requireSetting(resolveFlags(flags, session), 'genesis', 'it names the roots'))
         .genesis,

@@ -30,6 +30,7 @@ import {
   unitKeysOf,
 } from '../../../../src/operator/recording-units.js';
 import { fetchClients } from '../../../../src/client/answers.js';
+import { expandWildcards } from '../../../../src/files/wildcards.js';
 
 export const recordTokens = flag(
   'tokens of this new key get a Yes only if the TSA has recorded them; this cannot be undone',
@@ -60,7 +61,7 @@ export const unitCommands: readonly Command[] = [
         )
         .option('record-tokens', recordTokens),
     async (flags, session) => {
-      const added = flags.certificates.flatMap((file) => {
+      const added = expandWildcards(flags.certificates).flatMap((file) => {
         const units = readUnitCertificates(file);
         for (const { spki } of units) warnOfKey(session, file, spki);
         return units.map(({ der }) => der);

@@ -12,6 +12,7 @@ import {
   listDocuments,
   lookUpDocument,
 } from '../../../../src/operator/register/entry-documents.js';
+import { expandWildcards } from '../../../../src/files/wildcards.js';
 import { requiredString, optionalString, requiredStrings } from '../../../shared/options.js';
 
 const hash = requiredString('hash of the document, or its beginning (taactl document list)');
@@ -26,7 +27,7 @@ const add = command(
   (sub) => sub.positional('file', requiredStrings('files to upload')),
   async (flags, session) => {
     const make = await documentMaker(flags, session);
-    const documents = flags.file.map((path) => readDocument(path, make));
+    const documents = expandWildcards(flags.file).map((path) => readDocument(path, make));
     await withConnection(flags, session, (connected) => sendDocuments(connected, documents));
     const rows = documents.map((document) => ({
       name: document.name,

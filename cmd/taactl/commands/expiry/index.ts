@@ -12,6 +12,7 @@ import { fetchFreshExpiries } from '../../../../src/operator/renewal/list.js';
 import { shellQuote } from '../../../../src/pki/foreign-files.js';
 import { encodePem } from '../../../../src/pki/pem.js';
 import { daysLeft } from '../../../../src/verify/certificate-expiry.js';
+import { expandWildcards } from '../../../../src/files/wildcards.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command, type Command } from '../../cli/options.js';
@@ -167,7 +168,7 @@ const upload = command(
   async (flags, session) => {
     const { readHolderCertificates } = await import('../../../../src/operator/renewal/certificates.js');
     const { uploadCertificates } = await import('../../../../src/operator/renewal/transfer.js');
-    const holders = readHolderCertificates(flags.files);
+    const holders = readHolderCertificates(expandWildcards(flags.files));
     const results = await withConnection(flags, session, (connected) =>
       uploadCertificates(connected, holders),
     );
