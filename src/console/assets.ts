@@ -1,7 +1,7 @@
 /** The console's static files. They are read once at start-up, so that no request path ever reaches the file system. */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import { extname, join } from 'node:path';
+import { extname, join, sep } from 'node:path';
 
 export interface Asset {
   readonly type: string;
@@ -26,7 +26,7 @@ export function readAssets(): ReadonlyMap<string, Asset> {
       const type = types.get(extname(name));
       if (type === undefined) continue;
       const bytes = readFileSync(join(import.meta.dirname, folder, name));
-      assets.set(name === 'index.html' ? '/' : `/${folder}/${name}`, { type, bytes });
+      assets.set(name === 'index.html' ? '/' : `/${folder}/${name.replaceAll(sep, '/')}`, { type, bytes });
     }
   // The only modules outside the console that the views import.
   for (const path of ['/base/safe-text.js', '/base/thrown.js', '/authority/audits/conditions.js']) {

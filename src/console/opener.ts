@@ -12,6 +12,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 function browserOf(environment: Environment): string | null {
   if (environment['BROWSER']) return environment['BROWSER'];
   if (process.platform === 'darwin') return 'open';
+  // By its whole path, because Windows would look in the current folder first.
+  if (process.platform === 'win32') return join(environment['SystemRoot'] ?? 'C:\\Windows', 'explorer.exe');
   return environment['DISPLAY'] || environment['WAYLAND_DISPLAY'] ? 'xdg-open' : null;
 }
 

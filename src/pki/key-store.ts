@@ -3,7 +3,7 @@
  * implementation is a directory of files.
  *
  * A key file must belong to this user or root, be unreadable for others, and be encrypted except in a laboratory. A file with other
- * permissions is refused rather than repaired, because somebody may have read it already.
+ * permissions is refused rather than repaired, because somebody may have read it already. On Windows the permissions are not checked.
  */
 
 import {
@@ -21,7 +21,7 @@ import {
 } from 'node:fs';
 import { randomBytes, type KeyObject } from 'node:crypto';
 import { dirname, join } from 'node:path';
-import { messageOf } from '../base/thrown.js';
+import { codeOf, messageOf } from '../base/thrown.js';
 import { encodePem } from './pem.js';
 import { openKey, protectKey } from './key-protection.js';
 import { fileKinds, NamedFileError, readNamedFile, textOf, type FileKind } from '../files/named-file.js';
@@ -58,6 +58,12 @@ export interface KeyDirectoryOptions {
   /** Null keeps keys in the clear: allowed only when the configuration says `lab: true`. */
   readonly passphrase: Uint8Array | null;
 }
+
+/**
+ * Windows protects files with access lists, which Node cannot read: it reports every file as open to everybody. A file there inherits the
+ * list of its folder, and the folders of a user's profile are private.
+ */
+const HAS_FILE_MODES = process.platform !== 'win32';
 
 const keyName = /^[a-z0-9][a-z0-9._-]{0,63}$/;
 
@@ -99,7 +105,7 @@ export function openKeyDirectory({ directory, passphrase }: KeyDirectoryOptions)
  */
 function requireUnwritableByOthers(directory: string): void {
   const { mode } = statSync(directory);
-  if ((mode & 0o022) === 0 || (mode & 0o1000) !== 0) return;
+  if (!HAS_FILE_MODES || (mode & 0o022) === 0 || (mode & 0o1000) !== 0) return;
   throw new KeyFileError(
     'KEY_FILE_MODE',
     `${directory} can be written by others; run chmod 700 ${directory} and check the keys in it`,
@@ -133,6 +139,7 @@ export const isPrivate = ({ mode, uid }: Stats): boolean =>
   (mode & (uid === 0 && process.getuid?.() !== 0 ? 0o037 : 0o077)) === 0;
 
 function requirePrivate(file: string, found: Stats): void {
+  if (!HAS_FILE_MODES) return;
   const { mode, uid } = found;
   const own = process.getuid?.();
   if (own !== undefined && uid !== own && uid !== 0) {
@@ -171,8 +178,7 @@ export function writeSecretFile(file: string, contents: string): void {
   const temporary = `${file}.${randomBytes(6).toString('hex')}.tmp`;
   writeNewFile(temporary, contents, 0o600);
   try {
-    // A link, unlike a rename, fails when the name is taken: a key is never overwritten.
-    linkSync(temporary, file);
+    publish(temporary, file, contents);
   } catch (cause) {
     throw new KeyFileError('KEY_EXISTS', `${file} cannot be made: ${messageOf(cause)}; choose another name`, {
       cause,
@@ -181,6 +187,17 @@ export function writeSecretFile(file: string, contents: string): void {
     unlinkSync(temporary);
   }
   syncDirectorySync(dirname(file));
+}
+
+/** A link, unlike a rename, fails when the name is taken: a key is never overwritten. */
+function publish(temporary: string, file: string, contents: string): void {
+  try {
+    linkSync(temporary, file);
+  } catch (error) {
+    if (codeOf(error) === 'EEXIST') throw error;
+    // USB sticks and many network drives have no links. There a crash may leave a partial file.
+    writeNewFile(file, contents, 0o600);
+  }
 }
 
 /**

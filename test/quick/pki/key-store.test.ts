@@ -26,6 +26,7 @@ import { generateKey, rawEd25519, softwareSigner, spkiOf, type Signer } from '..
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
+import { withReplacedFs } from '../../support/replaced-fs.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-keys-'));
 test.after.always(() => {
@@ -67,6 +68,19 @@ test('a key is never overwritten', (t) => {
   t.throws(() => store.generate('log', 'ed25519'), { instanceOf: KeyFileError, code: 'KEY_EXISTS' });
   t.deepEqual(store.signer('log').spki, spki);
   t.deepEqual(readdirSync(fresh('once')), ['log.key']);
+});
+
+test('on a drive without hard links a key is written too, and never overwritten', (t) => {
+  const store = openKeyDirectory({ directory: fresh('stick'), passphrase: null });
+  const noLinks = (): never => {
+    throw Object.assign(new Error('operation not permitted'), { code: 'EPERM' });
+  };
+  const generate = (): Uint8Array =>
+    withReplacedFs('linkSync', noLinks, () => store.generate('log', 'ed25519'));
+  const spki = generate();
+  t.throws(generate, { code: 'KEY_EXISTS' });
+  t.deepEqual(openKeyDirectory({ directory: fresh('stick'), passphrase: null }).signer('log').spki, spki);
+  t.deepEqual(readdirSync(fresh('stick')), ['log.key']);
 });
 
 test('a key name cannot leave its directory', (t) => {
