@@ -2,15 +2,14 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
-import { getPriority, setPriority } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setImmediate } from 'node:timers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const root = join(import.meta.dirname, '..');
 const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.mjs');
 const runners = new Set();
-const BACKGROUND_NICE = 10;
 
 /** The log output (figures) of these files is printed for passing tests, too. */
 const figures = /\/(scene|laboratory)[^/]*$/;
@@ -45,9 +44,16 @@ function readResults(output, { name, files, showsLogs, report }) {
   const sourceOf = (title) => files.find((file) => readFileSync(join(root, file), 'utf8').includes(title));
   /** The result that is being read, with the lines that belong to it. */
   let block = { lines: [], show: false };
-  const finish = () => {
-    if (block.show) console.log(withSourcePositions(block.lines.join('\n')));
+  const flush = () => {
+    if (block.show && block.lines.length > 0)
+      console.log(withSourcePositions(block.lines.splice(0).join('\n')));
   };
+  const finish = () => {
+    flush();
+    block = { lines: [], show: false };
+  };
+  // The next result may be minutes away, so a failure is printed as soon as the lines that have arrived are read.
+  output.on('data', () => setImmediate(flush));
   createInterface({ input: output })
     .on('close', finish)
     .on('line', (line) => {
@@ -63,7 +69,6 @@ function readResults(output, { name, files, showsLogs, report }) {
         report(outcome, title);
       } else if (/^1\.\.\d+$/.test(line)) {
         finish();
-        block = { lines: [], show: false };
       } else if (block.outcome === 'failed' || (showsLogs && line.startsWith('#   '))) {
         block.lines.push(line);
         block.show = true;
@@ -74,17 +79,16 @@ function readResults(output, { name, files, showsLogs, report }) {
 }
 
 /** @param report called with 'passed', 'failed' or 'skipped', and the title of each test */
-export function runJob({ name, files, isConcurrent, isBackground }, { profile, showsLogs, report }) {
+export function runJob({ name, files, isConcurrent }, { node, profile, showsLogs, report }) {
   const begun = performance.now();
   const entry = writeEntry(files, profile);
   const options = isConcurrent ? [] : ['--serial'];
   // The timeout bounds the time without any result.
-  const child = spawn(process.execPath, [ava, '--tap', '--timeout=30m', ...options], {
+  const child = spawn(node, [ava, '--tap', '--timeout=30m', ...options], {
     cwd: root,
     env: { ...process.env, FORCE_COLOR: '0', TAA_TEST_ENTRY: entry },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  if (isBackground) setPriority(child.pid, Math.max(getPriority(), BACKGROUND_NICE));
   runners.add(child);
   const outcomes = [];
   readResults(child.stdout, {

@@ -44,9 +44,17 @@ function mentions(file, pattern, seen = new Set()) {
   );
 }
 
+/** Whether the file skips a test on a machine that lacks a program or a right. */
+export const maySkip = (file) => mentions(file, /\btest\.(serial\.)?skip/);
+
+/** Whether a slow file tests the storage engines, of which RocksDB loads only under Node 20. */
+const testsEngines = (file) =>
+  /^test\/slow\/(store|host|cluster)\//.test(file) && /\b(diskEngines|hasRocksdb)\b/.test(textOf(file));
+
 /**
  * Loading and compiling the code takes more processor time than most tests need, so folders that test the same code share a process.
- * The files of any other quick folder share one among themselves, and any other slow file has its own.
+ * The files of any other quick folder share one among themselves, and any other slow file has its own. No process should take more
+ * than a third of a run, or it would end alone.
  */
 const sharedProcesses = {
   'quick state machine': /^test\/quick\/(authority|history|notices|practice|register)\//,
@@ -58,14 +66,17 @@ const sharedProcesses = {
   'quick network': /^test\/quick\/(agent|ntp|rpc|sdk|wire)\//,
   'slow shared cluster': /^test\/slow\/cluster\/shared\//,
   'slow cluster faults': /^test\/slow\/cluster\/(commands|faults)\//,
-  'slow cluster members': /^test\/slow\/cluster\/(members|releases)\//,
+  'slow cluster members': /^test\/slow\/cluster\/members\//,
+  'slow cluster releases': /^test\/slow\/cluster\/releases\//,
   'slow cluster first use': /^test\/slow\/cluster\/first-use\//,
   'slow simulation': /^test\/slow\/(raft|simulation)\//,
-  'slow auditing': /^test\/slow\/(auditor|taactl|verify)\//,
+  'slow auditing': /^test\/slow\/auditor\//,
+  'slow commands': /^test\/slow\/taactl\//,
+  'slow verification': /^test\/slow\/verify\//,
   'slow storage': /^test\/slow\/(store|host\/backup)\//,
   'slow clock': /^test\/slow\/clock\//,
   'slow network': /^test\/slow\/(host|node|rpc|sdk)\//,
-  'slow deployment': /^test\/slow\/(deploy|lint|public-pages)\//,
+  'slow deployment': /^test\/slow\/(deploy\/(?!npm-install|release\.)|lint\/|public-pages\/)/,
 };
 
 function processOf(file) {
@@ -73,6 +84,7 @@ function processOf(file) {
   if (/\bprocess\.on\(|\btest\.(serial\.)?(before|afterEach)/.test(textOf(file))) return file;
   // A cluster that a hook closes would go on running beside the later files.
   if (/^test\/slow\/cluster\/(?!shared)/.test(file) && mentions(file, /[tT]est\.after/)) return file;
+  if (testsEngines(file)) return file.startsWith('test/slow/cluster/') ? file : 'slow storage engines';
   const shared = Object.keys(sharedProcesses).find((name) => sharedProcesses[name].test(file));
   return shared ?? /^test\/quick\/(?!cluster\/)[^/]+/.exec(file)?.[0] ?? file;
 }
@@ -81,7 +93,7 @@ function processOf(file) {
  * Divides the files into jobs, the longest first. A job is one process:
  * - `isConcurrent`: its tests run at the same time unless they say `test.serial`. Otherwise none may delay the timers of another.
  * - `hasCluster`: it starts real nodes, which use processor time for as long as it runs.
- * - `isBackground`: it only computes, so it starts first and takes the processor time that the others leave.
+ * - `testsEngines`: it tests RocksDB as well as LevelDB, if its Node can load both.
  * - `runsAlone`: it needs every processor. Beside other jobs, the load alone would cause the elections that it counts.
  */
 export function jobsFor(files) {
@@ -97,8 +109,8 @@ export function jobsFor(files) {
       seconds: own.reduce((sum, file) => sum + secondsOf(file), 0),
       isConcurrent: /^test\/(\w+\/cluster|slow\/agent)\//.test(name),
       hasCluster: /^test\/\w+\/cluster\//.test(own[0]),
-      isBackground: name === 'slow simulation',
+      testsEngines: testsEngines(own[0]),
       runsAlone: /\/(crowd|flood)\.test\.ts$/.test(name),
     }))
-    .sort((a, b) => b.isBackground - a.isBackground || b.seconds - a.seconds);
+    .sort((a, b) => b.seconds - a.seconds);
 }

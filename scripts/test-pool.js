@@ -5,10 +5,12 @@ import { availableParallelism, cpus } from 'node:os';
 import { clearInterval, setInterval } from 'node:timers';
 
 const processors = Math.min(availableParallelism(), 8);
-const MAX_JOBS = 2 * processors + 1;
+/** Reached only while several jobs do nothing but wait, for example for a lease to end. */
+const MAX_JOBS = 3 * processors + 1;
+const MAX_CLUSTERS = 2 * processors + 1;
 const SAMPLE_MS = 2_000;
 /** One more job starts when this much of a processor was idle during a sample. */
-const IDLE_PROCESSORS = 0.4;
+const IDLE_PROCESSORS = 0.25;
 
 const idleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0);
 
@@ -31,7 +33,8 @@ export function runInPool(jobs, run) {
       const idle = idleMs();
       const hasRoom = idle - idleBefore > IDLE_PROCESSORS * SAMPLE_MS && running.size < MAX_JOBS;
       idleBefore = idle;
-      const next = hasRoom ? (others.shift() ?? clusters.shift()) : undefined;
+      if (!hasRoom) return;
+      const next = others.shift() ?? (runningClusters() < MAX_CLUSTERS ? clusters.shift() : undefined);
       if (next !== undefined) start(next);
     }, SAMPLE_MS);
     const fill = () => {

@@ -7,15 +7,17 @@ import { clearInterval, setInterval } from 'node:timers';
 import { build } from './build.js';
 import { readCommandLine, wrongUse } from './command-line.js';
 import { runJob, stopJobs } from './test-job.js';
-import { filesOf, jobsFor, saveDurations } from './test-plan.js';
+import { filesOf, jobsFor, maySkip, saveDurations } from './test-plan.js';
 import { runInPool } from './test-pool.js';
 
-const usage = `usage: npm test [-- [--all] [--profile] [PATH …]]
-  PATH       a source or a folder, such as test/quick/raft/core/log.test.ts or test/slow/store
-  --all      both tiers (or the named files), and every seed of the property tests; this is npm run test:all
-  --profile  print the seconds of each file, and keep them in test/durations.json, so that long files start first`;
+const usage = `usage: npm test [-- [--all | --rest] [--rocksdb-node FILE] [--profile] [PATH …]]
+  PATH                 a source or a folder, such as test/quick/raft/core/log.test.ts or test/slow/store
+  --all                both tiers (or the named files), and every seed of the property tests; this is npm run test:all
+  --rest               what npm test leaves out on a bare machine: the slow tier, and the quick files that may skip a test
+  --rocksdb-node FILE  a Node 20 for the slow tests of the storage engines, because RocksDB loads under no later Node
+  --profile            print the seconds of each file, and keep them in test/durations.json, so that long files start first`;
 const flag = { type: 'boolean' };
-const options = { all: flag, profile: flag };
+const options = { all: flag, rest: flag, 'rocksdb-node': { type: 'string' }, profile: flag };
 const { values, positionals: paths } = readCommandLine(usage, options);
 const root = join(import.meta.dirname, '..');
 const totals = { passed: 0, failed: 0, skipped: 0 };
@@ -44,7 +46,8 @@ async function runFiles(files) {
     },
   };
   const jobs = jobsFor(files);
-  const run = (job) => runJob(job, settings);
+  const nodeFor = ({ testsEngines }) => (testsEngines && values['rocksdb-node']) || process.execPath;
+  const run = (job) => runJob(job, { ...settings, node: nodeFor(job) });
   await runInPool(
     jobs.filter(({ runsAlone }) => !runsAlone),
     run,
@@ -88,8 +91,10 @@ function prepareEnvironment() {
 
 const missing = paths.find((path) => !existsSync(join(root, path)));
 if (missing !== undefined) wrongUse(usage, `there is no ${missing}`);
-const tiers = values.all ? ['test/quick', 'test/slow'] : ['test/quick'];
-const files = (paths.length > 0 ? paths : tiers).flatMap(filesOf);
+if (values.all && values.rest) wrongUse(usage, 'give either --all or --rest');
+const tiers = values.all || values.rest ? ['test/quick', 'test/slow'] : ['test/quick'];
+const isWanted = (file) => !values.rest || !file.startsWith('test/quick/') || maySkip(file);
+const files = (paths.length > 0 ? paths : tiers).flatMap(filesOf).filter(isWanted);
 if (files.length === 0) wrongUse(usage, `there is no test file in ${paths.join(' ')}`);
 // npm may end while this compiles.
 const parent = process.ppid;
@@ -103,7 +108,8 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, interru
 whenNpmEnds(interrupted, parent);
 prepareEnvironment();
 const progress = setInterval(
-  () => console.log(`# after ${seconds()} s: ${totals.passed} tests have passed`),
+  () =>
+    console.log(`# after ${seconds()} s: ${totals.passed} tests have passed, ${totals.failed} have failed`),
   PROGRESS_INTERVAL_MS,
 );
 await runFiles(files);

@@ -11,13 +11,13 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     # .ci/run wants Debian 12, Node 20 and root. Tests mount volumes and start containers, and a skipped test is a failure.
     container:
       image: node:20-bookworm
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # Tests of upgrades build the earlier releases from their commits.
           fetch-depth: 0
@@ -29,3 +29,46 @@ jobs:
       - name: Look for known vulnerabilities in the dependencies
         if: ${{ !cancelled() }}
         run: npm audit
+
+  # Releases are built on Linux, so that build is what must run on people's computers.
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm run build
+      - uses: actions/upload-artifact@v7
+        with:
+          name: dist
+          path: dist
+          retention-days: 1
+
+  desktop:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 20
+    steps:
+      - name: Keep the line ends of the stamped samples
+        run: git config --global core.autocrlf false
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm ci --ignore-scripts
+      - uses: actions/download-artifact@v8
+        with:
+          name: dist
+          path: dist
+      - name: Check documents, and make and use keys
+        run: npx ava dist/test/desktop/offline.test.js

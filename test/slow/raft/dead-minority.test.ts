@@ -8,6 +8,7 @@ import type { CoreState } from '../../../src/raft/core/state.js';
 import type { Learner, Voter } from '../../../src/raft/membership.js';
 import { Prng } from '../../../src/raft/core/prng.js';
 import { ScriptWorld } from '../../support/raft/script.js';
+import { runs } from '../../support/runs.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8', 'n9'];
 const ACTS = 14;
@@ -142,7 +143,7 @@ const wordOf = (learner: Learner): string => {
 };
 
 test('with a minority dead for good there is always a leader that commits, whatever is asked of it', (t) => {
-  const WORLDS = 300;
+  const WORLDS = runs(300);
   const problems: string[] = [];
   for (let seed = 1; seed <= WORLDS; seed++) {
     const world = new MortalWorld(seed);

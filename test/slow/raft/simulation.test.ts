@@ -1,12 +1,13 @@
 /**
- * A hundred worlds of consensus alone (../../support/raft/scenario.ts): faults of every kind, all invariants, then recovery. More of them:
+ * Worlds of consensus alone (../../support/raft/scenario.ts): faults of every kind, all invariants, then recovery. More of them:
  * `npm run simulate -- --consensus`.
  */
 
 import test from 'ava';
 import { runScenario, type Outcome } from '../../support/raft/scenario.js';
+import { runs } from '../../support/runs.js';
 
-const SEEDS = 100;
+const SEEDS = runs(100, 20);
 
 const failures = (outcomes: readonly Outcome[]): string[] =>
   outcomes
@@ -45,7 +46,7 @@ test('a leader without a vote, or a witness, hands over safely (seeds 1003482 an
 });
 
 test('a seed is one world: run twice, everything happens at the same instants', (t) => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= runs(10, 2); seed++) {
     const first = runScenario(seed);
     const second = runScenario(seed);
     t.deepEqual({ ...second, faults: [...second.faults] }, { ...first, faults: [...first.faults] });

@@ -7,13 +7,17 @@ import { answerMutants, PLAIN } from '../../support/answers/mutants.js';
 import { compareWithPython } from '../../support/answers/python.js';
 import { emptySummary, failuresOf } from '../../support/answers/summary.js';
 import { needs } from '../../support/needs.js';
+import { runs } from '../../support/runs.js';
 import { S } from '../../support/simulation/units.js';
 import { hasPython, withoutPython } from '../../support/verify/second-verifier.js';
 
 /** The hunt ends at the first world that finds the bug, which is usually one of the first few. */
 const MOST_SEEDS = 100;
 
-for (const mutant of answerMutants)
+let sound: ReturnType<typeof loadBuild> | undefined;
+const soundBuild = (): ReturnType<typeof loadBuild> => (sound ??= loadBuild());
+
+for (const mutant of answerMutants.slice(0, runs(answerMutants.length, 2)))
   test.serial(`"${mutant.property}" is violated if ${mutant.bug}`, async (t) => {
     t.timeout(600_000);
     const [checkWorld, summary] = [await loadBuild([mutant]), emptySummary()];
@@ -28,7 +32,7 @@ for (const mutant of answerMutants)
   `without the bugs, these worlds get true answers from both verifiers${withoutPython}`,
   async (t) => {
     t.timeout(600_000);
-    const [checkWorld, summary] = [await loadBuild(), emptySummary()];
+    const [checkWorld, summary] = [await soundBuild(), emptySummary()];
     for (const [seed, { traits }] of answerMutants.entries()) {
       const samples: Sample[] = [];
       await checkWorld(describeSeed(seed, traits), summary, { sample: (sample) => samples.push(sample) });
@@ -76,8 +80,8 @@ const keptWorlds: Readonly<Record<string, Traits>> = {
 for (const [title, traits] of Object.entries(keptWorlds))
   test.serial(title, async (t) => {
     t.timeout(600_000);
-    const [checkWorld, summary] = [await loadBuild(), emptySummary()];
-    for (let seed = 1; seed <= 4; seed++)
+    const [checkWorld, summary] = [await soundBuild(), emptySummary()];
+    for (let seed = 1; seed <= runs(4); seed++)
       await checkWorld(describeSeed(seed, { ...PLAIN, ...traits }), summary);
     t.deepEqual(failuresOf(summary), []);
   });

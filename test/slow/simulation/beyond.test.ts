@@ -1,9 +1,10 @@
 /** Worlds that lose more disks than a majority can do without. They may stop for good; what is said stays true. */
 import test from 'ava';
+import { runs } from '../../support/runs.js';
 import { describeBeyond } from '../../support/simulation/description.js';
 import { runWorld } from '../../support/simulation/world.js';
 
-const SEEDS = 30;
+const SEEDS = runs(30, 8);
 
 test('a cluster that has lost too much says nothing false', (t) => {
   let silent = 0;
@@ -12,5 +13,5 @@ test('a cluster that has lost too much says nothing false', (t) => {
     t.is(violation?.message, undefined, `seed ${seed}`);
     if (!leads) silent += 1;
   }
-  t.true(silent > SEEDS / 4, `${silent} clusters stopped for good`);
+  t.true(silent >= runs(8), `${silent} clusters stopped for good`);
 });

@@ -5,12 +5,13 @@ import test from 'ava';
 import { FindingBoard } from '../../../src/host/findings/board.js';
 import { ServiceMonitor } from '../../../src/host/monitors/service.js';
 import { Sessions } from '../../../src/node/sessions/sessions.js';
+import { runs } from '../../support/runs.js';
 import { runChurnWorld, runHealthWorld } from '../../support/simulation/health/world.js';
 
 /** In world 19, the volumes of two nodes stutter. In world 42, two nodes have lost their reference, and cannot compare their clocks. */
 const KEPT_SEEDS = [19, 42];
 const range = process.env['HEALTH_SEEDS'];
-const [first = 1, last = first] = (range ?? '1-12').split('-').map(Number);
+const [first = 1, last = first] = (range ?? `1-${runs(12, 4)}`).split('-').map(Number);
 const seeds = Array.from({ length: last - first + 1 }, (_, at) => first + at);
 
 for (const seed of range === undefined ? [...seeds, ...KEPT_SEEDS] : seeds)

@@ -1,11 +1,14 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import test from 'ava';
+import { runs } from '../../support/runs.js';
 
 /** `npm run simulate -- --seeds N` runs more. */
-const SEEDS = 200;
+const SEEDS = runs(200);
+/** A few worlds may fall further below the average than many. */
+const MIN_EVENTFUL_PERCENT = SEEDS < 100 ? 80 : 95;
 
-test('200 worlds without a violation, nearly all of them eventful', (t) => {
+test(`${SEEDS} worlds without a violation, nearly all of them eventful`, (t) => {
   t.timeout(20 * 60_000);
   const main = join(import.meta.dirname, '../../support/simulation/main.js');
   const run = spawnSync(process.execPath, [main, '--seeds', String(SEEDS), '--jobs', '1'], {
@@ -16,6 +19,6 @@ test('200 worlds without a violation, nearly all of them eventful', (t) => {
   t.is(violations, '0', run.stdout + run.stderr);
   t.is(Number(seeds), SEEDS, run.stdout);
   const eventful = Number(/all three (\d+\.\d) %/.exec(run.stdout)?.[1]);
-  t.true(eventful >= 95, run.stdout);
+  t.true(eventful >= MIN_EVENTFUL_PERCENT, run.stdout);
   t.is(run.status, 0);
 });

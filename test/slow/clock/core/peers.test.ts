@@ -11,6 +11,7 @@ import { monoNs, type MonoNs } from '../../../../src/time/types.js';
 import type { ClockEvent, TransitionEvent } from '../../../../src/clock/core/events.js';
 import { SimulatedCluster } from '../../../support/clock/simulated-cluster.js';
 import { SimulatedWorld } from '../../../support/clock/simulated-world.js';
+import { runs } from '../../../support/runs.js';
 
 const ms = 1_000_000n;
 const second = 1000n * ms;
@@ -149,7 +150,7 @@ test('a node whose oscillator jumps is outvoted within two rounds, stops, and co
 });
 
 test('a witness whose oscillator has drifted far from the others soon agrees with them again', (t) => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= runs(10); seed++) {
     const cluster = new SimulatedCluster({ seed });
     // From here two others cannot always be told apart: what one says of the third takes two ways.
     cluster.delay = { least: 100_000n, most: 17n * ms };
@@ -199,7 +200,7 @@ test('an oscillator that was seen to move stays suspect until drift could explai
 });
 
 test('while the reference is silent, peers detect a jump above one round trip within two rounds', (t) => {
-  for (let seed = 20; seed < 32; seed++) {
+  for (let seed = 20; seed < 20 + runs(12); seed++) {
     const cluster = started(seed);
     for (const name of cluster.names) cluster.node(name).server().up = false;
     cluster.run(second);
@@ -313,7 +314,7 @@ test('the last two clocks both stop if they disagree, and resume only after a re
 });
 
 test('the last two clocks restart by themselves if their oscillators diverged by less than their bounds', (t) => {
-  for (let seed = 70; seed < 80; seed++) {
+  for (let seed = 70; seed < 70 + runs(10); seed++) {
     const cluster = started(seed);
     const pair = ['tokyo', 'osaka'].map((name) => cluster.node(name));
     const [tokyo, osaka] = pair as [SimulatedWorld, SimulatedWorld];
@@ -358,7 +359,7 @@ test('a release is carried out once: the same one clears no later latch', (t) =>
 });
 
 test('a node that stands still is called silent by its peers within a second and a half, and back when it answers', (t) => {
-  for (let seed = 40; seed < 46; seed++) {
+  for (let seed = 40; seed < 40 + runs(6); seed++) {
     const cluster = started(seed);
     cluster.run(cluster.random.ns(0n, 300n * ms));
     cluster.silent.add('osaka');

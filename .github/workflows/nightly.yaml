@@ -1,0 +1,37 @@
+name: Nightly
+
+on:
+  schedule:
+    # 03:17 in Japan.
+    - cron: '17 18 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  nightly:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [seeds, versions, years, sites, windows]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    # Like .ci/run, .ci/nightly wants Debian 12, Node 20 and root.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # Tests of upgrades build the earlier releases from their commits.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Let git read the checkout, which another account owns
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - if: matrix.part == 'windows'
+        uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - name: Run one part of the nightly tests
+        run: .ci/nightly ${{ matrix.part }}
