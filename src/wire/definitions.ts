@@ -12,6 +12,8 @@ export function loadDefinitions(conversion: Options): PackageDefinition {
   const protoDir = join(findPackageRoot(), 'proto');
   const files = readdirSync(protoDir, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.proto'))
+    // The loader has its own google/protobuf files. On Windows it would not recognise ours as the same, and would load both.
+    .filter((name) => !name.startsWith(join('google', 'protobuf')))
     .sort();
   return loadSync(files, { ...conversion, includeDirs: [protoDir] });
 }

@@ -31,7 +31,7 @@ function administratorsDesktop(t: ExecutionContext): readonly [Desktop, string] 
 }
 
 test.serial(
-  'an administrator signs an order, uploads files by a wildcard, and verifies the log',
+  'an administrator signs an order, uploads files by a wildcard, and verifies and exports the log',
   async (t) => {
     const [desktop, flags] = administratorsDesktop(t);
     desktop.write('tsa.crt', readFileSync(cluster.files.enrol('client', 'tsa-1').files.certificate));
@@ -41,6 +41,8 @@ test.serial(
     for (const name of ['契約-1.txt', '契約-2.txt']) desktop.write(name, name);
     t.regex(await desktop.taactl(`document add 契約-?.txt ${flags}`), /契約-1\.txt.*契約-2\.txt/s);
     await desktop.taactl(`audit verify ${flags}`);
+    await desktop.taactl(`archive export 保管 ${flags}`);
+    t.regex(readFileSync(join(desktop.folder, '保管/SHA256SUMS'), 'utf8'), / verifier\/\w+\/\w+\.py$/m);
   },
 );
 

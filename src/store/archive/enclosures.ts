@@ -1,7 +1,7 @@
 /** What an archive carries so that it can be read without this program: a note, the description of the formats, and a verifier. */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { bytesOf } from '../../base/bytes.js';
 import { findPackageRoot } from '../../files/package-root.js';
 
@@ -46,7 +46,9 @@ docs/whole-log.md にあります。docs の文書だけで、別の検証プロ
 export function enclosures(): ReadonlyMap<string, Uint8Array> {
   const root = findPackageRoot();
   const copies = (from: string, to: string, names: readonly string[]) =>
-    names.map((name) => [`${to}/${name}`, readFileSync(join(root, from, name))] as const);
+    names.map(
+      (name) => [`${to}/${name.replaceAll(sep, '/')}`, readFileSync(join(root, from, name))] as const,
+    );
   const scripts = readdirSync(join(root, VERIFIER), { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.py'),
   );
