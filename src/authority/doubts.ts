@@ -19,13 +19,31 @@ import {
   NO_DOUBTS,
   type KnownDoubts,
 } from '../verify/doubts/causes.js';
-import { doubtBody, endOfPeriod, isWithdrawn, readDoubt, type Doubt } from '../verify/doubts/doubt.js';
+import {
+  decisionFields,
+  measuredErrorOf,
+  type DecisionFields,
+  type StatedPeriod,
+} from '../verify/doubts/decisions.js';
+import {
+  doubtBody,
+  endOfPeriod,
+  isWithdrawn,
+  readDoubt,
+  sourceOf,
+  type Doubt,
+  type MeasuredError,
+} from '../verify/doubts/doubt.js';
+import { changedFailingKeys, keyHolderBody, readKeyHolder } from '../verify/doubts/key-holders.js';
+import { readMeasuredError } from '../verify/doubts/measured-error.js';
+import type { UnitClock } from '../verify/doubts/written-times.js';
 import { DoubtTree, encodeDoubtLists, MAX_DOUBTS } from '../verify/doubts/lists.js';
 import { isOfSameClock, MAX_PROPOSED_EACH } from '../verify/doubts/caps.js';
 import { runsAfter } from '../verify/doubts/failure-runs.js';
 import { listedProposals, proposalKinds } from '../verify/doubts/proposals.js';
 import { openIncident } from './entries/register.js';
-import type { DeviceState } from './state.js';
+import type { Device } from './model.js';
+import type { DeviceState, State } from './state.js';
 import { notifyDoubtChange } from './concerns/doubt-notices.js';
 import { memberInForce } from './members/members.js';
 import { accept, type CommandOutcome } from './refusals.js';
@@ -57,6 +75,7 @@ export function beginDoubts(context: ApplyContext, raised: LeafIndex): void {
   if (introducesFeature(state.version, 'doubts')) state.doubts = { ...initialDoubts, unknownUntil: raised };
   if (introducesFeature(state.version, 'proposedDoubts')) beginListingProposals(context, raised);
   if (introducesFeature(state.version, 'lastingDoubts')) extendOpenRuns(context);
+  if (introducesFeature(state.version, 'keyDoubts')) beginFollowingKeys(context, raised);
   if (!introducesFeature(state.version, 'wrongTimeDoubts')) return;
   const awaitsReview = state.recoveries.at(-1)?.isConfirmed === false ? true : undefined;
   state.doubts = { ...state.doubts, awaitsReview, lastRoot: null };
@@ -78,8 +97,49 @@ function extendOpenRuns(context: ApplyContext): void {
   }
 }
 
-/** Call it when the units of a device have changed. Lists of units are detached bodies, so a record says what that means for its runs. */
+/** The state knows only the present units. People enter the earlier ones from the log (./orders/enter-doubts.ts). */
+function beginFollowingKeys(context: ApplyContext, raised: LeafIndex): void {
+  const { state } = context;
+  state.doubts = { ...state.doubts, historyUnknownUntil: raised };
+  recordHeldKeys(
+    context,
+    deviceIds(context).map((id) => (state.devices.get(id) as DeviceState).device),
+  );
+}
+
+/** Call it when the units of devices have changed. Lists of units are detached bodies, so a record names their keys. */
+export function recordHeldKeys(
+  context: ApplyContext,
+  devices: readonly Pick<Device, 'id' | 'subscriber' | 'units' | 'standing' | 'tokenAudit'>[],
+): void {
+  if (!hasFeature(context.state.version, 'keyDoubts')) return;
+  const first = context.nextLeaf;
+  for (const { id: device, subscriber, units, standing, tokenAudit } of devices) {
+    // Of a list from before version 8 that no node has entered yet, only audits by token know the keys.
+    const held =
+      units?.certificates.filter(({ isIssuer }) => !isIssuer).map(({ key }) => key) ??
+      (tokenAudit?.keys ?? []).map((spki) => sha256(spki));
+    const keys = held.filter((key, i) => held.findIndex((one) => equalBytes(one, key)) === i);
+    context.record('heldKeys', { device, subscriber, keys, units: (units && standing?.units) ?? undefined });
+  }
+  updateDoubts(context, first);
+  for (const id of deviceIds(context))
+    followFailingKeys(context, context.state.devices.get(id) as DeviceState);
+}
+
+/** Ends or resumes the runs of a device whose failing key has lost its last holder, or has got one again. */
+function followFailingKeys(context: ApplyContext, entry: DeviceState): void {
+  const keys = changedFailingKeys(entry.device.unitClocks ?? [], context.state.doubts.holders ?? []);
+  if (keys !== null)
+    doubtWrittenTimes(context, entry, context.record('failingUnits', { device: entry.device.id, keys }));
+}
+
+/** Records which of the device's failing units are registered, and what that means for their runs. */
 export function recordFailingUnits(context: ApplyContext, entry: DeviceState, session?: Uint8Array): void {
+  if (hasFeature(context.state.version, 'keyDoubts')) {
+    followFailingKeys(context, entry);
+    return;
+  }
   const { id: device, tokenAudit, unitClocks = [], standing } = entry.device;
   const failing = unitClocks.filter(({ run }) => run !== undefined);
   if (!hasFeature(context.state.version, 'lastingDoubts') || tokenAudit === undefined || failing.length === 0)
@@ -109,6 +169,23 @@ export function doubtWrittenTimes(context: ApplyContext, entry: DeviceState, lea
     );
 }
 
+const clocksOf = ({ devices }: State, [doubt]: readonly Doubt[]): readonly UnitClock[] =>
+  (doubt && devices.get(sourceOf(doubt))?.device.unitClocks) ?? [];
+
+/** The error of the clock that these doubts with one number are about, if it was measured. */
+export const errorOfDoubts = (state: State, present: readonly Doubt[]): MeasuredError | undefined =>
+  measuredErrorOf(present, clocksOf(state, present));
+
+/** The further fields for the record of an order about the doubt with this number. @param stated null for a withdrawal */
+export function fieldsOfDecision(
+  context: ApplyContext,
+  id: number,
+  stated: StatedPeriod | null,
+): DecisionFields {
+  const present = doubtsNumbered(context, id);
+  return decisionFields(present, clocksOf(context.state, present), stated, context.state.version);
+}
+
 /** Applies the record of an order about the doubt with this number. */
 export function decideDoubt(context: ApplyContext, id: number, leaf: LeafIndex): CommandOutcome {
   updateDoubts(context, leaf);
@@ -134,6 +211,10 @@ export function updateDoubts(context: ApplyContext, first: LeafIndex, isInterim 
       before,
     );
   if (after === before) return;
+  if (after.holders !== before.holders && haveSameLists(before, after)) {
+    state.doubts = { ...after, lastRoot: before.lastRoot };
+    return;
+  }
   const isOnlyProposed =
     !hasFeature(state.version, 'proposedDoubts') &&
     after.proposed !== before.proposed &&
@@ -158,6 +239,11 @@ export function updateDoubts(context: ApplyContext, first: LeafIndex, isInterim 
   recordRoot(context);
 }
 
+const haveSameLists = (a: KnownDoubts, b: KnownDoubts): boolean =>
+  a.doubts === b.doubts && a.proposed === b.proposed && a.unknownUntil === b.unknownUntil;
+
+const haveSamePeriod = (a: Doubt, b: Doubt): boolean => a.since === b.since && a.until === b.until;
+
 /** @param earlier the listed proposals before this change */
 function notifyProposals(
   context: ApplyContext,
@@ -170,7 +256,7 @@ function notifyProposals(
   for (const doubt of listedProposals(doubts, version)) {
     const was = former.get(doubt.id);
     former.delete(doubt.id);
-    if (was?.since !== doubt.since || was.until !== doubt.until)
+    if (was === undefined || !haveSamePeriod(was, doubt) || was.devices.length < doubt.devices.length)
       notifyDoubt(context, leaf, doubt, was, isInterim);
   }
   for (const doubt of former.values()) {
@@ -205,6 +291,14 @@ function notifyDoubt(
   const until = hasFeature(context.state.version, 'lastingDoubts') ? endOfPeriod(doubt) : doubt.until;
   const gained = doubt.devices.filter((device) => was?.devices.includes(device) !== true);
   const isRaised = was === undefined || gained.length > 0;
+  if (was !== undefined && hasFeature(context.state.version, 'keyDoubts')) {
+    const isAsBefore = haveSamePeriod(was, doubt) && was.amendment?.leaf === doubt.amendment?.leaf;
+    // Only its measured error has changed.
+    if (isAsBefore && !isRaised) return;
+    // Heirs hear of a new doubt, and the other devices of its change.
+    if (isRaised && !isAsBefore)
+      notifyDoubt(context, leaf, { ...doubt, devices: was.devices }, was, isInterim);
+  }
   // No notice is sent for a device that is added to a withdrawn doubt.
   if (isRaised && isWithdrawn(doubt)) return;
   // A witness certifies nothing, so a fault of its clock concerns no subscriber.
@@ -283,36 +377,56 @@ export const digestOfDevices = (ids: readonly string[]): Uint8Array => sha256(by
 
 // ---- in a snapshot of the state ------------------------------------------------------------------------------------
 
+const storedDoubtBody = (doubt: Doubt): CborObject => ({
+  ...doubtBody(doubt),
+  source: doubt.source,
+  unit: doubt.unit,
+  measured: doubt.measured && { ...doubt.measured },
+});
+
+const readStoredDoubt = (reader: CborReader): Doubt => ({
+  ...readDoubt(reader),
+  ...(reader.has('source') && { source: reader.text('source') }),
+  ...(reader.has('unit') && { unit: reader.bytes('unit', { length: 32 }) }),
+  ...(reader.has('measured') && { measured: reader.map('measured', readMeasuredError) }),
+});
+
 /** Undefined while the doubt state is empty, as it always is before version 7. */
 export const doubtStateBody = ({
   doubts,
   unknownUntil,
   proposed,
   awaitsReview,
+  holders,
+  historyUnknownUntil,
   lastRoot,
 }: DoubtState): CborObject | undefined =>
-  doubts.length === 0 && unknownUntil === null && lastRoot === null
+  doubts.length === 0 && (unknownUntil ?? lastRoot ?? holders ?? historyUnknownUntil) === undefined
     ? undefined
     : {
-        doubts: doubts.map(doubtBody),
+        doubts: doubts.map(storedDoubtBody),
         unknownUntil: unknownUntil ?? undefined,
-        proposed: proposed?.map((doubt) => ({ ...doubtBody(doubt), kind: doubt.kind })),
+        proposed: proposed?.map((doubt) => ({ ...storedDoubtBody(doubt), kind: doubt.kind })),
         awaitsReview,
+        holders: holders?.map(keyHolderBody),
+        historyUnknownUntil,
         lastRoot: lastRoot === null ? undefined : { ...lastRoot },
       };
 
 /** @throws CborError */
 export const readDoubtState = (reader: CborReader): DoubtState => ({
-  doubts: reader.maps('doubts', readDoubt, MAX_DOUBTS),
+  doubts: reader.maps('doubts', readStoredDoubt, MAX_DOUBTS),
   unknownUntil: reader.optionalUint('unknownUntil') ?? null,
   ...(reader.has('proposed') && {
     proposed: reader.maps(
       'proposed',
-      (one) => ({ ...readDoubt(one), kind: one.optionalOneOf('kind', proposalKinds) }),
+      (one) => ({ ...readStoredDoubt(one), kind: one.optionalOneOf('kind', proposalKinds) }),
       MAX_PROPOSED_EACH * MAX_DOUBTS,
     ),
   }),
   ...(reader.optionalBool('awaitsReview') === true && { awaitsReview: true }),
+  ...(reader.has('holders') && { holders: reader.maps('holders', readKeyHolder) }),
+  ...(reader.has('historyUnknownUntil') && { historyUnknownUntil: reader.uint('historyUnknownUntil') }),
   lastRoot:
     reader.optionalMap('lastRoot', (last) => ({
       root: last.bytes('root', { length: 32 }),

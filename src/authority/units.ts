@@ -20,6 +20,7 @@ import {
 } from '../verify/moment/units.js';
 import type { ApplyContext } from './apply-context.js';
 import { recordStanding } from './audits/device-standing.js';
+import { recordHeldKeys } from './doubts.js';
 import { isKeyRetired } from './members/retired-keys.js';
 import type { Audit, Device } from './model.js';
 import { accept, refuse, type CommandOutcome, type CommandRefusal } from './refusals.js';
@@ -225,6 +226,7 @@ export function enterUnits(
   if (refusal !== null) return refusal;
   const leaf = context.nextLeaf;
   changeUnits(context, entry, body);
+  recordHeldKeys(context, [entry.device]);
   return accept(leaf);
 }
 

@@ -1,10 +1,14 @@
 /** Lists the doubts of a running cluster, and builds the orders that correct, withdraw or enter them. */
 
-import { isSameDoubt } from '../verify/doubts/causes.js';
+import { isSameDoubt, lacksClockHistory } from '../verify/doubts/causes.js';
+import { clockHistoryBody, isEmptyHistory, type ClockHistory } from '../verify/doubts/clock-history.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { verifyGenesis } from '../verify/genesis.js';
 import { periodToConfirm, withoutProposed } from '../verify/doubts/proposals.js';
 import { hasFeature } from '../verify/features.js';
-import { AWAITS_REVIEW } from '../wire/doubts.js';
-import { type Doubt, doubtBody } from '../verify/doubts/doubt.js';
+import { AWAITS_REVIEW, LACKS_CLOCK_HISTORY } from '../wire/doubts.js';
+import { correctedPeriod } from '../verify/doubts/decisions.js';
+import { type Doubt, doubtBody, type DoubtPeriod } from '../verify/doubts/doubt.js';
 import type { ClusterAccess, Connection } from '../client/connection.js';
 import { type CliError, usageError, notFoundError } from '../client/errors.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS, periodText } from '../operator/orders/doubt-changes.js';
@@ -71,7 +75,8 @@ export async function fetchDoubtListing(
   const listing = { doubts: [...withoutProposed(found.doubts()), ...proposed], missing, proposed };
   if (known === null) return { ...listing, note: DOUBTS_NOT_KEPT };
   if (known.unknownUntil !== null || missing.length > 0) return { ...listing, note: UNKNOWN_DOUBTS };
-  return { ...listing, note: awaitsReview ? AWAITS_REVIEW : null };
+  if (awaitsReview) return { ...listing, note: AWAITS_REVIEW };
+  return { ...listing, note: lacksClockHistory(known) ? LACKS_CLOCK_HISTORY : null };
 }
 
 export function doubtStateOf(doubt: Doubt, { missing, proposed }: DoubtListing): string {
@@ -88,13 +93,16 @@ export const unknownDoubt = (id: number): CliError =>
 async function doubtInState(
   { connection }: ClusterAccess,
   id: number,
-): Promise<Doubt & { readonly isProposed: boolean }> {
+): Promise<Doubt & { readonly isProposed: boolean; readonly present: readonly Doubt[] }> {
   await connection.askNewest();
   await requireVersion(connection, { command: 'withdrawDoubt', doubt: id, reason: '' });
   const listed = await listDoubts(connection);
   const proposed = listed?.proposed.find((one) => one.id === id);
   const doubt = proposed ?? listed?.doubts.find((one) => one.id === id);
-  if (doubt !== undefined) return { ...doubt, isProposed: proposed !== undefined };
+  const present = [...withoutProposed(listed?.doubts ?? []), ...(listed?.proposed ?? [])].filter(
+    (one) => one.id === id,
+  );
+  if (doubt !== undefined) return { ...doubt, isProposed: proposed !== undefined, present };
   if (listed?.complete === true) throw unknownDoubt(id);
   throw notFoundError(
     `the cluster does not keep doubt ${id}; if taactl doubt list shows it as not entered, run taactl doubt enter first`,
@@ -103,18 +111,28 @@ async function doubtInState(
 
 /**
  * @param change the new ends of the period; an undefined one stays, and `since: null` removes the beginning
+ * @returns the order, and the period that it would put in force
  * @throws CliError if there is no such doubt, or the period is impossible or unchanged
  */
 export async function prepareCorrection(
   connected: ClusterAccess,
   id: number,
-  change: { readonly since: TaiNs | null | undefined; readonly until: TaiNs | undefined },
+  change: {
+    readonly since: TaiNs | null | undefined;
+    readonly until: TaiNs | undefined;
+    readonly clearsMeasured: boolean;
+  },
   reason: string,
   leap: LeapTable,
-): Promise<Order<'correctDoubt'>> {
+): Promise<{ readonly order: Order<'correctDoubt'>; readonly period: DoubtPeriod }> {
   const doubt = await doubtInState(connected, id);
-  const { since = doubt.since, until = doubt.until } = change;
-  if (since !== null && since > until)
+  const { since = doubt.since, until = doubt.until, clearsMeasured } = change;
+  // One end is then a true time, and the other a time that the wrong clock wrote.
+  const isMixed =
+    doubt.measured !== undefined &&
+    !clearsMeasured &&
+    (change.since === undefined || change.until === undefined);
+  if (since !== null && since > until && !isMixed)
     throw usageError(`the period would end before it begins: ${periodText({ since, until }, leap)}`);
   if (
     since === doubt.since &&
@@ -123,7 +141,15 @@ export async function prepareCorrection(
     doubt.amendment?.kind !== 'withdrawn'
   )
     throw usageError(`doubt ${id} has this period already; give another --since or --until`);
-  return { command: 'correctDoubt', doubt: id, since, until, reason };
+  const order = {
+    command: 'correctDoubt',
+    doubt: id,
+    since,
+    until,
+    reason,
+    ...(clearsMeasured && { clearsMeasured }),
+  } as const;
+  return { order, period: correctedPeriod(order, doubt.present) };
 }
 
 /** One person can confirm a proposal. Otherwise confirming is a correction that keeps the period. @throws CliError if there is no such doubt, or it needs no confirmation */
@@ -159,7 +185,10 @@ export async function prepareEntering(
 ): Promise<Order<'enterDoubts'> | null> {
   await requireVersion(connection, { command: 'enterDoubts', doubts: [], logSize: null });
   const { found, size } = await fetchDoubtsInLog(connection, onScan);
-  return orderToEnter(found, size);
+  const { missingClockHistory } = await import('./clock-history.js');
+  const file = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
+  const { genesis } = verifyGenesis(file, nodeVerifier);
+  return orderToEnter(found, size, await missingClockHistory(new LogReader(connection), found, genesis));
 }
 
 /** Bytes available for doubts; the rest of the statement is reserved for its envelope. */
@@ -170,11 +199,18 @@ const MAX_DEVICES_EACH = 256;
 /**
  * The next order, or null if none is needed. Only an order that holds all missing doubts states that the list is complete, so orders that
  * wait for approval can take effect in any sequence.
- * @param found from the first `size` leaves of a log at version 7
+ * @param found from the first `size` leaves of a log at version 7 or later
+ * @param history the result of `missingClockHistory`
  */
-export function orderToEnter(found: DoubtsInLog, size: number): Order<'enterDoubts'> | null {
+export function orderToEnter(
+  found: DoubtsInLog,
+  size: number,
+  history: ClockHistory | null = null,
+): Order<'enterDoubts'> | null {
   const missing = found.missing();
-  if (missing.length === 0 && found.recorded?.unknownUntil === null) return null;
+  const isHistoryDue =
+    history !== null && (found.recorded?.historyUnknownUntil !== undefined || !isEmptyHistory(history));
+  if (missing.length === 0 && found.recorded?.unknownUntil === null && !isHistoryDue) return null;
   const doubts: Doubt[] = [];
   let [bytes, isAll] = [0, true];
   for (const whole of missing) {
@@ -184,5 +220,19 @@ export function orderToEnter(found: DoubtsInLog, size: number): Order<'enterDoub
     if (fits) doubts.push(doubt);
     isAll &&= fits && doubt.devices.length === whole.devices.length;
   }
-  return { command: 'enterDoubts', doubts, logSize: isAll ? size : null };
+  if (!isHistoryDue) return { command: 'enterDoubts', doubts, logSize: isAll ? size : null };
+  const [part, isWhole] = partOfHistory(history, MAX_DOUBT_BYTES - bytes);
+  return { command: 'enterDoubts', doubts, history: part, logSize: isAll && isWhole ? size : null };
+}
+
+/** As much of a history as fits into so many bytes, and whether that is all of it. */
+function partOfHistory(history: ClockHistory, room: number): readonly [ClockHistory, boolean] {
+  let left = room;
+  const fits = (part: Partial<ClockHistory>): boolean =>
+    (left -= encode(clockHistoryBody({ holders: [], clocks: [], ...part })).length) >= 0;
+  const holders = history.holders
+    .flatMap(({ device, keys }) => keys.map((key) => ({ device, keys: [key] })))
+    .filter((holder) => fits({ holders: [holder] }));
+  const clocks = history.clocks.filter((clock) => fits({ clocks: [clock] }));
+  return [{ holders, clocks }, left >= 0];
 }

@@ -21,9 +21,9 @@ import { verifyGenesis } from '../verify/genesis.js';
 import { recordOf } from '../verify/log/audit-records.js';
 import { unitCertificatesIn } from '../verify/moment/units.js';
 
-type Log = Parameters<typeof pastAudits>[0] & Pick<LogReader, 'body'>;
+export type Log = Parameters<typeof pastAudits>[0] & Pick<LogReader, 'body'>;
 type AuditRow = Awaited<ReturnType<typeof pastAudits>>[number];
-type NumberedRecord = readonly [leaf: number, record: CborMap];
+export type NumberedRecord = readonly [leaf: number, record: CborMap];
 
 export interface EarlierWrongTimes {
   readonly device: string;
@@ -124,7 +124,7 @@ function runsIn(
   return [...runs.values()];
 }
 
-async function recordsOf(
+export async function recordsOf(
   log: Log,
   filter: { readonly type: string; readonly device?: string },
 ): Promise<readonly NumberedRecord[]> {
@@ -133,7 +133,7 @@ async function recordsOf(
   return found.map(({ index, leaf }) => [index, recordOf(leaf) ?? new Map()]);
 }
 
-async function recordsAt(log: Log, audits: Iterable<AuditRow>): Promise<NumberedRecord[]> {
+export async function recordsAt(log: Log, audits: Iterable<AuditRow>): Promise<NumberedRecord[]> {
   const records: NumberedRecord[] = [];
   for (const audit of audits)
     for await (const { leaf } of log.leaves(audit.leaf, audit.leaf + 1))

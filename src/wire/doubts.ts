@@ -18,7 +18,7 @@ const periodToProto = ({ since, until }: DoubtPeriod): PeriodMessage => ({
   untilTaiNs: String(until),
 });
 
-export const doubtToProto = ({ amendment, ...doubt }: Doubt): DoubtMessage => ({
+export const doubtToProto = ({ amendment, measured, ...doubt }: Doubt): DoubtMessage => ({
   id: doubt.id,
   cause: storedCauseOf(doubt),
   devices: [...doubt.devices],
@@ -32,6 +32,14 @@ export const doubtToProto = ({ amendment, ...doubt }: Doubt): DoubtMessage => ({
     leafIndex: amendment.leaf,
     original: periodToProto(amendment.original),
   },
+  ...(measured && {
+    measured: {
+      lowNs: String(measured.low),
+      highNs: String(measured.high),
+      firstFailureTaiNs: String(measured.firstFailure),
+      lastFailureTaiNs: String(measured.lastFailure),
+    },
+  }),
 });
 
 function periodOf(period: DoubtPeriod__Output | null): DoubtPeriod {
@@ -41,7 +49,7 @@ function periodOf(period: DoubtPeriod__Output | null): DoubtPeriod {
 }
 
 /** @throws MalformedMessage, also for a cause that only a newer program knows: leaving it out would hide a doubt */
-export function doubtOf({ amendment, ...message }: Doubt__Output): Doubt {
+export function doubtOf({ amendment, measured, ...message }: Doubt__Output): Doubt {
   const cause = storedCauses.find((known) => known === message.cause);
   if (cause === undefined) throw new MalformedMessage('cause', 'it is not known; use a newer program');
   return fromStored({
@@ -58,12 +66,23 @@ export function doubtOf({ amendment, ...message }: Doubt__Output): Doubt {
       leaf: Number(amendment.leafIndex),
       original: periodOf(amendment.original),
     },
+    ...(measured && {
+      measured: {
+        low: BigInt(measured.lowNs),
+        high: BigInt(measured.highNs),
+        firstFailure: BigInt(measured.firstFailureTaiNs),
+        lastFailure: BigInt(measured.lastFailureTaiNs),
+      },
+    }),
   });
 }
 
 /** Nodes and `taactl` give the same advice. */
 export const AWAITS_REVIEW =
   'The recovery may have lost doubts, so verifiers answer "provisional" at best. Run taactl recovery review, and confirm it with taactl recovery release.';
+
+export const LACKS_CLOCK_HISTORY =
+  'A clock was found wrong, and the cluster does not know who held its key before state machine version 10. Tokens of that clock may still get a Yes. Run taactl doubt enter.';
 
 export const proposedDoubtsText = (count: number): string =>
   `Proposed doubts: ${count}. They await your decision. Run taactl doubt list, then taactl doubt confirm or withdraw.`;
@@ -74,6 +93,6 @@ export function openDoubtsAdvice(doubts: readonly Doubt[]): readonly string[] {
   return length === 0
     ? []
     : [
-        `Doubts without an end: ${length}. New tokens of those TSAs are in doubt until the unit that failed passes at the same URL. If that clock is out of service, remove its unit, or find the doubt with taactl doubt list and run taactl doubt correct NUMBER --until TIME.`,
+        `Doubts without an end: ${length}. New tokens of those TSAs, and of all that share their keys, are in doubt until the unit that failed passes at the same URL. If that clock is out of service, find the doubt with taactl doubt list, and state when the clock stopped: taactl doubt correct NUMBER --until TIME.`,
       ];
 }

@@ -6,10 +6,15 @@
 import type { LeafIndex } from '../../audit/types.js';
 import { digestOfDevices } from '../../authority/doubts.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
-import type { CborMap } from '../../base/cbor.js';
+import { encode, type CborInput, type CborMap } from '../../base/cbor.js';
 import { orNull } from '../../base/cbor-reader.js';
 import { enteredDoubtsOf, isSameDoubt, type KnownDoubts } from '../../verify/doubts/causes.js';
-import { covers, type Doubt } from '../../verify/doubts/doubt.js';
+import { isEmptyHistory } from '../../verify/doubts/clock-history.js';
+import { decisionFields } from '../../verify/doubts/decisions.js';
+import { covers, sourceOf, type Doubt } from '../../verify/doubts/doubt.js';
+import { EarlierClocks } from '../../verify/doubts/earlier-clocks.js';
+import { changedFailingKeys } from '../../verify/doubts/key-holders.js';
+import { instantIn } from '../../verify/doubts/record-fields.js';
 import { DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';
 import {
   decodeDoubtLists,
@@ -23,7 +28,7 @@ import { hasFeature, introducesFeature } from '../../verify/features.js';
 import { runsAfter } from '../../verify/doubts/failure-runs.js';
 import { listedProposals } from '../../verify/doubts/proposals.js';
 import { interlockIn } from '../../verify/interlock-report.js';
-import { unitCertificatesIn } from '../../verify/moment/units.js';
+import { unitCertificatesIn, withoutIssuers } from '../../verify/moment/units.js';
 import { checksEachToken } from '../../authority/unchecked-devices.js';
 import { sha256 } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
@@ -45,9 +50,14 @@ interface ExpectedTree {
   readonly guarded: true | undefined;
 }
 
+const MISSTATED_UNITS = 'the record misstates which failing units are registered';
+const MISSTATED_KEYS = 'the record misstates the keys or the subscriber of the device';
+
 export class DoubtChecks {
   private readonly found: DoubtsInLog;
-  private readonly devices = new Set<string>();
+  private readonly earlier: EarlierClocks;
+  /** The subscriber of each registered device. */
+  private readonly devices = new Map<string, string | undefined>();
   private devicesDigest: Uint8Array | null = null;
   /** By the hexadecimal hash of the detached body. */
   private readonly trees = new Map<string, ExpectedTree>();
@@ -66,18 +76,27 @@ export class DoubtChecks {
     string,
     { leaf: LeafIndex; unit: Uint8Array; isRemoved: boolean }[]
   >();
+  /** The devices for which that entry still owes a `heldKeys` record, each with the hexadecimal hash of the list that it must name. */
+  private readonly dueKeys = new Map<string, string | null>();
+  /** The keys that such records state, by the hexadecimal hash of the list that must bear them out. */
+  private readonly heldKeys = new Map<string, { leaf: LeafIndex; keys: string }[]>();
 
   constructor({ members, createdAt, taiMinusUtc }: Pick<Genesis, 'members'> & ClusterOrigin) {
     this.origin = { createdAt, taiMinusUtc };
     this.found = new DoubtsInLog(members);
+    this.earlier = new EarlierClocks(this.origin);
   }
 
   /** Takes every record in the order of the log. @returns what is wrong with it, or null */
   inspect(leaf: LeafIndex, bytes: Uint8Array, record: CborMap): string | null {
-    this.found.inspect(leaf, record);
     const { type, device, details } = commonOf(record);
+    const misstated =
+      type === 'doubtCorrected' || type === 'doubtWithdrawn' ? this.#decisionFault(record) : null;
+    this.found.inspect(leaf, record);
+    if (!hasFeature(this.found.version, 'keyDoubts') || type === 'versionRaised')
+      this.earlier.inspect(leaf, record);
     if ((type === 'registration' || type === 'deregistration') && device !== undefined) {
-      if (type === 'registration') this.devices.add(device);
+      if (type === 'registration') this.devices.set(device, fieldsOf(type, record).subscriber);
       else this.devices.delete(device);
       this.devicesDigest = null;
     }
@@ -85,7 +104,23 @@ export class DoubtChecks {
     if (type === 'doubtsEntered')
       this.entered.push(...enteredDoubtsOf(record).map((doubt) => [leaf, doubt] as const));
     const fault = this.#writtenTimes(leaf, record, type, device ?? '');
-    return (type === 'doubtRoot' ? this.#root(leaf, readDoubtRootRecord(bytes)) : null) ?? fault;
+    return (type === 'doubtRoot' ? this.#root(leaf, readDoubtRootRecord(bytes)) : null) ?? fault ?? misstated;
+  }
+
+  /** Call it before the record has changed the doubts and the runs. */
+  #decisionFault(record: CborMap): string | null {
+    const { doubts = [], proposed = [] } = this.found.recorded ?? {};
+    const present = [...doubts, ...proposed].filter(({ id }) => id === record.get('doubt'));
+    const [[doubt], until] = [present, instantIn(record, 'until')];
+    const clearsMeasured = record.get('clearsMeasured') === true;
+    const stated = until === null ? null : { since: instantIn(record, 'since'), until, clearsMeasured };
+    const clocks = (doubt && this.clocks.get(sourceOf(doubt))) ?? [];
+    const { measured, claimed, stopped } = decisionFields(present, clocks, stated, this.found.version);
+    return hasField(record, 'measured', measured && { ...measured }) &&
+      hasField(record, 'claimed', claimed) &&
+      hasField(record, 'stopped', stopped)
+      ? null
+      : 'the period that this order puts in force does not follow from the measured error of the clock';
   }
 
   #writtenTimes(leaf: LeafIndex, record: CborMap, type: string | undefined, device: string): string | null {
@@ -103,8 +138,10 @@ export class DoubtChecks {
       this.due.push(...records);
     }
     if (!hasFeature(this.found.version, 'lastingDoubts')) return omission;
-    this.#followUnits(leaf, record, type, device);
-    return omission ?? (type === 'measurement' ? uncheckedFault(record) : null);
+    const misstated = hasFeature(this.found.version, 'keyDoubts')
+      ? this.#followKeys(leaf, record, type, device)
+      : this.#followUnits(leaf, record, type, device);
+    return omission ?? misstated ?? (type === 'measurement' ? uncheckedFault(record) : null);
   }
 
   /** What the entry that has just ended should have recorded, and did not. */
@@ -112,17 +149,44 @@ export class DoubtChecks {
     const [[times], [device]] = [this.due.splice(0), this.dueUnits];
     if (times !== undefined)
       return `the wrong times of the failed audit at leaf ${times.doubt} should have been recorded before this record`;
-    if (device === undefined) return null;
+    const [holder] = this.dueKeys.keys();
     this.dueUnits.clear();
-    return `the failing units of ${device} should have been recorded before this record`;
+    this.dueKeys.clear();
+    if (holder !== undefined) return `the keys of ${holder} should have been recorded before this record`;
+    return device === undefined
+      ? null
+      : `the failing units of ${device} should have been recorded before this record`;
   }
 
-  #followUnits(leaf: LeafIndex, record: CborMap, type: string | undefined, device: string): void {
+  /** From version 10 on, `heldKeys` records say who has which key, and the failing units of all devices follow from them. */
+  #followKeys(leaf: LeafIndex, record: CborMap, type: string | undefined, device: string): string | null {
+    const isChanged = (id: string): boolean =>
+      changedFailingKeys(this.clocks.get(id) ?? [], this.found.recorded?.holders ?? []) !== null;
+    if (type === 'versionRaised' && introducesFeature(this.found.version, 'keyDoubts'))
+      for (const id of this.devices.keys()) this.dueKeys.set(id, null);
+    if (type === 'units') this.dueKeys.set(device, hexOf(commonOf(record).details ?? new Uint8Array(0)));
+    if (type === 'failingUnits') {
+      this.dueUnits.delete(device);
+      return isChanged(device) ? MISSTATED_UNITS : null;
+    }
+    if (type !== 'heldKeys') return null;
+    const { subscriber, keys = [], units = new Uint8Array(0) } = fieldsOf(type, record);
+    const [list, due] = [hexOf(units), this.dueKeys.get(device)];
+    this.dueKeys.delete(device);
+    this.heldKeys.set(list, [...(this.heldKeys.get(list) ?? []), { leaf, keys: nameOfSet(keys) }]);
+    this.dueUnits.clear();
+    if (this.dueKeys.size === 0)
+      for (const id of this.clocks.keys()) if (isChanged(id)) this.dueUnits.add(id);
+    const isOfDevice = (this.devices.get(device) ?? subscriber) === subscriber && (due ?? list) === list;
+    return isOfDevice && (due !== '' || keys.length === 0) ? null : MISSTATED_KEYS;
+  }
+
+  #followUnits(leaf: LeafIndex, record: CborMap, type: string | undefined, device: string): null {
     const isRaise = type === 'versionRaised' && introducesFeature(this.found.version, 'lastingDoubts');
     if (isRaise || type === 'units')
       for (const id of isRaise ? this.clocks.keys() : [device])
         if (this.#failingUnits(id).length > 0) this.dueUnits.add(id);
-    if (type !== 'failingUnits') return;
+    if (type !== 'failingUnits') return null;
     this.dueUnits.delete(device);
     const list = hexOf(fieldsOf(type, record).units ?? new Uint8Array(0));
     const stated = this.#failingUnits(device).map(({ unit, run }) => ({
@@ -131,6 +195,7 @@ export class DoubtChecks {
       isRemoved: run?.isRemoved === true,
     }));
     this.registrations.set(list, [...(this.registrations.get(list) ?? []), ...stated]);
+    return null;
   }
 
   #failingUnits(device: string): readonly UnitClock[] {
@@ -148,7 +213,7 @@ export class DoubtChecks {
     if (record.complete && known.awaitsReview === true)
       return 'the root of the doubts claims to be complete, but no order has confirmed the review of the recovery';
     const guarded = hasFeature(this.found.version, 'wrongTimeDoubts') ? true : undefined;
-    const devices = (this.devicesDigest ??= digestOfDevices([...this.devices].sort()));
+    const devices = (this.devicesDigest ??= digestOfDevices([...this.devices.keys()].sort()));
     const proposed = hasFeature(this.found.version, 'proposedDoubts') ? known.proposed : undefined;
     const same = this.trees.get(hexOf(record.lists));
     if (same === undefined) {
@@ -167,7 +232,7 @@ export class DoubtChecks {
     const units = this.units.get(hash);
     if (units !== undefined) this.found.keys.learnUnits(units, body);
     const expected = this.trees.get(hash);
-    if (expected === undefined) return this.#registrationFault(hash, body);
+    if (expected === undefined) return this.#registrationFault(hash, body) ?? this.#heldKeysFault(hash, body);
     const proposed = listedProposals(expected, this.found.version);
     const lists = orNull(() => decodeDoubtLists(body));
     const isRight =
@@ -189,9 +254,27 @@ export class DoubtChecks {
         ({ unit, isRemoved }) =>
           unitCertificatesIn(body).some(({ spki }) => equalBytes(sha256(spki), unit)) === isRemoved,
       );
-    return wrong === undefined
-      ? null
-      : { leaf: wrong.leaf, detail: 'the record misstates which failing units are registered' };
+    return wrong === undefined ? null : { leaf: wrong.leaf, detail: MISSTATED_UNITS };
+  }
+
+  #heldKeysFault(hash: string, body: Uint8Array): LeafFault | null {
+    const wrong = this.heldKeys
+      .get(hash)
+      ?.find(
+        ({ keys }) =>
+          keys !== nameOfSet(withoutIssuers(unitCertificatesIn(body)).map(({ spki }) => sha256(spki))),
+      );
+    return wrong === undefined ? null : { leaf: wrong.leaf, detail: MISSTATED_KEYS };
+  }
+
+  /** People have stated that the history before version 10 is entered, and the log shows more. */
+  #historyFaults(known: KnownDoubts): readonly LeafFault[] {
+    const { raise } = this.earlier;
+    if (raise === null || known.historyUnknownUntil !== undefined) return [];
+    const missing = this.earlier.missing(known, this.found.keys.holdings(raise.leaf));
+    const detail =
+      'the cluster lacks keys or wrong clocks from before this record; enter them with taactl doubt enter';
+    return isEmptyHistory(missing) ? [] : [{ leaf: raise.leaf, detail }];
   }
 
   /**
@@ -214,6 +297,7 @@ export class DoubtChecks {
         !derived.some((cause) => isCauseOf(entered, cause)),
     );
     return [
+      ...this.#historyFaults(known),
       ...missing.map(({ id }) => ({
         leaf: id,
         detail: 'this record causes a doubt that the cluster does not list; enter it with taactl doubt enter',
@@ -230,11 +314,21 @@ export class DoubtChecks {
   }
 }
 
+const nameOfSet = (keys: readonly (Uint8Array | undefined)[]): string =>
+  [...new Set(keys.map((key) => hexOf(key ?? new Uint8Array(0))))].sort().join();
+
+const hasField = (record: CborMap, key: string, expected: CborInput | undefined): boolean =>
+  equalBytes(encode(record.get(key) ?? null), encode(expected ?? null));
+
 function statesTimes(record: CborMap, expected: WrittenTimes | undefined): boolean {
   if (expected === undefined) return false;
-  const [stated, { unit = new Uint8Array(0), ...values }] = [fieldsOf('wrongTime', record), expected];
+  const [stated, { unit = new Uint8Array(0), measured, ...values }] = [
+    fieldsOf('wrongTime', record),
+    expected,
+  ];
   return (
     equalBytes(stated.unit ?? new Uint8Array(0), unit) &&
+    hasField(record, 'measured', measured && { ...measured }) &&
     (Object.keys(values) as (keyof typeof values)[]).every((key) => stated[key] === values[key])
   );
 }

@@ -54,6 +54,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   entryClosed: ['incident'],
   recovery: ['recordsLost', 'doubt'],
   wrongTime: ['doubt'],
+  heldKeys: ['doubt'],
   wrongReference: ['doubt'],
   doubtAdded: ['doubt'],
   doubtCorrected: ['doubt'],

@@ -1,6 +1,6 @@
 import { periodToConfirm } from '../../verify/doubts/proposals.js';
 import { orderFormat, orNull, reason, uint } from '../../verify/order-fields.js';
-import { decideDoubt } from '../doubts.js';
+import { decideDoubt, fieldsOfDecision } from '../doubts.js';
 import { refuse } from '../refusals.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
@@ -23,7 +23,7 @@ export const confirmDoubt = orderKind(
           'DOUBT_NOT_ALLOWED',
           `doubt ${doubt} is now proposed with another period; confirm it again`,
         );
-      return decideDoubt(context, doubt, record());
+      return decideDoubt(context, doubt, record(fieldsOfDecision(context, doubt, period)));
     },
   },
 );

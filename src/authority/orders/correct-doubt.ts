@@ -1,15 +1,39 @@
-import { orderFormat, orNull, reason, uint } from '../../verify/order-fields.js';
-import { decideDoubt, doubtsNumbered } from '../doubts.js';
+import type { StatedPeriod } from '../../verify/doubts/decisions.js';
+import { statesNewBeginning, statesNewEnd } from '../../verify/doubts/measured-error.js';
+import { firstVersionWith } from '../../verify/features.js';
+import { optional, orderFormat, orNull, reason, uint } from '../../verify/order-fields.js';
+import { decideDoubt, doubtsNumbered, fieldsOfDecision } from '../doubts.js';
 import { refuse } from '../refusals.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** Replaces the period of a doubt, and puts a withdrawn or proposed one in force. Verifiers still show the period that was first reported. */
+export interface DoubtCorrection extends StatedPeriod {
+  readonly doubt: number;
+  readonly reason: string;
+}
+
+/**
+ * Replaces the period of a doubt, and puts a withdrawn or proposed one in force. Verifiers still show the period that was first reported.
+ * From version 10 on, the times of a measured wrong clock are true times, and apply adds the error (src/verify/doubts/measured-error.ts).
+ */
 export const correctDoubt = orderKind(
-  orderFormat('correctDoubt', { doubt: uint(), since: orNull(instant), until: instant, reason }),
+  orderFormat<'correctDoubt', DoubtCorrection>('correctDoubt', {
+    doubt: uint(),
+    since: orNull(instant),
+    until: instant,
+    reason,
+    clearsMeasured: optional({ read: (reader, key) => reader.bool(key), write: (value) => value }),
+  }),
   {
     since: 7,
-    notes: { doubt: 'its number', since: 'TAI ns, or `null` for no beginning', until: 'TAI ns' },
+    requiredVersion: (order) =>
+      order.clearsMeasured === undefined ? 0 : firstVersionWith.trueTimeCorrections,
+    notes: {
+      doubt: 'its number',
+      since: 'TAI ns, or `null` for no beginning',
+      until: 'TAI ns',
+      clearsMeasured: 'optional, from version 10: `true` if the measured error must not widen the period',
+    },
     roles: ['admin', 'security-officer'],
     approval: 'permits',
     record: 'doubtCorrected',
@@ -18,16 +42,31 @@ export const correctDoubt = orderKind(
       since: order.since ?? undefined,
       until: order.until,
       reason: order.reason,
+      clearsMeasured: order.clearsMeasured,
     }),
-    apply: (context, { doubt, since, until }, { record }) => {
+    apply: (context, order, { record }) => {
+      const { doubt, since, until, clearsMeasured = false } = order;
       const known = doubtsNumbered(context, doubt);
       if (known.length === 0) return refuse('DOUBT_UNKNOWN');
-      if (since !== null && since > until)
+      const fields = fieldsOfDecision(context, doubt, order);
+      const [isNewBeginning, isNewEnd] = [statesNewBeginning(order, known), statesNewEnd(order, known)];
+      // A new end is then a true time and the present one a claimed time, so the two cannot be compared.
+      const isMixed = fields.measured !== undefined && !clearsMeasured && isNewBeginning !== isNewEnd;
+      if (since !== null && since > until && !isMixed)
         return refuse('DOUBT_NOT_ALLOWED', 'the period ends before it begins');
       // Otherwise a mistyped year would put all future certificates in doubt.
       if (until > context.time && known.every((one) => until > one.until))
         return refuse('DOUBT_NOT_ALLOWED', 'the period ends in the future');
-      return decideDoubt(context, doubt, record());
+      const lacksError =
+        fields.measured === undefined &&
+        doubt < (context.state.doubts.historyUnknownUntil ?? 0) &&
+        known.some(({ cause }) => cause === 'wrongTime');
+      if (lacksError && !clearsMeasured && (isNewBeginning || isNewEnd))
+        return refuse(
+          'DOUBT_NOT_ALLOWED',
+          `the cluster does not know by how much the clock of doubt ${doubt} was wrong; run taactl doubt enter first`,
+        );
+      return decideDoubt(context, doubt, record(fields));
     },
   },
 );

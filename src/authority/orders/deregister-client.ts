@@ -1,4 +1,5 @@
 import { orderFormat, reason } from '../../verify/order-fields.js';
+import { recordHeldKeys } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { optOut } from '../subscribers/coverage.js';
 import { removeSubscriberIfUnused } from '../subscribers/subscribers.js';
@@ -31,6 +32,8 @@ export const deregisterClient = orderKind(orderFormat('deregisterClient', { devi
     identities.delete(known.identity);
     context.state.certificates.delete(known.id);
     removeSubscriberIfUnused(context.state, known.subscriber);
+    if (known.standing?.units != null)
+      recordHeldKeys(context, [{ id: known.id, subscriber: known.subscriber }]);
     context.events.push({ kind: 'deviceRemoved', device: known });
     return accept(leaf);
   },

@@ -1,7 +1,9 @@
 import { countOf } from '../../verify/doubts/caps.js';
+import { clockHistoryBody, readClockHistory, type ClockHistory } from '../../verify/doubts/clock-history.js';
 import { doubtBody, readDoubt, type Doubt } from '../../verify/doubts/doubt.js';
 import { MAX_DOUBTS } from '../../verify/doubts/lists.js';
-import { orderFormat, orNull, uint, type Field } from '../../verify/order-fields.js';
+import { firstVersionWith } from '../../verify/features.js';
+import { optional, orderFormat, orNull, uint, type Field } from '../../verify/order-fields.js';
 import { updateDoubts } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import type { ApplyContext } from '../apply-context.js';
@@ -15,33 +17,59 @@ const doubts: Field<readonly Doubt[]> = {
   write: (list) => list.map(doubtBody),
 };
 
+const history: Field<ClockHistory> = {
+  read: (reader, key) => reader.map(key, readClockHistory),
+  write: clockHistoryBody,
+};
+
+export interface EnteredDoubts {
+  readonly doubts: readonly Doubt[];
+  readonly history?: ClockHistory | undefined;
+  readonly logSize: number | null;
+}
+
 /**
  * Enters doubts whose causes are in the log but not in the state: those from before version 7, and those of a key that was reported without
- * its uses. Apply cannot read the log, so the signers vouch for the list, and `taactl audit verify` compares it with the log.
+ * its uses. From version 10 on it also enters the earlier history of keys and wrong clocks.
+ * Apply cannot read the log, so the signers vouch for the list, and `taactl audit verify` compares it with the log.
  */
-export const enterDoubts = orderKind(orderFormat('enterDoubts', { doubts, logSize: orNull(uint()) }), {
-  since: 7,
-  notes: {
-    doubts: 'what the log shows and the state lacks',
-    logSize: 'with these, none is missing in so many leaves; `null` if more orders follow',
+export const enterDoubts = orderKind(
+  orderFormat<'enterDoubts', EnteredDoubts>('enterDoubts', {
+    doubts,
+    history: optional(history),
+    logSize: orNull(uint()),
+  }),
+  {
+    since: 7,
+    requiredVersion: (order) => (order.history === undefined ? 0 : firstVersionWith.keyDoubts),
+    notes: {
+      doubts: 'what the log shows and the state lacks',
+      history:
+        'optional, from version 10: the earlier keys of devices, and the errors of earlier wrong clocks',
+      logSize: 'with these, none is missing in so many leaves; `null` if more orders follow',
+    },
+    roles: ['admin', 'security-officer'],
+    approval: 'permits',
+    record: 'doubtsEntered',
+    recordFields: (order) => ({
+      doubts: order.doubts.map(doubtBody),
+      history: order.history && clockHistoryBody(order.history),
+      logSize: order.logSize ?? undefined,
+    }),
+    apply: (context, order, { record }) => {
+      const known = context.state.doubts.doubts;
+      const fault = order.doubts.map((doubt) => faultOf(context, doubt)).find((one) => one !== null);
+      if (fault !== undefined) return refuse('DOUBT_NOT_ALLOWED', fault);
+      if (order.logSize !== null && order.logSize > context.nextLeaf)
+        return refuse('DOUBT_NOT_ALLOWED', `the log has fewer than ${order.logSize} leaves`);
+      if (countOf(known) + countOf(order.doubts) > MAX_DOUBTS)
+        return refuse('DOUBT_NOT_ALLOWED', `a cluster keeps at most ${MAX_DOUBTS} doubts`);
+      const leaf = record();
+      updateDoubts(context, leaf);
+      return accept(leaf);
+    },
   },
-  roles: ['admin', 'security-officer'],
-  approval: 'permits',
-  record: 'doubtsEntered',
-  recordFields: (order) => ({ doubts: order.doubts.map(doubtBody), logSize: order.logSize ?? undefined }),
-  apply: (context, order, { record }) => {
-    const known = context.state.doubts.doubts;
-    const fault = order.doubts.map((doubt) => faultOf(context, doubt)).find((one) => one !== null);
-    if (fault !== undefined) return refuse('DOUBT_NOT_ALLOWED', fault);
-    if (order.logSize !== null && order.logSize > context.nextLeaf)
-      return refuse('DOUBT_NOT_ALLOWED', `the log has fewer than ${order.logSize} leaves`);
-    if (countOf(known) + countOf(order.doubts) > MAX_DOUBTS)
-      return refuse('DOUBT_NOT_ALLOWED', `a cluster keeps at most ${MAX_DOUBTS} doubts`);
-    const leaf = record();
-    updateDoubts(context, leaf);
-    return accept(leaf);
-  },
-});
+);
 
 /** Why no record can have caused this doubt, or null. */
 function faultOf(

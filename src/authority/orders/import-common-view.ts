@@ -4,7 +4,7 @@ import { commonView } from '../../time/common-view.js';
 import { hasFeature } from '../../verify/features.js';
 import { orderFormat } from '../../verify/order-fields.js';
 import { NS_PER_S } from '../../time/types.js';
-import { storable } from '../../verify/doubts/causes.js';
+import { storable } from '../../verify/doubts/record-fields.js';
 import { wrongPeriods, type WrongPeriod } from '../../verify/doubts/wrong-reference.js';
 import type { ApplyContext } from '../apply-context.js';
 import { CommonViewFiles } from '../common-view-files.js';

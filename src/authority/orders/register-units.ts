@@ -1,7 +1,7 @@
 import { equalBytes } from '../../base/bytes.js';
 import { orderFormat, orNull, optional } from '../../verify/order-fields.js';
 import { decodeUnits, unitCertificatesIn } from '../../verify/moment/units.js';
-import { recordFailingUnits } from '../doubts.js';
+import { recordFailingUnits, recordHeldKeys } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { standingOf } from '../audits/device-standing.js';
 import { changeUnits, refusalOfUnits, readKeyHashes, refusalOfRecording } from '../units.js';
@@ -69,6 +69,7 @@ export const registerUnits = orderKind(
           ...entry.device,
           tokenAudit: { ...tokenAudit, keys: keysIn(list) },
         };
+      recordHeldKeys(context, [entry.device]);
       recordFailingUnits(context, entry);
       context.events.push({ kind: 'deviceChanged', device: entry.device });
       return accept(leaf);

@@ -1,6 +1,6 @@
 import { isWithdrawn } from '../../verify/doubts/doubt.js';
 import { orderFormat, reason, uint } from '../../verify/order-fields.js';
-import { decideDoubt, doubtsNumbered } from '../doubts.js';
+import { decideDoubt, doubtsNumbered, fieldsOfDecision } from '../doubts.js';
 import { refuse } from '../refusals.js';
 import { orderKind } from './kind.js';
 
@@ -16,6 +16,6 @@ export const withdrawDoubt = orderKind(orderFormat('withdrawDoubt', { doubt: uin
     const known = doubtsNumbered(context, doubt);
     if (known.length === 0) return refuse('DOUBT_UNKNOWN');
     if (known.every(isWithdrawn)) return refuse('DOUBT_NOT_ALLOWED', `doubt ${doubt} is already withdrawn`);
-    return decideDoubt(context, doubt, record());
+    return decideDoubt(context, doubt, record(fieldsOfDecision(context, doubt, null)));
   },
 });

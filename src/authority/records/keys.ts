@@ -1,6 +1,6 @@
 /** The records of replaced and compromised keys, and of the doubts that they cast on certificates. */
 
-import { device, evidence, ordered, reason, spki } from './declaration.js';
+import { device, evidence, ordered, reason, spki, subscriber } from './declaration.js';
 import { array, bool, bytes, int64, map, oneOf, optional, text, uint } from './fields.js';
 
 const doubt = uint('The id of the doubt, which is the leaf of the record that caused it.');
@@ -8,6 +8,14 @@ const period = {
   since: optional(int64('The beginning of the period, in TAI ns; absent if it has none.')),
   until: int64('The end of the period, in TAI ns. Both ends belong to it.'),
 };
+
+const measuredError = map('The error of the clock, as far as it has been measured.', {
+  low: int64('The lower bound of the time that it wrote minus the true time, in ns.'),
+  high: int64('The upper bound, in ns.'),
+  firstFailure: int64('When it was first seen wrong, in TAI ns.'),
+  lastFailure: int64('When it was last seen wrong, in TAI ns.'),
+});
+const measured = optional(measuredError, 10);
 
 export const keyRecords = {
   issuerRenewed: ordered(6, 'A node got a new issuing certificate, for the same key or a new one.', {
@@ -64,10 +72,18 @@ export const keyRecords = {
       reason,
     },
   ),
+  heldKeys: evidence(10, 'The keys of the time-stamping units that a device has from now on.', {
+    device,
+    subscriber,
+    keys: array(bytes('Their SHA-256 hashes, without those of issuing authorities.')),
+    units: optional(bytes('The salted hash of the certificates from which they were read.')),
+  }),
   failingUnits: evidence(9, 'Which of the units whose clock was seen wrong are registered now.', {
     device,
-    keys: array(bytes('The SHA-256 hashes of their keys.')),
-    units: optional(bytes('The salted hash of the certificates that are registered.')),
+    keys: array(
+      bytes('The SHA-256 hashes of their keys. From version 10 on, a key counts that any device has.'),
+    ),
+    units: optional(bytes('At version 9, the salted hash of the certificates that are registered.')),
     session: optional(bytes('When the version is raised: the `session` of the failed audits.')),
   }),
   wrongReference: evidence(9, 'A common view proves that the reference of a node was wrong.', {
@@ -95,6 +111,7 @@ export const keyRecords = {
       bool('True if it rests on the word of one site, and so only proposes the doubt.'),
       9,
     ),
+    measured,
   }),
   doubtAdded: ordered(8, 'People added a doubt about a clock; the signed order.', {
     device: optional(text('The device whose clock wrote wrong times.')),
@@ -106,8 +123,18 @@ export const keyRecords = {
     doubt,
     ...period,
     reason,
+    clearsMeasured: optional(
+      bool('True if the period counts as stated, even if that clears measured times.'),
+      10,
+    ),
+    measured,
+    claimed: optional(
+      map('The period in force, if the measured error has widened the stated one.', period),
+      10,
+    ),
+    stopped: optional(bool('True if the order gives a measured wrong clock a new end.'), 10),
   }),
-  doubtWithdrawn: ordered(7, 'A doubt was withdrawn; the signed order.', { doubt, reason }),
+  doubtWithdrawn: ordered(7, 'A doubt was withdrawn; the signed order.', { doubt, reason, measured }),
   doubtsEntered: ordered(7, 'Doubts with earlier causes in the log were entered; the signed order.', {
     doubts: array(
       map('The doubts that are added.', {
@@ -127,6 +154,30 @@ export const keyRecords = {
           }),
         ),
       }),
+    ),
+    history: optional(
+      map('What the records before version 10 show about keys and wrong clocks.', {
+        holders: array(
+          map('The keys that devices had earlier.', {
+            device,
+            keys: array(bytes('Their SHA-256 hashes.')),
+          }),
+        ),
+        clocks: array(
+          map('What earlier doubts about wrong clocks lack.', {
+            doubt,
+            unit: optional(bytes('The SHA-256 hash of the key whose token proved the error.')),
+            measured: measuredError,
+            cut: optional(
+              map('Present if the removal of the unit ended the doubt.', {
+                at: int64('That end, in TAI ns.'),
+                until: int64('The end that replaces it, in TAI ns.'),
+              }),
+            ),
+          }),
+        ),
+      }),
+      10,
     ),
     logSize: optional(uint('The signers state that this many first leaves cause no other doubt.')),
   }),

@@ -25,6 +25,7 @@ const readUnitClock = (clock: CborReader): UnitClock => ({
     high: run.int64('high'),
     since: run.int64('since'),
     until: run.int64('until'),
+    firstFailure: run.optionalInt64('firstFailure'),
     isRemoved: run.optionalBool('isRemoved'),
     isDelayed: run.optionalBool('isDelayed'),
     site: run.optionalText('site'),

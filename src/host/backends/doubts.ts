@@ -5,11 +5,19 @@ import type { Authority } from '../../authority/api.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { LogBackend } from '../../rpc/backend.js';
 import type { DoubtsBackend } from '../../rpc/doubts.js';
+import { lacksClockHistory } from '../../verify/doubts/causes.js';
+import { measuredErrorOf } from '../../verify/doubts/decisions.js';
+import { sourceOf, type Doubt } from '../../verify/doubts/doubt.js';
 import { listedProposals } from '../../verify/doubts/proposals.js';
 import { doubtsFileOf } from '../../verify/doubts/file.js';
 import { decodeDoubtLists, DoubtTree } from '../../verify/doubts/lists.js';
 import { hasFeature } from '../../verify/features.js';
-import { AWAITS_REVIEW, openDoubtsAdvice, proposedDoubtsText } from '../../wire/doubts.js';
+import {
+  AWAITS_REVIEW,
+  LACKS_CLOCK_HISTORY,
+  openDoubtsAdvice,
+  proposedDoubtsText,
+} from '../../wire/doubts.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
 /** The ledger is written in the background, so a body can be missing for a moment after its record was published. */
@@ -57,16 +65,32 @@ export class NodeDoubtsBackend implements DoubtsBackend {
     const { authority } = this.#node;
     const version = authority.stateMachineVersion();
     if (!hasFeature(version, 'doubts')) return null;
-    return { ...authority.doubts(), listedProposals: listedProposals(authority.doubts(), version) };
+    const known = { ...authority.doubts(), listedProposals: listedProposals(authority.doubts(), version) };
+    if (!hasFeature(version, 'trueTimeCorrections')) return known;
+    // While a clock goes on failing, its run knows the error better than its doubt does.
+    const withNewestError = (doubt: Doubt): Doubt =>
+      doubt.cause === 'wrongTime'
+        ? {
+            ...doubt,
+            measured: measuredErrorOf([doubt], authority.device(sourceOf(doubt))?.unitClocks ?? []),
+          }
+        : doubt;
+    return {
+      ...known,
+      doubts: known.doubts.map(withNewestError),
+      proposed: known.proposed?.map(withNewestError),
+    };
   }
 
   /** For `taactl status`. An order that waited for approval prints nothing when it takes effect, so this is where operators learn of it. */
   get warnings(): readonly string[] {
-    const { unknownUntil = null, awaitsReview, proposed = [], doubts = [] } = this.known() ?? {};
+    const known = this.known();
+    const { unknownUntil = null, awaitsReview, proposed = [], doubts = [] } = known ?? {};
     return [
       ...(unknownUntil === null
         ? []
         : ['Earlier doubts are unknown, so verifiers answer "provisional" at best. Run taactl doubt enter.']),
+      ...(known !== null && lacksClockHistory(known) ? [LACKS_CLOCK_HISTORY] : []),
       ...(awaitsReview === true ? [AWAITS_REVIEW] : []),
       ...(proposed.length === 0 ? [] : [proposedDoubtsText(proposed.length)]),
       ...openDoubtsAdvice(doubts),

@@ -2,6 +2,7 @@
 
 import { causeCodeOf, causeTitle } from '../../authority/concerns/titles.js';
 import type { Order } from '../../authority/orders/index.js';
+import { hexOf } from '../../base/bytes.js';
 import { approvedLeapTable } from '../../client/approved-leap-table.js';
 import type { Connection } from '../../client/connection.js';
 import type { LeapTable } from '../../time/leap-table.js';
@@ -12,7 +13,10 @@ import {
   isWithdrawn,
   type Doubt,
   type DoubtPeriod,
+  type MeasuredError,
 } from '../../verify/doubts/doubt.js';
+import type { ClockHistory } from '../../verify/doubts/clock-history.js';
+import { correctedPeriod } from '../../verify/doubts/decisions.js';
 import { withoutProposed } from '../../verify/doubts/proposals.js';
 import type { OrderChange } from './changes.js';
 
@@ -27,6 +31,29 @@ export function doubtSentence(doubt: Doubt, leap: LeapTable): string {
     ? said
     : `${said}; ${amendmentKindOf(doubt)} at ${formatUtc(amendment.time, leap)}`;
 }
+
+/** For example "between +58.5 s and +61.5 s". */
+export function errorText({ low, high }: MeasuredError): string {
+  const seconds = (ns: bigint): string => `${ns < 0n ? '' : '+'}${(Number(ns) / 1e9).toFixed(1)} s`;
+  return `between ${seconds(low)} and ${seconds(high)}`;
+}
+
+/** One line for each earlier key and each earlier wrong clock that an order enters. */
+export const historyFields = (
+  { holders, clocks }: ClockHistory = { holders: [], clocks: [] },
+  leap: LeapTable,
+): readonly (readonly [string, string])[] => [
+  ...holders.flatMap(({ device, keys }) =>
+    keys.map((key) => [`earlier key of ${device}`, hexOf(key).slice(0, 16)] as const),
+  ),
+  ...clocks.map(({ doubt, measured, cut }) => {
+    const restored =
+      cut === undefined
+        ? ''
+        : `; the end that the removal of its unit gave becomes ${formatUtc(cut.until, leap)}`;
+    return [`doubt ${doubt}`, `the clock was wrong by ${errorText(measured)}${restored}`] as const;
+  }),
+];
 
 /** What an order about doubts would change, shown to its signer. */
 export async function doubtChanges(
@@ -43,11 +70,10 @@ export async function doubtChanges(
       },
     ];
   if (order.command === 'enterDoubts')
-    return order.doubts.map((doubt) => ({
-      what: `doubt ${doubt.id}`,
-      from: null,
-      to: doubtSentence(doubt, leap),
-    }));
+    return [
+      ...order.doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
+      ...historyFields(order.history, leap),
+    ].map(([what, to]) => ({ what, from: null, to }));
   const { listDoubts } = await import('../../client/doubts.js');
   const { doubts = [], proposed = [] } = (await listDoubts(connection)) ?? {};
   const known = [...withoutProposed(doubts), ...proposed].filter(({ id }) => id === order.doubt);
@@ -56,7 +82,7 @@ export async function doubtChanges(
     from: isWithdrawn(doubt)
       ? 'withdrawn'
       : `${proposed.includes(doubt) ? 'proposed ' : ''}${periodText(doubt, leap)}`,
-    to: order.command === 'withdrawDoubt' ? 'withdrawn' : periodText(order, leap),
+    to: order.command === 'withdrawDoubt' ? 'withdrawn' : periodText(correctedPeriod(order, known), leap),
   }));
 }
 

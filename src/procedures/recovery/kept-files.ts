@@ -13,7 +13,7 @@ import { usageError } from '../../client/errors.js';
 import type { LogReader } from '../../client/log-reader.js';
 import { readFileOf } from '../../operator/trust.js';
 import { trustOfGenesis } from '../../verify/certificate/bundle.js';
-import { instantIn } from '../../verify/doubts/causes.js';
+import { instantIn } from '../../verify/doubts/record-fields.js';
 import type { Doubt } from '../../verify/doubts/doubt.js';
 import { decodeDoubtsFile, verifyDoubts } from '../../verify/doubts/file.js';
 import { decodeDoubtLists, readDoubtRootRecord } from '../../verify/doubts/lists.js';

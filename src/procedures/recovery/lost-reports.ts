@@ -3,8 +3,8 @@
 import type { Order } from '../../authority/orders/index.js';
 import { hexOf } from '../../base/bytes.js';
 import type { TaiNs } from '../../time/types.js';
-import { isOfSameClock } from '../../verify/doubts/caps.js';
 import {
+  concernsDevice,
   covers,
   isAboutKey,
   isOpenEnded,
@@ -38,11 +38,15 @@ export type LostReport =
  */
 export const lostReports = (lost: Reports, known: Reports): readonly LostReport[] => [
   ...lostKeys(lost, known).map((report) => ({ kind: 'key', ...report }) as const),
-  ...widestOfEach(lost.doubts).flatMap((doubt) => {
+  ...widestOfEach(lost.doubts.flatMap(forEachHolder)).flatMap((doubt) => {
     const order = orderToRestore(doubt, known.doubts);
     return order === null ? [] : [{ kind: 'doubt', order } as const];
   }),
 ];
+
+/** An order adds a doubt to one device, and no file says which of the holders of a key had the wrong clock. */
+const forEachHolder = (doubt: Doubt): readonly Doubt[] =>
+  doubt.cause === 'wrongTime' ? doubt.devices.map((device) => ({ ...doubt, devices: [device] })) : [doubt];
 
 const keysIn = ({ doubts, keys }: Reports): readonly KeyReport[] => [
   ...keys,
@@ -71,7 +75,7 @@ function widestOfEach(doubts: readonly Doubt[]): readonly Doubt[] {
   for (const doubt of doubts
     .filter((one) => !isWithdrawn(one))
     .sort((a, b) => Number(changedAt(a) - changedAt(b)))) {
-    const key = `${identityOf(doubt)} ${doubt.proposed}`;
+    const key = `${identityOf(doubt)} ${doubt.proposed} ${doubt.cause === 'wrongTime' ? doubt.devices.join() : ''}`;
     const other = widest.get(key) ?? doubt;
     widest.set(key, { ...doubt, ...spanning(endedLike(doubt, other), endedLike(other, doubt)) });
   }
@@ -93,7 +97,11 @@ function orderToRestore(lost: Doubt, known: readonly Doubt[]): Order<'addDoubt' 
       : { command: 'correctDoubt', doubt: same.id, ...spanning(same, lost), reason: REENTRY_REASON };
   const isRestored = known.some(
     (doubt) =>
-      doubt !== same && isOfSameClock(doubt, lost) && covers(doubt.amendment?.original ?? doubt, lost),
+      doubt !== same &&
+      doubt.cause === cause &&
+      doubt.node === node &&
+      devices.every((device) => concernsDevice(doubt, device)) &&
+      covers(doubt.amendment?.original ?? doubt, lost),
   );
   return isRestored
     ? null

@@ -4,7 +4,7 @@
  */
 
 import { HOUR } from '../../time/types.js';
-import type { Doubt, DoubtCause } from './doubt.js';
+import { sourceOf, type Doubt, type DoubtCause } from './doubt.js';
 import { MAX_DOUBTS } from './lists.js';
 
 export const MAX_CLOCK_DOUBTS_EACH = 512;
@@ -23,11 +23,14 @@ const caps: Partial<Record<DoubtCause, number>> = {
   wrongTime: MAX_WRONG_TIME_DOUBTS_EACH,
 };
 
-/** The count that `MAX_DOUBTS` limits: each doubt counts once per device, and at least once. */
+/** The count that `MAX_DOUBTS` limits: each doubt counts once per device, and at least once. The heirs of a wrong clock do not count. */
 export const countOf = (doubts: readonly Doubt[]): number =>
-  doubts.reduce((sum, { devices }) => sum + Math.max(1, devices.length), 0);
+  doubts.reduce(
+    (sum, { cause, devices }) => sum + (cause === 'wrongTime' ? 1 : Math.max(1, devices.length)),
+    0,
+  );
 
-const holderOf = ({ node, devices }: Doubt): string => node ?? devices.join();
+const holderOf = (doubt: Doubt): string => doubt.node ?? sourceOf(doubt);
 
 export const isOfSameClock = (a: Doubt, b: Doubt): boolean =>
   a.cause === b.cause && holderOf(a) === holderOf(b);

@@ -3,27 +3,31 @@
  * records, so both arrive at the same doubts. Its result for a record of version 7 is therefore frozen with that version.
  */
 
+import { equalBytes } from '../../base/bytes.js';
 import type { CborMap, CborValue } from '../../base/cbor.js';
-import { isMap, orNull, readMap } from '../../base/cbor-reader.js';
+import { orNull, readMap } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
 import { clamp, NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
 import { firstVersionWith, hasFeature } from '../features.js';
-import { integerOf } from '../log/audit-records.js';
 import { countOf, hasRoomFor, isOfSameClock, MAX_CLOCK_DOUBTS_EACH, MAX_WRONG_TIME_LENGTH } from './caps.js';
+import { readClockHistory, withEarlierClock, withEarlierKeys } from './clock-history.js';
 import {
   covers,
   intersects,
   isOpenEnded,
   isWithdrawn,
-  OPEN_END,
+  provingKeyIn,
   spanning,
   readDoubt,
   type Amendment,
   type Doubt,
   type DoubtPeriod,
 } from './doubt.js';
+import { holdersAfter, holdersOf, withHeirs, type KeyHolder } from './key-holders.js';
 import { MAX_DOUBTS } from './lists.js';
+import { measuredErrorIn } from './measured-error.js';
 import { withMergedProposal, withoutProposals, withProposal, type Proposal } from './proposals.js';
+import { instantIn, listOf, mapIn, storable } from './record-fields.js';
 
 /** How long a clock fault may go unnoticed. With the slowest profile, this covers two samples of the reference. */
 export const CLOCK_FAULT_PERIOD = 600n * NS_PER_S;
@@ -37,7 +41,15 @@ export interface KnownDoubts {
   readonly proposed?: readonly Proposal[] | undefined;
   /** A recovery may have lost doubts, and people have not confirmed its review yet. */
   readonly awaitsReview?: true | undefined;
+  /** From version 10 on, the devices with the keys that they have and had. */
+  readonly holders?: readonly KeyHolder[] | undefined;
+  /** Leaf index of the raise to version 10, until people have entered the history before it (./clock-history.ts). */
+  readonly historyUnknownUntil?: number | undefined;
 }
+
+/** Whether a wrong clock may have written times that are not in doubt for all holders of its key. */
+export const lacksClockHistory = ({ historyUnknownUntil, doubts, proposed = [] }: KnownDoubts): boolean =>
+  historyUnknownUntil !== undefined && [...doubts, ...proposed].some(({ cause }) => cause === 'wrongTime');
 
 export const areComplete = ({ unknownUntil, awaitsReview }: KnownDoubts): boolean =>
   unknownUntil === null && awaitsReview !== true;
@@ -66,6 +78,13 @@ export function doubtsAfter(
   record: CborMap,
   version: number = firstVersionWith.doubts,
 ): KnownDoubts {
+  const next = afterCause(known, leaf, record, version);
+  if (!hasFeature(version, 'keyDoubts')) return next;
+  if (record.get('type') === 'heldKeys') return afterHeldKeys(known, record);
+  return withAllHeirs(known, withFinding(next, leaf, record));
+}
+
+function afterCause(known: KnownDoubts, leaf: number, record: CborMap, version: number): KnownDoubts {
   const time = instantIn(record, 'time') ?? taiNs(0n);
   const head = { id: leaf, devices: [], node: null, key: null, reported: time, amendment: null };
   switch (record.get('type')) {
@@ -94,13 +113,14 @@ export function doubtsAfter(
     case 'doubtAdded':
       return withDoubts(known, leaf, [addedDoubtOf(record, head)]);
     case 'doubtCorrected': {
-      const period = { since: instantIn(record, 'since'), until: instantIn(record, 'until') ?? time };
+      const ends = mapIn(record, 'claimed') ?? record;
+      const period = { since: instantIn(ends, 'since'), until: instantIn(ends, 'until') ?? time };
       return amendDoubt(known, record.get('doubt'), { kind: 'corrected', time, leaf }, period);
     }
     case 'doubtWithdrawn':
       return amendDoubt(known, record.get('doubt'), { kind: 'withdrawn', time, leaf }, null);
     case 'doubtsEntered':
-      return afterEntering(known, leaf, record);
+      return afterEnteredHistory(afterEntering(known, leaf, record), record, time);
     default:
       return known;
   }
@@ -221,9 +241,6 @@ function faultPeriod(
   };
 }
 
-/** A wrong clock may be centuries off, and instants are stored as positive 64-bit integers. */
-export const storable = (time: bigint): TaiNs => taiNs(clamp<bigint>(time, 1n, OPEN_END));
-
 /** A `tokenFault` record states its period once. A run of failed audits restates it in each of its `wrongTime` records. */
 function afterWrongTime(known: KnownDoubts, record: CborMap, head: Head, version: number): KnownDoubts {
   const [device, run] = [record.get('device'), record.get('doubt')];
@@ -231,7 +248,16 @@ function afterWrongTime(known: KnownDoubts, record: CborMap, head: Head, version
   const until = storable(instantIn(record, 'until') ?? 0n);
   if (typeof device !== 'string') return known;
   const id = typeof run === 'number' ? run : head.id;
-  const doubt: Doubt = { ...head, id, cause: 'wrongTime', devices: [device], since, until };
+  const unit = hasFeature(version, 'keyDoubts') ? provingKeyIn(record) : undefined;
+  const doubt: Doubt = {
+    ...head,
+    id,
+    cause: 'wrongTime',
+    devices: [device],
+    since,
+    until,
+    ...(unit && { unit }),
+  };
   // No answer is yes while a clock fails its audits, so that time does not count against the cap.
   const within = (key: string): bigint => clamp(instantIn(record, key) ?? since, since, until);
   const isTooLong = until - since - (within('failingUntil') - within('failingSince')) > MAX_WRONG_TIME_LENGTH;
@@ -270,14 +296,21 @@ function withUnconfirmedTimes(known: KnownDoubts, leaf: number, doubt: Doubt, re
   return proposedUnlessKnown(known, leaf, { ...doubt, kind: 'unconfirmed' });
 }
 
-/** A doubt without an end does not count, because it will be shortened. */
+const isOfSameKey = ({ unit: a }: Doubt, { unit: b }: Doubt): boolean =>
+  a === undefined || b === undefined ? a === b : equalBytes(a, b);
+
+/** A doubt without an end does not count, because it will be shortened. Nor does one of another key, which has other heirs. */
 function proposedUnlessKnown(known: KnownDoubts, leaf: number, doubt: Proposal): KnownDoubts {
   const isKnown = [
     ...known.doubts,
     ...(known.proposed ?? []).filter(({ cause }) => cause === 'clockFault'),
   ].some(
     (other) =>
-      isOfSameClock(other, doubt) && !isWithdrawn(other) && !isOpenEnded(other) && covers(other, doubt),
+      isOfSameClock(other, doubt) &&
+      isOfSameKey(other, doubt) &&
+      !isWithdrawn(other) &&
+      !isOpenEnded(other) &&
+      covers(other, doubt),
   );
   return isKnown
     ? withoutProposals(known, (other) => isSameDoubt(other, doubt))
@@ -353,6 +386,51 @@ function withWrongTimeOfVersion8(
     : replaceDoubt(known, existing, { ...existing, since, until });
 }
 
+// ---- following the key (./key-holders.ts) --------------------------------------------------------------------------
+
+/** Keeps with a doubt what its record says about the key and the error. */
+function withFinding(known: KnownDoubts, leaf: number, record: CborMap): KnownDoubts {
+  const [id, measured, unit] = [record.get('doubt') ?? leaf, measuredErrorIn(record), provingKeyIn(record)];
+  if (measured === undefined) return known;
+  // An overflow stands for many findings.
+  return changeDoubts(known, (doubt) =>
+    doubt.id === id && doubt.kind !== 'overflow' ? { ...doubt, measured, ...(unit && { unit }) } : doubt,
+  );
+}
+
+/** Gives their heirs to the doubts that have changed since `before`; to all doubts if the holders have changed. */
+function withAllHeirs(before: KnownDoubts, known: KnownDoubts): KnownDoubts {
+  if (known === before) return known;
+  const { doubts, proposed = [] } = before.holders === known.holders ? before : NO_DOUBTS;
+  const unchanged = new Set([...doubts, ...proposed]);
+  return changeDoubts(known, (doubt) =>
+    unchanged.has(doubt) ? doubt : withHeirs(doubt, known.holders ?? []),
+  );
+}
+
+/** The raise to version 10 makes such a record for each of thousands of devices, so only the holders of its keys are searched for heirs. */
+function afterHeldKeys(known: KnownDoubts, record: CborMap): KnownDoubts {
+  const next = { ...known, holders: holdersAfter(known.holders ?? [], record) };
+  let related: readonly KeyHolder[] | undefined;
+  return changeDoubts(next, (doubt) =>
+    doubt.cause === 'wrongTime'
+      ? withHeirs(doubt, (related ??= holdersOf(next.holders, next.holders.at(-1)?.keys ?? [])))
+      : doubt,
+  );
+}
+
+function afterEnteredHistory(known: KnownDoubts, record: CborMap, time: TaiNs): KnownDoubts {
+  const history = orNull(() => readMap(record.get('history') ?? null, 'history', readClockHistory));
+  if (history === null) return known;
+  const { holders = [], historyUnknownUntil } = known;
+  const isComplete = Number(record.get('logSize') ?? 0) > (historyUnknownUntil ?? 0);
+  return {
+    ...changeDoubts(known, (doubt) => withEarlierClock(doubt, history.clocks)),
+    holders: withEarlierKeys(holders, history.holders, time),
+    historyUnknownUntil: isComplete ? undefined : historyUnknownUntil,
+  };
+}
+
 // ---- orders about doubts -------------------------------------------------------------------------------------------
 
 function addedDoubtOf(record: CborMap, head: Head): Doubt {
@@ -418,17 +496,16 @@ const replaceDoubt = (known: KnownDoubts, old: Doubt, doubt: Doubt): KnownDoubts
   doubts: known.doubts.map((other) => (other === old ? doubt : other)),
 });
 
+/** Changes doubts and proposals. Readers compare by identity, so whatever has not changed stays the same object. */
+function changeDoubts(known: KnownDoubts, change: (doubt: Proposal) => Proposal): KnownDoubts {
+  const changed = (list: readonly Proposal[]): readonly Proposal[] => {
+    const next = list.map(change);
+    return next.every((doubt, i) => doubt === list[i]) ? list : next;
+  };
+  const [doubts, proposed] = [changed(known.doubts), known.proposed && changed(known.proposed)];
+  return doubts === known.doubts && proposed === known.proposed
+    ? known
+    : { ...known, doubts, ...(proposed && { proposed }) };
+}
+
 const later = (a: TaiNs, b: TaiNs): TaiNs => (a > b ? a : b);
-
-export function instantIn(map: CborMap | null, key: string): TaiNs | null {
-  const value = integerOf(map?.get(key));
-  return value === null ? null : taiNs(value);
-}
-
-export function mapIn(map: CborMap, key: string): CborMap | null {
-  const value = map.get(key);
-  return value !== undefined && isMap(value) ? value : null;
-}
-
-export const listOf = (value: CborValue | undefined): readonly CborValue[] =>
-  Array.isArray(value) ? (value as readonly CborValue[]) : [];

@@ -4,6 +4,7 @@
  */
 
 import { equalBytes } from '../../base/bytes.js';
+import type { CborMap } from '../../base/cbor.js';
 import { asText, type CborReader } from '../../base/cbor-reader.js';
 import { taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
 
@@ -63,12 +64,22 @@ export interface Amendment {
   readonly original: DoubtPeriod;
 }
 
+/** What audits or probes have shown about a wrong clock. */
+export interface MeasuredError {
+  /** The bounds of the time that it wrote minus the true time, in ns. */
+  readonly low: bigint;
+  readonly high: bigint;
+  /** The true times at which it was first and last seen wrong, in TAI ns. */
+  readonly firstFailure: bigint;
+  readonly lastFailure: bigint;
+}
+
 /** A period whose certificates or tokens may be wrong, with the cause and whom it concerns. */
 export interface Doubt extends DoubtPeriod {
   /** Leaf index of the record that caused it. Orders name a doubt by this number. */
   readonly id: number;
   readonly cause: DoubtCause;
-  /** The devices that used the stolen key or wrote the wrong times, sorted. Empty for the other causes, which concern every device. */
+  /** The devices that held the stolen key or a key of the wrong clock, sorted. Empty for the other causes, which concern every device. */
   readonly devices: readonly string[];
   /** For `nodeKey` and `clockFault`, the node whose certificates are in doubt. */
   readonly node: string | null;
@@ -80,6 +91,20 @@ export interface Doubt extends DoubtPeriod {
   readonly amendment: Amendment | null;
   /** Present while the doubt awaits people's decision. It applies meanwhile, and may have the id of a doubt in force. */
   readonly proposed?: true;
+  /** The device whose clock was found wrong, if `devices` has others. No doubts file holds this field or the next two. */
+  readonly source?: string | undefined;
+  /** SHA-256 of the key whose token proved the clock wrong, if a token did. */
+  readonly unit?: Uint8Array | undefined;
+  readonly measured?: MeasuredError | undefined;
+}
+
+/** The device whose clock a `wrongTime` doubt is about. */
+export const sourceOf = ({ source, devices }: Doubt): string => source ?? devices.join();
+
+/** The `unit` of a `wrongTime` record. Zeros stand for a signer that is not registered. */
+export function provingKeyIn(record: CborMap): Uint8Array | undefined {
+  const unit = record.get('unit');
+  return unit instanceof Uint8Array && unit.some((byte) => byte !== 0) ? unit : undefined;
 }
 
 /** A certificate, a moment, or a moment with the certificates on which its answer rests. */

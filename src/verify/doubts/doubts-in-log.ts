@@ -10,18 +10,11 @@ import { sha256 } from '../../base/crypto.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
 import { hasFeature, introducesFeature } from '../features.js';
 import { decodeRecoveryOrder } from '../members/recovery.js';
-import {
-  doubtsAfter,
-  doubtsOfKey,
-  instantIn,
-  isSameDoubt,
-  NO_DOUBTS,
-  withDoubts,
-  type KnownDoubts,
-} from './causes.js';
+import { doubtsAfter, doubtsOfKey, isSameDoubt, NO_DOUBTS, withDoubts, type KnownDoubts } from './causes.js';
 import type { Doubt } from './doubt.js';
 import { KeyHistory, keyRecordTypes, type Issuer } from './key-history.js';
 import { listedDoubts } from './proposals.js';
+import { instantIn } from './record-fields.js';
 
 /** `DoubtsInLog` ignores all other types, so a reader with an index need fetch only these. */
 export const doubtRecordTypes = [
@@ -33,6 +26,7 @@ export const doubtRecordTypes = [
   'clockTransition',
   'recovery',
   'holdRelease',
+  'heldKeys',
   'wrongTime',
   'tokenFault',
   'wrongReference',
@@ -121,6 +115,8 @@ export class DoubtsInLog {
     if (introducesFeature(version, 'doubts') && !isGenesis) this.inState = { doubts: [], unknownUntil: leaf };
     if (introducesFeature(version, 'wrongTimeDoubts') && this.hasUnreviewedRecovery)
       this.inState = { ...this.inState, awaitsReview: true };
+    if (introducesFeature(version, 'keyDoubts') && !isGenesis)
+      this.inState = { ...this.inState, historyUnknownUntil: leaf };
   }
 
   /** Before version 7 the record that refuses a device's key has no `since`, so it is taken from the following report of that key. */

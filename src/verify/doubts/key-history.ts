@@ -3,17 +3,29 @@
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { orNull } from '../../base/cbor-reader.js';
+import { sha256 } from '../../base/crypto.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
 import { membershipOrders, type MembershipOrder } from '../members/membership-orders.js';
 import { decodeOrder } from '../orders.js';
 import { readUnitCertificate } from '../time-stamp-token.js';
-import { decodeUnits } from '../moment/units.js';
-import { instantIn, type KeyUses } from './causes.js';
+import { unitCertificatesIn, withoutIssuers } from '../moment/units.js';
+import type { KeyUses } from './causes.js';
+import { instantIn } from './record-fields.js';
 
 export interface Issuer {
   readonly id: string;
   /** DER SubjectPublicKeyInfo. */
   readonly issuingKey: Uint8Array;
+}
+
+/** One list of a device that has a unit with this key. */
+export interface KeyHolding {
+  readonly device: string;
+  /** SHA-256 of the DER SubjectPublicKeyInfo. */
+  readonly key: Uint8Array;
+  readonly added: TaiNs;
+  /** When the list was replaced; null if it still is the device's. */
+  readonly removed: TaiNs | null;
 }
 
 /** A holder's use of a key or list of units, from one record until the holder's next record replaced it. */
@@ -31,10 +43,12 @@ export const keyRecordTypes = ['units', 'issuerRenewed', 'membershipOrder'] as c
 export class KeyHistory {
   private readonly issuers: Use<Uint8Array>[];
   /** Here `what` is the hash by which the record names the list of units. */
-  private readonly units: Use<Uint8Array>[] = [];
+  private readonly units: (Use<Uint8Array> & { readonly time: TaiNs })[] = [];
   private readonly currentUnits = new Map<string, Use<Uint8Array>>();
   /** The keys in each list of units, by the hexadecimal hash of the list. */
   private readonly unitKeys = new Map<string, readonly Uint8Array[]>();
+  /** The same without the keys of issuing authorities, as SHA-256 hashes. */
+  private readonly signingKeys = new Map<string, readonly Uint8Array[]>();
 
   /** @param first the members in the genesis */
   constructor(first: readonly Issuer[]) {
@@ -55,7 +69,7 @@ export class KeyHistory {
       const before = this.currentUnits.get(device);
       if (before !== undefined) before.ended ??= ended;
       if (!(details instanceof Uint8Array)) return;
-      const use = { holder: device, what: details, leaf, ended: null };
+      const use = { holder: device, what: details, leaf, time: ended.time, ended: null };
       this.units.push(use);
       this.currentUnits.set(device, use);
     }
@@ -78,8 +92,29 @@ export class KeyHistory {
 
   /** @param body the detached body with this hash; the caller has checked that */
   learnUnits(hash: Uint8Array, body: Uint8Array): void {
-    const keys = (decodeUnits(body) ?? []).flatMap((der) => readUnitCertificate(der)?.spki ?? []);
-    this.unitKeys.set(hexOf(hash), keys);
+    const certificates = unitCertificatesIn(body);
+    this.unitKeys.set(
+      hexOf(hash),
+      certificates.map(({ spki }) => spki),
+    );
+    this.signingKeys.set(
+      hexOf(hash),
+      withoutIssuers(certificates).map(({ spki }) => sha256(spki)),
+    );
+  }
+
+  /** Who held which key, according to the lists before this leaf that `learnUnits` has been given. */
+  holdings(before: number): readonly KeyHolding[] {
+    return this.units
+      .filter(({ leaf }) => leaf < before)
+      .flatMap(({ holder, what, time, ended }) =>
+        (this.signingKeys.get(hexOf(what)) ?? []).map((key) => ({
+          device: holder,
+          key,
+          added: time,
+          removed: ended?.time ?? null,
+        })),
+      );
   }
 
   /** The ids of all nodes that were ever members. */

@@ -12,7 +12,7 @@
 
 import type { CborMap } from '../../base/cbor.js';
 import { measurementIn } from '../log/audit-records.js';
-import { instantIn, mapIn } from './causes.js';
+import { instantIn, mapIn } from './record-fields.js';
 import {
   areFarApart,
   max,

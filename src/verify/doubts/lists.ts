@@ -14,10 +14,11 @@ import { HASH_BYTES, leafHash, nodeHash } from '../log/merkle.js';
 import type { ProvenLeaf } from '../log/receipt.js';
 import { doubtBody, isWithdrawn, readDoubt, type Doubt } from './doubt.js';
 
-/** The limit per cluster, including withdrawn doubts. A doubt counts once per device, which bounds the lists at about 3 MB. */
+/** The limit per cluster, including withdrawn doubts. `countOf` in ./caps.ts says how they count. */
 export const MAX_DOUBTS = 16_384;
 const SALT_BYTES = 16;
-const LIMITS: CborLimits = { maxBytes: 1 << 23, maxDepth: 6 };
+/** The doubts take about 3 MB. The rest is for the ids of the devices that inherit them. */
+const LIMITS: CborLimits = { maxBytes: 1 << 26, maxDepth: 6 };
 
 /** The input from which the tree is built. It names all devices, so it is a detached body that only staff can read. */
 export interface DoubtLists {

@@ -56,14 +56,18 @@ export function withProposal<K extends WithProposals>(known: K, leaf: number, do
   const { proposed = [] } = known;
   const own = proposed.filter((other) => isOfSameClock(other, doubt));
   const same = own.find(({ id }) => id === doubt.id);
-  if (same !== undefined) return replaceProposal(known, same, { ...doubt, reported: same.reported });
+  if (same !== undefined)
+    return replaceProposal(known, same, { ...doubt, devices: same.devices, reported: same.reported });
   if (own.length < MAX_UNDECIDED_EACH && proposed.length < MAX_WITHOUT_ORDER)
     return { ...known, proposed: [...proposed, doubt] };
   const overflow = own.find(({ kind }) => kind === 'overflow');
   if (overflow !== undefined)
     return covers(overflow, doubt) ? known : replaceProposal(known, overflow, spanning(overflow, doubt));
   // Its id is not that of a run of failures, so the end of that run cannot shorten it.
-  return { ...known, proposed: [...proposed, { ...doubt, id: leaf, until: OPEN_END, kind: 'overflow' }] };
+  return {
+    ...known,
+    proposed: [...proposed, { ...doubt, unit: undefined, id: leaf, until: OPEN_END, kind: 'overflow' }],
+  };
 }
 
 /** The rule of version 8, whose proposals apply to nothing. */

@@ -14,10 +14,11 @@
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap, CborValue } from '../../base/cbor.js';
 import { MINUTE } from '../../time/types.js';
+import { hasFeature } from '../features.js';
 import { integerOf, measurementIn } from '../log/audit-records.js';
 import { reachOf } from '../moment/audits.js';
 import { MAX_UNITS } from '../moment/units.js';
-import { instantIn, listOf, mapIn, storable } from './causes.js';
+import { instantIn, listOf, mapIn, storable } from './record-fields.js';
 import { OPEN_END } from './doubt.js';
 import {
   areFarApart,
@@ -198,23 +199,30 @@ function aroundWrongSigner(leaf: number, record: CborMap): readonly WrittenTimes
 }
 
 /** A `delayedFailure` record as the `measurement` that it would have been, dated by its node. */
-function asRecordedAtOnce(record: CborMap): CborMap {
+export function asRecordedAtOnce(record: CborMap): CborMap {
   const arrived = integerOf(listOf(listOf(record.get('samples')).at(-1))[3]) ?? 0n;
   const time = min(arrived - (instantIn(record, 'taaLow') ?? 0n), instantIn(record, 'time') ?? 0n);
   return new Map<string, CborValue>([...record, ['time', time], ['sequence', 0], ['policyVersion', 0]]);
 }
 
 /**
- * A token gets no yes for a time at which its unit was not registered, so the doubt need not reach there, and spares the next unit's tokens.
+ * A token gets no yes for a time at which no device had its key, so the doubt need not reach there, and spares the next unit's tokens. It does
+ * reach as far as a clock that is ahead had got at the removal, because the key may be registered again within that time.
  *
- * Invariant: until its clock passes, a unit is in doubt whenever it is registered.
+ * Invariant: until its clock passes, a key is in doubt whenever it is registered.
  *
- *   true time    ─ pass ── fail ── removed ────────── registered again ──
- *   in doubt   [─────────────────────]                  [───────────────▶
+ *   true time          ─ pass ── fail ── removed everywhere ────── registered again ──
+ *   in doubt (ahead)        [────────────────────]                   [───────────────▶
  *
- * The record that follows the raise to version 9 extends the runs of version 8 in the same way.
+ * Version 9 looks only at the device's own units, and ends the doubt at the removal itself. The record that follows the raise to version 9
+ * extends the runs of version 8.
  */
-export function afterFailingUnits(clocks: readonly UnitClock[], leaf: number, record: CborMap): ClockChange {
+export function afterFailingUnits(
+  clocks: readonly UnitClock[],
+  leaf: number,
+  record: CborMap,
+  version: number,
+): ClockChange {
   const [device, session, time] = [record.get('device'), record.get('session'), instantIn(record, 'time')];
   if (typeof device !== 'string' || time === null) return { clocks, records: [] };
   const keys = listOf(record.get('keys')).filter((key) => key instanceof Uint8Array);
@@ -227,7 +235,8 @@ export function afterFailingUnits(clocks: readonly UnitClock[], leaf: number, re
     const resumed = { doubt: leaf + records.length, began: max(earlier.began, time - earlier.low) };
     const run = { ...earlier, ...(earlier.isRemoved === true && resumed), isRemoved };
     const written = timesOf(run, { device, unit }, isRemoved ? time : OPEN_END);
-    const times = isRemoved ? { ...written, since: min(written.since, time), until: time } : written;
+    const until = hasFeature(version, 'keyDoubts') ? max(written.until, time) : time;
+    const times = isRemoved ? { ...written, since: min(written.since, until), until } : written;
     records.push(times);
     return { ...clock, ...(session instanceof Uint8Array && { session }), run: withPeriod(run, times) };
   });
@@ -242,7 +251,8 @@ export function afterDecision(clocks: readonly UnitClock[], record: CborMap): re
   const audited = instantIn(record, 'time') ?? 0n;
   return clocks.flatMap((clock) => {
     // The end of a removed unit's doubt is not that of its run, so confirming that period must not clear the clock.
-    if (!isEnded(clock) || (clock.run?.isRemoved === true && record.has('until'))) return [clock];
+    const keepsEnd = record.has('until') && record.get('stopped') !== true;
+    if (!isEnded(clock) || (clock.run?.isRemoved === true && keepsEnd)) return [clock];
     return isDelayed(clock) ? [] : [{ ...clock, audited, run: undefined }];
   });
 }

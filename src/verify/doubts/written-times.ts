@@ -20,7 +20,8 @@ import type { Genesis } from '../genesis.js';
 import { integerOf, measurementIn } from '../log/audit-records.js';
 import { MAX_UNITS } from '../moment/units.js';
 import { MAX_WRONG_TIME_LENGTH } from './caps.js';
-import { instantIn, listOf, mapIn, storable } from './causes.js';
+import type { MeasuredError } from './doubt.js';
+import { instantIn, listOf, mapIn, storable } from './record-fields.js';
 
 /** An audit binds a checkpoint of this or the previous minute of cluster time, so its tokens are not older than this. */
 const MAX_RECORDING_DELAY = 120n * NS_PER_S;
@@ -49,7 +50,9 @@ export interface FailureRun extends Period {
   /** The bounds of `genTime` − true time over all audits of the run. */
   readonly low: bigint;
   readonly high: bigint;
-  /** Its unit is not registered at present. */
+  /** From version 10 on, the true time of its first failed audit. */
+  readonly firstFailure?: bigint | undefined;
+  /** Its unit is not registered at present: for this device, or from version 10 on for any. */
   readonly isRemoved?: boolean | undefined;
   /** It began with a `delayedFailure` record. */
   readonly isDelayed?: boolean | undefined;
@@ -81,6 +84,7 @@ export interface WrittenTimes extends Period {
   readonly ongoing: boolean;
   readonly unit?: Uint8Array | undefined;
   readonly unconfirmed?: true | undefined;
+  readonly measured?: MeasuredError | undefined;
 }
 
 /** The clocks of a device after a record, and the `wrongTime` records that must follow it. */

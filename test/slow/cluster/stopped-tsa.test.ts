@@ -152,6 +152,8 @@ step(
   async (t) => {
     t.timeout(TIMEOUT_MS);
     await cluster.close();
+    // The TSA is switched off. Otherwise it would be sampled again, and be found 40 days behind.
+    server.close().closeAllConnections();
     cluster = await LabCluster.start({ ...options, ahead: 40n * DAY });
     const site = join(base, 'site');
     await until(
@@ -200,7 +202,9 @@ step('the monthly report shows the doubt without an end, and an order ends it', 
   t.regex(text, /wrote wrong times/);
   t.notRegex(text, /2116-|Time anomalies\W+none/i);
   const [, id = ''] = /(\d+) +wrongTime/.exec(await operator('doubt', 'list')) ?? [];
-  await operator('doubt', 'correct', id, '--until', new Date().toISOString(), '--reason', 'switched off');
+  t.regex(await operator('doubt', 'show', id), /measured error +between -\d+\.\d s and -\d+\.\d s/);
+  const ending = ['--until', new Date().toISOString(), '--reason', 'switched off'];
+  t.regex(await operator('doubt', 'correct', id, ...ending), /period +since \S+ until 20/);
   t.notRegex(await operator('doubt', 'list'), /without an end/);
   await operator('audit', 'verify');
 });

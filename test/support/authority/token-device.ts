@@ -41,12 +41,12 @@ export class TokenAuditedDevice {
   readonly unit = createUnit('Test TSA', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });
   readonly device: string;
 
-  constructor(keyed = keyedCluster(7), name = 'cloud') {
+  constructor(keyed = keyedCluster(7), name = 'cloud', subscriber = 's-1') {
     this.keyed = keyed;
     this.cluster = keyed.cluster;
     const identity = `taa://${clusterId}/client/${name}`;
     const url = 'https://tsa.example/tsa';
-    keyed.order({ command: 'registerTokenClient', subscriber: 's-1', identity, url, policy: {} });
+    keyed.order({ command: 'registerTokenClient', subscriber, identity, url, policy: {} });
     this.device = this.cluster.authority.deviceByIdentity(identity)?.id ?? '';
     this.units([this.unit.certificate]);
   }

@@ -20,7 +20,12 @@ import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { exitCodes, usageError } from '../../../../src/client/errors.js';
-import { doubtSentence, periodText } from '../../../../src/operator/orders/doubt-changes.js';
+import {
+  doubtSentence,
+  errorText,
+  historyFields,
+  periodText,
+} from '../../../../src/operator/orders/doubt-changes.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { nameOf } from '../../../../src/client/device-lookup.js';
 import {
@@ -148,6 +153,7 @@ const show = command(
             ),
             ['concerns', [...new Set(doubts.map(subjectOf))].join(', ')],
             ['state', document.state],
+            ...(doubt.measured === undefined ? [] : [['measured error', errorText(doubt.measured)] as const]),
             ...(amendment === null
               ? []
               : [['first reported as', periodText(amendment.original, leap)] as const]),
@@ -216,7 +222,8 @@ const correct = command(
   'correct <number>',
   {
     summary: 'Correct the period of a doubt',
-    details: 'A doubt that was withdrawn is put in force again.',
+    details:
+      'For a clock whose error was measured, give true times, such as when the host was switched off. The cluster widens the period by the error, and keeps the times at which the clock was seen wrong. A doubt that was withdrawn is put in force again.',
     examples: ['taactl doubt correct 3 --since 2026-11-24T10:00:00Z --reason "the fault began later"'],
   },
   (sub) =>
@@ -227,6 +234,12 @@ const correct = command(
         optionalString('new beginning of the period, or "unknown" for none; absent: unchanged'),
       )
       .option('until', optionalString('new end of the period; absent: unchanged'))
+      .option(
+        'clear-measured',
+        flag(
+          'take the times as tokens claim them, even if that clears times at which the clock was measured wrong',
+        ),
+      )
       .option('reason', reason),
   (flags, session) => {
     const id = numberOf(flags.number);
@@ -241,9 +254,10 @@ const correct = command(
             ? null
             : parsePeriodBound('--since', flags.since, leap);
       const until = flags.until === undefined ? undefined : parseEnd(flags.until, leap);
-      const order = await prepareCorrection(connected, id, { since, until }, flags.reason, leap);
-      period = periodText(order, leap);
-      return order;
+      const change = { since, until, clearsMeasured: flags.clearMeasured };
+      const prepared = await prepareCorrection(connected, id, change, flags.reason, leap);
+      period = periodText(prepared.period, leap);
+      return prepared.order;
     };
     return submitOrder(flags, session, correction, null, () => Promise.resolve([['period', period]]));
   },
@@ -268,7 +282,7 @@ const enter = command(
   {
     summary: "Add the doubts that only the log shows to the cluster's list",
     details:
-      'These are, for example, the doubts from before state machine version 7. It also lists the failed audits from before version 9 that people must decide on.',
+      'These are, for example, the doubts from before state machine version 7, and who held which key before version 10. It also lists the failed audits from before version 9 that people must decide on.',
     examples: ['taactl doubt enter --dry-run'],
   },
   (sub) => withDryRun(sub),
@@ -304,9 +318,10 @@ const enter = command(
       print(session, flags, { command: null }, () => 'The cluster lists all doubts already.\n');
       return;
     }
-    const { doubts, logSize } = next;
+    const { doubts, history, logSize } = next;
     return submitOrder(flags, session, next, null, [
       ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
+      ...historyFields(history, leap),
       ...toAdd.map((line) => ['also run', line] as const),
       ...candidates.map((line) => ['if tokens left unchecked', line] as const),
       logSize === null

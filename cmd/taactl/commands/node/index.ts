@@ -213,7 +213,14 @@ const raiseVersion = command(
         ? [['next', 'Run taactl doubt enter. Until then, verifiers answer "provisional" at best.'] as const]
         : introducesFeature(flags.next, 'wrongTimeDoubts')
           ? [['next', 'Run taactl doubt enter, which looks for earlier failed audits by token.'] as const]
-          : []),
+          : introducesFeature(flags.next, 'keyDoubts')
+            ? [
+                [
+                  'next',
+                  'Run taactl doubt enter, which tells the cluster who held which key earlier.',
+                ] as const,
+              ]
+            : []),
     ]),
 );
 

@@ -145,7 +145,7 @@ export const messages = bilingual({
       lasting: [
         'A doubt has no end, so new tokens of that TSA are in doubt',
         [
-          'It ends when the unit that failed passes at the same URL. Otherwise remove the unit, or give the end: ',
+          'It ends when the unit that failed passes at the same URL. Otherwise state when that clock stopped: ',
           code('taactl doubt correct'),
         ],
       ] as ConcernText,
@@ -296,7 +296,7 @@ export const messages = bilingual({
       lasting: [
         '終期のない疑義があり、その TSA の新しいトークンも疑義の対象になります',
         [
-          '不合格になったユニットが同じ URL で合格すると終了します。合格の見込みがなければ、ユニットを削除するか終期を指定してください：',
+          '不合格になったユニットが同じ URL で合格すると終了します。合格の見込みがなければ、その時計が止まった時刻を指定してください：',
           code('taactl doubt correct'),
         ],
       ],

@@ -62,7 +62,7 @@ function audited({ version = 7, units = 1, decimals = 0, interval = INTERVAL, co
     cluster.until(isIssued, BigInt(count) * 3n * interval, 'the TSA is certified');
     return cluster.records('certificate').slice(-count);
   };
-  return { cluster, tsa, hanging, certificates };
+  return { cluster, tsa, profile, hanging, certificates };
 }
 
 const nodesOf = (records: readonly CborMap[]): string =>
@@ -77,6 +77,23 @@ test('consecutive audits come from different sites, an interval apart, and no to
   cluster.order({ command: 'stopClient', device: tsa.device, reason: 'the contract has ended' }, 1);
   cluster.run(2n * INTERVAL);
   t.is(tsa.requests, 8, 'a stopped device is not asked');
+});
+
+test('a stopped device is sampled while its clock is in doubt, and no longer once the clock is right', (t) => {
+  const { cluster, tsa, profile, certificates } = audited({ version: 10, decimals: 3 });
+  const requestsInThreeIntervals = (): number => {
+    const before = tsa.requests;
+    cluster.run(3n * INTERVAL);
+    return tsa.requests - before;
+  };
+  certificates(1);
+  profile.offsetMs = -20_000;
+  cluster.run(2n * INTERVAL);
+  cluster.order({ command: 'stopClient', device: tsa.device, reason: 'its clock is wrong' }, 1);
+  t.true(requestsInThreeIntervals() >= 2);
+  profile.offsetMs = 10;
+  cluster.run(2n * INTERVAL);
+  t.is(requestsInThreeIntervals(), 0);
 });
 
 test('the audits of a lost node are taken over, in the end by the last site', (t) => {

@@ -2,6 +2,7 @@
 
 import type { DoubtPeriod as _taa_v1_DoubtPeriod, DoubtPeriod__Output as _taa_v1_DoubtPeriod__Output } from '../../taa/v1/DoubtPeriod.js';
 import type { DoubtAmendment as _taa_v1_DoubtAmendment, DoubtAmendment__Output as _taa_v1_DoubtAmendment__Output } from '../../taa/v1/DoubtAmendment.js';
+import type { MeasuredClockError as _taa_v1_MeasuredClockError, MeasuredClockError__Output as _taa_v1_MeasuredClockError__Output } from '../../taa/v1/MeasuredClockError.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -17,7 +18,7 @@ export interface Doubt {
    */
   'cause'?: (string);
   /**
-   * The devices that used the compromised key; empty if the doubt concerns every device.
+   * The devices that held the compromised key, or a key of the wrong clock; empty if the doubt concerns every device.
    */
   'devices'?: (string)[];
   /**
@@ -40,6 +41,10 @@ export interface Doubt {
    * The last order that changed it; absent if none did.
    */
   'amendment'?: (_taa_v1_DoubtAmendment | null);
+  /**
+   * For a wrong clock whose error was measured; absent while the state machine version is below 10.
+   */
+  'measured'?: (_taa_v1_MeasuredClockError | null);
 }
 
 /**
@@ -55,7 +60,7 @@ export interface Doubt__Output {
    */
   'cause': (string);
   /**
-   * The devices that used the compromised key; empty if the doubt concerns every device.
+   * The devices that held the compromised key, or a key of the wrong clock; empty if the doubt concerns every device.
    */
   'devices': (string)[];
   /**
@@ -78,4 +83,8 @@ export interface Doubt__Output {
    * The last order that changed it; absent if none did.
    */
   'amendment': (_taa_v1_DoubtAmendment__Output | null);
+  /**
+   * For a wrong clock whose error was measured; absent while the state machine version is below 10.
+   */
+  'measured': (_taa_v1_MeasuredClockError__Output | null);
 }

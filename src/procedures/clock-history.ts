@@ -1,0 +1,39 @@
+/** Reads from the log what the state lacks about keys and wrong clocks after the raise to state machine version 10. */
+
+import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
+import { pastAudits } from '../auditor/evidence/history-queries.js';
+import { commonOf } from '../authority/records/index.js';
+import { DATING_TOLERANCE } from '../verify/certificate/dating.js';
+import type { ClockHistory } from '../verify/doubts/clock-history.js';
+import type { DoubtsInLog } from '../verify/doubts/doubts-in-log.js';
+import { EarlierClocks, earlierClockRecordTypes } from '../verify/doubts/earlier-clocks.js';
+import { instantIn } from '../verify/doubts/record-fields.js';
+import type { ClusterOrigin } from '../verify/doubts/written-times.js';
+import { introducesFeature } from '../verify/features.js';
+import { recordsAt, recordsOf, type Log, type NumberedRecord } from './earlier-wrong-times.js';
+
+/** @returns null if the log was never raised to that version */
+export async function missingClockHistory(
+  log: Log,
+  found: DoubtsInLog,
+  origin: ClusterOrigin,
+): Promise<ClockHistory | null> {
+  const raises = await recordsOf(log, { type: 'versionRaised' });
+  const [raised, raise] = raises.find(([, one]) => introducesFeature(one.get('version'), 'keyDoubts')) ?? [];
+  if (raised === undefined || raise === undefined || found.recorded === null) return null;
+  let records: readonly NumberedRecord[] = [];
+  for (const type of earlierClockRecordTypes) records = [...records, ...(await recordsOf(log, { type }))];
+  const failing = records.flatMap(([leaf, record]) =>
+    leaf < raised && record.get('type') === 'wrongTime' ? (commonOf(record).device ?? []) : [],
+  );
+  const period = { from: 0n, to: (instantIn(raise, 'time') ?? 0n) + DATING_TOLERANCE };
+  for (const device of new Set(failing)) {
+    const audits = await pastAudits(log, { device, period, failed: true }, () => undefined);
+    const byToken = audits.filter(({ verdict, unitKey }) => verdict === 'fail' && unitKey !== '');
+    records = [...records, ...(await recordsAt(log, byToken))];
+  }
+  const earlier = new EarlierClocks(origin);
+  for (const [leaf, record] of records.toSorted(([a], [b]) => a - b)) earlier.inspect(leaf, record);
+  for (const hash of found.keys.unreadUnits(raised)) found.keys.learnUnits(hash, await bodyOf(log, hash));
+  return earlier.missing(found.recorded, found.keys.holdings(raised));
+}

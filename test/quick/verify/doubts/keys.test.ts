@@ -1,0 +1,278 @@
+/** A doubt about a wrong clock applies to the tokens of its key, whichever device held the key at the time that they claim. */
+
+import test from 'ava';
+import { encode, type CborValue } from '../../../../src/base/cbor.js';
+import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
+import { lostReports } from '../../../../src/procedures/recovery/lost-reports.js';
+import { countOf, doubtCapUsage } from '../../../../src/verify/doubts/caps.js';
+import { lacksClockHistory } from '../../../../src/verify/doubts/causes.js';
+import { verifyDoubts } from '../../../../src/verify/doubts/file.js';
+import { recordOf } from '../../../../src/verify/log/audit-records.js';
+import { MS, S } from '../../../support/authority/cluster.js';
+import { AuditedDevice, LEASE } from '../../../support/verify/audited-device.js';
+import { joinedBehind, KeyStory, replacedWhileAhead } from '../../../support/verify/key-story.js';
+import { faultsOfLog, recordsWith, restart } from '../../../support/verify/wrong-clock-story.js';
+
+const idsOf = (...hosts: readonly { readonly device: string }[]) => hosts.map(({ device }) => device).sort();
+
+/** An agent without the gate, which has the story's unit. */
+function addAgent({ source, tsa }: KeyStory, name: string, subscriber = 's-1'): AuditedDevice {
+  const agent = new AuditedDevice(10, LEASE, source.keyed, name, subscriber);
+  agent.units([tsa.unit.certificate]);
+  return agent;
+}
+
+function report(story: KeyStory, agent: AuditedDevice, from: number, until: number): void {
+  agent.wait(MS);
+  const period = { from: story.at(from), until: story.at(until) };
+  agent.sendReport({ report: 'tokenFault', at: agent.cluster.now, ...period, offset: -312n * S });
+}
+
+test('the tokens of a host that joins with a wrong clock are in doubt, although they claim times before it joined', async (t) => {
+  const { story, second } = joinedBehind();
+  t.deepEqual(story.newest.devices, idsOf(story.tsa, second));
+  story.settleAll();
+  t.is(await story.answerOf(153, story.tsa), 'inDoubt');
+  t.is(await story.answerOf(53, story.tsa), 'yesWithoutInterlock');
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('a cluster at version 9 keeps a doubt with the device that failed', (t) => {
+  const { story, second } = joinedBehind(9);
+  t.deepEqual(story.newest.devices, [second.device]);
+  t.deepEqual(recordsWith(story.source, 'type', 'heldKeys'), []);
+});
+
+test('what an agent reports is in doubt for the host that had the unit before the pair existed', async (t) => {
+  const story = new KeyStory(10).audits(40);
+  report(story, addAgent(story, 'agent'), 90, 150);
+  story.audits(1).settleAll();
+  t.is(await story.answerOf(103, story.tsa), 'inDoubt');
+  t.is(await story.answerOf(163, story.tsa), 'yesWithoutInterlock');
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('a report concerns the keys that its device had earlier and gets later', (t) => {
+  const story = new KeyStory(10).audits(10);
+  const [agent, later] = [addAgent(story, 'agent'), story.addHost('later')];
+  agent.units([createUnit('Next', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 }).certificate]);
+  report(story, agent, 30, 60);
+  t.deepEqual(story.newest.devices, idsOf(agent, story.tsa));
+  restart(story.source);
+  agent.units([later.unit.certificate]);
+  t.deepEqual(story.newest.devices, idsOf(agent, story.tsa, later));
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('a subscriber who registers the former unit of another cannot put its tokens in doubt by a report', async (t) => {
+  const story = new KeyStory(10).audits(10).removeUnit();
+  const stranger = addAgent(story, 'stranger', 's-2');
+  report(story, stranger, 30, 60);
+  t.deepEqual(story.newest.devices, [stranger.device]);
+  t.is(await story.settleAll().answerOf(43, story.tsa), 'yesWithoutInterlock');
+});
+
+test('a wrong token puts the device of another subscriber in doubt, whose file and notice name no foreign device', async (t) => {
+  const { story, sound } = replacedWhileAhead(10, 's-2');
+  const file = verifyDoubts(await story.source.doubtsFile(sound.device), story.source.trust, nodeVerifier);
+  t.deepEqual(
+    file.ok && file.doubts.map(({ devices, key, source, unit }) => [devices, key, source, unit]),
+    Array(2).fill([[sound.device], null, undefined, undefined]),
+  );
+  const notices = recordsWith(story.source, 'kind', 'doubtRaised').map((leaf) => Buffer.from(leaf));
+  const ofHeir = notices.filter((notice) => notice.includes('s-2'));
+  t.is(ofHeir.length, 2);
+  t.false(ofHeir.some((notice) => notice.includes(story.tsa.device)));
+});
+
+test('a host that gave the key up before the wrong times inherits nothing, until a correction reaches back to it', (t) => {
+  const story = new KeyStory(10).audits(10).removeUnit();
+  const next = story.addHost('next');
+  story.giveUnit(next).rounds(20, [next, 0]).rounds(1, [next, -60]);
+  t.deepEqual(story.newest.devices, [next.device]);
+  t.deepEqual(story.correct({ since: 150 }).newest.devices, idsOf(next, story.tsa));
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('the tokens of a host that ran ahead stay in doubt when a sound host takes over its unit', async (t) => {
+  const { story, sound } = replacedWhileAhead();
+  t.deepEqual(story.periods, [
+    [180, 220],
+    [180, Infinity],
+  ]);
+  restart(story.source);
+  story.correct({ until: 135 });
+  t.deepEqual(story.periods[1], [180, 230]);
+  story.settleAll();
+  t.is(await story.answerOf(203, sound), 'inDoubt');
+  t.is(await story.answerOf(253, sound), 'yesWithoutInterlock');
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('a doubt stays open while any device has the key, and then reaches to the last removal plus the error', (t) => {
+  const story = new KeyStory(10).audits(10);
+  const partner = story.addHost('partner');
+  story.giveUnit(partner).audits(3, 90).removeUnit().rounds(5, [partner, 0]);
+  t.deepEqual(story.periods, [[180, Infinity]]);
+  t.deepEqual(story.removeUnit(partner).periods, [[180, 270]]);
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('a clock that is behind is in doubt until the removal itself, because it may go on to write that time', (t) => {
+  t.deepEqual(new KeyStory(10).audits(10).audits(3, -60).removeUnit().periods, [[30, 130]]);
+});
+
+test('a device that is deregistered no longer keeps the doubt of its key open', (t) => {
+  const story = new KeyStory(10).audits(10).audits(1, -60).removeUnit();
+  const mistake = story.addHost('mistake');
+  story.giveUnit(mistake).source.wait(20n * S);
+  story.source.order({ command: 'deregisterClient', device: mistake.device, reason: 'a mistake' });
+  t.deepEqual(story.periods[1], [110, 130]);
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('the caps count a doubt once, against the device that failed', (t) => {
+  const { story, second } = joinedBehind();
+  t.is(countOf(story.known.doubts), 1);
+  t.like(doubtCapUsage(story.known.doubts).slice(1), [{ holder: second.device, used: 1 }]);
+});
+
+test('a doubt beyond the cap is proposed for all holders of the key', async (t) => {
+  const story = new KeyStory(10).audits(10);
+  const agent = addAgent(story, 'agent');
+  for (let i = 0; i < 32; i++) {
+    agent.wait(400n * S);
+    report(story, agent, -1000 - i, -1000 - i);
+  }
+  agent.wait(400n * S);
+  report(story, agent, 30, 60);
+  t.like(story.known.proposed, [{ devices: idsOf(agent, story.tsa) }]);
+  t.is(await story.answerOf(43, story.tsa), 'inDoubt');
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('a change of units records no root of the doubts unless a doubt changes', (t) => {
+  const story = new KeyStory(10).audits(1);
+  const roots = (): number => recordsWith(story.source, 'type', 'doubtRoot').length;
+  const before = roots();
+  story.giveUnit(story.addHost('partner'));
+  t.is(roots(), before);
+});
+
+test('an auditor finds keys that were misstated or left out', (t) => {
+  const { source } = replacedWhileAhead().story;
+  const faultsWith = (type: string, key: string, value: CborValue): string =>
+    faultsOfLog(
+      source,
+      source.cluster.leaves.map((leaf) => {
+        const record = recordOf(leaf, type);
+        return record === null ? leaf : encode(new Map([...record, [key, value]]));
+      }),
+    ).join();
+  t.regex(faultsWith('heldKeys', 'keys', []), /misstates the keys/);
+  t.regex(faultsWith('heldKeys', 'subscriber', 's-9'), /misstates the keys or the subscriber/);
+  t.regex(faultsWith('heldKeys', 'type', 'logRead'), /keys of .* should have been recorded/);
+  t.regex(faultsWith('failingUnits', 'keys', []), /misstates which failing units/);
+  t.regex(faultsWith('failingUnits', 'type', 'logRead'), /failing units of .* should have been recorded/);
+});
+
+test('a doubt that a recovery has lost is entered again for each holder of its key', (t) => {
+  const { newest } = joinedBehind().story;
+  const lost = (known: (typeof newest)[]) =>
+    lostReports({ doubts: [newest], keys: [] }, { doubts: known, keys: [] });
+  t.like(
+    lost([]),
+    newest.devices.map((device) => ({ order: { command: 'addDoubt', device } })),
+  );
+  t.deepEqual(lost([{ ...newest, id: 1 }]), []);
+});
+
+// ---- after the raise to version 10 ---------------------------------------------------------------------------------
+
+async function enter(story: KeyStory): Promise<void> {
+  const order = await story.entering();
+  if (order === null) throw new Error('nothing is missing');
+  story.source.order(order);
+}
+
+test('the raise gives an earlier doubt to the devices that share the key', async (t) => {
+  const { story } = joinedBehind(9);
+  t.is(await story.answerOf(153, story.tsa), 'provisional');
+  story.source.raiseVersion(10);
+  t.is(await story.answerOf(153, story.tsa), 'inDoubt');
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('doubt enter restores the times that a removal cut, for the host that has the key since', async (t) => {
+  const { story, sound } = replacedWhileAhead(9, 's-2');
+  story.source.raiseVersion(10);
+  t.deepEqual(story.periods, [
+    [130, 130],
+    [340, Infinity],
+  ]);
+  t.true(lacksClockHistory(story.known));
+  restart(story.source);
+  await enter(story);
+  t.deepEqual(story.periods[0], [130, 430]);
+  t.is(await story.answerOf(203, sound), 'inDoubt');
+  t.false(lacksClockHistory(story.known));
+  t.is(await story.entering(), null);
+  t.deepEqual(story.correct({ until: 135 }, story.known.doubts[0]).periods[0], [130, 230]);
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('doubt enter adds the error to a removal, and leaves a withdrawn doubt and a chosen end alone', async (t) => {
+  const periodsAfter = async (decide: (story: KeyStory) => void) => {
+    const story = new KeyStory(9).audits(10).audits(1, 30).audits(2, 90).removeUnit();
+    decide(story);
+    story.source.raiseVersion(10);
+    await enter(story);
+    t.deepEqual(faultsOfLog(story.source), []);
+    return story.periods;
+  };
+  const withdraw = ({ source, newest }: KeyStory): void =>
+    source.order({ command: 'withdrawDoubt', doubt: newest.id, reason: 'nothing issued' });
+  t.deepEqual(await periodsAfter(() => undefined), [[120, 220]]);
+  t.deepEqual(await periodsAfter(withdraw), [[120, 130]]);
+  t.deepEqual(await periodsAfter((story) => story.correct({ since: 100, until: 110 })), [[100, 110]]);
+});
+
+test('doubt enter supplies a holder from before the raise, whom a later failure concerns', async (t) => {
+  const story = new KeyStory(9).audits(20).removeUnit();
+  const next = story.addHost('next');
+  story.giveUnit(next).source.raiseVersion(10);
+  t.false(lacksClockHistory(story.known));
+  story.rounds(1, [next, -60]);
+  t.true(lacksClockHistory(story.known));
+  await enter(story);
+  t.is(await story.answerOf(153, story.tsa), 'inDoubt');
+  t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('an order without the history leaves it due, and an auditor finds one that omits a part', async (t) => {
+  const { story } = replacedWhileAhead(9);
+  const { source } = story;
+  source.raiseVersion(10);
+  const order = { command: 'enterDoubts', doubts: [], logSize: source.cluster.leaves.length } as const;
+  source.order(order);
+  t.true(lacksClockHistory(story.known));
+  source.order({ ...order, history: { holders: [], clocks: [] } });
+  t.regex(faultsOfLog(source).join(), /lacks keys or wrong clocks/);
+  await enter(story);
+  t.deepEqual(faultsOfLog(source), []);
+});
+
+test('a history that is too long for one order is entered by several', async (t) => {
+  const story = new KeyStory(9);
+  const agent = addAgent(story, 'agent');
+  for (let i = 0; i < 150; i++) {
+    agent.wait(400n * S);
+    report(story, agent, i, i);
+  }
+  story.source.raiseVersion(10);
+  await enter(story);
+  t.true(lacksClockHistory(story.known));
+  await enter(story);
+  t.is(await story.entering(), null);
+});
