@@ -22,6 +22,7 @@ import {
   SIGNER_NOT_REGISTERED,
   SYSTEM_FAILURE,
   TIME_NOT_AVAILABLE,
+  answersAnotherRequest,
   formatOffset,
   readResponse,
   tokenEntryOf,
@@ -195,7 +196,7 @@ export class Gate {
     const headers = headersForTsa(request, this.#config.tls === null ? 'http' : 'https');
     this.#askTsa(
       (done) => this.#tsa.post(this.#path ?? request.url ?? '/', headers, body, done),
-      (response, respond) => this.#judge(response, before, snapshot.closings, respond),
+      (response, respond) => this.#judge(body, response, before, snapshot.closings, respond),
       answer,
     );
   }
@@ -247,7 +248,13 @@ export class Gate {
   }
 
   /** @param closings the count of the snapshot that `before` is from */
-  #judge(response: UpstreamResponse, before: Open, closings: number, respond: Respond): void {
+  #judge(
+    request: Uint8Array,
+    response: UpstreamResponse,
+    before: Open,
+    closings: number,
+    respond: Respond,
+  ): void {
     const token = readResponse(response.body);
     if (token.kind !== 'token') {
       respond(this.#withoutToken(token, response));
@@ -265,6 +272,10 @@ export class Gate {
         outcome === 'wrongSigner' ? SIGNER_NOT_REGISTERED : TIME_NOT_AVAILABLE,
       );
       respond(this.#withhold(token, reasonFor(withholding), answer));
+    } else if (answersAnotherRequest(token, request)) {
+      const reason =
+        'it is for another hash or nonce than the request. Check the TSA, and any cache or proxy before it';
+      respond(this.#withhold(token, reason, rejection('unreadable', SYSTEM_FAILURE)));
     } else if (snapshot.tokens?.recording)
       this.#recorder.record(tokenEntryOf(token, before), (refusal) =>
         respond(

@@ -1,6 +1,6 @@
 /** What the gate knows of RFC 3161: whether a TSA's response holds a token, whether its time is possible, and how to reject a request. */
 
-import { berElementAt, berReader, intoBer } from '../../base/ber.js';
+import { berElementAt, berReader, intoBer, sharingBerReader } from '../../base/ber.js';
 import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import {
@@ -18,7 +18,7 @@ import { oids } from '../../base/oids.js';
 import type { TokenEntry } from '../../sdk/core/tokens/token-entry.js';
 import { NS_PER_MS, NS_PER_S } from '../../time/types.js';
 import { openEnvelope, type TokenEnvelope } from '../../verify/token/envelope.js';
-import { readTstInfo, unlessMalformed } from '../../verify/token/tst-info.js';
+import { nonceOf, readTstInfo, unlessMalformed } from '../../verify/token/tst-info.js';
 import type { Open } from './status.js';
 
 /** The first PKIStatus that grants no token. */
@@ -118,6 +118,22 @@ function tokenIn({ content, signerInfo }: Envelope): Token {
   const { serial, genTime, nonce, digest, posixNs: from, resolution } = readTstInfo(content);
   return { kind: 'token', serial, genTime, nonce, digest, from, to: from + resolution, content, signerId };
 }
+
+/**
+ * Whether the token is for another hash or nonce than the request. Many clients compare neither, and would store a token that proves
+ * nothing about their document. A request that cannot be read asks for nothing that could be compared.
+ */
+export const answersAnotherRequest = (token: Token, request: Uint8Array): boolean =>
+  unlessMalformed(() => {
+    const fields = sharingBerReader(sharingBerReader(request).element(Tag.sequence).content);
+    fields.element(Tag.integer);
+    const imprint = sharingBerReader(fields.element(Tag.sequence).content);
+    imprint.element(Tag.sequence);
+    if (!equalBytes(imprint.octets(), token.digest)) return true;
+    fields.optional(Tag.oid);
+    const nonce = fields.optional(Tag.integer)?.content;
+    return nonce !== undefined && nonceOf(nonce) !== token.nonce;
+  }) === true;
 
 export type TokenTime = Pick<Token, 'from' | 'to'>;
 

@@ -68,8 +68,7 @@ export function parseTstInfo(content: Uint8Array): TstInfo {
     digest,
     serial,
     accuracy: accuracy ?? 0n,
-    // Read as unsigned, because some TSAs pad integers with zeros or drop the sign byte.
-    nonce: nonce === undefined || nonce.length > MAX_INTEGER_BYTES ? null : BigInt(`0x0${hexOf(nonce)}`),
+    nonce: nonce === undefined ? null : nonceOf(nonce),
     defect: defects.find((defect) => defect !== false) ?? null,
   };
 }
@@ -105,6 +104,10 @@ function readGenTime(content: Uint8Array): GenTime {
 const MAX_INTEGER_BYTES = 64;
 const BAD_INTEGER = 'an integer is empty or too long';
 const isIntegerLength = ({ length }: Uint8Array): boolean => length > 0 && length <= MAX_INTEGER_BYTES;
+
+/** Read as unsigned, because some TSAs pad integers with zeros or drop the sign byte. Null if it is too long. */
+export const nonceOf = (content: Uint8Array): bigint | null =>
+  content.length > MAX_INTEGER_BYTES ? null : BigInt(`0x0${hexOf(content)}`);
 
 /** Some TSAs write serial numbers at a fixed width, with leading zeros that DER forbids. @throws DerError */
 export function paddedInteger(content: Uint8Array): bigint {

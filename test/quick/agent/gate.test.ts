@@ -15,7 +15,10 @@ import type { AgentEvent } from '../../../src/agent/log.js';
 import type { GateOutcome } from '../../../src/agent/shared-state.js';
 import { Recorder, unpackBatch } from '../../../src/agent/tokens/recorder.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { integer, sequence } from '../../../src/base/der.js';
+import { integer, octetString, oid, sequence } from '../../../src/base/der.js';
+import { oids } from '../../../src/base/oids.js';
+import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { createUnit } from '../../../src/lab/rfc3161/unit.js';
 import { readToken } from '../../../src/verify/time-stamp-token.js';
 import { openEnvelope, type TokenEnvelope } from '../../../src/verify/token/envelope.js';
 import { until } from '../../support/cluster/until.js';
@@ -106,6 +109,31 @@ test('request, token and authentication pass the gate unchanged', async (t) => {
     },
   });
   t.deepEqual(scene.outcomes, ['rejectedByTsa', 'granted']);
+});
+
+test('the gate withholds a token for another hash or nonce than the request', async (t) => {
+  const { scene, send } = await setUp(t);
+  const unit = createUnit('TSA', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });
+  const requestOf = (byte: number, ...rest: readonly Uint8Array[]): Uint8Array => {
+    const imprint = sequence(sequence(oid(oids.sha256)), octetString(new Uint8Array(32).fill(byte)));
+    return sequence(integer(1), imprint, ...rest);
+  };
+  const isPassed = async (asked: Uint8Array, answered: Uint8Array): Promise<boolean> => {
+    const token = answerTimeStampRequest(answered, unit, BigInt(NOON_MS) * 1_000_000n);
+    scene.answer = (response) => response.end(token);
+    const given = Buffer.from(await (await send({ body: Buffer.from(asked) })).arrayBuffer());
+    t.true(given.equals(token) || given.equals(SYSTEM_FAILURE));
+    return given.equals(token);
+  };
+  const withoutSignByte = Uint8Array.of(0x02, 1, 0x80);
+  t.true(await isPassed(requestOf(1, integer(7)), requestOf(1, integer(7))));
+  t.true(await isPassed(requestOf(1), requestOf(1)));
+  t.true(await isPassed(requestOf(1, withoutSignByte), requestOf(1, integer(0x80))));
+  t.false(await isPassed(requestOf(1, integer(7)), requestOf(2, integer(7))));
+  t.false(await isPassed(requestOf(1, oid('1.2.3'), integer(7)), requestOf(1, integer(8))));
+  t.false(await isPassed(requestOf(1, integer(7)), requestOf(1)));
+  t.deepEqual(scene.outcomes, [...Array<string>(3).fill('granted'), ...Array<string>(3).fill('unreadable')]);
+  t.regex(scene.events.at(-1)?.message ?? '', /serial number .* another hash or nonce/);
 });
 
 test('the gate drops hop-by-hop headers, and a client cannot forge its own address', async (t) => {
