@@ -8,11 +8,14 @@
  *
  * Invariant: every reading that a disagreeing clock shows from the previous comparison to the end of the last lease is reported. The period
  * is counted from the clock's own reading, so a node that lies about the time cannot aim it at other tokens.
+ *
+ * A TSA that obeys the status file of a dead agent sees the lease end by its own clock. If that is behind, the TSA goes on for so much
+ * longer, so the period also holds what the clock has shown since, up to the end of the lease as the file stated it.
  */
 
 import { NS_PER_S } from '../../time/types.js';
 import type { TokenFault } from '../../verify/device-reports.js';
-import { ReportedTimes, abs } from './faults.js';
+import { ReportedTimes, abs, max, min } from './faults.js';
 import { CLOSING_TIME, isNearLeapSecond, type Snapshot } from './status.js';
 
 /** The time in which the TSA may issue without a comparison of its clock. */
@@ -64,7 +67,13 @@ export class ClockWatch {
     }
     if (previous.from >= until) return null;
     const written = shifted({ from: previous.from - readingTime, until }, reading - clocks.before);
-    return this.#reported.cover({ at: time.earliest, ...written, offset });
+    const byFile = min(reading, until + taiMinusMono);
+    return this.#reported.cover({
+      at: time.earliest,
+      from: written.from,
+      until: max(written.until, byFile),
+      offset,
+    });
   }
 }
 

@@ -1,4 +1,7 @@
-/** The status as a file that expires: its reader compares `expiresMs` with the host's clock, so a dead agent permits nothing. */
+/**
+ * The status as a file that expires. Its reader issues only while the host's clock is between `writtenMs` and `expiresMs`, so a dead agent
+ * permits nothing, even if that clock steps back.
+ */
 
 import { chmod, rename, rm, writeFile } from 'node:fs/promises';
 import { safeJson } from '../../base/safe-text.js';
@@ -21,7 +24,7 @@ export class StatusFile implements Output {
   }
 
   update(status: AgentStatus, clocks: HostClocks): void {
-    this.#next = `${safeJson(JSON.stringify(statusDocument(status, clocks)))}\n`;
+    this.#next = `${safeJson(JSON.stringify({ ...statusDocument(status, clocks), writtenMs: clocks.wallMs }))}\n`;
     this.#writing ??= this.#writeAll();
   }
 

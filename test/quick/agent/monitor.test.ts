@@ -91,6 +91,16 @@ test('a clock that is wrong at the start is reported only if the last run did no
   }
 });
 
+test('after a kill, a clock that is behind is in doubt until it shows the end of the lease, as a status file lets it', (t) => {
+  const agent = agentWith('neither');
+  agent.run(10);
+  agent.ms += 1_000_000;
+  agent.hostOffsetMs = -75_000;
+  agent.restart();
+  agent.run(1);
+  t.deepEqual(inDoubt(agent, -60, 175, 260), [-60, 175]);
+});
+
 test('without the gate, a wrong probe stops the TSA, and its times stay in doubt for as long as it answers', (t) => {
   const agent = agentWith('probes');
   agent.tsa.offsetMs = -60_000;

@@ -75,7 +75,12 @@ test('the status file has the newest status, and is removed if it cannot be repl
   const file = new StatusFile(path, (event) => events.push(event));
   for (const status of [stopped, stopped, open]) file.update(status, clocksAt(0));
   await file.finish();
-  t.like(JSON.parse(readFileSync(path, 'utf8')), { open: true, sequence: 4, expiresMs: NOON_MS + 2_000 });
+  t.like(JSON.parse(readFileSync(path, 'utf8')), {
+    open: true,
+    sequence: 4,
+    writtenMs: NOON_MS,
+    expiresMs: NOON_MS + 2_000,
+  });
   t.is(statSync(path).mode & 0o777, 0o644);
   t.deepEqual(events, []);
   mkdirSync(`${path}.new`);
