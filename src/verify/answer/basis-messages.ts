@@ -1,6 +1,7 @@
 /** Messages about what a yes rests on, and about what it does not say. */
 
 import type { LeapTable } from '../../time/leap-table.js';
+import type { Doubt } from '../doubts/doubt.js';
 import type { Basis } from '../moment/basis.js';
 import type { JudgedMoment } from '../moment/index.js';
 import type { RecordAnswer } from '../moment/recording.js';
@@ -95,7 +96,15 @@ export const accuracyOfDay = {
   unchecked: bilingual('the stated accuracy is not checked', '記載された精度は確認していません'),
 } as const;
 
-export type Grounds = Pick<JudgedMoment, 'answer' | 'basis' | 'record' | 'leapTable' | 'disprovedAccuracy'>;
+export type Grounds = Pick<
+  JudgedMoment,
+  'answer' | 'basis' | 'record' | 'leapTable' | 'disprovedAccuracy' | 'wrongClock'
+>;
+
+function wrongClockClause({ reported }: Doubt, leapTable: LeapTable): Bilingual {
+  const { en, ja } = wholeSecond(reported, leapTable);
+  return bilingual(`a wrong clock was reported on ${en}`, `${ja}に時計の誤りが報告されています`);
+}
 
 /** The clauses that follow the reason in a first line or a row. */
 export function qualifiersOf({
@@ -104,12 +113,14 @@ export function qualifiersOf({
   record,
   leapTable,
   disprovedAccuracy,
+  wrongClock,
 }: Grounds): readonly Bilingual[] {
   // The record could lift the doubt of a stolen unit, so the reader must learn why it does not.
   if (basis === null)
     return answer === 'inDoubt' && record?.recorded === false ? [recordReason(record, leapTable)] : [];
   return [
     ...(basis === 'unknown' ? [] : [record === null ? basisNames[basis] : recordReason(record, leapTable)]),
+    ...(wrongClock === undefined ? [] : [wrongClockClause(wrongClock, leapTable)]),
     ...((disprovedAccuracy?.stated ?? 0n) > 0n ? [accuracyDisproved] : []),
   ];
 }

@@ -20,7 +20,7 @@ import {
   type TokenVerdict,
 } from '../documents/judge.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
-import { weakestBasis, type Basis } from '../moment/basis.js';
+import { weakestBasis, type Basis, wrongClockBeside } from '../moment/basis.js';
 import { hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-file.js';
 import { judgeRecord, keyAtRisk, type RecordAnswer } from '../moment/recording.js';
 import { matchUnit, type UnitMatch } from '../moment/unit-match.js';
@@ -234,8 +234,12 @@ function answerWithin(cover: Cover, query: Query): Outcome {
   const judged = conclude([recordAnswer({ record })], [], doubts, moment.latest, unit.withoutInterlock);
   const basis = judged.covered ? basisWithin(cover) : null;
   const [[doubt], leapTable] = [doubts.standing, builtinLeapTable];
+  const beside = wrongClockBeside(basis, [...group.values()].flat());
   const outcome = (reason: Bilingual): Outcome =>
-    outcomeOf({ ...judged, basis, record, leapTable }, doubt ? doubtReason(doubt, leapTable) : reason);
+    outcomeOf(
+      { ...judged, basis, record, leapTable, ...beside },
+      doubt ? doubtReason(doubt, leapTable) : reason,
+    );
   if (record?.recorded !== false) return outcome(coveredReason(judged));
   const missingLists = [...group.keys()]
     .filter((id) => !lists.some(({ device, hour }) => device === id && hour === hourOf(token)))

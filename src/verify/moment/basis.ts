@@ -9,6 +9,7 @@
  * a device changed. It changes no answer.
  */
 
+import { isWithdrawn, type Doubt } from '../doubts/doubt.js';
 import type { InterlockReport } from '../interlock-report.js';
 import { isSameSession, isUnbroken } from './audits.js';
 import type { PassedAudit } from './evidence.js';
@@ -33,6 +34,22 @@ const weakestFirst: readonly Basis[] = ['unknown', 'hostClock', 'sampled', 'sdk'
 /** Skips nulls, which stand for devices or times in which no token was made. */
 export const weakestBasis = (bases: readonly (Basis | null)[]): Basis =>
   weakestFirst.find((basis) => bases.includes(basis)) ?? 'unknown';
+
+/**
+ * The newest doubt in force about a wrong clock, whatever its period, if nothing checked each token. Such a clock has moved once, and can
+ * move again while nobody looks.
+ * @param doubts those of every device on whose evidence the answer rests
+ */
+export function wrongClockBeside(
+  basis: Basis | null,
+  doubts: readonly Doubt[],
+): { readonly wrongClock?: Doubt } {
+  if (basis !== 'sampled' && basis !== 'hostClock' && basis !== 'unknown') return {};
+  const [wrongClock] = doubts
+    .filter((doubt) => doubt.cause === 'wrongTime' && doubt.proposed !== true && !isWithdrawn(doubt))
+    .sort((a, b) => Number(b.reported - a.reported) || b.id - a.id);
+  return wrongClock === undefined ? {} : { wrongClock };
+}
 
 export function statedBasis(report: InterlockReport | null): Basis {
   if (report === null) return 'unknown';

@@ -1,4 +1,20 @@
-/** Decides whether the TSA's clock was vouched for at a moment. */
+/**
+ * Decides whether the TSA's clock was vouched for at a moment. `before` is the last pass before the moment, and `after` the next pass after
+ * it. There are two grounds:
+ *
+ * - A *bracket*: nothing between the two passes speaks against the clock. It is the stronger ground, because it shows the clock right on
+ *   both sides of the moment.
+ * - A *lease*: the whole moment lies within the lease of `before`, as later passes have renewed it. An audit by token gives no lease.
+ *
+ * A *lapse* is a record that a lease ran out without a further certificate. The interlock was then closed, so what came later says nothing
+ * about the tokens of that lease.
+ *
+ * Invariant: a failure takes the yes from every moment since the last pass, unless it is shown to have come after the lease had ended.
+ *
+ *   audits     ─ pass ──── pass ──── fail ──── pass ──── pass ─────────────── fail ─
+ *   leases       [───────────────────]         [──────────────────] lapse
+ *   vouched      [ bracket ][── no ───────────][ bracket ][ lease ][── no ──────────
+ */
 
 import type { TaiInterval } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
@@ -84,15 +100,17 @@ export function judgeClock(
   const leaseEnd = leaseEndOf(passesBetween(evidence, before, after).filter((audit) => audit !== after));
   const isValid = moment.latest < before.bundle.statement.validity.to.tai;
   const isLeased = isValid && before.tokenAudit === null && moment.latest <= leaseEnd;
-  const isLast = endsInLapse(evidence, around, moment);
+  const hasLapsed = endsInLapse(evidence, around, moment);
   const byLease = { answer: { vouched: true, by: 'lease' }, failure } as const;
   if (failure !== null) {
-    // A failure after the end of the lease does not affect moments within it, unless an audit that is left out renewed the lease.
-    const isLater = failure.time !== null && failure.time > leaseEnd && (isLast || before.number === null);
-    return isLeased && isLater ? byLease : failed(failure);
+    // Without a lapse, an audit that is left out may have renewed the lease. Before version 8, whose certificates have no numbers, no
+    // record could show a lapse.
+    const isEndKnown = hasLapsed || before.number === null;
+    const isAfterLease = isEndKnown && failure.time !== null && failure.time > leaseEnd;
+    return isLeased && isAfterLease ? byLease : failed(failure);
   }
   const answer = judgePair(before, around, evidence, isValid, unitKey);
-  return isLeased && (isLast || !answer.vouched) ? byLease : { answer, failure };
+  return isLeased && (hasLapsed || !answer.vouched) ? byLease : { answer, failure };
 }
 
 type NotVouched = Extract<ClockAnswer, { vouched: false }>;

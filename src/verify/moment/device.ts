@@ -37,7 +37,7 @@ import {
   reachOf,
   type AuditsAround,
 } from './audits.js';
-import { basisOfAudits, type Basis } from './basis.js';
+import { basisOfAudits, wrongClockBeside, type Basis } from './basis.js';
 import { judgeClock } from './clock.js';
 import type { Evidence, PassedAudit } from './evidence.js';
 import { widestLimit } from './facts.js';
@@ -111,10 +111,12 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
   const withoutInterlock = evidence.passes.some(({ tokenAudit }) => tokenAudit !== null);
   const missing = missingEvidenceOf(parts, around, relied, asked);
   const conclusion = conclude(answers, missing, findings, evidence.signedAt, withoutInterlock);
+  const basis = conclusion.covered ? basisOf(asked, relied) : null;
   return {
     ok: true,
     ...conclusion,
-    basis: conclusion.covered ? basisOf(asked, relied) : null,
+    basis,
+    ...wrongClockBeside(basis, doubtsOfDevice(asked)),
     unexplained,
     ...parts,
     device: evidence.device,
@@ -129,13 +131,16 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
 const basisOf = ({ record }: DeviceCase, relied: readonly PassedAudit[]): Basis =>
   record?.recorded === true ? 'recorded' : basisOfAudits(relied);
 
+export const doubtsOfDevice = ({ doubts, evidence }: DeviceCase): readonly Doubt[] =>
+  knownDoubts(doubts).filter((doubt) => concernsDevice(doubt, evidence.device));
+
 /** The thefts of the token's key, or without a token those of any unit of the device. */
-const stolenUnitsOf = ({ doubts, evidence, signer, tokenKey }: DeviceCase): readonly Doubt[] =>
-  knownDoubts(doubts)
-    .filter(
-      (doubt) => doubt.cause === 'unitKey' && !isWithdrawn(doubt) && concernsDevice(doubt, evidence.device),
-    )
+function stolenUnitsOf(asked: DeviceCase): readonly Doubt[] {
+  const { signer, tokenKey } = asked;
+  return doubtsOfDevice(asked)
+    .filter((doubt) => doubt.cause === 'unitKey' && !isWithdrawn(doubt))
     .filter((doubt) => signer === null || (tokenKey !== null && isAboutKey(doubt, sha256(tokenKey))));
+}
 
 /** The first choice of audits that vouches for the clock, or else the one that shows best why none does. */
 function bestAudits({ evidence, moment, tokenKey, signer }: DeviceCase) {

@@ -13,8 +13,8 @@
 import { taiNs, type TaiInterval } from '../../time/types.js';
 import { coveredAnswer, type Answer, type Missing } from '../answer/answer.js';
 import { auditsAround, isUnbroken, passesBetween } from './audits.js';
-import { weakestBasis, type Basis } from './basis.js';
-import { findingsAbout, judgeDevice, type DeviceCase } from './device.js';
+import { weakestBasis, wrongClockBeside, type Basis } from './basis.js';
+import { doubtsOfDevice, findingsAbout, judgeDevice, type DeviceCase } from './device.js';
 import type { Evidence } from './evidence.js';
 import type { JudgedMoment } from './index.js';
 import { lapseDuring } from './standing.js';
@@ -78,6 +78,7 @@ export function judgeGroup(devices: readonly string[], cases: readonly DeviceCas
       answer,
       covered: false,
       basis: null,
+      ...(judged.wrongClock && { wrongClock: undefined }),
       missing: [],
       knownAt: dates.at(-1) ?? judged.knownAt,
       group,
@@ -88,11 +89,13 @@ export function judgeGroup(devices: readonly string[], cases: readonly DeviceCas
     .map(({ judged }) => judged.doubts.asOf ?? judged.knownAt)
     .reduce((a, b) => (a < b ? a : b));
   const withoutInterlock = members.some(({ judged }) => judged.withoutInterlock);
+  const basis = weakestBasis(group.map((member) => member.basis));
   return {
     ...maker.judged,
     answer: coveredAnswer(missing, withoutInterlock),
     withoutInterlock,
-    basis: weakestBasis(group.map(({ basis }) => basis)),
+    basis,
+    ...wrongClockBeside(basis, cases.flatMap(doubtsOfDevice)),
     missing,
     knownAt,
     group,

@@ -77,6 +77,8 @@ export interface JudgedMoment extends Judged, MomentParts {
   readonly group: readonly GroupMember[];
   /** What the answer rests on; null unless it is `covered`. */
   readonly basis: Basis | null;
+  /** The newest doubt in force about a wrong clock with this key. Present only if the basis is `sampled`, `hostClock` or `unknown`. */
+  readonly wrongClock?: Doubt | undefined;
   /** The other devices with which this one shared units. An answer about a time says nothing of them. */
   readonly partners: readonly string[];
   /** Thefts of units that leave this answer standing: for a time those reported as of a later date, for a token that which its record lifts. */

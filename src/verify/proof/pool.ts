@@ -1,6 +1,16 @@
 /**
  * Answers for tokens from any number of proof files, evidence files and list files. The sources add up before a token is judged, not
  * afterwards: a doubt in one file counts against the audits in another, and a list in one lifts a theft that another reports.
+ *
+ * Two kinds of evidence can answer for a token. A *bracket* holds the audits around it. It is *settled* if it was fetched so late that no
+ * stop or failure can be recorded any more. A coverage *statement* is made when its whole day is settled. It lists the periods that get a
+ * yes, and gives no reason for the others.
+ *
+ * Invariant: the evidence that knows more decides, in whatever order the files were added.
+ *
+ *   true time    ─ token ── next audit ─────── two days ─────── the day's statement ──▶
+ *   bracket        [──── unsettled ────────────────────][──── settled ────────────────▶
+ *   decides        the statement, if there is one        the bracket; the statement if the bracket shows nothing about this token
  */
 
 import { hexOf } from '../../base/bytes.js';
@@ -279,7 +289,6 @@ export class EvidencePool {
     return rest.ok ? [...sources, rest] : rest;
   }
 
-  /** A settled bracket knows more than a statement. A statement knows more than a bracket that was fetched before its day was settled. */
   #decide(token: TimeStampToken, sources: readonly Source[]): Candidate | BracketCandidate | null {
     const all = joined(sources);
     const exact = this.#byBrackets(token, sources, all);
@@ -288,8 +297,10 @@ export class EvidencePool {
     const { judged, verdict } = exact;
     const isUnsettled = judged.ok && judged.missing.some((missing) => missing !== 'doubts');
     const showsNothing = verdict.answer === 'notShown' || isOfAnotherTsa(judged);
-    if (isUnsettled ? published.hasStatement : showsNothing && published.verdict.answer !== 'notShown')
-      return withAccuracyOf(exact, published);
+    const knowsLess = isUnsettled
+      ? published.hasStatement
+      : showsNothing && published.verdict.answer !== 'notShown';
+    if (knowsLess) return withAccuracyOf(exact, published);
     const { missingLists } = published.verdict;
     return { ...exact, verdict: { ...verdict, ...(missingLists && { missingLists }) } };
   }

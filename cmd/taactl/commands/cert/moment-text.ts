@@ -191,6 +191,7 @@ export function groundsJson({
   record,
   disprovedAccuracy,
   stolenUnits,
+  wrongClock,
   partners,
   leapTable,
 }: JudgedMoment) {
@@ -211,6 +212,7 @@ export function groundsJson({
             lowNs: String(disprovedAccuracy.low),
             highNs: String(disprovedAccuracy.high),
           },
+    wrongClock: wrongClock === undefined ? null : doubtJson(wrongClock, leapTable),
     stolenUnits: stolenUnits.map((doubt) => doubtJson(doubt, leapTable)),
     partners,
   };
