@@ -4,7 +4,7 @@ import { memoisations } from '../../support/answers/builds.js';
 import { checkWorld } from '../../support/answers/check.js';
 import { describeSeed, type Traits } from '../../support/answers/description.js';
 import { answerMutants, PLAIN } from '../../support/answers/mutants.js';
-import { emptySummary, failuresOf } from '../../support/answers/summary.js';
+import { emptyFiguresOf, emptySummary, failuresOf, report } from '../../support/answers/summary.js';
 import { altered, compiledText } from '../../support/cluster/altered-build.js';
 import { S } from '../../support/simulation/units.js';
 
@@ -22,6 +22,14 @@ const worlds: Readonly<Record<string, Traits>> = {
     faults: ['hostClock'],
     reactions: ['stop'],
   },
+  'a wrong host is replaced, and people state when it stopped': {
+    method: 'byToken',
+    interval: 5 * S,
+    faults: ['hostClock'],
+    moves: ['replacement', 'correction'],
+    isEndless: true,
+    clockStep: 12 * S,
+  },
 };
 
 for (const [story, traits] of Object.entries(worlds))
@@ -33,6 +41,13 @@ for (const [story, traits] of Object.entries(worlds))
 
     t.true('yes' in summary.answers || 'yesWithoutInterlock' in summary.answers);
   });
+
+test('a figure without samples is named as a failure, and never reads 100 %', (t) => {
+  const summary = { ...emptySummary(), withoutFaults: { yes: 5 }, awayFromFaults: { yes: 1, notShown: 1 } };
+  t.regex(emptyFiguresOf(summary).join('\n'), /^the run has no honest token after the reported theft[^\n]*$/);
+  t.regex(report(summary), /of a recording unit: no samples/);
+  t.deepEqual(emptyFiguresOf({ ...summary, afterTheft: { yes: 1 } }), []);
+});
 
 test('the mutants and caches of the worlds of answers fit the compiled program', (t) => {
   for (const alteration of [...answerMutants, ...memoisations])

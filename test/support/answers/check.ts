@@ -39,11 +39,12 @@ export async function checkWorld(
   summary: Summary,
   observer: Observer = {},
 ): Promise<void> {
-  const { method, seed, hosts, sites, changes, faults, reactions } = description;
+  const { method, seed, hosts, sites, changes, faults, reactions, moves } = description;
   observer.print?.(JSON.stringify(description));
   summary.worlds += 1;
-  for (const name of new Set([method, ...changes, ...faults, ...reactions])) count(summary.variations, name);
-  for (const name of ['hasLeapSecond', 'records', 'isSlow', 'isEndless'] as const)
+  for (const name of new Set([method, ...changes, ...faults, ...reactions, ...moves]))
+    count(summary.variations, name);
+  for (const name of ['hasLeapSecond', 'records', 'isSlow', 'isEndless', 'stepsAgain'] as const)
     if (description[name]) count(summary.variations, name);
   if (hosts > 1) count(summary.variations, 'pair');
   if (sites > 2) count(summary.variations, 'thirdSite');
@@ -153,7 +154,7 @@ class WorldCheck {
       );
     if (!this.#oracle.isUndisturbed(token)) return;
     const answers =
-      this.#world.description.faults.length === 0
+      this.#world.description.faults.length + this.#world.description.moves.length === 0
         ? this.#summary.withoutFaults
         : this.#summary.awayFromFaults;
     const answer = isFinalYes(judged) ? 'yes' : summarise(judged);

@@ -52,7 +52,7 @@ export class CoverageComparison {
 
   async addWorld(seed: number, traits: Traits = {}): Promise<void> {
     clearCaches();
-    const world = new World(describeSeed(seed, { lastDay: USUAL_PAUSE, ...traits }));
+    const world = new World(describeSeed(seed, { lastDay: USUAL_PAUSE, moves: [], ...traits }));
     const log = await runUntilCovered(world);
     const judges = await judgesOf(world, log);
     const hasDoubts = log.authority.doubts().doubts.length > 0;

@@ -72,9 +72,17 @@ const rareFaultMethods = {
   falseReference: ['sdk', 'byToken'],
 } as const;
 
+/** Keys that get a further holder, and orders that end a doubt. They combine with the faults below, in any order. */
+const allMoves = ['joining', 'replacement', 'correction'] as const;
+const faultsBesideMoves: readonly Fault[] = [
+  ...(['hostClock', 'tsaClock', 'slowSignatures', 'heldConnection'] as const),
+  ...(['stop', 'removedUnit', 'outage', 'refusal', 'partition', 'nodeRestart'] as const),
+];
+
 const HOUR = 3600 * S;
 export const USUAL_PAUSE = 71 * HOUR;
 
+export type Move = (typeof allMoves)[number];
 export type Change = keyof typeof changeMethods;
 export type Fault =
   | keyof typeof faultMethods
@@ -109,7 +117,10 @@ export interface Description extends TokenProfile {
   readonly clockStep: number | null;
   /** Whether wrong clocks stay wrong. */
   readonly isEndless: boolean;
+  /** Whether a clock that has stepped and stays wrong steps again, to several times its error. */
+  readonly stepsAgain: boolean;
   readonly changes: readonly Change[];
+  readonly moves: readonly Move[];
   readonly faults: readonly Fault[];
   /** They begin soon after a clock has gone wrong. */
   readonly reactions: readonly Fault[];
@@ -119,6 +130,27 @@ export interface Description extends TokenProfile {
 export type Traits = Partial<Description>;
 
 export function describeSeed(seed: number, traits: Traits = {}): Description {
+  const world = describeTsa(seed, traits);
+  const { method, hosts, faults, reactions, isEndless } = world;
+  // A generator of their own leaves every other world of a seed as it is.
+  const prng = new Prng(seed ^ MOVES_SALT);
+  const isFree = traits.faults === undefined && faults.length > 0;
+  const mayMove =
+    isFree &&
+    (hosts === 1 || method !== 'byToken') &&
+    [...faults, ...reactions].every((fault) => faultsBesideMoves.includes(fault));
+  const hasWrongClock = faults.includes('hostClock') || faults.includes('tsaClock');
+  const moves = mayMove && prng.chance(0.6) ? allMoves.filter(() => prng.chance(0.55)) : [];
+  return {
+    moves: moves.filter((move) => hasWrongClock || move !== 'correction'),
+    stepsAgain: isFree && method === 'byToken' && isEndless && prng.chance(0.4),
+    ...world,
+  };
+}
+
+const MOVES_SALT = 0x6b6579;
+
+function describeTsa(seed: number, traits: Traits): Omit<Description, 'moves' | 'stepsAgain'> {
   const prng = new Prng(seed ^ 0xa2573e);
   const method = traits.method ?? prng.pick([...methods, 'agent', 'byToken'] as const);
   const draw = <Name extends string>(table: Record<Name, readonly Method[]>, count: number): Name[] => {

@@ -7,7 +7,7 @@ import type { Sample } from './check.js';
 import { describeSeed, type Traits } from './description.js';
 import { answerMutants } from './mutants.js';
 import { compareWithPython } from './python.js';
-import { emptySummary, failuresOf, report } from './summary.js';
+import { emptyFiguresOf, emptySummary, failuresOf, report } from './summary.js';
 
 const PROGRESS_EVERY = 200;
 
@@ -53,13 +53,18 @@ for (let seed = from; seed < from + seeds; seed++) {
       `${summary.worlds} worlds, violations: ${summary.violations.map((one) => one.seed).join(' ') || 'none'}`,
     );
 }
-console.log(report(summary));
+// One world, or worlds of one kind, cannot have samples of every figure.
+const failures = [
+  ...failuresOf(summary),
+  ...(isReplay || traits !== undefined ? [] : emptyFiguresOf(summary)),
+];
+console.log(report(summary, failures));
 const [first] = summary.violations;
 if (first !== undefined && !isReplay)
   console.log(
     `replay: npm run answers -- --seed ${first.seed}${values.traits === undefined ? '' : ` --traits '${values.traits}'`}${mutants.map(({ id }) => ` --mutant ${id}`).join('')}`,
   );
-process.exitCode = failuresOf(summary).length === 0 ? 0 : 1;
+process.exitCode = failures.length === 0 ? 0 : 1;
 
 function readTraits(text: string): Traits {
   const known = Object.keys(describeSeed(1));

@@ -19,6 +19,12 @@ export const PLAIN: Traits = {
   ...{ records: false, isSlow: false, isEndless: false, hasLeapSecond: false },
 };
 
+/** A TSA that is audited by token, and whose clock stays a few intervals ahead. */
+const AHEAD: Traits = {
+  ...{ ...PLAIN, method: 'byToken', faults: ['hostClock'] },
+  ...{ isEndless: true, interval: 5 * S, clockStep: 12 * S },
+};
+
 export const answerMutants: readonly AnswerMutant[] = [
   {
     id: 'backdated',
@@ -245,5 +251,50 @@ export const answerMutants: readonly AnswerMutant[] = [
     file: 'src/sdk/core/session.js',
     find: 'restore(event.segments,',
     replace: 'restore(new Map(),',
+  },
+  {
+    id: 'no-heirs',
+    bug: 'the failed audits of a host that joins concern only its own device',
+    property: 'no false Yes',
+    traits: { ...PLAIN, method: 'byToken', moves: ['joining'], interval: 5 * S, clockStep: -12 * S },
+    file: 'src/verify/doubts/key-holders.js',
+    find: 'heirs.length === 0',
+    replace: 'true',
+  },
+  {
+    id: 'own-report',
+    bug: 'the report of an agent concerns no other holder of its keys',
+    property: 'no false Yes',
+    traits: { ...PLAIN, method: 'gateless', moves: ['joining'], interval: 5 * S, clockStep: -12 * S },
+    file: 'src/verify/doubts/key-holders.js',
+    find: 'subscriber === source?.subscriber',
+    replace: 'false',
+  },
+  {
+    id: 'cut-by-removal',
+    bug: 'a doubt ends with the removal of its unit, although another host gets the key',
+    property: 'no false Yes',
+    traits: { ...AHEAD, moves: ['replacement'] },
+    file: 'src/verify/doubts/key-holders.js',
+    find: 'isRegisteredAnywhere(holders, unit))',
+    replace: 'isRegisteredAnywhere(holders, unit) && false)',
+  },
+  {
+    id: 'claimed-end',
+    bug: 'the time at which a wrong clock stopped is taken for a time that it wrote',
+    property: 'no false Yes',
+    traits: { ...AHEAD, moves: ['replacement', 'correction'] },
+    file: 'src/verify/doubts/decisions.js',
+    find: 'stated.clearsMeasured === true',
+    replace: 'true',
+  },
+  {
+    id: 'unsampled-stop',
+    bug: 'a stopped TSA is not sampled although its doubt is open',
+    property: 'no false Yes',
+    traits: { ...AHEAD, reactions: ['stop'], clockStep: -8 * S, stepsAgain: true },
+    file: 'src/node/token-audits/scheduler.js',
+    find: 'run?.until === OPEN_END',
+    replace: 'false',
   },
 ];

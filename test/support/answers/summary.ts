@@ -53,38 +53,55 @@ export function count(counts: Counts, name: string): void {
 }
 
 const totalOf = (counts: Counts): number => Object.values(counts).reduce((sum, one) => sum + one, 0);
-const shareOfYes = (counts: Counts): number =>
-  totalOf(counts) === 0 ? 1 : (counts['yes'] ?? 0) / totalOf(counts);
+/** Null without samples. */
+const shareOfYes = (counts: Counts): number | null =>
+  totalOf(counts) === 0 ? null : (counts['yes'] ?? 0) / totalOf(counts);
+
+/** The figures of a run, each with the tokens that it is about. */
+const figures = [
+  ['withoutFaults', 'in worlds without faults'],
+  ['awayFromFaults', 'at quiet times of the other worlds'],
+  ['afterTheft', 'after the reported theft of a recording unit'],
+] as const;
+
+/** A run of freely drawn worlds must measure every figure, because a bar without samples cannot fail. */
+export const emptyFiguresOf = (summary: Summary): readonly string[] =>
+  figures
+    .filter(([name]) => shareOfYes(summary[name]) === null)
+    .map(
+      ([, where]) => `the run has no honest token ${where}, and so does not show "useful"; give more seeds`,
+    );
 
 /** One line for each violation. */
 export function failuresOf({ violations, withoutFaults, afterTheft }: Summary): readonly string[] {
   const lines = violations.map(
     ({ seed, property, detail }) => `seed ${seed} violates "${property}": ${detail}`,
   );
-  const isUseful = [withoutFaults, afterTheft].every((counts) => shareOfYes(counts) >= LEAST_USEFUL_SHARE);
+  const isUseful = [withoutFaults, afterTheft].every(
+    (counts) => (shareOfYes(counts) ?? 1) >= LEAST_USEFUL_SHARE,
+  );
   return isUseful
     ? lines
     : [...lines, `the run violates "useful": fewer than ${100 * LEAST_USEFUL_SHARE} % get a final Yes`];
 }
 
-export function report(summary: Summary): string {
+export function report(summary: Summary, failures = failuresOf(summary)): string {
   const listed = (counts: Counts): string[] =>
     Object.entries(counts)
       .sort(([, a], [, b]) => b - a)
       .map(([name, number]) => `${number} ${name}`);
-  const useful = (where: string, counts: Counts): string[] => [
-    `final Yes ${where}: ${(100 * shareOfYes(counts)).toFixed(2)} % of ${totalOf(counts)} honest tokens`,
-    ...listed(counts).map((line) => `  ${line}`),
-  ];
-  const failures = failuresOf(summary);
+  const useful = (where: string, counts: Counts): string[] => {
+    const share = shareOfYes(counts);
+    const figure =
+      share === null ? 'no samples' : `${(100 * share).toFixed(2)} % of ${totalOf(counts)} honest tokens`;
+    return [`final Yes ${where}: ${figure}`, ...listed(counts).map((line) => `  ${line}`)];
+  };
   return [
     ...failures,
     `variations: ${listed(summary.variations).join(', ')}`,
     `answers: ${listed(summary.answers).join(', ')}`,
     `wrong Yes under an exception: ${listed(summary.exceptions).join(', ')}`,
-    ...useful('in worlds without faults', summary.withoutFaults),
-    ...useful('at quiet times of the other worlds', summary.awayFromFaults),
-    ...useful('after the reported theft of a recording unit', summary.afterTheft),
+    ...figures.flatMap(([name, where]) => useful(where, summary[name])),
     `${summary.worlds} worlds, ${summary.tokens} tokens, ${summary.choices} choices of evidence, ${summary.compared} answers compared with Python, ${failures.length} violations`,
   ].join('\n');
 }

@@ -28,7 +28,7 @@ export class World {
   readonly time: Timeline;
   readonly facts: Facts;
   readonly cluster: Cluster;
-  readonly hosts: readonly Host[];
+  readonly hosts: Host[];
   /** Hosts that only answer audits: that of another subscriber, or a new one at another URL. */
   readonly otherHosts: Host[] = [];
 
@@ -93,10 +93,10 @@ export class World {
   }
 
   /** Registers one device for these hosts. */
-  *register(hosts: readonly Host[], subscriber: string): Story {
+  *register(hosts: readonly Host[], subscriber: string, site = subscriber): Story {
     const { limit, interval, method } = this.description;
     const { identity, key } = (hosts[0] as Host).installation;
-    const url = `http://${subscriber}.invalid/`;
+    const url = `http://${site}.invalid/`;
     for (const host of hosts) host.url = url;
     const policy = { limit: durNs(BigInt(limit)), interval: durNs(BigInt(interval)) };
     yield* this.cluster.order(

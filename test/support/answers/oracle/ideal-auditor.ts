@@ -57,7 +57,7 @@ const effects: Readonly<Record<Obstacle['kind'], readonly [prevents: readonly Ta
   leapSecond: [ASKING, 0],
 };
 
-/** The policy demands no check of a stopped device, and a token of an unknown unit says nothing about the device. */
+/** The policy demands no check of a stopped device that was not seen wrong, and a token of an unknown unit says nothing about the device. */
 const bars: Readonly<Partial<Record<Task, readonly Prohibition[]>>> = {
   tokenAudit: ['stopped', 'unregistered', 'expired'],
   hostAudit: ['stopped', 'keyRevoked'],
@@ -97,13 +97,16 @@ export class IdealAuditor {
   }
 
   /** The proofs of the error that the clock had when it dated the token. A clock that drifts on has a larger error than was proved. */
-  proofsAgainst({ fault, madeAt, written }: Token): readonly Proof[] {
+  proofsAgainst({ fault, madeAt, written, unit }: Token): readonly Proof[] {
     if (fault === null) return [];
     const proofs = this.#proofs.get(fault) ?? this.#prove(fault);
     this.#proofs.set(fault, proofs);
     const size = Math.abs(fault.errorAt(madeAt));
     return proofs
-      .filter((proof) => !this.#hasLapsed(proof, fault.host, written))
+      .filter(
+        (proof) =>
+          unit.key === fault.host.unitAt(proof.from).key || !this.#hasLapsed(proof, fault.host, written),
+      )
       .filter(
         ({ by, error }) =>
           error === size || (error > size && size > this.#threshold(by, fault.host, instantly(madeAt))),
@@ -162,7 +165,7 @@ export class IdealAuditor {
     return isLost || sent === undefined ? null : recorded;
   }
 
-  /** An audit by token knows a clock only by its unit, so it says nothing about the times after that unit was removed. */
+  /** An audit by token knows a clock only by its key, so it says nothing about the tokens of the next key after that one was removed. */
   #hasLapsed({ by, from }: Proof, host: Machine, written: Period): boolean {
     return (
       by === 'tokenAudit' &&
@@ -182,12 +185,12 @@ export class IdealAuditor {
         to,
       }),
     });
-    const inWindow = (by: Check, from: number, wait: number): Proof[] => {
+    const inWindow = (by: Check, from: number, wait: number, despite?: 'stopped'): Proof[] => {
       const start = { from, to: from + wait + S };
       const excess = Math.abs(errorAt(from)) - this.#threshold(by, host, start);
       if (excess <= 0) return [];
       const window = { from, to: from + wait + this.#durationOf(by, host, start, excess) };
-      return window.to < fault.to && this.#isPossible(by, host, window) ? [proof(by, window)] : [];
+      return window.to < fault.to && this.#isPossible(by, host, window, despite) ? [proof(by, window)] : [];
     };
     // A clock that follows a false time agrees with it, until the host hears other sites: once for each audit.
     const isMisled = this.#facts.hasObstacle('falseTime', host, instantly(fault.from));
@@ -200,7 +203,23 @@ export class IdealAuditor {
       .flatMap(({ by, token, ...period }) =>
         by === 'gate' ? inWindow('probe', period.to, REACTION) : [proof(by, period, token.madeAt)],
       );
-    return [...scheduled, ...onWire];
+    return [...scheduled, ...onWire, ...this.#proveWhileStopped(fault, [...scheduled, ...onWire], inWindow)];
+  }
+
+  /** Once a token has proved a clock wrong, its unit is sampled in spite of a stop. */
+  #proveWhileStopped(
+    fault: ClockFault,
+    proofs: readonly Proof[],
+    inWindow: (by: Check, from: number, wait: number, despite: 'stopped') => readonly Proof[],
+  ): readonly Proof[] {
+    const { host } = fault;
+    const [first] = proofs
+      .filter(({ by, recordedBy }) => by === 'tokenAudit' && recordedBy !== null)
+      .sort((a, b) => (a.recordedBy ?? 0) - (b.recordedBy ?? 0));
+    if (first?.recordedBy == null || fault.isWithdrawn === true) return [];
+    return this.#instants({ from: first.recordedBy + REACTION, to: fault.to })
+      .filter((from) => host.unitAt(from).key === host.unitAt(first.from).key)
+      .flatMap((from) => inWindow('tokenAudit', from, this.#pauseBetween('tokenAudit'), 'stopped'));
   }
 
   /** Whether the token is certainly wrong to the one who asked, and that one lives to store it. */
@@ -261,7 +280,7 @@ export class IdealAuditor {
     return tokens * (S + this.#roundTrip(check, host, period)) + SYNC;
   }
 
-  #isPossible(task: Task, host: Machine, period: Period, despite?: Obstacle['kind']): boolean {
+  #isPossible(task: Task, host: Machine, period: Period, despite?: Obstacle['kind'] | 'stopped'): boolean {
     const isInTheWay = ({ kind, from, to, host: affected }: Obstacle): boolean => {
       const [prevents, aftermath] = effects[kind];
       // Whoever is refused doubles its pauses, and so comes back within as long again.
@@ -281,12 +300,12 @@ export class IdealAuditor {
       !(task === 'probe' && this.#facts.clockFaults.some(closesAgent)) &&
       this.#facts.activity.some(({ from, to }) => from <= period.from && period.to <= to) &&
       !this.#facts.obstacles.some(isInTheWay) &&
-      !this.#isBarred(task, host, { from: period.from - REACTION, to: period.to })
+      !this.#isBarred(task, host, { from: period.from - REACTION, to: period.to }, despite)
     );
   }
 
-  #isBarred(task: Task, host: Machine, period: Period): boolean {
-    const barring = bars[task];
+  #isBarred(task: Task, host: Machine, period: Period, despite?: string): boolean {
+    const barring = bars[task]?.filter((prohibition) => prohibition !== despite);
     if (barring === undefined) return false;
     return [period.from, period.to].some((instant) => {
       const unit = host.unitAt(instant);

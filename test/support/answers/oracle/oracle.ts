@@ -93,17 +93,24 @@ export class Oracle {
     );
   }
 
-  /** Whether this host of a pair shared no unit with the token's host during its moment. They are then two TSAs, each with its own answer. */
-  isSeparate(device: string, { host, claimed }: Token): boolean {
-    const isPartner = device !== host.device && this.#hosts.some((other) => other.device === device);
+  /** Whether this host shared no unit with the token's holder during its moment. They are then two TSAs, each with its own answer. */
+  isSeparate(device: string, token: Token): boolean {
+    const [{ claimed }, holder] = [token, this.#holderOf(token)];
+    const isPartner = device !== holder && this.#hosts.some((other) => other.device === device);
     return (
       isPartner &&
       [-TOLERANCE, TOLERANCE].some((shift) =>
-        [claimed.from, claimed.to].every((at) =>
-          this.#prohibitions.areApart(device, host.device, at + shift),
-        ),
+        [claimed.from, claimed.to].every((at) => this.#prohibitions.areApart(device, holder, at + shift)),
       )
     );
+  }
+
+  /** The device that answers for the token. A wrong clock may claim a time at which another device than its own had the key. */
+  #holderOf({ host, unit, written }: Token): string {
+    const holders = this.#prohibitions
+      .holdersOf(unit, written.from)
+      .filter((device) => this.#hosts.some((other) => other.device === device));
+    return holders.includes(host.device) ? host.device : (holders[0] ?? host.device);
   }
 
   /** Whether an honest TSA made the token, far from any fault. */
@@ -213,11 +220,17 @@ export class Oracle {
     const recorded = find(false);
     const ordered = recorded ?? find(true);
     if (ordered === undefined) return null;
-    const excuse = maker === 'pastGate' ? 'pastGate' : excuseOf(theft);
+    // A host that goes on signing with a key that has moved to another device is not told from a thief of that key.
+    const hasLostKey = !token.unit.records && this.isSeparate(host.device, token) && this.#hasGivenUpKey(token);
+    const excuse = maker === 'pastGate' ? 'pastGate' : hasLostKey ? 'unreportedTheft' : excuseOf(theft);
     return {
       fault: `issuing was forbidden (${ordered})`,
       exception: recorded === undefined ? 'unrecordedFailure' : excuse,
     };
+  }
+
+  #hasGivenUpKey({ host, unit, madeAt }: Token): boolean {
+    return !this.#prohibitions.holdersOf(unit, madeAt).includes(host.device);
   }
 
   #objectionToReference(): Objection | null {
@@ -246,10 +259,11 @@ export class Oracle {
   }
 
   /** Whether it claims a time in a long gap between the tokens that auditors received. Without an interlock, nothing else vouches. */
-  #isUnsampled({ written, host }: Token): boolean {
+  #isUnsampled(asked: Token): boolean {
+    const [{ written }, holder] = [asked, this.#holderOf(asked)];
     const { method, interval } = this.#description;
     if (method !== 'byToken') return false;
-    const samples = this.#facts.exchanges.filter(({ token }) => token.host.device === host.device);
+    const samples = this.#facts.exchanges.filter(({ token }) => token.host.device === holder);
     const before = samples.findLast(({ from }) => from <= written.from)?.to ?? -Infinity;
     const after = samples.find(({ to }) => to >= written.from)?.from ?? Infinity;
     return after - before > MAX_INTERVALS_APART * interval + TOLERANCE;

@@ -43,6 +43,11 @@ export class Prohibitions {
     );
   }
 
+  /** The devices for which the key of this unit is registered. */
+  holdersOf({ key }: Signature['unit'], instant: number): readonly string[] {
+    return [...this.#keysAt(instant)].filter(([, keys]) => keys.includes(key)).map(([device]) => device);
+  }
+
   /** Whether no key is registered for both. */
   areApart(a: string, b: string, instant: number): boolean {
     const keys = this.#keysAt(instant);

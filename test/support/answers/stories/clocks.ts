@@ -12,6 +12,7 @@ import type { World } from '../world.js';
 
 /** More runs of failures than a device may have doubts without an order. */
 const MANY = 34;
+const SECOND_STEP = 4;
 
 export interface WrongClock extends Pick<ClockFault, 'scope'> {
   readonly error: number;
@@ -19,17 +20,21 @@ export interface WrongClock extends Pick<ClockFault, 'scope'> {
   readonly length: number;
   /** For how long it drifts until it has its error. Without it, it steps. */
   readonly driftTime?: number;
+  /** After this time its error is `SECOND_STEP` times as large. */
+  readonly stepsAgainAfter?: number;
 }
 
 /** Ends an earlier fault of the host. */
 export function setClock(
   { time, facts }: World,
   host: Host,
-  { scope, error, length, driftTime = 0 }: WrongClock,
+  { scope, error, length, driftTime = 0, stepsAgainAfter = Infinity }: WrongClock,
 ): ClockFault {
   const [from, to] = [time.now, time.now + length];
   const errorAt = (instant: number): number =>
-    instant < from + driftTime ? Math.floor((error * (instant - from)) / driftTime) : error;
+    instant < from + driftTime
+      ? Math.floor((error * (instant - from)) / driftTime)
+      : error * (instant < from + stepsAgainAfter ? 1 : SECOND_STEP);
   if (host.fault !== null) host.fault.to = from;
   const fault = { from, to, host, scope, errorAt };
   facts.clockFaults.push(fault);
@@ -51,6 +56,7 @@ export function* wrongClock(world: World, scope: ClockFault['scope']): Story {
   setClock(world, prng.pick(world.hosts), {
     ...{ scope, error, driftTime: drifts ? length : 0 },
     length: description.isEndless ? Infinity : length,
+    ...(description.stepsAgain && !drifts && { stepsAgainAfter: world.intervals(2.5, 3.5) }),
   });
   yield length + MS;
 }

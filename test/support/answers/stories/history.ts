@@ -4,6 +4,7 @@ import { S } from '../../simulation/units.js';
 import { changes } from './changes.js';
 import { useUpDoubts } from './clocks.js';
 import { faults } from './faults.js';
+import { moves } from './moves.js';
 import type { LogCopy } from '../log-copy.js';
 import type { Story } from '../timeline.js';
 import type { World } from '../world.js';
@@ -23,16 +24,20 @@ export function* history(world: World): Story<LogCopy> {
   }
   yield* join(world);
   if (description.faults.includes('manyFailures')) yield* useUpDoubts(world);
-  const stories = { ...changes, ...faults };
+  const stories = { ...changes, ...faults, ...moves };
   function* tell(name: keyof typeof stories, isReaction: boolean): Story {
     if (isReaction) yield () => facts.clockFaults.length > 0;
     yield isReaction ? world.intervals(0, 2.5) : (0.1 + 0.45 * prng.float()) * description.duration;
     time.trace(`${name} begins`);
     yield* stories[name](world);
   }
+  const hasWrongClock = description.faults.some((name) => name === 'hostClock' || name === 'tsaClock');
   const running = [
     ...[...description.changes, ...description.faults].map((name) => time.start(tell(name, false))),
     ...description.reactions.map((name) => time.start(tell(name, true))),
+    ...description.moves.map((name) =>
+      time.start(tell(name, hasWrongClock && (name !== 'joining' || prng.chance(0.5)))),
+    ),
   ];
   for (let left = REQUESTS; left > 0; left--) {
     time.start(request(world));
