@@ -221,7 +221,8 @@ export class Oracle {
     const ordered = recorded ?? find(true);
     if (ordered === undefined) return null;
     // A host that goes on signing with a key that has moved to another device is not told from a thief of that key.
-    const hasLostKey = !token.unit.records && this.isSeparate(host.device, token) && this.#hasGivenUpKey(token);
+    const hasLostKey =
+      !token.unit.records && this.isSeparate(host.device, token) && this.#hasGivenUpKey(token);
     const excuse = maker === 'pastGate' ? 'pastGate' : hasLostKey ? 'unreportedTheft' : excuseOf(theft);
     return {
       fault: `issuing was forbidden (${ordered})`,
