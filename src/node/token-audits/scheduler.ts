@@ -12,6 +12,7 @@ import { judgeTokens } from '../../authority/token-audits/verdict.js';
 import { equalBytes } from '../../base/bytes.js';
 import { safeText } from '../../base/safe-text.js';
 import { clamp, durNs, MINUTE, NS_PER_MS, NS_PER_S, type ClockReading } from '../../time/types.js';
+import { OPEN_END } from '../../verify/doubts/doubt.js';
 import { hasFeature } from '../../verify/features.js';
 import type { NodeContext } from '../components.js';
 import { StandingAlarm } from '../health/standing-alarm.js';
@@ -342,6 +343,11 @@ export class TokenAuditScheduler {
 
 type AuditedDevice = Device & { readonly tokenAudit: TokenDevice };
 
-/** A stopped device cannot pass, and its tokens may cost money. */
+/**
+ * A stopped device cannot pass, and its tokens may cost money. But it may go on issuing, and a clock that was seen wrong may fall further
+ * behind, so it is sampled while its doubt is open.
+ */
 const isAudited = (device: Device): device is AuditedDevice =>
-  device.tokenAudit !== undefined && device.tokenAudit.keys.length > 0 && device.stop === null;
+  device.tokenAudit !== undefined &&
+  device.tokenAudit.keys.length > 0 &&
+  (device.stop === null || device.unitClocks?.some(({ run }) => run?.until === OPEN_END) === true);
