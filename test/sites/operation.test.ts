@@ -270,6 +270,7 @@ test.serial('the keys of a running site move to a token as the guide says', asyn
 });
 
 test.serial('a cluster that lost every site and a token goes on from the safes', async (t) => {
+  for (const site of [tokyo, fukuoka]) await copyKeys(site);
   await loseEverySite(tokyo, fukuoka);
   t.regex(await restore(tokyo, fukuoka), /contained/);
   for (const unit of ['taad', 'taad-backup.timer'])

@@ -87,6 +87,18 @@ export async function leader(): Promise<Machine> {
 export const untilOutput = (command: string, pattern: RegExp): Promise<void> =>
   until(`${command} to print ${pattern.source}`, async () => pattern.test(await outputOf(command)));
 
+/** Repeats a command until it succeeds and prints `pattern`. @returns its output @throws with the last output */
+export async function untilSuccess(machine: Machine, command: string, pattern = /^/): Promise<string> {
+  let last: Result = { code: 1, stdout: '', output: '' };
+  await until(`${command} to succeed`, async () => {
+    last = await machine.attempt(command);
+    return last.code === 0 && pattern.test(last.output);
+  }).catch((cause: unknown) => {
+    throw new Error(`on ${machine.name}, ${command} still prints:\n${last.output}`, { cause });
+  });
+  return last.output;
+}
+
 export const othersThan = (site: Machine): readonly Machine[] => sites.filter((other) => other !== site);
 
 /** Cuts the link between the followers, and waits until the command of the guide calls the leader's site critical. @returns that site */

@@ -1,7 +1,7 @@
 /** One machine: a container with real systemd, in a network namespace whose only link leads to the router. */
 
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { until } from '../../support/cluster/until.js';
@@ -148,6 +148,6 @@ export class Machine {
       `the processes of ${this.name} to end`,
       async () => (await attempt(bash(groups, this.namespace))).code === 0,
     );
-    rmSync(join(STATE, this.name), { recursive: true, force: true });
+    await run(['rm', '-rf', join(STATE, this.name)]);
   }
 }

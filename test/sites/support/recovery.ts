@@ -16,10 +16,9 @@ export async function copyKeys(site: Machine): Promise<void> {
   await site.run([`[ -e safe.pass ] || ${newPassphrase}`, ...rest].join('\n'));
 }
 
-/** The office stands in for the safes of these sites. The hosting companies then deliver empty machines. */
+/** The office stands in for the safes of these sites, which have copied their keys. The hosting companies then deliver empty machines. */
 export async function loseEverySite(...withSafes: readonly Machine[]): Promise<void> {
   for (const site of withSafes) {
-    await copyKeys(site);
     await site.carry('/mnt/safe', site.name, office, '/mnt/safe', 'root');
     await site.carry('.', 'safe.pass', office, '.');
     await office.run(`mv safe.pass ${site.name}.pass`);
@@ -32,11 +31,16 @@ export async function loseEverySite(...withSafes: readonly Machine[]): Promise<v
 
 /** @param cosigner the member whose log key from the safe completes the quorum @returns what `taad restore` printed */
 export async function restore(survivor: Machine, cosigner: Machine): Promise<string> {
-  const { name } = survivor;
   await install(survivor, await currentPackage('taad'));
   await startChrony(survivor);
+  await office.carry(`/mnt/safe/${survivor.name}`, '--exclude=keys .', survivor, '/mnt/copy', 'root');
+  return recoverFromCopy(survivor, cosigner);
+}
+
+/** Like `restore`, on a machine that has the package, a clock, and the backup at /mnt/copy. */
+export async function recoverFromCopy(survivor: Machine, cosigner: Machine): Promise<string> {
+  const { name } = survivor;
   await office.carry('/mnt/safe', name, survivor, '/mnt/safe', 'root');
-  await office.carry(`/mnt/safe/${name}`, '--exclude=keys .', survivor, '/mnt/copy', 'root');
   await survivor.write('safe.pass', await office.run(`cat ${name}.pass`));
   await survivor.write('taad.yaml', await office.run(`cat ${name}.yaml`));
   await office.carry('.config/taactl', 'genesis', survivor, '.');

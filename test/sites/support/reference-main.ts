@@ -1,17 +1,41 @@
-/** The time source of all machines: an NTP server on the router that serves the clock which they share anyway. */
+/**
+ * The time sources of all machines: NTP servers on the router that serve the clock which they share anyway. One is a leased line without
+ * limits. The others are ntp.nict.jp: they write down each request, and drop those beyond its limits.
+ */
 
+import { createSocket } from 'node:dgram';
+import { appendFileSync } from 'node:fs';
 import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
 import { measureWallOffset, readMono } from '../../../src/clock/monotonic.js';
-import { startNtpServer } from '../../../src/ntp/server.js';
+import { answerNtp, startNtpServer, type NtpResponder } from '../../../src/ntp/server.js';
+import { NICT_ADDRESSES, judgeRequest, type JudgedRequest } from './nict.js';
 import { REFERENCE_KEY } from './reference-key.js';
 
+const [leasedLine = '127.0.0.1', requestFile = '/dev/stdout'] = process.argv.slice(2);
 const key = { id: REFERENCE_KEY.id, secret: Buffer.from(REFERENCE_KEY.digits, 'hex') };
 const wallOffset = measureWallOffset();
+const now: NtpResponder['now'] = () => ({ posixNs: readMono() + wallOffset, boundNs: 50_000n, leap: 0 });
+
 await startNtpServer({
-  host: process.argv[2] ?? '127.0.0.1',
+  host: leasedLine,
   port: 123,
   stratum: 1,
   refid: refidFromText('TEST'),
   authentication: { required: false, keyOf: (id) => (id === key.id ? key : undefined) },
-  now: () => ({ posixNs: readMono() + wallOffset, boundNs: 50_000n, leap: 0 }),
+  now,
 });
+
+const requests: JudgedRequest[] = [];
+for (const server of NICT_ADDRESSES.ipv4) {
+  const socket = createSocket('udp4').bind(123, server);
+  socket.on('message', (datagram, { address: client, port }) => {
+    const exchange = answerNtp(datagram, { stratum: 1, refid: refidFromText('NICT'), now });
+    const request = judgeRequest({ client, server, atMs: performance.now() }, requests);
+    const writeDown = (): void => appendFileSync(requestFile, `${JSON.stringify(request)}\n`);
+    requests.push(request);
+    // Written only after the response has left, which would otherwise be late.
+    if (request.refusal === null && exchange.outcome === 'answered')
+      socket.send(exchange.response, port, client, writeDown);
+    else writeDown();
+  });
+}

@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { discardCurrentPackages, rootFileSystem } from './artifacts.js';
 import { Machine, STATE, TRANSCRIPT, USER } from './machine.js';
+import { NICT_ADDRESSES, readRequests, type JudgedRequest } from './nict.js';
 import { attempt, bash, run } from './shell.js';
 
 export const tokyo = new Machine('tokyo', '192.0.2');
@@ -31,7 +32,10 @@ export const machines = [...connected, authority];
 const ROUTER = 'taa-router';
 export const REFERENCE = '10.0.0.123';
 const referencePid = join(STATE, 'reference.pid');
+const nictRequestFile = join(STATE, 'nict-requests.txt');
 const isKept = process.env['TAA_SITES_KEEP'] === '1';
+
+export const nictRequests = (): readonly JudgedRequest[] => readRequests(nictRequestFile);
 
 export const onRouter = (script: string): Promise<string> =>
   run(['ip', 'netns', 'exec', ROUTER, ...bash(script)]);
@@ -61,8 +65,9 @@ async function createNetwork(): Promise<void> {
   for (const machine of connected) await connect(machine);
   await onRouter(`
     echo 1 >/proc/sys/net/ipv4/ip_forward
-    ip address add ${REFERENCE}/32 dev lo
-    setsid nice -n -15 '${process.execPath}' '${join(import.meta.dirname, 'reference-main.js')}' ${REFERENCE} </dev/null >/dev/null 2>&1 &
+    for address in ${REFERENCE} ${NICT_ADDRESSES.ipv4.join(' ')}; do ip address add $address/32 dev lo; done
+    setsid nice -n -15 '${process.execPath}' '${join(import.meta.dirname, 'reference-main.js')}' ${REFERENCE} '${nictRequestFile}' \\
+      </dev/null >/dev/null 2>&1 &
     echo $! >'${referencePid}'`);
 }
 
@@ -71,7 +76,9 @@ export async function deliver(machine: Machine): Promise<void> {
   await machine.boot(await rootFileSystem());
   const account = `useradd --create-home --shell /bin/bash ${USER}
     chmod 0700 ~${USER} # as from Debian 13 on
-    echo '${USER} ALL=(ALL:ALL) NOPASSWD: ALL' >/etc/sudoers.d/${USER}`;
+    echo '${USER} ALL=(ALL:ALL) NOPASSWD: ALL' >/etc/sudoers.d/${USER}
+    echo 'APT::Get::Assume-Yes "true";' >/etc/apt/apt.conf.d/50-nobody-types
+    printf '%s ntp.nict.jp\\n' ${Object.values(NICT_ADDRESSES).flat().join(' ')} >>/etc/hosts`;
   await machine.run(account, 'root');
   if (machine === office) {
     await office.run(`ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519`);
