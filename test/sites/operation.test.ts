@@ -71,7 +71,7 @@ test.serial('at most 15 commands make a cluster of three sites and three adminis
   t.is(count, promised('administrators'));
   t.true(count <= 15);
   t.deepEqual(await Promise.all(sites.map(readyz)), ['ok', 'ok', 'ok']);
-  await untilOutput('taactl doctor', /^backups +ok/m);
+  await untilOutput('taactl doctor', /BACKUP_KEYS_MISSING/);
 });
 
 test.serial('a second run changes nothing', async (t) => {
@@ -202,11 +202,12 @@ test.serial('a failed backup shows in status, doctor and metrics until one succe
   t.regex(await outputOf('taactl doctor'), /^\[backups\] tokyo: BACKUP_FAILED/m);
   t.regex(await metrics(tokyo), /^taa_storage_backup_failed.* 1$/m);
   await tokyo.run('sudo chown taad /var/backups/taad && sudo systemctl start taad-backup');
-  await untilOutput('taactl doctor', /^backups +ok/m);
+  await until('the alarm to end', async () => !(await outputOf('taactl doctor')).includes('BACKUP_FAILED'));
 });
 
 test.serial('an ordinary user copies the keys for the safe', async (t) => {
   for (const site of sites) await copyKeys(site);
+  await untilOutput('taactl doctor', /^backups +ok/m);
   const copies = sites.flatMap((site) => nodeKeys(site, `/mnt/safe/${site.name}/keys/${site.name}`));
   t.deepEqual(privateKeyFiles(), [...firstKeys, ...copies].toSorted());
 });

@@ -47,9 +47,6 @@ async function installPackage(machine: Machine): Promise<void> {
   await operator.type(machine, 'dpkg -i');
 }
 
-const setUpClock = (site: Machine): Promise<string> =>
-  site.run(operator.read('restart chrony').replace(/^chronyc waitsync.*/m, ''));
-
 test.serial('operator.md: the package is installed, and every site and person is enrolled', async (t) => {
   const people = Object.entries(administrators);
   await currentPackage('taad');
@@ -80,8 +77,7 @@ test.serial('operator.md: the nodes start with the time of ntp.nict.jp, and serv
   // As release 0.5.0 leaves it.
   await osaka.run('sudo -u taad mkdir /var/lib/taad/.cache');
   await atEverySite(async (site) => {
-    await setUpClock(site);
-    for (const words of ['tcp_mtu_probing', 'metrics: ', 'enable --now taad'])
+    for (const words of ['restart chrony', 'tcp_mtu_probing', 'metrics: ', 'enable --now taad'])
       await operator.type(site, words);
   });
   // The subscriber prepares meanwhile.
@@ -168,7 +164,7 @@ test.serial('the stamped document gets Provisional or Yes', async (t) => {
 test.serial('taactl doctor finds no problem', async (t) => {
   const report = await untilSuccess(office, 'taactl doctor');
   t.log(report);
-  t.notRegex(report, /^\S+ +(problem|not checked)/m);
+  t.notRegex(report, /^\S+ +(problem|not checked)/im);
 });
 
 test.serial('each site has asked ntp.nict.jp, and no more often than NICT allows in an hour', (t) => {
@@ -195,7 +191,7 @@ test.serial(
     await loseEverySite(tokyo, osaka);
 
     await installPackage(tokyo);
-    await setUpClock(tokyo);
+    await operator.type(tokyo, 'restart chrony');
     await office.carry('/kept', `${REPOSITORY.slice(1)} etc/taad-offsite.env`, tokyo, '/', 'root');
     await tokyo.run(`sudo apt install restic && sudo chown -R taad ${REPOSITORY}`);
     await backup.type(tokyo, 'restore latest');

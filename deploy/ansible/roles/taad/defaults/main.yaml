@@ -24,7 +24,7 @@ taad_settings: {}
 # Files that taad_settings names, such as the key of a time source. They are copied into /etc/taad, and only the node can read them.
 taad_files: []
 
-# Sources that are added to clock.sources. Only authenticated monitors of three operators stop the clock if the reference is false.
+# Sources that are added to clock.sources. Only authenticated monitors of two named operators stop the clock if the reference is false.
 taad_monitors: []
 #  - { name: ptb, operator: PTB, role: monitor, nts: { server: ptbtime1.ptb.de } }
 #  - { name: netnod, operator: Netnod, role: monitor, nts: { server: nts.netnod.se } }
