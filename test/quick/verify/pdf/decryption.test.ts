@@ -70,7 +70,7 @@ for (const [handlerName, handler] of Object.entries(allHandlers))
   });
 
 test('AES-256 opens with any salt, which decides the rounds of its hash', async (t) => {
-  for (let seed = 1; seed <= runs(400, 100); seed++)
+  for (let seed = 1; seed <= runs(300); seed++)
     t.is(
       await afterEdit(writeAgain(9), { protection: protect(handlers['AES-256'], { seed }) }),
       'unchanged: ',
@@ -109,11 +109,15 @@ test('the generation of an object goes into its key', async (t) => {
   t.regex(await summary(first, Buffer.concat([first, pdfBytes(update)])), /^changed/);
 });
 
-test('a long encrypted stream is compared to its end', async (t) => {
-  const prepare: Edit = (d) => (d.objects[13] = stream(`${' '.repeat(CHUNK_BYTES + 100)}1 g`));
-  const protection = protect(handlers['AES-256']);
-  t.is(await afterEdit(writeAgain(13), { protection, prepare }), 'unchanged: ');
-  t.regex(await afterEdit((d) => d.replace(13, '1 g', '0 g'), { protection, prepare }), /^changed/);
+test('a long encrypted stream is compared across the border between its chunks, and to its end', async (t) => {
+  const data = `${' '.repeat(CHUNK_BYTES - 10)}1 g${' '.repeat(100)}1 G`;
+  const story: Story = {
+    protection: protect(handlers['AES-256']),
+    prepare: (d) => (d.objects[13] = stream(data)),
+  };
+  t.is(await afterEdit(writeAgain(13), story), 'unchanged: ');
+  for (const operator of ['g', 'G'])
+    t.regex(await afterEdit((d) => d.replace(13, `1 ${operator}`, `0 ${operator}`), story), /^changed/);
 });
 
 test('a stream that is stored plainly in a protected PDF is compared as it is', async (t) => {
