@@ -49,8 +49,11 @@ export interface DisciplineStatus {
   readonly delayOfRestartNs: bigint | null;
   /** Sum of the absolute slews and steps of the served time within the last 24 hours, nanoseconds. */
   readonly correctionsNs: bigint;
-  /** For how long the clock has been in holdover, nanoseconds; null in any other state. */
-  readonly holdoverAgeNs: bigint | null;
+  /**
+   * When the present holdover began. In any other state it is the instant of this status, so that a holdover which only a reader sees,
+   * because the worker has stalled, has an age too.
+   */
+  readonly holdoverSinceMono: MonoNs;
   /** Monotonic instant up to which time is served if no further sample comes; null while no time is served. */
   readonly servesUntilMono: MonoNs | null;
   /** Names of the authenticated monitors that keep contradicting the reference. */
@@ -261,7 +264,7 @@ export class Discipline {
       toSynchronisationNs: this.#poller.timeToSynchronisation(),
       delayOfRestartNs: this.#poller.delayOfRestart(),
       correctionsNs: this.#time.corrections(),
-      holdoverAgeNs: this.#time.holdoverAgeNs,
+      holdoverSinceMono: this.#time.holdoverSinceMono,
       servesUntilMono: this.#time.servesUntil(),
       contradictingMonitors: this.#responses.contradictingMonitors,
       waitsFor: this.#waitsFor(),

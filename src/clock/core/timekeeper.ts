@@ -276,9 +276,9 @@ export class Timekeeper {
     this.#highWater.release();
   }
 
-  /** For how long the clock has been in holdover; null in any other state. */
-  get holdoverAgeNs(): bigint | null {
-    return this.#machine.state === 'holdover' ? this.#now.mono - this.#stateSinceMono : null;
+  /** When the present holdover began; the present instant in any other state. */
+  get holdoverSinceMono(): MonoNs {
+    return this.#machine.state === 'holdover' ? this.#stateSinceMono : this.#now.mono;
   }
 
   /** The last instant at which time is served if no further sample comes; null while no time is served. */

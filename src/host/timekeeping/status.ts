@@ -6,7 +6,7 @@ import type { ClockMessage } from '../../rpc/backend.js';
 import { builtinLeapTable, leapTableDaysLeft, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, type ClockReading, type MonoNs } from '../../time/types.js';
 import { clockStates, instantToProto, leapStates } from '../../wire/common-mapping.js';
-import { holdoverLeft } from './holdover.js';
+import { holdoverAge, holdoverLeft } from './holdover.js';
 
 export interface ClockKnowledge {
   readonly clock: Pick<ClockService, 'limits' | 'reading'>;
@@ -40,8 +40,7 @@ export function clockStatus(
     holdLimitNs: String(clock.limits.holdNs),
     toSynchronisationNs: String(status?.toSynchronisationNs ?? -1),
     correctionsNs: String(status?.correctionsNs ?? 0),
-    // The worker's status may be older than a holdover that has just begun.
-    holdoverAgeNs: String(reading.state === 'holdover' ? (status?.holdoverAgeNs ?? 0n) + 1n : 0n),
+    holdoverAgeNs: String(holdoverAge(status, reading)),
     holdoverLeftNs: String(holdoverLeft(status, reading)),
     leapStatus: leapMessage(leapList, approvedLeap, status?.leap ?? null, reading),
   };

@@ -139,7 +139,7 @@ export const snapshot: MetricsSnapshot = {
       toSynchronisationNs: 0n,
       delayOfRestartNs: null,
       correctionsNs: 2_500_000n,
-      holdoverAgeNs: null,
+      holdoverSinceMono: monoNs(0n),
       servesUntilMono: null,
       contradictingMonitors: [],
       waitsFor: null,

@@ -10,11 +10,15 @@ import type { GetClockResponse__Output } from '../../../../src/wire/gen/taa/v1/G
 import { alertDelay, distantSite } from '../../../support/clock/distant-site.js';
 import { SimulatedWorld, symmetricPath } from '../../../support/clock/simulated-world.js';
 
-const answerOf = (world: SimulatedWorld): GetClockResponse__Output =>
+/** @param last what the clock's thread said last, and when */
+const answerOf = (
+  world: SimulatedWorld,
+  last = { status: world.discipline.status(), mono: world.mono },
+): GetClockResponse__Output =>
   clockStatus(
     {
-      clock: { limits: world.discipline.limits, reading: () => world.reading() },
-      status: { ...world.discipline.status(), workerDelayMs: 0 },
+      clock: { limits: world.discipline.limits, reading: () => world.reading(last.mono) },
+      status: { ...last.status, workerDelayMs: 0 },
       leapList: world.table,
       approvedLeap: { table: null, entries: [] } as ApprovedLeap,
     },
@@ -30,17 +34,26 @@ test('a holdover is a note to doctor for as long as the alert waits, and then a 
   world.run(3n * HOUR);
   world.server().up = false;
   while (world.reading().state !== 'holdover') world.run(NS_PER_S);
+  // The worker ticks ten times a second, and so notices the holdover at once.
+  world.input({ kind: 'tick' });
   const isProblemAfter = (minutes: bigint): boolean => {
-    // The worker ticks ten times a second.
-    for (let minute = 0n; minute <= minutes; minute++) {
-      if (minute > 0n) world.run(MINUTE);
-      world.input({ kind: 'tick' });
-    }
+    world.run(minutes * MINUTE);
     return problemsOf(answerOf(world)).includes('clockState');
   };
   t.false(isProblemAfter(9n));
   t.is(clockNotes('n1', 'full', answerOf(world))[0]?.code, 'holdover');
   t.true(isProblemAfter(1n));
+});
+
+test('a holdover that comes from a stalled clock thread becomes a problem, too', (t) => {
+  const world = distantSite({ seed: 1, roundTripMs: 11 });
+  world.run(3n * HOUR);
+  world.input({ kind: 'tick' });
+  const last = { status: world.discipline.status(), mono: world.mono };
+  world.run(9n * MINUTE);
+  t.deepEqual(problemsOf(answerOf(world, last)), []);
+  world.run(MINUTE);
+  t.deepEqual(problemsOf(answerOf(world, last)), ['clockState']);
 });
 
 test('doctor does not blame the firewall for a server that refused service', (t) => {
