@@ -97,6 +97,7 @@ async function run(file: string, version: string): Promise<void> {
   const options: Parameters<typeof startDaemon>[0] = {
     restart: () => void restart().catch(exitOnFatalError),
     config,
+    configFile: file,
     version,
     lastEnd,
     logger: { notify: (notice) => log({ ...notice }) },

@@ -51,8 +51,9 @@ groups:
         annotations:
           summary: 'Most TSAs of {{ $labels.job }} have lost their leases together, and may not issue. Run taactl doctor.'
           runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
+      # Not for a site that is critical even while every member works, as in a cluster with two sites.
       - alert: TaaOneMoreLossStopsService
-        expr: max by (job, site) (taa_raft_critical_site) == 1
+        expr: max by (job, site) (taa_raft_critical_site) == 1 unless on (job, site) taa_raft_critical_site_by_design
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -163,7 +164,7 @@ groups:
 
       # For a day, because what happened once is not over.
       - alert: TaaMembersContradict
-        expr: taa_node_alarm_age_seconds{code=~"MEMBER_CONTRADICTS|FORGED_MEASUREMENT|MEMBERSHIP_ANOMALY|MEMBER_SUSPECT"} < 86400
+        expr: taa_node_alarm_age_seconds{code=~"MEMBER_CONTRADICTS|FORGED_MEASUREMENT|MEMBERSHIP_ANOMALY|MEMBER_SUSPECT|NAME_SHARED"} < 86400
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} saw a member break the rules ({{ $labels.code }}). Its journal says which one.'

@@ -405,6 +405,14 @@ tests:
               runbook: docs/guides/troubleshooting.md#alarms
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
 
+  - name: a cluster with two sites depends on both by design
+    interval: 1m
+    input_series:
+      - { series: 'taa_raft_critical_site{job="taa",instance="tokyo",site="osaka"}', values: '1x10' }
+      - { series: 'taa_raft_critical_site_by_design{job="taa",instance="tokyo",site="osaka"}', values: '1x10' }
+    alert_rule_test:
+      - { alertname: TaaOneMoreLossStopsService, eval_time: 5m, exp_alerts: [] }
+
   - name: one node could not start again, one has only a note, and a short finding passes
     interval: 1m
     input_series:

@@ -47,6 +47,8 @@ const hostTimers: Timers = {
 
 export interface HostOptions extends BootstrapOptions {
   readonly version: string;
+  /** The file that `config` was read from. */
+  readonly configFile: string;
   /** The disk failed or an invariant broke: the process must end. */
   readonly fatal: (error: Error) => void;
   /** The node must stop cleanly and start again, to rebuild its ledger. */
@@ -87,6 +89,7 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
           .map(({ peer, receiving }) => [peer, receiving]),
       ),
     send: (to, lane, kind, bytes) => network.send(to, lane, kind, bytes),
+    sharedNames: () => network.sharedNames(),
     logger,
   });
   const signingKeys = new SigningKeys(config);

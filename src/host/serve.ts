@@ -5,7 +5,8 @@ import { startServers, type RunningServers } from '../rpc/server.js';
 import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import type { NodeCore } from '../node/node.js';
-import { watchReplacedMembers } from './findings/replaced-members.js';
+import { StateChecks } from './findings/state-checks.js';
+import { StartCheck } from './monitors/start-check.js';
 import { CertificateExpiryReporter } from './keys/certificate-expiry.js';
 import { LeaderMonitor } from './monitors/leader.js';
 import { startDailyReport } from './reporting/node-report.js';
@@ -112,7 +113,8 @@ function startJobs(
 ): Daemon['reload'] {
   const { config, logger } = options;
   closers.add(renewal).start();
-  closers.add(watchReplacedMembers(core, findings));
+  closers.add(new StateChecks(core, findings));
+  const startCheck = closers.add(new StartCheck(options));
   hostEnvironment.issuingKeys.start({
     inForce: () => ownMember(core)?.issuingKey ?? null,
     toDestroy: () => core.authority.keysToDestroy(config.node),
@@ -160,5 +162,6 @@ function startJobs(
     daily.runAgain();
     void compliance.refresh();
     void rebuildSpace.check();
+    void startCheck.check(true);
   };
 }

@@ -24,6 +24,9 @@ const STALL_RECOVERY = 250n * NS_PER_MS;
 /** A larger step of the host's clock against the monotonic one may be a suspend, which the main thread has not seen yet. */
 const LARGEST_STEP = 100n * NS_PER_MS;
 
+/** A used-up quota has room for one more token every few milliseconds. A load balancer must see the flood, and not these moments. */
+const QUOTA_HOLD_MS = 3_000;
+
 /** The codes that the agent adds to those of the SDK's interlock, and those that it can find before the SDK does. */
 const closures = {
   AGENT_STALLED: [
@@ -50,6 +53,14 @@ const closures = {
   TOKEN_NOT_STORED: [
     'the journal of tokens cannot be written',
     "make room on the disk of the agent's directory; the gate then opens by itself",
+  ],
+  TOKEN_QUOTA_EXCEEDED: [
+    'the gate rejects requests, because the quota of this TSA is used up',
+    'send requests to another TSA until the quota has refilled, or ask the operator of the TAA for a higher quota',
+  ],
+  TOKENS_NOT_RECORDED: [
+    'the gate rejects requests, because no node has said that it records their tokens',
+    'check that a node can be reached, and ask the operator of the TAA whether all nodes are upgraded',
   ],
   CLOCK_JUMPED: [
     'the clock of this host was stepped, or the host was suspended',
@@ -174,11 +185,24 @@ export function statusAt(snapshot: Snapshot, now: HostClocks): AgentStatus {
   return { open: true, permission, limit, time, leaseLeft: permission.until - now.after, deadline };
 }
 
-/** The status for people and load balancers, which is closed too while only the gate is. */
+/** The status for people and proxies, which is closed too while only the gate is. */
 export function serviceStatus(status: AgentStatus, { tokens }: Snapshot): AgentStatus {
   if (!status.open || tokens === undefined) return status;
   if (tokens.closed !== null) return closedBy('TSA_CLOCK_WRONG');
   return tokens.recording?.refusal === 'TOKEN_NOT_STORED' ? closedBy('TOKEN_NOT_STORED') : status;
+}
+
+/** The status for load balancers, which is closed too while the gate rejects requests whose tokens it could not record. */
+export function healthStatus(
+  status: AgentStatus,
+  { tokens, statistics }: Snapshot,
+  now: HostClocks,
+): AgentStatus {
+  if (!status.open || tokens?.recording == null) return status;
+  const sinceRefusalMs = Math.abs(now.wallMs - (statistics.errors['TOKEN_QUOTA_EXCEEDED'] ?? -Infinity));
+  const refusal =
+    tokens.recording.refusal ?? (sinceRefusalMs < QUOTA_HOLD_MS ? 'TOKEN_QUOTA_EXCEEDED' : null);
+  return refusal === null ? status : closedBy(refusal);
 }
 
 /** The status for the outputs that stop the TSA itself. Behind a closed gate it keeps running, so that it can be probed. */

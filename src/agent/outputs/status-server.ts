@@ -3,7 +3,7 @@
 import { createServer, type Server } from 'node:http';
 import { safeJson } from '../../base/safe-text.js';
 import { formatUtcOf } from '../../time/utc-label.js';
-import { isStale, serviceStatus, timeAt } from '../core/status.js';
+import { healthStatus, isStale, serviceStatus, timeAt } from '../core/status.js';
 import { REPLY_TYPE, TIME_NOT_AVAILABLE } from '../core/tokens.js';
 import type { Observation, SharedState } from '../shared-state.js';
 import { renderMetrics } from './metrics.js';
@@ -27,9 +27,14 @@ function jsonOf(code: number, { snapshot, clocks, status }: Observation): Answer
   return [code, 'application/json', `${safeJson(JSON.stringify(document))}\n`];
 }
 
+function healthOf(seen: Observation): Answer {
+  const status = healthStatus(seen.status, seen.snapshot, seen.clocks);
+  return jsonOf(status.open ? 200 : 503, { ...seen, status });
+}
+
 export function createStatusServer(shared: SharedState, outputs: readonly Output[]): Server {
   const routes = new Map<string, (seen: Observation) => Answer>([
-    ['/healthz', (seen) => jsonOf(seen.status.open ? 200 : 503, seen)],
+    ['/healthz', healthOf],
     ['/status', (seen) => jsonOf(200, seen)],
     // nginx takes only 401 and 403 for a denial.
     ['/auth', ({ status }) => (status.open ? [200, TEXT, ''] : [403, TEXT, `${status.code}\n`])],

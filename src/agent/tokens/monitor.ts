@@ -17,6 +17,7 @@ import {
   secondSiteFindings,
   tokenFindings,
 } from '../core/findings.js';
+import { OtherProgramWatch } from '../core/other-program.js';
 import { confirmsClock, type ProbingState } from '../core/probing.js';
 import { reportsAfter, type WaitingReports } from '../core/reports.js';
 import { signerProblemOf } from '../core/signers.js';
@@ -40,6 +41,7 @@ export class TokenMonitor {
   readonly #settings: MonitorSettings;
   readonly #ports: MonitorPorts;
   readonly #writer: StateWriter;
+  readonly #otherProgram = new OtherProgramWatch();
   #tsa: TsaCondition = {
     probing: { isClosed: false, trustedAt: null },
     lastRound: null,
@@ -110,6 +112,7 @@ export class TokenMonitor {
   published(snapshot: Snapshot, reading: bigint | null): void {
     const status = serviceStatus(statusAt(snapshot, snapshot.clocks), snapshot);
     this.#now = snapshot.sdk.time.state === 'unsynchronised' ? null : snapshot.sdk.time.earliest;
+    this.#otherProgram.update(snapshot.statistics);
     const [code, unchecked] = [this.#closure?.code, this.#watch?.state];
     this.#closure = status.open
       ? null
@@ -161,6 +164,7 @@ export class TokenMonitor {
       ...doubtFindings(this.#doubted, this.#now),
       ...this.#recordingFindings(device),
       ...secondSiteFindings(client.secondSite()),
+      ...this.#otherProgram.findings,
     ];
     if (this.#closure === null && !isSignerUnknown) this.#logChanges();
     this.#save(this.#closure === null ? this.#findings : [this.#closure, ...this.#findings]);

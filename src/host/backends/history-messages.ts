@@ -40,6 +40,8 @@ export type ToHistoryWorker =
   | { readonly kind: 'bundle'; readonly index: number; readonly bytes: Uint8Array; readonly stored: boolean }
   /** Discard the index files, because they belong to another log. */
   | { readonly kind: 'forget' }
+  /** Answered in kind, to show that the thread still works. */
+  | { readonly kind: 'ping' }
   | {
       readonly kind: 'ask';
       readonly id: number;
@@ -62,5 +64,6 @@ export interface BundleRequest {
 
 export type FromHistoryWorker =
   | BundleRequest
+  | { readonly kind: 'ping' }
   | { readonly kind: 'answer'; readonly id: number; readonly answer: HistoryAnswer }
   | { readonly kind: 'failed'; readonly id: number; readonly problem: string };

@@ -48,6 +48,9 @@ function receive(message: ToHistoryWorker): void {
       history.reset();
       requestNextBundle();
       return;
+    case 'ping':
+      post(message);
+      return;
     case 'ask': {
       const found = answer(message);
       post(

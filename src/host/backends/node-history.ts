@@ -14,6 +14,7 @@ import type { ClockQuery } from '../../history/past-clocks.js';
 import type { RecordAnswer } from '../../history/past-records.js';
 import type { TrendQuery, TrendStep } from '../../history/trend.js';
 import type { Logger } from '../../node/environment.js';
+import { StandingAlarm } from '../../node/health/standing-alarm.js';
 import { promisifyCall, type DataDirectory } from '../../store/index.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type {
@@ -33,6 +34,8 @@ export interface NodeHistoryDeps {
   readonly store: Pick<DataDirectory['ledger'], 'storedBundle'>;
   readonly onGrowth: (listener: () => void) => () => void;
   readonly logger: Logger;
+  /** Default: ./history-worker.ts. */
+  readonly workerFile?: URL;
 }
 
 /** The newest bundles are still in memory. */
@@ -47,6 +50,10 @@ const RETRY_MS = 60_000;
 const MISSING_RETRY_MS = 1_000;
 /** The worker's heap holds one answer, and the leaves that are not in a file yet (at most 65,535). */
 const HEAP_MIB = 256;
+const CHECK_MS = 5_000;
+/** A silence is counted in checks and not in seconds: a pause of the whole process must not look like a thread that hangs. */
+const SILENT_CHECKS = 6;
+const STALLED = 'the thread that keeps the index of past audits has not answered for 30 s';
 
 export class NodeHistory {
   readonly #deps: NodeHistoryDeps;
@@ -62,6 +69,10 @@ export class NodeHistory {
   #activeQueries = 0;
   #retry: NodeJS.Timeout | null = null;
   #lastProblem = '';
+  /** Checks since the worker's last message; null while no worker runs. */
+  #silentChecks: number | null = 0;
+  readonly #stall: StandingAlarm;
+  readonly #checking = setInterval(() => this.check(), CHECK_MS).unref();
   #isClosed = false;
   #lastId = 0;
   readonly #waiting = new Map<
@@ -71,6 +82,7 @@ export class NodeHistory {
 
   constructor(deps: NodeHistoryDeps) {
     this.#deps = deps;
+    this.#stall = new StandingAlarm('HISTORY_STALLED', deps.logger);
     this.#worker = this.#start();
     this.#stopListening = deps.onGrowth(() => this.#feed());
   }
@@ -117,8 +129,25 @@ export class NodeHistory {
     return searchRecords((turn) => this.#query(turn), query, options);
   }
 
+  /** Finds a worker that hangs, and sends the waiting queries to another node. */
+  check(): void {
+    if (this.#silentChecks === null) return;
+    if (this.#silentChecks === 0) this.#post({ kind: 'ping' });
+    this.#silentChecks += 1;
+    if (!this.#isStalled) return;
+    this.#stall.update(
+      `${STALLED}, so queries about them go to the other nodes; check the disk and the load of this host, and restart the node if this lasts`,
+    );
+    this.#rejectWaiting(new RpcError('CATCHING_UP', STALLED));
+  }
+
+  get #isStalled(): boolean {
+    return (this.#silentChecks ?? 0) > SILENT_CHECKS;
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
+    clearInterval(this.#checking);
     this.#stopListening();
     if (this.#retry !== null) clearTimeout(this.#retry);
     await this.#worker.terminate();
@@ -127,12 +156,17 @@ export class NodeHistory {
   // ---- following the log -------------------------------------------------------------------------------------------
 
   #start(): Worker {
-    const worker = new Worker(new URL('./history-worker.js', import.meta.url), {
+    const worker = new Worker(this.#deps.workerFile ?? new URL('./history-worker.js', import.meta.url), {
       workerData: this.#deps.directory,
       name: 'taa-history',
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB },
     });
-    worker.on('message', (message: FromHistoryWorker) => this.#receive(message));
+    this.#silentChecks = 0;
+    worker.on('message', (message: FromHistoryWorker) => {
+      this.#silentChecks = 0;
+      this.#stall.update(null);
+      this.#receive(message);
+    });
     worker.on('error', (error) => this.#reportFailure(error.message));
     worker.on('exit', () => this.#onExit());
     return worker;
@@ -140,12 +174,18 @@ export class NodeHistory {
 
   #onExit(): void {
     this.#wanted = null;
-    for (const { reject } of this.#waiting.values()) reject(new Error('the thread of the history ended'));
-    this.#waiting.clear();
+    this.#silentChecks = null;
+    this.#rejectWaiting(new Error('the thread of the history ended'));
     if (!this.#isClosed) this.#scheduleRetry(RETRY_MS, () => (this.#worker = this.#start()));
   }
 
+  #rejectWaiting(error: Error): void {
+    for (const { reject } of this.#waiting.values()) reject(error);
+    this.#waiting.clear();
+  }
+
   #receive(message: FromHistoryWorker): void {
+    if (message.kind === 'ping') return;
     if (message.kind === 'wants') {
       this.#wanted = message;
       this.#read = message.leaf;
@@ -244,6 +284,7 @@ export class NodeHistory {
   async #query(query: (size: number) => HistoryQuery): Promise<NonNullable<Answer>> {
     const end = performance.now() + QUERY_TIMEOUT_MS;
     for (;;) {
+      if (this.#isStalled) throw new RpcError('CATCHING_UP', STALLED);
       const { size } = this.#deps.ledger();
       const left = size - this.#read;
       const answer = this.#isChecked && left <= MAX_LEAVES_PER_QUERY ? await this.#attempt(query) : null;

@@ -69,6 +69,7 @@ export function nodeStatus(
     membershipAttested: view.attested,
     membershipAwaits: core.members.awaited ?? '',
     membershipProblem: core.members.problem ?? '',
+    criticalSitesByDesign: criticalSites(view.current),
     preferredSite: view.preferredSite ?? '',
     stateMachineVersion: core.authority.stateMachineVersion(),
     supportsVersion: SUPPORTED_VERSION,

@@ -12,7 +12,11 @@ import type { RaftStatus } from '../../raft/driver-api.js';
 import type { CallEvent } from '../../rpc/authorize.js';
 import type { PeerLaneStatistics } from '../../rpc/peers/peers.js';
 import type { DurNs } from '../../time/types.js';
-import { votersOf, type BrokenLink } from '../../verify/members/membership.js';
+import {
+  criticalSites as criticalSitesOf,
+  votersOf,
+  type BrokenLink,
+} from '../../verify/members/membership.js';
 import type { CertificateExpiry } from '../keys/certificate-expiry.js';
 import type { Expiry } from '../../authority/expiry/expiry.js';
 import { expiryMetrics } from '../monitors/expiry.js';
@@ -51,6 +55,8 @@ export interface MetricsSnapshot {
   readonly voters: number;
   /** Sites whose loss now would stop the service. */
   readonly criticalSites: readonly string[];
+  /** Those that are critical even while every member works. */
+  readonly criticalByDesign?: readonly string[];
   readonly brokenLinks: readonly BrokenLink[];
   readonly clock: ClockSnapshot;
   readonly logSize: number;
@@ -82,6 +88,7 @@ export const coreSnapshot = (core: NodeCore) => ({
   site: core.site,
   raft: core.raft.status(),
   voters: votersOf(core.authority.membership().current).length,
+  criticalByDesign: criticalSitesOf(core.authority.membership().current),
   logSize: core.ledger.size,
   publishedSize: core.publication.publishedSize,
   pending: core.authority.pending(core.options.node).length,
@@ -190,6 +197,11 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
   taa_raft_critical_site: [
     '1 for each site whose loss would stop the service. Only the leader takes into account who is down.',
     ({ criticalSites }) => criticalSites.map((site) => [{ site }, 1] as const),
+    ['site'],
+  ],
+  taa_raft_critical_site_by_design: [
+    '1 for each site whose loss would stop the service even if every member worked.',
+    ({ criticalByDesign = [] }) => criticalByDesign.map((site) => [{ site }, 1] as const),
     ['site'],
   ],
   taa_link_broken: [

@@ -8,6 +8,7 @@
 
 import type { PeerStatus } from '../../clock/index.js';
 import type { Logger } from '../../node/environment.js';
+import { StandingAlarm } from '../../node/health/standing-alarm.js';
 import type { PeerNetwork } from '../../node/peer-network.js';
 import type { StatusMessage } from '../../rpc/backend.js';
 import type { BrokenLink } from '../../verify/members/membership.js';
@@ -45,6 +46,8 @@ export interface LinkMonitorOptions {
   /** The other members, and whether this node is subscribed to the control lane of each. */
   readonly connections: () => ReadonlyMap<string, boolean>;
   readonly send: PeerNetwork['send'];
+  /** The members under whose name two processes run, with their addresses. Default: none. */
+  readonly sharedNames?: () => ReadonlyMap<string, readonly string[]>;
   readonly logger: Logger;
 }
 
@@ -55,6 +58,9 @@ export class LinkMonitor {
   /** For how many checks each link has seemed broken, by `nameOf`. */
   #suspected = new Map<string, number>();
   #broken: readonly BrokenLink[] = [];
+  /** The finding about each member whose name is shared. */
+  #clones: ReadonlyMap<string, string> = new Map();
+  readonly #cloneAlarm: StandingAlarm;
   #logged = '';
   #checks = 0;
   #contribution: Contribution = 'nothing';
@@ -62,6 +68,7 @@ export class LinkMonitor {
 
   constructor(options: LinkMonitorOptions) {
     this.#options = options;
+    this.#cloneAlarm = new StandingAlarm('NAME_SHARED', options.logger);
     this.#timer = setInterval(() => this.check(), LINK_CHECK_MS);
   }
 
@@ -78,6 +85,8 @@ export class LinkMonitor {
   /** The cause and the remedy, for the operator. */
   describe(link: BrokenLink): string {
     const { from, to } = link;
+    const clone = this.#cloneProblem(from, to);
+    if (clone !== null) return clone;
     const [earlier, later] = this.#peers.get(from === this.#options.node ? to : from)?.returns ?? [];
     return earlier !== undefined && later !== undefined && this.#checks - earlier < UNSTEADY_CHECKS
       ? `the link from ${from} to ${to} is slow: it works, but keeps timing out; check its bandwidth, and whether one of the two machines is overloaded or keeps restarting`
@@ -138,6 +147,7 @@ export class LinkMonitor {
     }
     this.#sendReport();
     for (const name of connected.keys()) send(name, 'append', 'linkProbe', PROBE);
+    this.#findClones();
     this.#judge(this.#receptions());
     this.#logChange();
   }
@@ -156,13 +166,32 @@ export class LinkMonitor {
         connection: checkOf(!peer.isConnected, true),
         largeMessages: checkOf(reception === 'small', peer.hasSentLarge && peer.report !== null),
         clockDatagrams: checkOf(isClockSilent, (clock?.answered ?? 0) > 0),
-        problem: reception !== 'all' ? this.describe(fault) : isClockSilent ? clockProblem : '',
+        problem:
+          reception !== 'all'
+            ? this.describe(fault)
+            : isClockSilent
+              ? (this.#cloneProblem(from, to) ?? clockProblem)
+              : '',
       };
     });
   }
 
   close(): void {
     clearInterval(this.#timer);
+  }
+
+  #findClones(): void {
+    const shared = [...(this.#options.sharedNames?.() ?? [])];
+    this.#clones = new Map(shared.map(([name, addresses]) => [name, describeClone(name, addresses)]));
+    this.#cloneAlarm.updateAll(this.#clones);
+  }
+
+  /** Two processes that take each other's connections look like a slow link or a closed port, whose remedies would mislead. */
+  #cloneProblem(from: string, to: string): string | null {
+    const name = [from, to].find((end) => this.#clones.has(end));
+    return name === undefined
+      ? null
+      : `the link from ${from} to ${to} fails, because two processes use the name ${name}; see NAME_SHARED`;
   }
 
   #receivedLarge(peer: Peer): void {
@@ -234,6 +263,9 @@ const nameOf = ({ from, to }: BrokenLink): string => `${from} ${to}`;
 
 const checkOf = (hasFailed: boolean, wasTried: boolean): StatusMessage['links'][number]['connection'] =>
   hasFailed ? 'LINK_CHECK_FAILED' : wasTried ? 'LINK_CHECK_OK' : 'LINK_CHECK_UNSPECIFIED';
+
+const describeClone = (name: string, addresses: readonly string[]): string =>
+  `two processes use one name: ${name} runs at ${addresses.join(' and at ')}, as after a machine was cloned, and could vote and sign twice. Stop the copy and destroy its keys, then replace ${name} (taactl node replace)`;
 
 const describeFault = ({ from, to, passesSmallMessages }: BrokenLink): string =>
   passesSmallMessages

@@ -1,17 +1,38 @@
-/** A log key on a token is lost with that token, and a recovery needs the log keys of a quorum. */
+/** A recovery, and so every restore, needs the log keys of a quorum. These are the findings while too few copies are on record. */
+import type { Authority } from '../../authority/api.js';
 import type { NodeCore } from '../../node/node.js';
 import { allowsRecovery, votersAmong } from '../backup/keys.js';
 
-/** The warning in `taactl status` of a node whose log key is on a token, while too few copies are on record. */
-export function recoverabilityWarnings({ signer, authority }: NodeCore): readonly string[] {
-  if (!signer.status().some(({ key }) => key === 'log')) return [];
+type KeyRecords = Pick<Authority, 'membership' | 'backups'>;
+
+/** What a recovery needs and what is on record; null if the copies suffice. */
+function shortfallOf(authority: KeyRecords): string | null {
   const { current } = authority.membership();
   const onRecord = [...authority.backups()].flatMap(([node, { keysCopied }]) => (keysCopied ? [node] : []));
   const copied = votersAmong(current, onRecord).map(({ id }) => id);
-  if (allowsRecovery(current, copied)) return [];
+  if (allowsRecovery(current, copied)) return null;
   const known =
     copied.length === 0 ? 'no copy is on record' : `copies are on record only for ${copied.join(', ')}`;
+  return `a recovery needs the log keys of ${current.quorum} members at ${current.distinctSites} sites, but ${known}`;
+}
+
+/** The warning in `taactl status` of a node whose log key is on a token, and would be lost with that token. */
+export function recoverabilityWarnings({ signer, authority }: NodeCore): readonly string[] {
+  const shortfall = signer.status().some(({ key }) => key === 'log') ? shortfallOf(authority) : null;
+  if (shortfall === null) return [];
   return [
-    `the log key is lost with its token, and a recovery needs the log keys of ${current.quorum} members at ${current.distinctSites} sites, but ${known}; keep a spare token elsewhere, and run taad backup with --spare-log-key URI`,
+    `the log key is lost with its token, and ${shortfall}; keep a spare token elsewhere, and run taad backup with --spare-log-key URI`,
   ];
+}
+
+/** The problem of a voter whose keys would help to make the cluster's backups restorable. Null before the first backup. */
+export function missingKeysProblem(authority: KeyRecords, node: string): string | null {
+  const backups = authority.backups();
+  const isVoter = votersAmong(authority.membership().current, [node]).length > 0;
+  const shortfall =
+    backups.size > 0 && isVoter && !backups.get(node)?.keysCopied ? shortfallOf(authority) : null;
+  return (
+    shortfall &&
+    `no backup could be restored after the loss of the sites: ${shortfall}. Copy the keys of ${node} for the safe: run taad backup there once with --keys-passphrase-file FILE (docs/guides/backup.md)`
+  );
 }

@@ -5,7 +5,7 @@
 
 import type { Authority, AuthorityEvent } from '../../authority/api.js';
 import { ROUNDS_TO_CONFIRM } from '../../authority/audits/issuance.js';
-import type { Device, MeasurementFacts } from '../../authority/model.js';
+import type { Audit, Device, MeasurementFacts } from '../../authority/model.js';
 import {
   durNs,
   monoNs,
@@ -94,6 +94,10 @@ export class AuditSession {
   #stopReport: StopReport | undefined;
   #opened = false;
   #live = false;
+  /** Unit: TAI ns. */
+  #liveSince = 0n;
+  /** Whether the client was told of another program since its own last audit. */
+  #knowsOfOtherProgram = false;
   #closed = false;
   #measuring: ClientMeasurement | null = null;
   #lastAudit: MonoNs | null = null;
@@ -221,6 +225,7 @@ export class AuditSession {
     if (!this.#live || this.#closed) return;
     if (event.kind === 'noticed') this.#notices?.noticed(event.subscribers);
     if (event.kind === 'policyChanged' || event.kind === 'membershipChanged') this.#sendUpdates();
+    if (event.kind === 'measured') this.#tellOfOtherProgram(event.audit);
     if (!('device' in event) || event.device.id !== this.#deviceId) return;
     if (event.kind === 'deviceChanged') this.#sendUpdates();
     const { stop } = event.device;
@@ -233,6 +238,17 @@ export class AuditSession {
     // The same program has the same session id on every node.
     else if (event.kind === 'sessionOpened' && !equalBytes(event.session, this.#session ?? event.session))
       this.#write({ kind: 'otherProgram', node: event.node });
+  }
+
+  /** At most once between two audits of this client, so that many programs with one certificate cause no flood. */
+  #tellOfOtherProgram({ node, facts }: Audit): void {
+    if (facts.device !== this.#deviceId || facts.tokenAudit !== undefined) return;
+    if (equalBytes(facts.session, this.#session ?? facts.session)) this.#knowsOfOtherProgram = false;
+    // An audit that began before this session may be the last one of the process that this client has replaced.
+    else if (!this.#knowsOfOtherProgram && (facts.samples[0]?.t1 ?? 0n) > this.#liveSince) {
+      this.#knowsOfOtherProgram = true;
+      this.#write({ kind: 'otherProgram', node });
+    }
   }
 
   /** @param reason the reason of a stop order that is not committed yet, and so has no number; null if it was refused in the end */
@@ -346,6 +362,7 @@ export class AuditSession {
       return;
     }
     this.#live = true;
+    this.#liveSince = this.#node.env.clockReading().latest;
     this.#scheduleAdmissionCheck(1);
     const obeyed = this.#stopReport?.stop ?? null;
     const policy = authority.policyFor(device);

@@ -65,12 +65,13 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly F
 
 export function notesOn({ statuses, clocks }: Observations): readonly Note[] {
   const best = bestView(statuses);
-  const { nodes: members = [], laboratory = false } = best ?? {};
+  const { nodes: members = [], laboratory = false, criticalSitesByDesign = [] } = best ?? {};
   const views = viewsOf(statuses);
   const kindOf = (name: string): string | undefined => members.find(({ node }) => node === name)?.kind;
   const message = 'no node has made a backup, which a laboratory does not need';
   return [
     ...(best === undefined ? [] : tsaNotes(best)),
+    ...placementNotes(criticalSitesByDesign),
     ...views.flatMap(({ node, notes }) =>
       notes.map((note) => ({ ...classify(note.subject), node, message: note.message })),
     ),
@@ -84,6 +85,12 @@ export function notesOn({ statuses, clocks }: Observations): readonly Note[] {
       message,
     })),
   ];
+}
+
+/** People ordered these members, and no repair changes the result. */
+function placementNotes(sites: readonly string[]): readonly Note[] {
+  const message = `the loss of ${sites.join(' or ')} would stop the service, even while every member works; place voters at three sites, two of them of kind full`;
+  return sites.length === 0 ? [] : [{ area: 'cluster', node: null, code: 'criticalSites', message }];
 }
 
 const unknownAt = (node: string, code: string, why: string, where: readonly Area[] = areas): Finding[] =>
@@ -116,7 +123,10 @@ const reasonAreas: readonly (readonly [RegExp, Area])[] = [
   [/^LINK_/, 'links'],
   [/^BACKUP_/, 'backups'],
   [/^(CERTIFICATE|ROOT|EXPIRY)_/, 'expiry'],
-  [/^(ANCHOR|COMPLIANCE|COVERAGE|FAILURE|NOTICES?|NTP|PRACTICE|REPORT|STAFF|STOP|TSA)(_|$)/, 'service'],
+  [
+    /^(ANCHOR|COMPLIANCE|COVERAGE|FAILURE|HISTORY|NOTICES?|NTP|PRACTICE|REPORT|STAFF|STOP|TSA)(_|$)/,
+    'service',
+  ],
 ];
 
 const areaOf = (code: string): Area => reasonAreas.find(([pattern]) => pattern.test(code))?.[1] ?? 'cluster';
@@ -179,6 +189,16 @@ function nodeFindings(status: Status, clocks: Observations['clocks']): readonly 
     ...(!isOld && !hasFeature(status.supportsVersion, 'progressChecks')
       ? [notChecked('disks', node, 'tooOld', 'its program does not check that its writes finish; upgrade it')]
       : []),
+    ...(!isOld && !hasFeature(status.supportsVersion, 'nodeFindings')
+      ? [
+          notChecked(
+            'backups',
+            node,
+            'tooOld',
+            'its program does not check that the keys were copied; upgrade it',
+          ),
+        ]
+      : []),
     ...(isOld ? [] : linkFindings(status)),
     ...(clock !== undefined && 'value' in clock
       ? clockFindings(status, clock.value)
@@ -212,7 +232,8 @@ function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): reado
       ? [problem('cluster', null, 'NO_QUORUM', explainReason('NO_QUORUM', []))]
       : [notChecked('cluster', null, 'noLeaderAnswer', why)];
   }
-  const { criticalSites, membershipProblem, warningSubjects } = best;
+  const { criticalSitesByDesign, membershipProblem, warningSubjects } = best;
+  const criticalSites = best.criticalSites.filter((site) => !criticalSitesByDesign.includes(site));
   return [
     criticalSites.length > 0 &&
       problem(

@@ -30,6 +30,7 @@ import { PeerAdmission, type PeerRefusal } from './admission.js';
 import { PeerLink, type PeerLaneStatistics, type SubscribeCall } from './link.js';
 import { PeerAddresses, type Announcement, type Announcements } from './peer-addresses.js';
 import { PeerLocation } from './location.js';
+import { SharedNames } from './shared-names.js';
 import {
   defaultTiming,
   INCARNATION_KEY,
@@ -111,6 +112,8 @@ export interface PeerTransport extends PeerNetwork {
   clientAddressOf(peer: string): string | null;
   /** The address of a peer's clock if the peer is dialled where it has announced itself; otherwise null. */
   announcedClockOf(peer: string): HostPort | null;
+  /** The members under whose name two processes run now, with the addresses of both. */
+  sharedNames(): ReadonlyMap<string, readonly string[]>;
 }
 
 const lanes: readonly PeerLane[] = ['control', 'append', 'bulk'];
@@ -126,6 +129,7 @@ class GrpcPeerNetwork implements PeerTransport {
   readonly #certificates: MemberCertificates;
   readonly #announcements: Announcements;
   readonly #addresses: PeerAddresses;
+  readonly #sharedNames: SharedNames;
   #tls: TlsMaterial;
   /** By host and port. */
   readonly #locations = new Map<string, PeerLocation>();
@@ -145,6 +149,7 @@ class GrpcPeerNetwork implements PeerTransport {
     this.#admission = new PeerAdmission(options.peers.map(({ node }) => node));
     this.#announcements = options.announcements ?? new Map<string, Announcement>();
     this.#addresses = new PeerAddresses(this.#announcements, (peer) => this.#addressOf(peer));
+    this.#sharedNames = new SharedNames(options.node);
     this.#tls = options.tls;
     this.#certificates = new MemberCertificates({
       clusterId: options.clusterId,
@@ -241,6 +246,8 @@ class GrpcPeerNetwork implements PeerTransport {
     const { administration = '', clients = '' } = this.#options;
     if (canBeAnnounced(administration)) metadata.set(ADMINISTRATION_KEY, administration);
     if (canBeAnnounced(clients)) metadata.set(CLIENTS_KEY, clients);
+    // The host of the connection, because a clone may announce the address of its original.
+    this.#sharedNames.accept(name, caller.address.replace(/:\d+$/, ''), call.metadata, metadata);
     call.sendMetadata(metadata);
     link.subscription?.skipBackoff();
     this.#options.onEvent?.({ kind: 'subscribed', peer: link.peer, lane, expired });
@@ -272,7 +279,12 @@ class GrpcPeerNetwork implements PeerTransport {
         : [announcement.address, announcement.clock].map((each) => addressText(each));
     if (canBeAnnounced(address)) metadata.set(PEERS_KEY, address);
     if (canBeAnnounced(clock)) metadata.set(PEER_CLOCK_KEY, clock);
+    this.#sharedNames.introduce(metadata);
     return metadata;
+  }
+
+  sharedNames(): ReadonlyMap<string, readonly string[]> {
+    return this.#sharedNames.current;
   }
 
   announcedClockOf(peer: string): HostPort | null {
@@ -375,7 +387,8 @@ class GrpcPeerNetwork implements PeerTransport {
         received(bytes);
         this.#deliver(peer.node, kind, bytes);
       },
-      onOpen: (administration, clients) => {
+      onOpen: (administration, clients, metadata) => {
+        this.#sharedNames.accepted(metadata);
         this.#clientAddresses.set(peer.node, clients);
         this.#administration.set(peer.node, administration);
         onEvent?.({ kind: 'opened', peer: peer.node, lane });

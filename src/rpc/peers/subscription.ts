@@ -62,8 +62,8 @@ export interface SubscriptionOptions {
   readonly onMessage: (kind: PeerMessageKind, bytes: Uint8Array) => void;
   /** The peer refuses this node, and presents the history of the members to explain it. */
   readonly onHistory: (history: Uint8Array) => void;
-  /** The stream is open. The arguments say where people and TSAs reach the peer; null if it does not say. */
-  readonly onOpen: (administration: string | null, clients: string | null) => void;
+  /** The stream is open. The first arguments say where people and TSAs reach the peer; null if it does not say. */
+  readonly onOpen: (administration: string | null, clients: string | null, metadata: Metadata) => void;
   /** A stream that was open ended, or a dial failed. */
   readonly onLost: (error: RpcError, wasOpen: boolean) => void;
 }
@@ -203,7 +203,7 @@ export class PeerSubscription {
     this.#enter({ kind: 'open', attempt });
     const announced = (key: string): string | null =>
       resolveAnnouncedAddress(metadata.get(key)[0], this.#options.peer.host);
-    this.#options.onOpen(announced(ADMINISTRATION_KEY), announced(CLIENTS_KEY));
+    this.#options.onOpen(announced(ADMINISTRATION_KEY), announced(CLIENTS_KEY), metadata);
   }
 
   #onMessage(attempt: Attempt, message: PeerMessage | null): void {

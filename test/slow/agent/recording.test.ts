@@ -191,6 +191,11 @@ test.serial(
     const agent = await tsa.start();
     await tsa.untilAnswered('notRecorded');
     await agent.logged('TOKEN_QUOTA_EXCEEDED');
+    await until('the load balancer to be told', async () => {
+      await tsa.untilAnswered('notRecorded');
+      return /"open":false.*TOKEN_QUOTA_EXCEEDED/.test(await tsa.get('/healthz'));
+    });
+    await until('health after the flood', async () => (await tsa.get('/healthz')).includes('"open":true'));
     await tsa.untilAnswered('token');
     await tsa.assertAllRecorded();
     const metrics = await tsa.get('/metrics');

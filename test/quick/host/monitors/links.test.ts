@@ -17,6 +17,7 @@ function network(t: ExecutionContext, running = names) {
   const faults = new Map<string, 'small' | 'none'>();
   const handlers = new Map<string, (from: string, kind: PeerMessageKind, bytes: Uint8Array) => void>();
   const logged: string[] = [];
+  const shared = new Map<string, readonly string[]>();
   const monitors = new Map<string, LinkMonitor>();
   for (const node of running) {
     const others = names.filter((name) => name !== node);
@@ -29,6 +30,7 @@ function network(t: ExecutionContext, running = names) {
           handlers.get(to)?.(node, kind, bytes);
         return true;
       },
+      sharedNames: () => shared,
       logger: { notify: ({ severity, code }) => logged.push(`${node} ${severity} ${code}`) },
     });
     const onMessage: PeerNetwork['onMessage'] = (handler) => handlers.set(node, handler);
@@ -40,7 +42,7 @@ function network(t: ExecutionContext, running = names) {
     for (let time = 0; time < times; time++) for (const monitor of monitors.values()) monitor.check();
   };
   check(3);
-  return { faults, logged, check, a: monitors.get('a') as LinkMonitor };
+  return { faults, shared, logged, check, a: monitors.get('a') as LinkMonitor };
 }
 
 test('a link between two other members that loses large messages makes the third site critical, until it is healed', (t) => {
@@ -101,4 +103,23 @@ test('a link that keeps coming back is called slow, and one that stays away is n
     t.regex(warningAfter(7), /^the link from b to a is slow(?!.*(MTU|port))/);
     t.regex(warningAfter(30), cause);
   }
+});
+
+test('the links of a member whose name two processes use are blamed on that, and not on bandwidth or ports', (t) => {
+  const { faults, shared, logged, check, a } = network(t, ['a']);
+  const problems = () =>
+    a.statuses(['b', 'c'].map((name) => ({ name, silent: true, answered: 0 }))).map(({ problem }) => problem);
+  shared.set('b', ['192.0.2.1:7401', '192.0.2.9:7401']);
+  check(1);
+  t.regex(
+    problems().join('\n'),
+    /^the link from b .* two processes use the name b; .*\nc does not answer .*UDP/,
+  );
+  faults.set('ba', 'none');
+  check(1);
+  t.regex(problems()[0] ?? '', /two processes use the name b/);
+  shared.clear();
+  check(1);
+  t.regex(problems()[0] ?? '', /passes nothing/);
+  t.deepEqual(logged, ['a alarm NAME_SHARED', 'a info NAME_SHARED']);
 });

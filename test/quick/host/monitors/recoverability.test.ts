@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { tooFewCopiesWarning } from '../../../../src/host/backup/keys.js';
-import { recoverabilityWarnings } from '../../../../src/host/monitors/recoverability.js';
+import { missingKeysProblem, recoverabilityWarnings } from '../../../../src/host/monitors/recoverability.js';
 import type { NodeCore } from '../../../../src/node/node.js';
 import type { Membership } from '../../../../src/verify/members/membership.js';
 
@@ -37,4 +37,18 @@ test('the key copies of former and standby members are neither counted nor named
 test('the key copies of a quorum of present members end the warnings', (t) => {
   t.deepEqual(statusWarnings(['tokyo', 'osaka-2']), []);
   t.is(tooFewCopiesWarning(current, ['tokyo', 'osaka-2']), null);
+});
+
+test('once a backup is on record, each voter whose keys are missing says so, until a quorum has copied theirs', (t) => {
+  const complaining = (keysCopied: Readonly<Record<string, boolean>>): readonly string[] => {
+    const authority = {
+      membership: () => ({ current }),
+      backups: () => new Map(Object.entries(keysCopied).map(([node, is]) => [node, { keysCopied: is }])),
+    } as unknown as NodeCore['authority'];
+    return current.members.flatMap(({ id }) => (missingKeysProblem(authority, id) === null ? [] : id));
+  };
+  t.deepEqual(complaining({}), []);
+  t.deepEqual(complaining({ tokyo: false }), ['tokyo', 'osaka-2', 'fukuoka']);
+  t.deepEqual(complaining({ tokyo: true, osaka: true, nagoya: true }), ['osaka-2', 'fukuoka']);
+  t.deepEqual(complaining({ tokyo: true, 'osaka-2': false, fukuoka: true }), []);
 });

@@ -253,6 +253,20 @@ test('a client is told when another program connects with its certificate', (t) 
   t.is(said.length, before + 1, 'neither its own session elsewhere nor that of another device');
 });
 
+test('a client is told again after each of its audits that another program is audited with its certificate', (t) => {
+  const { session, said } = liveSession({ taiMinusUtc: 37, epoch: 1 });
+  const isTold = (id: number, t1: bigint, more = {}): boolean => {
+    const before = said.length;
+    const facts = { device: 'd1', session: new Uint8Array(16).fill(id), samples: [{ t1 }], ...more };
+    session.applied({ kind: 'measured', audit: { node: 'osaka', facts } as unknown as Audit });
+    return said.slice(before).some(({ kind }) => kind === 'otherProgram');
+  };
+  t.false(isTold(99, 2n), 'this audit may be the last one of its predecessor');
+  t.deepEqual([isTold(99, 3n, { device: 'd2' }), isTold(99, 3n, { tokenAudit: {} })], [false, false]);
+  const told = [99, 99, 0, 99].map((id) => isTold(id, 3n));
+  t.deepEqual(told, [true, false, false, true]);
+});
+
 test('the session of a device ends with its registration', (t) => {
   const { session, ended } = liveSession({ taiMinusUtc: 37, epoch: 1 });
   session.applied({ kind: 'deviceRemoved', device: { ...device, id: 'd2' } });

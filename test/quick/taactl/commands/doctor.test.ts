@@ -91,7 +91,8 @@ test('doctor sorts what the nodes report, and never calls ok what they did not r
       1,
       'service problem PRACTICE_PAGE',
     ],
-    [{ status: { supportsVersion: 8 } }, 6, 'disks notChecked tooOld'],
+    [{ status: { supportsVersion: 8 } }, 6, 'disks notChecked tooOld', 'backups notChecked tooOld'],
+    [{ status: warning('BACKUP_KEYS_MISSING') }, 1, 'backups problem BACKUP_KEYS_MISSING'],
     // As a node of release 0.3.0 answers.
     [
       { status: { links: [], backups: [], diskSizeBytes: '0' } },
@@ -319,4 +320,17 @@ test('doctor dismisses a code at every node, names those that had it, and fails 
   t.regex((await dismiss('--reason', ' ')).err, /must say why/);
   t.regex((await dismiss('--reason', 'a test')).out, /^MEMBER_SUSPECT is dismissed at n2\n/);
   t.deepEqual(calls, ['MEMBER_SUSPECT a test', 'MEMBER_SUSPECT a test']);
+});
+
+test('a site that is critical by the placement of the members is a note, and any other critical site a problem', async (t) => {
+  const { doctor, first } = await healthyNodes(t);
+  const status = { ...first.backend.admin.status(), criticalSitesByDesign: ['tokyo'] };
+  first.backend.admin.status = () => ({ ...status, criticalSites: ['tokyo'] });
+  const noted = await doctor({});
+  t.is(noted.code, 0);
+  t.regex(noted.out, /^\[cluster\] cluster: note: the loss of tokyo would stop the service, even while/m);
+  first.backend.admin.status = () => ({ ...status, criticalSites: ['tokyo', 'osaka'] });
+  const failed = await doctor({});
+  t.is(failed.code, 1);
+  t.regex(failed.out, /^\[cluster\] cluster: the loss of osaka would stop the service; repair/m);
 });

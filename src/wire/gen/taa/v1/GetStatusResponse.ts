@@ -175,6 +175,10 @@ export interface GetStatusResponse {
    */
   'notes'?: (_taa_v1_NodeNote)[];
   /**
+   * Sites whose loss would stop the service even if every member worked, as in a cluster with two sites. Empty before release 0.6.0.
+   */
+  'criticalSitesByDesign'?: (string)[];
+  /**
    * The service as TSAs see it. Only the leader surely knows the newest leases. Absent before release 0.6.0.
    */
   'service'?: (_taa_v1_ServiceStatus | null);
@@ -343,6 +347,10 @@ export interface GetStatusResponse__Output {
    * Advice about states that are deliberate or pass by themselves. Empty before release 0.6.0.
    */
   'notes': (_taa_v1_NodeNote__Output)[];
+  /**
+   * Sites whose loss would stop the service even if every member worked, as in a cluster with two sites. Empty before release 0.6.0.
+   */
+  'criticalSitesByDesign': (string)[];
   /**
    * The service as TSAs see it. Only the leader surely knows the newest leases. Absent before release 0.6.0.
    */

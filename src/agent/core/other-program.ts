@@ -1,0 +1,31 @@
+/**
+ * Whether another program uses this TSA's certificate now. The node says so again when that program is audited, and both programs are
+ * audited equally often. So the finding ends after a few audits of this agent without such a message, whatever the policy's interval is.
+ */
+
+import { finding } from './findings.js';
+import type { Finding, Statistics } from './status.js';
+
+const AUDITS_TO_END = 3;
+
+const SHARED = finding(
+  'problem',
+  'CERTIFICATE_SHARED',
+  "two processes use one name: another program is audited with this TSA's certificate, so a Yes may rest on the wrong clock; stop the copy, or give it a certificate of its own. If no such program is yours, tell the operator of the TAA at once: the key may be stolen",
+);
+
+export class OtherProgramWatch {
+  /** When the last message came, and how many audits had passed by then. */
+  #last: { readonly atMs: number; readonly passes: number } | null = null;
+  #passes = 0;
+
+  get findings(): readonly Finding[] {
+    return this.#last !== null && this.#passes - this.#last.passes < AUDITS_TO_END ? [SHARED] : [];
+  }
+
+  update({ errors, audits }: Pick<Statistics, 'errors' | 'audits'>): void {
+    const atMs = errors[SHARED.code];
+    this.#passes = audits.pass;
+    if (atMs !== undefined && atMs !== this.#last?.atMs) this.#last = { atMs, passes: audits.pass };
+  }
+}

@@ -1,0 +1,38 @@
+/** The findings that follow from the replicated state: a member that was replaced ends some, and missing copies of keys raise one. */
+
+import { calledOff, StandingAlarm } from '../../node/health/standing-alarm.js';
+import { knownMembers } from '../../node/membership/reconciler.js';
+import type { NodeCore } from '../../node/node.js';
+import { missingKeysProblem } from '../monitors/recoverability.js';
+import type { FindingBoard } from './board.js';
+
+const CHECK_MS = 2_000;
+const MEMBER_CODES = ['MEMBER_SUSPECT', 'MEMBER_CONTRADICTS'];
+/** A node that is behind may not know a new member yet, and would take it for a removed one. */
+const BEHIND = ['NO_QUORUM', 'CATCHING_UP', 'SHUTTING_DOWN', 'LOG_SUSPECT'];
+
+export class StateChecks {
+  readonly #core: NodeCore;
+  readonly #board: FindingBoard;
+  readonly #missingKeys: StandingAlarm;
+  readonly #timer = setInterval(() => this.check(), CHECK_MS);
+
+  constructor(core: NodeCore, board: FindingBoard) {
+    this.#core = core;
+    this.#board = board;
+    this.#missingKeys = new StandingAlarm('BACKUP_KEYS_MISSING', board, 'warning');
+  }
+
+  check(): void {
+    if (this.#core.impairments().some((reason) => BEHIND.includes(reason))) return;
+    const { authority, options } = this.#core;
+    const members: readonly string[] = knownMembers(authority.membership()).map(({ id }) => id);
+    for (const { code, about } of MEMBER_CODES.flatMap((each) => this.#board.standing(each)))
+      if (!members.includes(about)) this.#board.notify(calledOff(code, about));
+    this.#missingKeys.update(missingKeysProblem(authority, options.node));
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+}
