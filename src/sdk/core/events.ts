@@ -44,6 +44,8 @@ export interface VerifiedCertificate {
   readonly node: string;
   /** When the clock was measured. Unit: TAI ns. */
   readonly measuredAt: TaiNs;
+  /** The cluster time of the certificate's record in the audit log. A verifier counts the permission to issue from here. Unit: TAI ns. */
+  readonly recordedAt: TaiNs;
   /** The certificate is evidence for tokens until this instant; the permission to issue ends much earlier. Unit: TAI ns. */
   readonly evidenceUntil: TaiNs;
   /** The clock of the TSA − UTC(NICT) lies in [low, high]. Unit: ns. */

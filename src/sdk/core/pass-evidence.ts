@@ -83,13 +83,16 @@ export class PassEvidence {
   }
 
   /**
-   * The start of the first full second after the measurement. A token may state whole seconds only, and the start of the current second
-   * precedes the evidence.
+   * The start of the first full second after the measurement and the certificate's record. A verifier counts the permission from the
+   * record, and a token may state whole seconds only, so a token of the current second could seem to precede its permission.
    */
-  #coversFrom({ measuredAt }: VerifiedCertificate, now: MonoNs): MonoNs {
+  #coversFrom({ measuredAt, recordedAt, low }: VerifiedCertificate, now: MonoNs): MonoNs {
     const own = this.#ports.ownClock();
-    const next = ((measuredAt + NS_PER_S - 1n) / NS_PER_S) * NS_PER_S;
-    const wait = own === null ? NS_PER_S : next - own.tai;
+    if (own === null) return monoNs(now + NS_PER_S);
+    // The record exists, so a date in the future comes from a false reference that once moved cluster time ahead, perhaps by years.
+    const isDatedAhead = recordedAt > own.tai - low + NS_PER_S;
+    const from = isDatedAhead || recordedAt < measuredAt ? measuredAt : recordedAt;
+    const wait = ((from + NS_PER_S - 1n) / NS_PER_S) * NS_PER_S - own.tai;
     return monoNs(now + (wait > 0n ? wait : 0n));
   }
 

@@ -7,6 +7,7 @@
 import { equalBytes } from '../../base/bytes.js';
 import { isMap } from '../../base/cbor-reader.js';
 import { decode } from '../../base/cbor.js';
+import { taiNs } from '../../time/types.js';
 import {
   verifyCertificateBundle,
   type BundleTrust,
@@ -14,6 +15,7 @@ import {
 } from '../../verify/certificate/bundle.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import type { TimeAuditStatement } from '../../verify/certificate/statement.js';
+import { certificateIn, recordOf } from '../../verify/log/audit-records.js';
 import { recordingKeysIn } from '../../verify/token-lists.js';
 import type { ReceiptClaim, VerifiedCertificate } from './events.js';
 
@@ -111,6 +113,7 @@ function certificateOf(
     sequence,
     serial,
     measuredAt: measuredAt.latest,
+    recordedAt: taiNs(certificateIn(recordOf(bundle.issuance.leaf))?.time ?? measuredAt.latest),
     evidenceUntil: validity.to.tai,
     low: result.low,
     high: result.high,

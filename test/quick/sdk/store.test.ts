@@ -86,6 +86,7 @@ function certificate(sequence: number, utc: string, device = 'd-1'): VerifiedCer
     sequence,
     serial: sequence * 3,
     measuredAt: parseUtc(utc, builtinLeapTable) ?? taiNs(0n),
+    recordedAt: taiNs(0n),
     evidenceUntil: taiNs(0n),
     confirmation: null,
     low: durNs(-1n),

@@ -45,6 +45,7 @@ class Tsa {
         ...{ device, sequence, receipt, serial: sequence, node: node.id, confirmation: null },
         ...{ low: durNs(-MS), high: durNs(MS), lease: durNs(LEASE) },
         measuredAt: taiNs(WORLD_START_TAI + now()),
+        recordedAt: taiNs(WORLD_START_TAI + now()),
         evidenceUntil: taiNs(WORLD_START_TAI + now() + 86_400n * S),
       }),
     };

@@ -95,6 +95,9 @@ export class VirtualCluster {
   readonly reports: DeviceReport[] = [];
   /** No leader: nothing is committed. */
   halted = false;
+  commitTakes = 5n * MS;
+  /** How far cluster time, which dates the records, is ahead of the truth. */
+  timeAhead = 0n;
   verdict: (sequence: number) => Partial<OutcomeMessage> = () => ({});
   readonly nodes: ReadonlyMap<string, VirtualNode>;
 
@@ -124,7 +127,7 @@ export class VirtualCluster {
 
   commit(done: () => void): void {
     if (this.halted) this.scheduler.after(50n * MS, () => this.commit(done));
-    else this.scheduler.after(5n * MS, done);
+    else this.scheduler.after(this.commitTakes, done);
   }
 }
 
@@ -378,6 +381,7 @@ export class VirtualNode {
         const { sequence } = this.#cluster;
         this.#cluster.measuredBy.push(this.name);
         const measuredAt = session.answers[0]?.[1] ?? 0n;
+        const recordedAt = this.#cluster.truth + this.#cluster.timeAhead;
         const pass: OutcomeMessage = {
           kind: 'outcome',
           request,
@@ -386,7 +390,7 @@ export class VirtualNode {
           reason: '',
           low: durNs(-MS),
           high: durNs(MS),
-          receipt: new TextEncoder().encode(`receipt ${sequence} ${measuredAt}`),
+          receipt: new TextEncoder().encode(`receipt ${sequence} ${measuredAt} ${recordedAt}`),
           lease: this.#cluster.policy.lease,
           voided: false,
         };
@@ -719,7 +723,7 @@ export class VirtualTsa {
 
   #verify(receipt: Uint8Array, claim: ReceiptClaim): VerifiedCertificate {
     const text = new TextDecoder().decode(receipt);
-    const [, sequence, measuredAt] = /^receipt (\d+) (\d+)$/.exec(text) ?? [];
+    const [, sequence, measuredAt, recordedAt = ''] = /^receipt (\d+) (\d+) (\d+)$/.exec(text) ?? [];
     if (sequence === undefined || measuredAt === undefined) throw new Error('there is no receipt');
     if (this.forged(text)) throw new Error('the checkpoint is below quorum');
     if (claim.statements.length === 0) throw new Error('nothing was signed for it');
@@ -733,6 +737,7 @@ export class VirtualTsa {
       sequence: claim.sequence,
       serial: claim.sequence * 3,
       measuredAt: taiNs(BigInt(measuredAt)),
+      recordedAt: taiNs(BigInt(recordedAt)),
       low: durNs(-MS),
       high: durNs(MS),
       lease: this.#cluster.policy.lease,

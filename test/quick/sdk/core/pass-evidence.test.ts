@@ -17,6 +17,38 @@ test('a lease ends no later than its certificate', (t) => {
   t.is(tsa.state, 'LEASE_EXPIRED');
 });
 
+/** Runs until the interlock opens. @returns the whole second that the first token states, and the date of the certificate's record */
+function firstToken(cluster: VirtualCluster, tsa: VirtualTsa) {
+  const before = tsa.certificates.length;
+  for (let waited = 0n; tsa.state !== 'open' && waited < 60n * S; waited += 5n * MS) run(cluster, 5n * MS);
+  const written = cluster.truth + tsa.ownOffset;
+  return { genTime: written - (written % S), recordedAt: tsa.certificates[before]?.recordedAt ?? 0n };
+}
+
+for (const offsetMs of [-200n, 0n, 200n])
+  test(`the first token states a second after its certificate's record, also after a lapsed lease, by a clock ${offsetMs} ms off`, (t) => {
+    for (let phase = 0n; phase < S; phase += 125n * MS) {
+      const cluster = new VirtualCluster();
+      cluster.commitTakes = 300n * MS;
+      run(cluster, phase);
+      const tsa = new VirtualTsa(cluster, { ownOffset: offsetMs * MS });
+      const opening = firstToken(cluster, tsa);
+      cluster.halted = true;
+      run(cluster, 4n * S + phase);
+      t.is(tsa.state, 'LEASE_EXPIRED');
+      cluster.halted = false;
+      for (const { genTime, recordedAt } of [opening, firstToken(cluster, tsa)])
+        t.true(recordedAt <= genTime && genTime < recordedAt + 2n * S, `${genTime - recordedAt} ns after it`);
+    }
+  });
+
+test('a record that is dated years ahead does not keep the interlock closed', (t) => {
+  const { cluster, tsa } = scene();
+  cluster.timeAhead = 1_000n * 86_400n * S;
+  run(cluster, 2n * S);
+  t.is(tsa.state, 'open');
+});
+
 test('a receipt that does not verify closes, is told, and another node is tried', (t) => {
   const { cluster, tsa } = scene();
   run(cluster, 2n * S);

@@ -1,0 +1,14 @@
+import test from 'ava';
+import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
+import { readReceipt } from '../../../../src/sdk/core/receipts.js';
+import { nodeVerifier } from '../../../../src/verify/index.js';
+import { S } from '../../../support/authority/cluster.js';
+import { AuditedDevice } from '../../../support/verify/audited-device.js';
+
+test('a verified certificate is dated by its own record, which may come seconds after the measurement', async (t) => {
+  const tsa = new AuditedDevice();
+  const measured = tsa.audit(0n, 2n * S);
+  const certificate = readReceipt(await receiptFromLog(tsa.log(), tsa.device, 1), tsa.trust, nodeVerifier);
+  t.true(certificate.measuredAt <= measured);
+  t.is(certificate.recordedAt - measured, 2n * S);
+});
