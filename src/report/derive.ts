@@ -24,6 +24,8 @@ import { MonthlyReportBuilder, type NoReport } from './core/report-builder.js';
 import { NtpMonth } from './core/ntp-month.js';
 import { TokenMonth } from './core/token-month.js';
 import { clockTypes, UtcBoundary } from './core/utc-boundary.js';
+import type { Spans } from './core/spans.js';
+import { outagesOf, silencesIn } from './outages.js';
 import { commonOf } from '../authority/records/index.js';
 
 export interface PlacedLeaf {
@@ -66,6 +68,7 @@ export class ReportDeriver {
   #context: { readonly of: ReportContext; read: number } | null = null;
   #ntp: { readonly of: NtpMonth; readonly read: number } | null = null;
   #tokens: TokenMonth | null = null;
+  #silences: { readonly period: Span; readonly found: Spans } | null = null;
   #clocks: { readonly month: Month; readonly clocks: readonly ClockReport[] } | null = null;
 
   /** @throws CborError if a relevant record is unreadable */
@@ -96,13 +99,15 @@ export class ReportDeriver {
     const ntp = version === 1 ? new NtpMonth(period) : await this.#readNtp(log, period);
     const hasLists = hasFeature(context.concerns.doubts.log.version, 'tokenLog');
     const tokens = hasLists ? await this.#countTokens(log, period) : new TokenMonth(period);
-    const report = builder.report(named, clocks, ntp, tokens);
+    const outages = version < 4 ? [] : outagesOf(await this.#findSilences(log, period), builder.concerns);
+    const facts = { clocks, ntp, tokens, outages };
+    const report = builder.report(named, facts);
     const [file, says] = [encodeReport(report), contentHash(report)];
     const saysNothingNew =
       earlier !== null &&
       (inEarlierFormat === null
         ? equalBytes(says, earlier.says)
-        : equalBytes(contentHash(inEarlierFormat.report(named, clocks, ntp, tokens)), earlier.says) &&
+        : equalBytes(contentHash(inEarlierFormat.report(named, facts)), earlier.says) &&
           !hasLateConcern(builder, earlier));
     return { report, file, hash: reportHash(file), says, earlier, saysNothingNew };
   }
@@ -149,6 +154,14 @@ export class ReportDeriver {
     return tokens;
   }
 
+  async #findSilences(log: ReportLog, period: Span): Promise<Spans> {
+    const known = this.#silences;
+    if (known?.period.from === period.from && known.period.to === period.to) return known.found;
+    const found = await silencesIn(log, period);
+    this.#silences = { period, found };
+    return found;
+  }
+
   /** Cached, because the result is the same for every subscriber and final once the month is over. */
   async #clocksOf(
     log: ReportLog,
@@ -164,11 +177,12 @@ export class ReportDeriver {
 }
 
 /**
- * Whether something that only the newer format shows became known after the earlier report. That is always so for a certificate in doubt,
+ * Whether something that format 1 does not show became known after a report of that format. That is always so for a certificate in doubt,
  * because the state machine kept no doubts then. Its doubt may lie in the previous month, and then shows only as a gap.
  */
 const hasLateConcern = (builder: MonthlyReportBuilder, earlier: EarlierReport): boolean =>
-  builder.hasDoubtfulCertificates || builder.concerns.some(({ revised }) => revised >= earlier.size);
+  earlier.version === 1 &&
+  (builder.hasDoubtfulCertificates || builder.concerns.some(({ revised }) => revised >= earlier.size));
 
 /** Derives a single report. */
 export const deriveReport = (

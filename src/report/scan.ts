@@ -60,6 +60,8 @@ export function scannedLog(read: ReadLeaves, size: number): ReportLog {
 
 const timeOf = (record: CborMap): TaiNs => taiNs(commonOf(record).time ?? 0n);
 
+export const timeOfLeaf = (leaf: Uint8Array): TaiNs => timeOf(timeIn.pick(leaf));
+
 async function* leavesOf(
   read: ReadLeaves,
   start: number,
@@ -86,7 +88,7 @@ export async function firstAt(
   let [low, high] = [0, size];
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    if (timeOf(timeIn.pick(await leaf(middle))) < time) low = middle + 1;
+    if (timeOfLeaf(await leaf(middle)) < time) low = middle + 1;
     else high = middle;
   }
   return low;

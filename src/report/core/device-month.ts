@@ -185,7 +185,7 @@ export class DeviceMonth {
   }
 
   /** @param standards the device's own standards; empty if it follows the cluster's */
-  report(standards: readonly Standard[]): Omit<DeviceReport, 'ntp' | 'recordedTokens' | 'withheldTokens'> {
+  report(standards: readonly Standard[]): Omit<DeviceReport, 'ntp' | 'recordedTokens' | 'withheldTokens' | 'availability'> {
     const { device, byToken, registered, removed } = this.#device;
     const gaps = this.#gaps();
     return {

@@ -1,5 +1,6 @@
-/** Tracks each device's subscriber, audit policy and stops from the log. */
+/** Tracks each device's subscriber, audit policy, stops and keys from the log. */
 
+import { hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, isMap } from '../../base/cbor-reader.js';
 import type { AuditPolicy } from '../../authority/model.js';
@@ -9,6 +10,7 @@ import { taiNs, type TaiNs } from '../../time/types.js';
 import { commonOf, strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
 
 export interface Stop {
+  readonly kind: 'stop' | 'hold' | 'interruption';
   readonly order: number;
   readonly reason: string;
   from: TaiNs;
@@ -29,6 +31,10 @@ export interface DeviceOnRecord {
   removed: TaiNs | null;
   readonly overrides: OverrideSince[];
   readonly stops: Stop[];
+  /** The keys that are neither suspended nor reported as stolen, in hexadecimal. */
+  readonly keys: Set<string>;
+  /** The periods without such a key. */
+  readonly keyless: { readonly from: TaiNs; to: TaiNs | null }[];
 }
 
 export class DevicesOnRecord {
@@ -47,6 +53,8 @@ export class DevicesOnRecord {
         removed: null,
         overrides: [{ since, policy: overridesIn(reader) }],
         stops: [],
+        keys: new Set(reader.spki === undefined ? [] : [hexOf(reader.spki)]),
+        keyless: [],
       });
       return;
     }
@@ -67,6 +75,7 @@ function change(known: DeviceOnRecord, leaf: number, since: TaiNs, record: CborM
     known.overrides.push({ since, policy: overridesIn(strictFieldsOf(type, record, leaf)) });
   if (type === 'stopOrder')
     stop(known, leaf, stopEffectiveTime(record) ?? since, strictFieldsOf(type, record, leaf));
+  if (type === 'credential') changeKey(known, since, strictFieldsOf(type, record, leaf));
   // Only one stop can be in force, so a release ends all open stops, even though it names only the latest.
   if (type === 'stopRelease') for (const one of known.stops) one.to ??= since;
 }
@@ -75,8 +84,17 @@ function change(known: DeviceOnRecord, leaf: number, since: TaiNs, record: CborM
 function stop({ stops }: DeviceOnRecord, leaf: number, from: TaiNs, reader: StrictRecord<'stopOrder'>): void {
   const extended = reader.extends;
   const known = stops.find(({ order }) => order === extended);
-  if (known === undefined) stops.push({ order: leaf, reason: reader.reason, from, to: null });
+  const kind = reader.has('recovery') ? 'hold' : reader.has('service') ? 'interruption' : 'stop';
+  if (known === undefined) stops.push({ kind, order: leaf, reason: reader.reason, from, to: null });
   else if (from < known.from) known.from = from;
+}
+
+function changeKey({ keys, keyless }: DeviceOnRecord, since: TaiNs, reader: StrictRecord<'credential'>): void {
+  const key = hexOf(reader.spki);
+  if (reader.change === 'added' || reader.change === 'restored') {
+    keys.add(key);
+    for (const period of keyless) period.to ??= since;
+  } else if (keys.delete(key) && keys.size === 0) keyless.push({ from: since, to: null });
 }
 
 function overridesIn(reader: StrictRecord<'devicePolicy' | 'registration'>): Partial<AuditPolicy> {

@@ -18,13 +18,45 @@ import { readMonth } from '../../authority/commands/values.js';
 /**
  * Version 2 lists the subscriber's concerns, counts certificates in doubt separately, and counts the time of a stop as a gap. Reports made
  * under version 1 are still derived and read in that format. Version 3 adds the counts of tokens. Only a report that has such a count takes
- * it, so that no other changes its bytes or needs a newer reader.
+ * it, so that no other changes its bytes or needs a newer reader. Version 4 adds the availability, and likewise only a report with an outage
+ * or an unserved device takes it.
  */
-export type ReportVersion = 1 | 2 | 3;
+export type ReportVersion = 1 | 2 | 3 | 4;
 
-/** Only from version 7 of the state machine on can every node derive version 2, and confirm it. */
-export const reportVersionFor = (stateMachineVersion: number): ReportVersion =>
-  hasFeature(stateMachineVersion, 'concernNotices') ? 2 : 1;
+/**
+ * The version by whose rules a report is derived. Every node must know these rules to confirm the report, so they follow the state machine.
+ * Version 3 has no rules of its own, because an earlier log has no tokens to count.
+ */
+export function reportVersionFor(stateMachineVersion: number): ReportVersion {
+  if (hasFeature(stateMachineVersion, 'availabilityReports')) return 4;
+  return hasFeature(stateMachineVersion, 'concernNotices') ? 2 : 1;
+}
+
+/** Why a device was not served. Where several causes apply at one time, the first of this list is stated. */
+export const unservedCauses = [
+  /** The device was registered, and had not had its first audit. */
+  'notStarted',
+  'stop',
+  /** The device was held after a recovery. */
+  'hold',
+  /** The service for the device was suspended or ended by an order. */
+  'interruption',
+  /** Every key of the device was suspended or reported as stolen. */
+  'keySuspended',
+  /** The log has no records of the period, and a recovery followed. */
+  'recordsLost',
+  /** The whole cluster recorded nothing. */
+  'outage',
+  'failed',
+  /** The TAA gave an audit up, or its own clock or leap-second table allowed no verdict. */
+  'notCertified',
+  /** An audit by token got no usable token. */
+  'noToken',
+  'inconclusive',
+  /** The log has no audit of the device, and does not show why. */
+  'noAudit',
+] as const;
+export type UnservedCause = (typeof unservedCauses)[number];
 
 const KIND = 'taa monthly report';
 
@@ -146,6 +178,16 @@ const ntp = {
   bound: length,
 };
 
+const causedSpan = { ...span, cause: oneOf(unservedCauses) };
+
+/** The times in which a registered device had no lease or, if it gets no lease, missed its audits. */
+const availability = {
+  /** All periods, by their cause. */
+  totals: list({ cause: oneOf(unservedCauses), count, length }),
+  /** The longest periods, in the order of time. */
+  periods: list(causedSpan),
+};
+
 const device = {
   device: words,
   /** The device is audited by its time-stamp tokens, and nothing stops it when an audit fails. */
@@ -177,6 +219,7 @@ const device = {
   recordedTokens: sinceVersion(3, count, 0),
   /** The tokens that the gate withheld for a wrong time, by those of its reports that touch the month. */
   withheldTokens: sinceVersion(3, count, 0),
+  availability: sinceVersion(4, part(availability), { totals: [], periods: [] }),
 };
 
 const clock = {
@@ -232,6 +275,8 @@ const content = {
   standards: list(standard),
   anomalies: count,
   concerns: sinceVersion(2, list(concern), []),
+  /** The outages of the TAA while any of the devices was registered. */
+  outages: sinceVersion(4, list(causedSpan), []),
   devices: list(device),
   clocks: list(clock),
   corrections: list(correction),
@@ -262,6 +307,8 @@ export type Standard = ValueOf<typeof standard>;
 export type Results = ValueOf<typeof results>;
 export type Extent = ValueOf<typeof extent>;
 export type Span = ValueOf<typeof span>;
+export type CausedSpan = ValueOf<typeof causedSpan>;
+export type Availability = ValueOf<typeof availability>;
 export type Failure = ValueOf<typeof failure>;
 export type DeviceDay = ValueOf<typeof day>;
 export type DeviceReport = ValueOf<typeof device>;
@@ -288,7 +335,7 @@ export const decodeReport = (file: Uint8Array): MonthlyReport =>
     (reader) => {
       reader.oneOf('kind', [KIND]);
       const stated = reader.uint('v');
-      const version = stated === 1 || stated === 2 ? stated : 3;
+      const version = stated === 1 || stated === 2 || stated === 3 ? stated : 4;
       reader.version(version);
       return { version, ...readMapping(reader, report, version) };
     },

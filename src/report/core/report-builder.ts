@@ -6,15 +6,28 @@ import { durNs, taiNs, type DurNs } from '../../time/types.js';
 import { areComplete } from '../../verify/doubts/causes.js';
 import { hasFeature } from '../../verify/features.js';
 import type { ReportContext } from './report-context.js';
+import { DeviceAvailability } from './availability.js';
 import { DeviceMonth } from './device-month.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
-import type { ClockReport, MonthlyReport, ReportContent, ReportVersion, Span, Standard } from './format.js';
+import type { CausedSpan, ClockReport, MonthlyReport, ReportContent, ReportVersion, Span, Standard } from './format.js';
 import { concernsOfMonth, reportedConcern } from './month-concerns.js';
 import type { NtpMonth } from './ntp-month.js';
+import { intersectSpans } from './spans.js';
 import type { TokenMonth } from './token-month.js';
 
 /** Measurements are recorded within seconds, so a record that comes this long after the end of a month does not belong to it. */
 const MAX_RECORDING_DELAY = 3_600_000_000_000n;
+
+/** The most periods without service that are listed for one device, and for all of them. A device may lose its lease every few minutes. */
+const MAX_PERIODS = { ofDevice: 1_000, ofReport: 50_000 } as const;
+
+/** What a report takes from the log besides its context and its audits. */
+export interface MonthFacts {
+  readonly clocks: readonly ClockReport[];
+  readonly ntp: NtpMonth;
+  readonly tokens: TokenMonth;
+  readonly outages: readonly CausedSpan[];
+}
 
 /** Why there is no report. */
 export type NoReport =
@@ -29,6 +42,8 @@ export class MonthlyReportBuilder {
   readonly #version: ReportVersion;
   readonly #period: ReportContent['period'];
   readonly #devices: ReadonlyMap<string, readonly [DeviceOnRecord, DeviceMonth]>;
+  /** Empty before version 4. */
+  readonly #availability: ReadonlyMap<string, DeviceAvailability>;
   /** Measurements that were recorded in this span of cluster time count. */
   readonly window: Span;
   /** The concerns of this month; empty in version 1. */
@@ -65,6 +80,12 @@ export class MonthlyReportBuilder {
         [device, new DeviceMonth(device, period, standards, { version, doubts, sparesOtherUnits })],
       ]),
     );
+    this.#availability = new Map(
+      (version < 4 ? [] : known).map(({ device }) => [
+        device.device,
+        new DeviceAvailability(device, period, this.window),
+      ]),
+    );
     this.concerns =
       version === 1 ? [] : concernsOfMonth(context.concerns.of(subscriber), new Set(this.devices), period);
   }
@@ -81,24 +102,23 @@ export class MonthlyReportBuilder {
   /** Each device's audits must be added in sequence order. Audits of other devices or times are ignored. */
   add(row: AuditRow): void {
     const { from, to } = this.window;
-    if (row.recorded >= from && row.recorded < to) this.#devices.get(row.device)?.[1].add(row);
+    if (row.recorded < from || row.recorded >= to) return;
+    this.#devices.get(row.device)?.[1].add(row);
+    this.#availability.get(row.device)?.add(row);
   }
 
   /** @param log identifies the part of the log that was read */
   report(
     log: Omit<MonthlyReport['log'], 'doubtsComplete'>,
-    clocks: readonly ClockReport[],
-    ntp: NtpMonth,
-    tokens: TokenMonth,
+    facts: MonthFacts,
   ): MonthlyReport {
     const context = this.#context;
     const earlier = context.earlier(this.#subscriber);
     const { recorded } = context.concerns.doubts.log;
     const doubtsComplete = this.#version > 1 && recorded !== null && areComplete(recorded);
-    const content = this.#content(clocks, ntp, tokens);
-    const countsTokens = content.devices.some((device) => device.recordedTokens + device.withheldTokens > 0);
+    const content = this.#content(facts);
     return {
-      version: countsTokens ? 3 : this.#version,
+      version: leastVersionFor(content, this.#version),
       cluster: context.cluster,
       subscriber: this.#subscriber,
       month: context.month,
@@ -109,10 +129,11 @@ export class MonthlyReportBuilder {
     };
   }
 
-  #content(clocks: readonly ClockReport[], ntp: NtpMonth, tokens: TokenMonth): ReportContent {
+  #content({ clocks, ntp, tokens, outages }: MonthFacts): ReportContent {
     const context = this.#context;
     const period = this.#period;
     const standards = context.standards(period);
+    const most = Math.min(MAX_PERIODS.ofDevice, Math.floor(MAX_PERIODS.ofReport / this.#devices.size));
     const devices = [...this.#devices.values()].map(([device, month]) => {
       const own = context.standards(period, device);
       return {
@@ -120,20 +141,31 @@ export class MonthlyReportBuilder {
         ntp: ntp.of(device.device),
         recordedTokens: tokens.of(device.device),
         withheldTokens: context.withheldTokens(device.device, period),
+        availability: this.#availability.get(device.device)?.report(outages, most) ?? { totals: [], periods: [] },
       };
     });
+    const concernsSubscriber = (outage: Span): boolean =>
+      devices.some(({ registered, removed }) => intersectSpans({ from: registered, to: removed ?? period.to }, outage));
     return {
       period,
       source: context.sourceAt(period),
       standards,
       anomalies: devices.reduce((sum, { anomalies }) => sum + anomalies, 0),
       concerns: this.concerns.map((concern) => reportedConcern(concern, period)),
+      outages: this.#version < 4 ? [] : outages.filter(concernsSubscriber),
       devices,
       clocks,
       corrections: context.corrections(),
       notes: context.notes(this.#subscriber),
     };
   }
+}
+
+/** A report takes version 3 or 4 only if it needs the fields of that version. */
+function leastVersionFor({ devices, outages }: ReportContent, rules: ReportVersion): ReportVersion {
+  if (outages.length > 0 || devices.some(({ availability }) => availability.totals.length > 0)) return 4;
+  if (devices.some(({ recordedTokens, withheldTokens }) => recordedTokens + withheldTokens > 0)) return 3;
+  return rules === 1 ? 1 : 2;
 }
 
 const isSameStandard = (a: readonly Standard[], b: readonly Standard[]): boolean =>

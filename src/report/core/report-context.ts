@@ -30,6 +30,7 @@ const ownTypes = [
   'registration',
   'deregistration',
   'devicePolicy',
+  'credential',
   'stopOrder',
   'stopRelease',
   'membershipChanged',
@@ -109,6 +110,7 @@ export class ReportContext {
       case 'registration':
       case 'deregistration':
       case 'devicePolicy':
+      case 'credential':
       case 'stopOrder':
       case 'stopRelease':
         this.#devices.add(leaf, record);
@@ -164,7 +166,7 @@ export class ReportContext {
     });
   }
 
-  /** The format version of a report derived from a log of `size` leaves. */
+  /** The version by whose rules a report is derived from a log of `size` leaves. */
   versionAt(size: number): ReportVersion {
     return reportVersionFor(this.#versions.findLast(({ leaf }) => leaf < size)?.version ?? 0);
   }

@@ -41,3 +41,16 @@ export function intersectSpans({ from, to }: Span, outer: Span): Span | null {
   const common = { from: later(from, outer.from), to: earlier(to, outer.to) };
   return common.from < common.to ? common : null;
 }
+
+/** Removes everything from `end` on, in place. */
+export function endSpansAt(spans: Span[], end: TaiNs): void {
+  spans.length = spans.findLastIndex(({ from }) => from < end) + 1;
+  const last = spans.pop();
+  if (last !== undefined) spans.push({ from: last.from, to: earlier(last.to, end) });
+}
+
+/** At most so many of the longest spans, in their order. Of two equally long spans, the earlier is kept. */
+export function longestSpans<S extends Span>(spans: readonly S[], most: number): readonly S[] {
+  const longest = new Set(spans.toSorted((a, b) => Number(b.to - b.from - (a.to - a.from))).slice(0, most));
+  return spans.filter((span) => longest.has(span));
+}

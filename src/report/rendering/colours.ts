@@ -6,6 +6,7 @@ export const colours = {
   shade: '#f1f4f7',
   accent: '#1f3f66',
   range: '#7f9cbd',
+  unserved: '#b86200',
   gap: '#f3d9a4',
   stop: '#d9dde2',
   failed: '#b3261e',

@@ -4,6 +4,7 @@ import { concernKinds } from '../../authority/concerns/table.js';
 import { concernTitle, kindTitle } from '../../authority/concerns/titles.js';
 import { safeText } from '../../base/safe-text.js';
 import type { ReportedConcern } from '../core/format.js';
+import { outageAlerts } from './availability-blocks.js';
 import { countText } from './figures.js';
 import { nameOf } from './names.js';
 import type { Block } from './page.js';
@@ -44,6 +45,7 @@ export function concernAlerts(shown: RenderContext): readonly Block[] {
   const inDoubt = report.content.devices.reduce((sum, { audits }) => sum + audits.inDoubt, 0);
   const lines = [
     ...(kinds.length === 0 ? [] : [words.concernsAre(kinds)]),
+    ...outageAlerts(shown),
     ...(inDoubt === 0 ? [] : [words.inDoubtAre(countText(inDoubt))]),
     ...(report.version > 1 && !report.log.doubtsComplete ? [words.doubtsIncomplete] : []),
   ];

@@ -3,7 +3,7 @@
 import { hexOf } from '../../base/bytes.js';
 import { csvOf as csvText } from '../../base/csv.js';
 import { beginningOf } from '../../time/month.js';
-import type { Extent, MonthlyReport, Results, Span } from '../core/format.js';
+import type { CausedSpan, Extent, MonthlyReport, Results, Span } from '../core/format.js';
 import { msText, utcLabels } from './figures.js';
 import { nameOf, type ReportNames } from './names.js';
 import type { Language } from '../../base/language.js';
@@ -39,20 +39,31 @@ const laterColumns = {
   responses: { en: 'ntp_responses', ja: 'NTP 応答数' },
 } as const;
 
-const titles = {
-  ...columns,
-  ...laterColumns,
+const tokenColumns = {
   recordedTokens: { en: 'recorded_tokens', ja: '記録したトークン' },
   withheldTokens: { en: 'withheld_tokens', ja: '差し止めたトークン' },
 } as const;
 
-const columnsOfVersion = { 1: columns, 2: { ...columns, ...laterColumns }, 3: titles } as const;
+const titles = {
+  ...columns,
+  ...laterColumns,
+  ...tokenColumns,
+  seconds: { en: 'length_s', ja: '長さ [s]' },
+  periods: { en: 'periods', ja: '回数' },
+} as const;
+
+const columnsOfVersion = {
+  1: columns,
+  2: { ...columns, ...laterColumns },
+  3: { ...columns, ...laterColumns, ...tokenColumns },
+  4: titles,
+} as const;
 
 type Column = keyof typeof titles;
 type Row = Readonly<Partial<Record<Column, string>>>;
 
 /** Values of `about`: the same in every language, because programs read them. */
-type About = 'device' | 'device-day' | 'failure' | 'gap' | 'stop' | 'ntp' | 'clock' | 'clock-day';
+type About = 'device' | 'device-day' | 'failure' | 'gap' | 'stop' | 'unserved-total' | 'unserved' | 'outage' | 'ntp' | 'clock' | 'clock-day';
 
 export function csvOf(
   report: MonthlyReport,
@@ -68,7 +79,7 @@ export function csvOf(
 }
 
 function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
-  const { devices, clocks, concerns, period } = report.content;
+  const { devices, clocks, concerns, outages, period } = report.content;
   const utc = utcLabels(report);
   const row = (about: About, id: string, name: string, span: Span, more: Row): Row => ({
     ...{ about, id, name, from: utc(span.from), to: utc(span.to) },
@@ -100,6 +111,10 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
         ),
         ...device.gaps.map((gap) => row('gap', id, name, gap, {})),
         ...device.stops.map((stop) => row('stop', id, name, stop, { reason: stop.reason })),
+        ...device.availability.totals.map(({ cause, count, length }) =>
+          row('unserved-total', id, name, period, { cause, seconds: secondsText(length), periods: count.toString() }),
+        ),
+        ...device.availability.periods.map((span) => row('unserved', id, name, span, causeAndLength(span))),
         ...device.ntp.map(({ node, first, last, responses }) =>
           row('ntp', id, name, { from: first, to: last }, { node, responses: responses.toString() }),
         ),
@@ -113,6 +128,7 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
         ...range(day.offset),
       })),
     ]),
+    ...outages.map((outage) => row('outage', '', '', outage, causeAndLength(outage))),
     ...concerns.map(
       ({ kind, cause, reason, number, device, node, site, since, until, reported, withdrawn }) => ({
         ...{ about: 'concern', id: device || node, name: device === '' ? site : nameOf(names, device) },
@@ -132,6 +148,10 @@ const counts = ({ certified, inDoubt, failed, inconclusive, voided, waiting }: R
   voided: voided.toString(),
   waiting: waiting.toString(),
 });
+
+const secondsText = (ns: bigint): string => (Number(ns) / 1e9).toFixed(3);
+
+const causeAndLength = ({ from, to, cause }: CausedSpan): Row => ({ cause, seconds: secondsText(to - from) });
 
 const range = (offset: Extent | null): Row =>
   offset === null

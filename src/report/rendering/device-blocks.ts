@@ -6,18 +6,19 @@ import { safeText } from '../../base/safe-text.js';
 import { daysOf } from '../../time/month.js';
 import type { DeviceReport, Standard } from '../core/format.js';
 import { anomaliesText } from './anomalies.js';
+import { availabilityRows, unservedBlocks } from './availability-blocks.js';
 import { countText, lengthText, rangeText } from './figures.js';
+import { fromTo, listed } from './lists.js';
 import { monthPlot } from './month-plot.js';
 import { nameOf } from './names.js';
 import { isolated, type Block, type ReportColumn } from './page.js';
 import type { RenderContext } from './report-page.js';
 import { formatNs } from '../../time/duration-text.js';
 
-export const hasIncident = ({ failures, gaps, stops, withheldTokens }: DeviceReport): boolean =>
-  failures.length + gaps.length + stops.length + withheldTokens > 0;
-
-/** The most rows printed per list; the report file holds more. */
-const MAX_ROWS = 100;
+export const hasIncident = ({ failures, gaps, stops, withheldTokens, availability }: DeviceReport): boolean =>
+  failures.length + gaps.length + stops.length + withheldTokens > 0 ||
+  // An outage is listed once for all devices, and must not use up the pages of those with trouble of their own.
+  availability.totals.some(({ cause }) => cause !== 'outage');
 
 export function deviceBlocks(device: DeviceReport, shown: RenderContext): readonly Block[] {
   const { names, words } = shown;
@@ -25,6 +26,7 @@ export function deviceBlocks(device: DeviceReport, shown: RenderContext): readon
     { kind: 'heading', text: words.details(isolated(nameOf(names, device.device))), begins: 'device' },
     { kind: 'facts', rows: factsOf(device, shown) },
     { kind: 'drawing', drawing: plotOf(device, shown) },
+    ...unservedBlocks(device, shown),
     ...failures(device, shown),
     ...gaps(device, shown),
     ...stops(device, shown),
@@ -48,6 +50,7 @@ function factsOf(device: DeviceReport, shown: RenderContext): readonly (readonly
     ]),
     [words.anomalies, anomaliesText([device], shown)],
     ...recordedTokensRows([device], shown),
+    ...availabilityRows([device], shown),
   ];
 }
 
@@ -66,38 +69,18 @@ function plotOf(device: DeviceReport, { report, words }: RenderContext) {
     days: daysOf(month),
     period: content.period,
     values: device.days.map(({ day, offset, failed }) => ({ day, offset, failed: failed > 0 })),
+    unserved: device.availability.periods,
     gaps: device.gaps,
     stops: device.stops,
     dayName: words.dayOfMonth,
     legend: [
+      ...(report.version < 4 ? [] : [['unserved', words.legendUnserved] as const]),
       ['gap', words.legendGap],
       ['stop', words.legendStop],
       ['failed', words.legendFailed],
     ],
   });
 }
-
-/** A list with its heading; nothing where there is nothing to list. */
-function listed(
-  title: string,
-  columns: readonly ReportColumn[],
-  rows: readonly (readonly string[])[],
-  unlisted: number,
-  { words }: RenderContext,
-): readonly Block[] {
-  if (rows.length === 0) return [];
-  const more = unlisted + Math.max(0, rows.length - MAX_ROWS);
-  return [
-    { kind: 'heading', text: title, begins: 'list' },
-    { kind: 'table', columns, rows: rows.slice(0, MAX_ROWS) },
-    ...(more === 0 ? [] : [{ kind: 'text', text: words.more(countText(more)) } as const]),
-  ];
-}
-
-const fromTo = ({ words }: RenderContext): readonly ReportColumn[] => [
-  { title: words.from, width: 22 },
-  { title: words.to, width: 22 },
-];
 
 function failures(device: DeviceReport, shown: RenderContext): readonly Block[] {
   const { words, utc } = shown;

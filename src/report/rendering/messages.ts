@@ -1,7 +1,7 @@
 /** The report's messages in English and Japanese. Unknown codes are shown unchanged. */
 
 import { tsaFailureTitles } from '../../verify/answer/token-audit-messages.js';
-import type { Results } from '../core/format.js';
+import type { Results, UnservedCause } from '../core/format.js';
 import { countText } from './figures.js';
 import type { Language } from '../../base/language.js';
 
@@ -42,6 +42,37 @@ const english = {
   uncovered: 'Time without a valid certificate',
   uncoveredUnstopped: 'Time without a valid certificate, not counting stops',
   uncoveredShort: 'Gaps',
+  availability: 'Availability',
+  availabilityText:
+    'A device is served while it has a lease, which is the permission to issue tokens that each passed audit gives. A device that gets ' +
+    'no lease is served while it passes an audit at least every three intervals. Availability is the share of the time, since the ' +
+    'first audit of the device, in which it was served.',
+  unserved: 'Time without service',
+  unservedSum: 'Time without service, all devices together',
+  unservedFor: (cause: string, length: string, count: number): string =>
+    `${cause}: ${length}${count === 1 ? '' : ` in ${countText(count)} periods`}`,
+  unservedPeriods: 'Periods without service',
+  outages: 'Outages of the TAA',
+  outagesAre: (count: string, length: string): string => `Outages of the TAA: ${count}, lasting ${length} in all.`,
+  outagesText:
+    'An outage is a period of more than five minutes in which the whole TAA recorded nothing. A device is served until its lease ends, ' +
+    'so its time without service begins later than the outage.',
+  cause: 'Cause',
+  causes: {
+    notStarted: 'before the first audit',
+    stop: 'ordered to stop',
+    hold: 'held after a recovery of the TAA',
+    interruption: 'service suspended or ended',
+    keySuspended: 'key of the device suspended',
+    recordsLost: 'outage of the TAA, with loss of records',
+    outage: 'outage of the TAA',
+    failed: 'clock outside the limit',
+    notCertified: 'the TAA could not certify',
+    noToken: 'no usable token from the TSA',
+    inconclusive: 'audits were inconclusive',
+    noAudit: 'no audit on record (device off, or TAA not reached)',
+  } satisfies Record<UnservedCause, string>,
+  legendUnserved: 'without service',
   inDoubt: 'In doubt',
   inDoubtOf: (count: string): string => `${count}, not counted as certified`,
   inDoubtAre: (count: string): string =>
@@ -218,6 +249,34 @@ const japanese: ReportMessages = {
   uncovered: '有効な証明書のない時間',
   uncoveredUnstopped: '有効な証明書のない時間（停止指示中を除く）',
   uncoveredShort: '空白期間',
+  availability: '稼働率',
+  availabilityText:
+    '監査に合格するたびに、機器にはトークンを発行する許可（リース）が与えられます。リースのある時間を稼働時間とします。' +
+    'リースを与えない機器では、監査間隔の3倍以内に合格を続けている時間を稼働時間とします。稼働率は、初回の監査以降の時間に占める稼働時間の割合です。',
+  unserved: '非稼働時間',
+  unservedSum: '非稼働時間（全機器の合計）',
+  unservedFor: (cause, length, count) => `${cause}：${length}${count === 1 ? '' : `（${countText(count)}回）`}`,
+  unservedPeriods: '非稼働の期間',
+  outages: 'TAAの停止',
+  outagesAre: (count, length) => `TAAの停止が${count}回、合計${length}ありました。`,
+  outagesText:
+    'TAA全体で5分を超えて記録が途絶えた期間を、TAAの停止としています。機器はリースが切れるまで稼働するため、非稼働の期間はTAAの停止より遅れて始まります。',
+  cause: '原因',
+  causes: {
+    notStarted: '初回の監査前',
+    stop: '停止指示',
+    hold: 'TAAの復旧後の保留',
+    interruption: 'サービスの停止または終了',
+    keySuspended: '機器の鍵の一時停止',
+    recordsLost: 'TAAの停止（記録の消失あり）',
+    outage: 'TAAの停止',
+    failed: '時刻差が限度を超過',
+    notCertified: 'TAAが証明書を発行できず',
+    noToken: 'TSAから有効なトークンを得られず',
+    inconclusive: '監査が判定不能',
+    noAudit: '監査の記録なし（機器の停止や通信断）',
+  },
+  legendUnserved: '非稼働',
   inDoubt: '疑義あり',
   inDoubtOf: (count) => `${count}回（証明書発行の回数には含めていません）`,
   inDoubtAre: (count) => `疑義のある時刻差証明書が${count}件あります。証明書発行の回数には含めていません。`,

@@ -1,4 +1,4 @@
-/** Plots a difference for each day of a month: its range as a bar, its mean as a dot, plus gaps, stops and failures. */
+/** Plots a difference for each day of a month: its range as a bar, its mean as a dot, plus times without service, gaps, stops and failures. */
 
 import type { Extent, Span } from '../core/format.js';
 import { colours } from './colours.js';
@@ -17,10 +17,11 @@ export interface MonthPlot {
   readonly days: number;
   readonly period: Span;
   readonly values: readonly DayValue[];
+  readonly unserved: readonly Span[];
   readonly gaps: readonly Span[];
   readonly stops: readonly Span[];
   readonly dayName: string;
-  readonly legend: readonly (readonly [shape: 'gap' | 'stop' | 'failed', text: string])[];
+  readonly legend: readonly (readonly [shape: 'unserved' | 'gap' | 'stop' | 'failed', text: string])[];
 }
 
 const WIDTH = 500;
@@ -33,6 +34,8 @@ const TOP = 22;
 const BELOW = 10;
 const PLOT_WIDTH = WIDTH - LEFT - 6;
 const PLOT_HEIGHT = 104;
+/** The times without service are a strip at the foot of the plot, because gaps and stops cover the same times. */
+const STRIP = 5;
 const SMALL = 7.5;
 
 /** Steps of 1, 2 or 5 times a power of ten. */
@@ -85,6 +88,7 @@ export function monthPlot(plot: MonthPlot): Drawing {
       ...spans(plot.gaps, plot.period, colours.gap),
       ...spans(plot.stops, plot.period, colours.stop),
       ...valueAxis(scale),
+      ...spans(plot.unserved, plot.period, colours.unserved, TOP + PLOT_HEIGHT - STRIP),
       ...dayAxis(plot),
       ...plot.values.flatMap((value) => dayShapes(value, plot.days, scale)),
       ...beyondAxis(plot, scale, 'highest'),
@@ -94,12 +98,12 @@ export function monthPlot(plot: MonthPlot): Drawing {
   };
 }
 
-function spans(of: readonly Span[], period: Span, fill: string): readonly Shape[] {
+function spans(of: readonly Span[], period: Span, fill: string, top = TOP): readonly Shape[] {
   const whole = Number(period.to - period.from);
   const xOf = (at: bigint): number => LEFT + (Number(at - period.from) / whole) * PLOT_WIDTH;
   // A minimum width keeps short spans visible.
   return of.map(({ from, to }) =>
-    box([xOf(from), TOP], Math.max(0.8, xOf(to) - xOf(from)), PLOT_HEIGHT, { fill }),
+    box([xOf(from), top], Math.max(0.8, xOf(to) - xOf(from)), TOP + PLOT_HEIGHT - top, { fill }),
   );
 }
 
@@ -180,13 +184,13 @@ function beyondAxis({ values, days }: MonthPlot, scale: Scale, end: 'highest' | 
 
 function legendShapes(legend: MonthPlot['legend']): readonly Shape[] {
   const y = HEIGHT + LEGEND - 6;
-  const apart = PLOT_WIDTH / 3;
+  const apart = PLOT_WIDTH / legend.length;
   return legend.flatMap(([shape, content], i): readonly Shape[] => {
     const x = LEFT + i * apart;
     const sign: Shape =
       shape === 'failed'
         ? { kind: 'dot', at: [x + 4, y - 2.6], radius: 2.6, ink: { fill: colours.failed } }
-        : box([x, y - 6], 8, 7, { fill: shape === 'gap' ? colours.gap : colours.stop });
+        : box([x, y - 6], 8, 7, { fill: colours[shape] });
     return [sign, text([x + 12, y], content, 'start')];
   });
 }

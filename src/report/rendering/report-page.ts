@@ -4,6 +4,7 @@ import { hexOf } from '../../base/bytes.js';
 import { formatMonth, daysOf } from '../../time/month.js';
 import type { ClockReport, MonthlyReport, Results } from '../core/format.js';
 import { anomaliesText } from './anomalies.js';
+import { availabilityBlocks, availabilityRows } from './availability-blocks.js';
 import { concernAlerts, concernBlocks } from './concern-blocks.js';
 import { deviceBlocks, hasIncident, recordedTokensRows, standardRows } from './device-blocks.js';
 import {
@@ -62,6 +63,7 @@ export function reportPage(
       ...summary(shown),
       ...concernBlocks(shown),
       ...results(shown),
+      ...availabilityBlocks(shown),
       ...clocks(shown),
       ...laterCorrections(shown),
       ...notes(shown),
@@ -107,6 +109,7 @@ function summary(shown: RenderContext): readonly Block[] {
           report.version === 1 ? words.uncoveredUnstopped : words.uncovered,
           uncovered === 0n ? words.none : lengthText(uncovered, words),
         ],
+        ...availabilityRows(devices, shown),
       ],
     },
   ];
@@ -216,7 +219,7 @@ function clocks({ report, words }: RenderContext): readonly Block[] {
         days: daysOf(month),
         period: content.period,
         values: days.map(({ day, offset }) => ({ day, offset, failed: false })),
-        ...{ gaps: [], stops: [], legend: [] },
+        ...{ unserved: [], gaps: [], stops: [], legend: [] },
         dayName: words.dayOfMonth,
       };
       return { kind: 'drawing', drawing: monthPlot(plot) };

@@ -12,8 +12,9 @@ import { indexedLog } from '../../../src/report/indexed.js';
 import { parseMonth } from '../../../src/time/month.js';
 import { MonthLog } from '../../support/report/month-log.js';
 
-test('a report derived through the history index has the same bytes, even after the log has grown', async (t) => {
-  const log = new MonthLog('2026-10-30');
+for (const version of [6, 10])
+test(`a report derived through the history index has the same bytes, even after the log has grown, at version ${version}`, async (t) => {
+  const log = new MonthLog('2026-10-30', version);
   const device = log.register('tsa', '2026-10-30');
   log.audit(device, 'tsa', '2026-10-31T12:00:00Z');
   log.compared('n2', '2026-10-31T23:59:59Z', 1n);
@@ -23,8 +24,8 @@ test('a report derived through the history index has the same bytes, even after 
     log.audit(device, 'tsa', `${date}T12:00:00Z`, day === 7 ? 800n : 2n, day !== 9);
   }
   log.audit(device, 'tsa', '2026-11-30T23:59:59Z', 0n, false);
-  const size = log.cluster.leaves.length;
   log.synchronised('n1', '2026-12-02');
+  const size = log.cluster.leaves.length;
   log.compared('n2', '2026-12-02T01:00:00Z', 1n);
   log.audit(device, 'tsa', '2026-12-03');
   const { leaves } = log.cluster;
@@ -45,7 +46,7 @@ test('a report derived through the history index has the same bytes, even after 
   };
   const read = (start: number, count: number) => Promise.resolve(leaves.slice(start, start + count));
   const month = parseMonth('2026-11') ?? 0;
-  for (const upTo of [size + 2, leaves.length]) {
+  for (const upTo of [size, leaves.length]) {
     const derived = await deriveReport(indexedLog(read, found, upTo), { subscriber: 's-1', month });
     const scanned = await log.report('2026-11', 's-1', upTo);
     t.true(typeof derived !== 'string' && equalBytes(derived.file, scanned.file), `up to ${upTo}`);

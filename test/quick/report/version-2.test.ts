@@ -85,7 +85,7 @@ test('the format follows the version in force at the size of the report, whateve
   t.deepEqual((await log.report('2026-11', 's-1', before.report.log.size)).file, before.file);
   const { file, report } = await log.report('2026-11');
   t.deepEqual(decodeReport(file), report);
-  t.throws(() => decodeReport(encodeReport({ ...report, version: 4 as 2 })), { message: /version/i });
+  t.throws(() => decodeReport(encodeReport({ ...report, version: 5 as 2 })), { message: /version/i });
 });
 
 test('a device that was stopped for 5.6 days has a gap of that length', async (t) => {
