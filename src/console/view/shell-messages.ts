@@ -50,7 +50,7 @@ export const shellMessages = bilingual({
     saved: (name: string) => `Downloaded ${name}`,
   },
   ja: {
-    product: '時刻監査（TAA）',
+    product: 'タイムアセスメント機関',
     skip: '本文へ移動',
     pages: 'ページ',
     language: '言語',

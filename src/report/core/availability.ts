@@ -8,7 +8,13 @@ import { reasonOf, resultOf, type AuditRow } from '../../history/audit-row.js';
 import { durNs, NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
 import { MAX_INTERVALS_APART } from '../../verify/moment/audits.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
-import { unservedCauses, type Availability, type CausedSpan, type Span, type UnservedCause } from './format.js';
+import {
+  unservedCauses,
+  type Availability,
+  type CausedSpan,
+  type Span,
+  type UnservedCause,
+} from './format.js';
 import { addSpan, endSpansAt, intersectSpans, longestSpans, subtractSpans, type Spans } from './spans.js';
 
 /** A device needs some time to connect and pass again after a cause has ended. Up to this much is put down to that cause. */

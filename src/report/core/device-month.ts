@@ -185,7 +185,9 @@ export class DeviceMonth {
   }
 
   /** @param standards the device's own standards; empty if it follows the cluster's */
-  report(standards: readonly Standard[]): Omit<DeviceReport, 'ntp' | 'recordedTokens' | 'withheldTokens' | 'availability'> {
+  report(
+    standards: readonly Standard[],
+  ): Omit<DeviceReport, 'ntp' | 'recordedTokens' | 'withheldTokens' | 'availability'> {
     const { device, byToken, registered, removed } = this.#device;
     const gaps = this.#gaps();
     return {

@@ -89,7 +89,11 @@ function stop({ stops }: DeviceOnRecord, leaf: number, from: TaiNs, reader: Stri
   else if (from < known.from) known.from = from;
 }
 
-function changeKey({ keys, keyless }: DeviceOnRecord, since: TaiNs, reader: StrictRecord<'credential'>): void {
+function changeKey(
+  { keys, keyless }: DeviceOnRecord,
+  since: TaiNs,
+  reader: StrictRecord<'credential'>,
+): void {
   const key = hexOf(reader.spki);
   if (reader.change === 'added' || reader.change === 'restored') {
     keys.add(key);

@@ -9,7 +9,15 @@ import type { ReportContext } from './report-context.js';
 import { DeviceAvailability } from './availability.js';
 import { DeviceMonth } from './device-month.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
-import type { CausedSpan, ClockReport, MonthlyReport, ReportContent, ReportVersion, Span, Standard } from './format.js';
+import type {
+  CausedSpan,
+  ClockReport,
+  MonthlyReport,
+  ReportContent,
+  ReportVersion,
+  Span,
+  Standard,
+} from './format.js';
 import { concernsOfMonth, reportedConcern } from './month-concerns.js';
 import type { NtpMonth } from './ntp-month.js';
 import { intersectSpans } from './spans.js';
@@ -108,10 +116,7 @@ export class MonthlyReportBuilder {
   }
 
   /** @param log identifies the part of the log that was read */
-  report(
-    log: Omit<MonthlyReport['log'], 'doubtsComplete'>,
-    facts: MonthFacts,
-  ): MonthlyReport {
+  report(log: Omit<MonthlyReport['log'], 'doubtsComplete'>, facts: MonthFacts): MonthlyReport {
     const context = this.#context;
     const earlier = context.earlier(this.#subscriber);
     const { recorded } = context.concerns.doubts.log;
@@ -141,11 +146,16 @@ export class MonthlyReportBuilder {
         ntp: ntp.of(device.device),
         recordedTokens: tokens.of(device.device),
         withheldTokens: context.withheldTokens(device.device, period),
-        availability: this.#availability.get(device.device)?.report(outages, most) ?? { totals: [], periods: [] },
+        availability: this.#availability.get(device.device)?.report(outages, most) ?? {
+          totals: [],
+          periods: [],
+        },
       };
     });
     const concernsSubscriber = (outage: Span): boolean =>
-      devices.some(({ registered, removed }) => intersectSpans({ from: registered, to: removed ?? period.to }, outage));
+      devices.some(({ registered, removed }) =>
+        intersectSpans({ from: registered, to: removed ?? period.to }, outage),
+      );
     return {
       period,
       source: context.sourceAt(period),

@@ -19,8 +19,11 @@ export function anomaliesText(devices: readonly DeviceReport[], { report, words 
     [doubtsFor('wrongTimeProposed', 'clockFaultProposed'), words.proposedDoubts],
     [devices.reduce((sum, { withheldTokens }) => sum + withheldTokens, 0), words.withheldTokens],
   ] as const;
-  if (others.every(([count]) => count === 0)) return words.anomaliesOf(byAudits);
-  return [[byAudits, words.foundByAudits] as const, ...others]
+  const failed = devices.reduce((sum, { audits }) => sum + audits.failed, 0);
+  const explained = (text: string): string =>
+    failed > byAudits ? `${text} ${words.failedInRuns(countText(failed))}` : text;
+  if (others.every(([count]) => count === 0)) return explained(words.anomaliesOf(byAudits));
+  return [[byAudits, (count: string) => explained(words.foundByAudits(count))] as const, ...others]
     .flatMap(([count, say]) => (count === 0 ? [] : [say(countText(count))]))
     .join('\n');
 }

@@ -63,7 +63,18 @@ type Column = keyof typeof titles;
 type Row = Readonly<Partial<Record<Column, string>>>;
 
 /** Values of `about`: the same in every language, because programs read them. */
-type About = 'device' | 'device-day' | 'failure' | 'gap' | 'stop' | 'unserved-total' | 'unserved' | 'outage' | 'ntp' | 'clock' | 'clock-day';
+type About =
+  | 'device'
+  | 'device-day'
+  | 'failure'
+  | 'gap'
+  | 'stop'
+  | 'unserved-total'
+  | 'unserved'
+  | 'outage'
+  | 'ntp'
+  | 'clock'
+  | 'clock-day';
 
 export function csvOf(
   report: MonthlyReport,
@@ -112,7 +123,11 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
         ...device.gaps.map((gap) => row('gap', id, name, gap, {})),
         ...device.stops.map((stop) => row('stop', id, name, stop, { reason: stop.reason })),
         ...device.availability.totals.map(({ cause, count, length }) =>
-          row('unserved-total', id, name, period, { cause, seconds: secondsText(length), periods: count.toString() }),
+          row('unserved-total', id, name, period, {
+            cause,
+            seconds: secondsText(length),
+            periods: count.toString(),
+          }),
         ),
         ...device.availability.periods.map((span) => row('unserved', id, name, span, causeAndLength(span))),
         ...device.ntp.map(({ node, first, last, responses }) =>

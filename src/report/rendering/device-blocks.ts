@@ -62,10 +62,10 @@ export function recordedTokensRows(
   return count === 0 ? [] : [[words.recordedTokens, words.recordedTokensOf(countText(count))]];
 }
 
-function plotOf(device: DeviceReport, { report, words }: RenderContext) {
+function plotOf(device: DeviceReport, { report, words, reference }: RenderContext) {
   const { content, month } = report;
   return monthPlot({
-    title: words.plotOfDevice,
+    title: words.plotOfDevice(reference),
     days: daysOf(month),
     period: content.period,
     values: device.days.map(({ day, offset, failed }) => ({ day, offset, failed: failed > 0 })),
@@ -88,7 +88,7 @@ function failures(device: DeviceReport, shown: RenderContext): readonly Block[] 
     ...fromTo(shown),
     { title: words.count, width: 8, right: true },
     { title: words.reason, width: 23 },
-    { title: words.range, width: 25, right: true },
+    { title: words.range(shown.reference), width: 25, right: true },
   ];
   const rows = device.failures.map(({ from, to, count, result, reason, offset }) => [
     utc(from),
@@ -126,9 +126,9 @@ function stops(device: DeviceReport, shown: RenderContext): readonly Block[] {
 export const standardRows = (
   standards: readonly Standard[],
   title: string,
-  { words, utc }: Pick<RenderContext, 'words' | 'utc'>,
+  { words, utc, reference }: RenderContext,
 ): readonly (readonly [string, string])[] =>
   standards.map(({ since, limit, interval }, i) => {
-    const says = words.standardIs(formatNs(limit), lengthText(interval, words));
+    const says = words.standardIs(reference, formatNs(limit), lengthText(interval, words));
     return i === 0 ? [title, says] : ['', `${words.since(`${utc(since)} UTC`)}${says}`];
   });

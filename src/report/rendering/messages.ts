@@ -19,9 +19,12 @@ const english = {
     inserted
       ? 'ends with an inserted leap second, 23:59:60'
       : 'ends without its second 23:59:59 (leap second)',
+  source: 'Reference',
+  /** In formulas, for a source that is no national realisation of UTC. */
+  reference: 'reference',
   standard: 'Audit standard',
-  standardIs: (limit: string, interval: string): string =>
-    `difference from UTC(NICT) smaller than ±${limit}, audited every ${interval}`,
+  standardIs: (reference: string, limit: string, interval: string): string =>
+    `difference from ${reference} smaller than ±${limit}, audited every ${interval}`,
   since: (time: string): string => `from ${time}: `,
   standardOf: (device: string): string => `Standard of ${device}`,
   moreStandards: (count: string): string => `Further devices with a standard of their own: ${count}`,
@@ -29,6 +32,7 @@ const english = {
   ownStandard: 'Standard of this device',
   anomalies: 'Time anomalies',
   anomaliesOf: (count: number): string => (count === 0 ? 'none' : count.toString()),
+  failedInRuns: (count: string): string => `(${count} failed audits; failures in a row count as one anomaly)`,
   foundByAudits: (count: string): string => `found by audits: ${count}`,
   wrongTimeDoubts: (count: string): string => `periods in doubt because the TSA wrote wrong times: ${count}`,
   clockFaultDoubts: (count: string): string =>
@@ -53,7 +57,8 @@ const english = {
     `${cause}: ${length}${count === 1 ? '' : ` in ${countText(count)} periods`}`,
   unservedPeriods: 'Periods without service',
   outages: 'Outages of the TAA',
-  outagesAre: (count: string, length: string): string => `Outages of the TAA: ${count}, lasting ${length} in all.`,
+  outagesAre: (count: string, length: string): string =>
+    `Outages of the TAA: ${count}, lasting ${length} in all.`,
   outagesText:
     'An outage is a period of more than five minutes in which the whole TAA recorded nothing. A device is served until its lease ends, ' +
     'so its time without service begins later than the outage.',
@@ -103,7 +108,7 @@ const english = {
   certified: 'Certified',
   failed: 'Outside limit',
   undecided: 'Other',
-  range: 'TSA - UTC(NICT) [ms]',
+  range: (reference: string): string => `TSA - ${reference} [ms]`,
   undecidedText: 'Other: audits that were inconclusive, given up, or not finished.',
   method: 'Method',
   byToken: 'by time-stamp tokens, without interlock',
@@ -121,11 +126,14 @@ const english = {
   beyondBound: (clock: string): string =>
     `A sample of ${clock} lay beyond the stated bound and the uncertainty together. The samples include those taken while a clock ` +
     'was starting or out of service, when it certifies nothing. A fault of a clock in service is announced to you as an incident.',
+  meanBeyondBound: (clock: string): string =>
+    `The mean of the samples of ${clock} lies beyond the stated bound, but within the uncertainty of the samples. A delay that is ` +
+    'longer in one direction shifts samples to one side, so their mean is not the error of the clock.',
   uncertainty: 'Largest uncertainty of a sample [ms]',
   clock: 'Clock',
   comparisons: 'Samples',
-  taaRange: 'Single samples:\nTAA - UTC(NICT) [ms]',
-  mean: 'Mean [ms]',
+  taaRange: (reference: string): string => `Single samples:\nTAA - ${reference} [ms]`,
+  mean: 'Mean of the samples [ms]',
   bound: 'Stated bound of the clock [ms]',
   exceeded: 'Alarms',
   noClocks: 'No measurement of a clock is on record for this month.',
@@ -153,9 +161,9 @@ const english = {
     `certified ${countText(certified)}, outside limit ${countText(failed)}, inconclusive ${countText(inconclusive)}, given up ${countText(voided)}` +
     (inDoubt === 0 ? '' : `, in doubt ${countText(inDoubt)}`) +
     (waiting === 0 ? '' : `, without an end yet ${countText(waiting)}`),
-  plotOfDevice: 'TSA - UTC(NICT) on each day: range and mean',
-  plotOfClock: (clock: string): string =>
-    `${clock}: TAA - UTC(NICT) on each day: range of single samples, and mean`,
+  plotOfDevice: (reference: string): string => `TSA - ${reference} on each day: range and mean`,
+  plotOfClock: (clock: string, reference: string): string =>
+    `${clock}: TAA - ${reference} on each day: range of single samples, and mean`,
   dayOfMonth: 'day (UTC)',
   legendGap: 'no valid certificate',
   legendStop: 'ordered to stop',
@@ -228,8 +236,11 @@ const japanese: ReportMessages = {
     inserted
       ? '期間の最後にうるう秒 23:59:60 を含みます'
       : '期間の最後の 23:59:59 はうるう秒により削除されました',
+  source: '基準時刻',
+  reference: '基準時刻',
   standard: '監査規格',
-  standardIs: (limit, interval) => `UTC(NICT)との時刻差が±${limit}未満（${interval}ごとに監査）`,
+  standardIs: (reference, limit, interval) =>
+    `${reference}との時刻差が±${limit}未満（${interval}ごとに監査）`,
   since: (time) => `${time} 以降：`,
   standardOf: (device) => `${device}の監査規格`,
   moreStandards: (count) => `ほかに${count}台の機器に個別の監査規格があります`,
@@ -237,6 +248,7 @@ const japanese: ReportMessages = {
   ownStandard: 'この機器の監査規格',
   anomalies: '時刻異常',
   anomaliesOf: (count) => `${count}件`,
+  failedInRuns: (count) => `（不合格の監査は${count}回。連続した不合格は1件と数えます）`,
   foundByAudits: (count) => `監査で検出した異常：${count}件`,
   wrongTimeDoubts: (count) => `TSA が誤った時刻を記載したことによる疑義：${count}件`,
   clockFaultDoubts: (count) => `TAA時計の異常による疑義：${count}件`,
@@ -255,7 +267,8 @@ const japanese: ReportMessages = {
     'リースを与えない機器では、監査間隔の3倍以内に合格を続けている時間を稼働時間とします。稼働率は、初回の監査以降の時間に占める稼働時間の割合です。',
   unserved: '非稼働時間',
   unservedSum: '非稼働時間（全機器の合計）',
-  unservedFor: (cause, length, count) => `${cause}：${length}${count === 1 ? '' : `（${countText(count)}回）`}`,
+  unservedFor: (cause, length, count) =>
+    `${cause}：${length}${count === 1 ? '' : `（${countText(count)}回）`}`,
   unservedPeriods: '非稼働の期間',
   outages: 'TAAの停止',
   outagesAre: (count, length) => `TAAの停止が${count}回、合計${length}ありました。`,
@@ -305,7 +318,7 @@ const japanese: ReportMessages = {
   certified: '証明書発行',
   failed: '不合格',
   undecided: 'その他',
-  range: 'TSA－UTC(NICT) [ms]',
+  range: (reference) => `TSA－${reference} [ms]`,
   undecidedText: 'その他：判定不能、取りやめ、結果待ちの監査。',
   method: '監査の方法',
   byToken: 'タイムスタンプトークンによる監査（インターロックなし）',
@@ -322,11 +335,14 @@ const japanese: ReportMessages = {
   beyondBound: (clock) =>
     `${clock} には、保証限界に測定の不確かさを加えた範囲を超える測定値がありました。` +
     '測定値には、証明書を発行しない起動中や運用停止中のものも含まれます。運用中の時計に異常があった場合は、障害としてお知らせします。',
+  meanBeyondBound: (clock) =>
+    `${clock} の測定値の平均は保証限界を超えていますが、その差は測定の不確かさの範囲内です。` +
+    '往路と復路で遅延が異なると測定値は片側に偏るため、測定値の平均は時計の誤差ではありません。',
   uncertainty: '測定の不確かさ\n（最大）[ms]',
   clock: '時計',
   comparisons: '測定回数',
-  taaRange: '個々の測定値\nTAA－UTC(NICT) [ms]',
-  mean: '平均 [ms]',
+  taaRange: (reference) => `個々の測定値\nTAA－${reference} [ms]`,
+  mean: '測定値の\n平均 [ms]',
   bound: '保証限界 [ms]',
   exceeded: '警報回数',
   noClocks: 'この月には、TAA時計の測定記録がありません。',
@@ -353,8 +369,8 @@ const japanese: ReportMessages = {
     `証明書発行 ${countText(certified)}、不合格 ${countText(failed)}、判定不能 ${countText(inconclusive)}、取りやめ ${countText(voided)}` +
     (inDoubt === 0 ? '' : `、疑義あり ${countText(inDoubt)}`) +
     (waiting === 0 ? '' : `、結果待ち ${countText(waiting)}`),
-  plotOfDevice: '日ごとの TSA－UTC(NICT)：範囲と平均',
-  plotOfClock: (clock) => `${clock}：日ごとの TAA－UTC(NICT)、個々の測定値の範囲と平均`,
+  plotOfDevice: (reference) => `日ごとの TSA－${reference}：範囲と平均`,
+  plotOfClock: (clock, reference) => `${clock}：日ごとの TAA－${reference}、個々の測定値の範囲と平均`,
   dayOfMonth: '日（UTC）',
   legendGap: '有効な証明書なし',
   legendStop: '停止指示中',

@@ -1,6 +1,7 @@
 /** Lays out a report as blocks, from its content and the separately stored names. */
 
 import { hexOf } from '../../base/bytes.js';
+import { safeText } from '../../base/safe-text.js';
 import { formatMonth, daysOf } from '../../time/month.js';
 import type { ClockReport, MonthlyReport, Results } from '../core/format.js';
 import { anomaliesText } from './anomalies.js';
@@ -35,6 +36,8 @@ export interface RenderContext {
   readonly names: ReportNames;
   readonly language: Language;
   readonly words: ReportMessages;
+  /** The short name of the time source, for formulas such as TSA - UTC(NICT). */
+  readonly reference: string;
   readonly utc: ReturnType<typeof utcLabels>;
 }
 
@@ -46,7 +49,9 @@ export function reportPage(
 ): Page {
   const names = safeNames(given);
   const words = reportMessagesIn(language);
-  const shown: RenderContext = { report, hash, names, language, words, utc: utcLabels(report) };
+  const { name } = report.content.source;
+  const reference = /^UTC\(\w+\)$/.test(name) ? name : words.reference;
+  const shown: RenderContext = { report, hash, names, language, words, reference, utc: utcLabels(report) };
   const number = documentNumber(report);
   return {
     language,
@@ -100,6 +105,9 @@ function summary(shown: RenderContext): readonly Block[] {
         [words.period, periodText(report, 'utc', words)],
         ['', `${words.inJst}: ${periodText(report, 'jst', words)}`],
         ...(leap === 0 ? [] : [['', words.leapSecond(leap > 0)] as const]),
+        ...(shown.reference === content.source.name
+          ? []
+          : [[words.source, safeText(content.source.name)] as const]),
         ...summaryStandards(shown),
         [words.anomalies, anomaliesText(devices, shown)],
         [words.audits, words.auditsOf(countText(all), countText(sum(({ audits }) => audits.certified)))],
@@ -142,7 +150,7 @@ function summaryStandards(shown: RenderContext): ReturnType<typeof standardRows>
   ];
 }
 
-function results({ report, names, words }: RenderContext): readonly Block[] {
+function results({ report, names, words, reference }: RenderContext): readonly Block[] {
   const { devices } = report.content;
   const hasDoubts = devices.some(({ audits }) => audits.inDoubt > 0);
   return [
@@ -155,7 +163,7 @@ function results({ report, names, words }: RenderContext): readonly Block[] {
         ...(hasDoubts ? [{ title: words.inDoubt, width: 11, right: true }] : []),
         { title: words.failed, width: 11, right: true },
         { title: words.undecided, width: 10, right: true },
-        { title: words.range, width: 27, right: true },
+        { title: words.range(reference), width: 27, right: true },
         { title: words.uncoveredShort, width: 15, right: true },
       ],
       rows: devices.map(({ device, withoutInterlock, audits, offset, uncovered }) => [
@@ -181,13 +189,23 @@ const plusMinus = (ns: bigint): string => `±${msText(ns).replace('+', '')}`;
 const hasOutlier = ({ offset, bound, uncertainty }: ClockReport): boolean =>
   offset !== null && (offset.highest > bound + uncertainty || offset.lowest < -(bound + uncertainty));
 
-function clocks({ report, words }: RenderContext): readonly Block[] {
+const hasMeanBeyondBound = ({ offset, bound }: ClockReport): boolean =>
+  offset !== null && (offset.mean > bound || offset.mean + bound < 0n);
+
+/** Explains figures that seem to contradict the stated bound. */
+function remarksOn(clock: ClockReport, words: ReportMessages): readonly Block[] {
+  const name = `${clock.site} / ${clock.node}`;
+  if (hasOutlier(clock)) return [paragraph(words.beyondBound(name))];
+  return hasMeanBeyondBound(clock) ? [paragraph(words.meanBeyondBound(name))] : [];
+}
+
+function clocks({ report, words, reference }: RenderContext): readonly Block[] {
   const { content, month } = report;
   const title = part(words.clocks);
   if (content.clocks.length === 0) return [title, paragraph(words.noClocks)];
   return [
     title,
-    paragraph(words.clocksText(content.source.name)),
+    paragraph(words.clocksText(safeText(content.source.name))),
     {
       kind: 'table',
       columns: [
@@ -196,7 +214,7 @@ function clocks({ report, words }: RenderContext): readonly Block[] {
         { title: words.exceeded, width: 10, right: true },
         { title: words.comparisons, width: 11, right: true },
         { title: words.mean, width: 11, right: true },
-        { title: words.taaRange, width: 22, right: true },
+        { title: words.taaRange(reference), width: 22, right: true },
         { title: words.uncertainty, width: 17, right: true },
       ],
       rows: content.clocks.map(({ site, node, comparisons, offset, uncertainty, bound, exceeded }) => [
@@ -210,12 +228,10 @@ function clocks({ report, words }: RenderContext): readonly Block[] {
       ]),
     },
     paragraph(words.samplesText),
-    ...content.clocks
-      .filter(hasOutlier)
-      .map(({ site, node }) => paragraph(words.beyondBound(`${site} / ${node}`))),
+    ...content.clocks.flatMap((clock) => remarksOn(clock, words)),
     ...content.clocks.map(({ site, node, days }): Block => {
       const plot = {
-        title: words.plotOfClock(`${site} / ${node}`),
+        title: words.plotOfClock(`${site} / ${node}`, reference),
         days: daysOf(month),
         period: content.period,
         values: days.map(({ day, offset }) => ({ day, offset, failed: false })),

@@ -18,7 +18,8 @@ const inMinutes = (spans: readonly CausedSpan[] = []): readonly string[] =>
   spans.map(({ from, to, cause }) => `${minuteOf(from)}-${minuteOf(to)} ${cause}`);
 
 /** Without the time before the first audit. */
-const unservedIn = ({ content }: MonthlyReport) => inMinutes(content.devices[0]?.availability.periods.slice(1));
+const unservedIn = ({ content }: MonthlyReport) =>
+  inMinutes(content.devices[0]?.availability.periods.slice(1));
 
 const november = withOutage().november();
 
@@ -39,7 +40,10 @@ test('the pages and the table show an outage and the availability, in both langu
   t.regex(english, /Outages of the TAA: 1, lasting 31 min 59 s in all.*Availability\n80\.3\d\d %/s);
   t.regex(english, /2026-11-30 21:00:01\n2026-11-30 21:32:00\n31 min 59 s\noutage of the TAA/);
   t.regex(english, /22:50:01\n17 min 1 s\nno audit on record/);
-  t.regex(textOf(reportPage(report, hash, names, 'ja')), /TAAの停止が1回、合計31分 59秒.*稼働率\n80\.3.*監査の記録なし/s);
+  t.regex(
+    textOf(reportPage(report, hash, names, 'ja')),
+    /TAAの停止が1回、合計31分 59秒.*稼働率\n80\.3.*監査の記録なし/s,
+  );
   const csv = csvOf(report, hash, names, 'en');
   t.regex(csv, /,withheld_tokens,length_s,periods\r\n/);
   t.regex(csv, /^outage,,,2026-11-30 21:00:01,2026-11-30 21:32:00,.*,outage,.*,1919\.000,\r$/m);
@@ -78,7 +82,13 @@ const stories: Record<string, readonly [(log: LastHours) => void, ...string[]]> 
   'an emergency stop during which the cluster is off': [
     (log) => {
       const scope = { of: 'all', name: '' } as const;
-      const service = log.order(minute(11), { command: 'suspendService', scope, from: null, until: null, reason: 'x' });
+      const service = log.order(minute(11), {
+        command: 'suspendService',
+        scope,
+        from: null,
+        until: null,
+        reason: 'x',
+      });
       log.order(minute(30), { command: 'resumeService', service, reason: 'over' });
     },
     '11-31 interruption',
@@ -151,7 +161,10 @@ test('a month without any interruption keeps format 2, although the cluster was 
 
 test('under state machine version 9 a month with an outage has the bytes that the release 95081616 derived', async (t) => {
   const { report, hash } = await withOutage(9).november();
-  t.deepEqual([report.version, hexOf(hash)], [2, 'ebbf64b38d4cd3861bde0c3979f82ae35e66128b1f57b3fbdad6e6f4ddb81174']);
+  t.deepEqual(
+    [report.version, hexOf(hash)],
+    [2, 'ebbf64b38d4cd3861bde0c3979f82ae35e66128b1f57b3fbdad6e6f4ddb81174'],
+  );
 });
 
 test('a report of format 4 keeps its bytes', async (t) => {
@@ -168,7 +181,13 @@ test('raising the version corrects no report, and a correction for another reaso
   log.raise('2026-12-21', 10);
   t.like(await log.report('2026-11'), { saysNothingNew: true, report: { version: 4 } });
   t.deepEqual((await log.report('2026-11', 's-1', before.report.log.size)).file, before.file);
-  log.order('2026-12-22', { command: 'correctDoubt', doubt, since: at(minute(100)), until: at(minute(230)), reason: 'earlier' });
+  log.order('2026-12-22', {
+    command: 'correctDoubt',
+    doubt,
+    since: at(minute(100)),
+    until: at(minute(230)),
+    reason: 'earlier',
+  });
   t.like(await log.report('2026-11'), { saysNothingNew: false, report: { version: 4, number: 2 } });
 });
 

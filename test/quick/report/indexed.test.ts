@@ -13,45 +13,45 @@ import { parseMonth } from '../../../src/time/month.js';
 import { MonthLog } from '../../support/report/month-log.js';
 
 for (const version of [6, 10])
-test(`a report derived through the history index has the same bytes, even after the log has grown, at version ${version}`, async (t) => {
-  const log = new MonthLog('2026-10-30', version);
-  const device = log.register('tsa', '2026-10-30');
-  log.audit(device, 'tsa', '2026-10-31T12:00:00Z');
-  log.compared('n2', '2026-10-31T23:59:59Z', 1n);
-  for (let day = 1; day <= 30; day += 2) {
-    const date = `2026-11-${day.toString().padStart(2, '0')}`;
-    log.compared('n2', `${date}T01:00:00Z`, 5_000n);
-    log.audit(device, 'tsa', `${date}T12:00:00Z`, day === 7 ? 800n : 2n, day !== 9);
-  }
-  log.audit(device, 'tsa', '2026-11-30T23:59:59Z', 0n, false);
-  log.synchronised('n1', '2026-12-02');
-  const size = log.cluster.leaves.length;
-  log.compared('n2', '2026-12-02T01:00:00Z', 1n);
-  log.audit(device, 'tsa', '2026-12-03');
-  const { leaves } = log.cluster;
-  const stretches = [0, 40, 41].map((first, i, all) => {
-    const stretch = new SegmentBuilder(first);
-    for (const leaf of leaves.slice(first, all[i + 1])) stretch.add(leaf);
-    const parts = stretch.encode();
-    const part = (number: number): Uint8Array => parts[number] ?? new Uint8Array(0);
-    return first === 41 ? stretch : new StoredSegment(readSegmentOutline(part), part);
+  test(`a report derived through the history index has the same bytes, even after the log has grown, at version ${version}`, async (t) => {
+    const log = new MonthLog('2026-10-30', version);
+    const device = log.register('tsa', '2026-10-30');
+    log.audit(device, 'tsa', '2026-10-31T12:00:00Z');
+    log.compared('n2', '2026-10-31T23:59:59Z', 1n);
+    for (let day = 1; day <= 30; day += 2) {
+      const date = `2026-11-${day.toString().padStart(2, '0')}`;
+      log.compared('n2', `${date}T01:00:00Z`, 5_000n);
+      log.audit(device, 'tsa', `${date}T12:00:00Z`, day === 7 ? 800n : 2n, day !== 9);
+    }
+    log.audit(device, 'tsa', '2026-11-30T23:59:59Z', 0n, false);
+    log.synchronised('n1', '2026-12-02');
+    const size = log.cluster.leaves.length;
+    log.compared('n2', '2026-12-02T01:00:00Z', 1n);
+    log.audit(device, 'tsa', '2026-12-03');
+    const { leaves } = log.cluster;
+    const stretches = [0, 40, 41].map((first, i, all) => {
+      const stretch = new SegmentBuilder(first);
+      for (const leaf of leaves.slice(first, all[i + 1])) stretch.add(leaf);
+      const parts = stretch.encode();
+      const part = (number: number): Uint8Array => parts[number] ?? new Uint8Array(0);
+      return first === 41 ? stretch : new StoredSegment(readSegmentOutline(part), part);
+    });
+    const found = {
+      rows: (question: Parameters<typeof queryAudits>[1]) =>
+        Promise.resolve(queryAudits(stretches, { ...question, limit: 4 })),
+      records: (question: Parameters<typeof queryRecords>[1]) =>
+        Promise.resolve(queryRecords(stretches, { ...question, limit: 3 })),
+      clocks: (question: Parameters<typeof queryClocks>[1]) =>
+        Promise.resolve(queryClocks(stretches, question)),
+    };
+    const read = (start: number, count: number) => Promise.resolve(leaves.slice(start, start + count));
+    const month = parseMonth('2026-11') ?? 0;
+    for (const upTo of [size, leaves.length]) {
+      const derived = await deriveReport(indexedLog(read, found, upTo), { subscriber: 's-1', month });
+      const scanned = await log.report('2026-11', 's-1', upTo);
+      t.true(typeof derived !== 'string' && equalBytes(derived.file, scanned.file), `up to ${upTo}`);
+    }
   });
-  const found = {
-    rows: (question: Parameters<typeof queryAudits>[1]) =>
-      Promise.resolve(queryAudits(stretches, { ...question, limit: 4 })),
-    records: (question: Parameters<typeof queryRecords>[1]) =>
-      Promise.resolve(queryRecords(stretches, { ...question, limit: 3 })),
-    clocks: (question: Parameters<typeof queryClocks>[1]) =>
-      Promise.resolve(queryClocks(stretches, question)),
-  };
-  const read = (start: number, count: number) => Promise.resolve(leaves.slice(start, start + count));
-  const month = parseMonth('2026-11') ?? 0;
-  for (const upTo of [size, leaves.length]) {
-    const derived = await deriveReport(indexedLog(read, found, upTo), { subscriber: 's-1', month });
-    const scanned = await log.report('2026-11', 's-1', upTo);
-    t.true(typeof derived !== 'string' && equalBytes(derived.file, scanned.file), `up to ${upTo}`);
-  }
-});
 
 test('a comparison of a clock counts for its day in UTC, although days of TAI begin earlier', async (t) => {
   const log = new MonthLog('2026-10-30');

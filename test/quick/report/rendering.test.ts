@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import test from 'ava';
 import { hexOf } from '../../../src/base/bytes.js';
+import type { ReportContent } from '../../../src/report/core/format.js';
 import { csvOf } from '../../../src/report/rendering/csv.js';
 import { msText } from '../../../src/report/rendering/figures.js';
 import { fontWarning, missingInFont, printable } from '../../../src/report/rendering/font.js';
@@ -150,4 +151,42 @@ test('samples that scatter beyond the stated bound are explained, unless their u
   );
   t.notRegex(pageWith(4_000_000n), /lay beyond/);
   t.regex(pageWith(3_000_000n), /A sample of tokyo \/ n1 lay beyond the stated bound/);
+});
+
+/** The example with other content. */
+async function changedPage(language: Language, change: (content: ReportContent) => Partial<ReportContent>) {
+  const { derived, names } = await example;
+  const { report, hash } = derived;
+  const content = { ...report.content, ...change(report.content) };
+  return htmlOf(reportPage({ ...report, content }, hash, names, language));
+}
+
+test('a report names UTC(NICT) only if that is the source of its cluster', async (t) => {
+  for (const language of languages) {
+    const withSource = (name: string) =>
+      changedPage(language, ({ source }) => ({ source: { ...source, name } }));
+    const laboratory = await withSource('a <laboratory>');
+    t.notRegex(laboratory, /NICT|<laboratory>/);
+    t.regex(laboratory, /a &lt;laboratory&gt;.*TSA( - reference|－基準時刻) \[ms\]/s);
+    t.regex(await withSource('UTC(NICT)'), /TSA( - |－)UTC\(NICT\) \[ms\]/);
+  }
+});
+
+test('a report says how many failed audits it counts as one anomaly', async (t) => {
+  t.regex(await changedPage('en', () => ({})), /1 \(3 failed audits; failures in a row count as one/);
+  t.regex(await changedPage('ja', () => ({})), /1件 （不合格の監査は3回。/);
+});
+
+test('a mean of the samples that lies beyond the stated bound is explained', async (t) => {
+  const withBound = (bound: bigint) =>
+    changedPage('en', ({ clocks }) => ({
+      clocks: clocks.map((clock) => ({
+        ...clock,
+        offset: { lowest: durNs(-2_000_000n), mean: durNs(-1_328_000n), highest: durNs(0n) },
+        uncertainty: durNs(3_000_000n),
+        bound: durNs(bound),
+      })),
+    }));
+  t.regex(await withBound(536_000n), /their mean is not the error of the clock/);
+  t.notRegex(await withBound(1_400_000n), /their mean is not/);
 });

@@ -16,7 +16,8 @@ export class LastHours extends MonthLog {
 
   /** One audit in each minute from `first` to `last`. */
   audits(first: number, last: number, offsetMs = 0n): void {
-    for (let number = first; number <= last; number++) this.audit(this.device, 'tsa', minute(number), offsetMs);
+    for (let number = first; number <= last; number++)
+      this.audit(this.device, 'tsa', minute(number), offsetMs);
   }
 
   /** The cluster runs without the device, and records only a comparison every four minutes. */

@@ -38,7 +38,8 @@ test('a device is unserved in exactly the seconds in which its interlock would b
       const stop = stops.find(({ to }) => to === null);
       if (passedAt === now - 1) leaseEnd = passedAt + 180;
       else if (random.below(stop === undefined ? 900 : 60) === 0) {
-        if (stop === undefined) stops.push({ kind: 'stop', order: now, reason: '', from: instant(now), to: null });
+        if (stop === undefined)
+          stops.push({ kind: 'stop', order: now, reason: '', from: instant(now), to: null });
         else stop.to = instant(now);
         leaseEnd = 0;
       } else if (stop === undefined && random.below(70) === 0) {
@@ -56,7 +57,10 @@ test('a device is unserved in exactly the seconds in which its interlock would b
       Array.from({ length: Number((to - from) / NS_PER_S) }, (_, i) => Number(from / NS_PER_S) + i),
     );
     t.is(seconds.join(), closed.join(), `seed ${seed}`);
-    t.is(totals.reduce((sum, total) => sum + total.length, 0n), length(closed.length));
+    t.is(
+      totals.reduce((sum, total) => sum + total.length, 0n),
+      length(closed.length),
+    );
   }
 });
 
@@ -69,7 +73,10 @@ test('of a device that flaps all month, all periods are counted and the longest 
   const { periods, totals } = availability.report([outage], 1_000);
   t.is(periods.length, 1_000);
   t.deepEqual(periods.at(-1), { ...span(2_000_180, 2_002_001), cause: 'outage' });
-  t.like(totals.find(({ cause }) => cause === 'noAudit'), { count: 12_951 });
+  t.like(
+    totals.find(({ cause }) => cause === 'noAudit'),
+    { count: 12_951 },
+  );
 });
 
 test('the search for silences finds each one of more than five minutes, and reads few of many leaves', async (t) => {
@@ -77,11 +84,16 @@ test('the search for silences finds each one of more than five minutes, and read
     const random = new Random(seed);
     const times = [1, 1];
     while (times.length < 20_000)
-      times.push((times.at(-1) ?? 0) + (random.below(1_000) === 0 ? 299 + random.below(4) * random.below(300) : random.below(3)));
+      times.push(
+        (times.at(-1) ?? 0) +
+          (random.below(1_000) === 0 ? 299 + random.below(4) * random.below(300) : random.below(3)),
+      );
     const [from, to] = [1 + random.below(3_000), (times.at(-1) ?? 0) - random.below(3_000)];
     const expected = times.flatMap((time, i) => {
       const before = times[i - 1] ?? time;
-      return time - before > 300 && time > from && before < to ? [span(Math.max(before, from), Math.min(time, to))] : [];
+      return time - before > 300 && time > from && before < to
+        ? [span(Math.max(before, from), Math.min(time, to))]
+        : [];
     });
     let reads = 0;
     const leaf = (index: number): Promise<Uint8Array> => {
