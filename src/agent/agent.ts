@@ -14,7 +14,7 @@ import { everyTick } from '../sdk/ticks.js';
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
 import { DAY_MS, NS_PER_MS, type MonoNs } from '../time/types.js';
 import { noteOutputs } from './closing.js';
-import type { AgentConfig } from './config.js';
+import { canStopTsa, type AgentConfig } from './config.js';
 import { closedBy, nextSnapshot, serviceStatus, statusAt } from './core/status.js';
 import type { AgentStatus, SdkState, Snapshot, Statistics } from './core/status.js';
 import { HostClock } from './host-clock.js';
@@ -95,6 +95,7 @@ export class Agent {
       ...options,
       software: `taa-agent/${packageVersion()}`,
       interlockReport: () => this.#tokens.interlockReport,
+      acknowledgesStops: canStopTsa(config),
       ...(clock && { clock }),
     });
     this.#receipts = new CertificateStore(options.store).directory;

@@ -13,7 +13,7 @@ import { ALARM_DAYS, expiryWarning } from '../verify/certificate-expiry.js';
 import { checkOptions } from '../sdk/options.js';
 import { addressText, type HostPort } from '../wire/host-port.js';
 import { hostOf, isLoopback, portOf } from './address.js';
-import type { AgentConfig, Command, GateConfig } from './config.js';
+import { canStopTsa, type AgentConfig, type Command, type GateConfig } from './config.js';
 import { finding } from './core/findings.js';
 import type { Finding } from './core/status.js';
 import { connectOptionsOf } from './identity.js';
@@ -92,8 +92,7 @@ export function checkTokens({ directory, gate, probe }: AgentConfig): readonly F
 
 /** What files alone show. The agent logs these problems at every start. */
 export function checkHostFiles(config: AgentConfig): readonly Finding[] {
-  const { gate, signServer, status, statusFile, commands } = config;
-  const nothingStops = [gate, signServer, status, statusFile, commands].every((output) => output === null);
+  const { gate, statusFile, commands } = config;
   return [
     ...checkChronyFiles(config),
     ...(gate === null ? [] : [checkTsaPort(gate)]),
@@ -101,7 +100,7 @@ export function checkHostFiles(config: AgentConfig): readonly Finding[] {
     ...(statusFile === null || existsSync(dirname(statusFile))
       ? []
       : [finding('note', 'STATUS_FILE', `${dirname(statusFile)} must exist while the agent runs`)]),
-    ...(nothingStops
+    ...(!canStopTsa(config)
       ? [
           finding(
             'problem',

@@ -94,6 +94,10 @@ export interface AgentConfig {
 /** The outputs that must be told when the agent closes. */
 export type OutputsConfig = Pick<AgentConfig, 'commands' | 'signServer' | 'statusFile'>;
 
+/** Whether anything is configured that stops the TSA when the agent closes. A TSA goes on issuing when its NTP server is unsynchronised. */
+export const canStopTsa = ({ gate, signServer, status, statusFile, commands }: AgentConfig): boolean =>
+  [gate, signServer, status, statusFile, commands].some((output) => output !== null);
+
 /** The keys of each section. A test compares them with the reference page. */
 export const configKeys = {
   '': [

@@ -115,6 +115,7 @@ export class TsaClient {
         nodes: this.#directory.nodes,
         auditEvery: options.auditEvery,
         hasOwnClock: options.clock !== null,
+        acknowledgesStops: options.acknowledgesStops,
         cadence: durNs(BigInt(TICK_MS) * NS_PER_MS),
       },
       this.#ports(),

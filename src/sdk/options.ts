@@ -69,6 +69,11 @@ export interface ConnectOptions {
    * must be true. Default: the clock is checked before each token, as `assertMayIssue` does.
    */
   readonly interlockReport?: () => InterlockReport;
+  /**
+   * Whether the client signs that the TSA has stopped, when it gets a stop order. Set it to false in a program that only has a clock audited
+   * and cannot stop the TSA, because the log keeps the signature as proof of the stop. Default: true.
+   */
+  readonly acknowledgesStops?: boolean;
 }
 
 export interface CheckedOptions {
@@ -84,6 +89,7 @@ export interface CheckedOptions {
   readonly software: string;
   readonly rateErrorPpb: number | undefined;
   readonly opensslFiles: boolean;
+  readonly acknowledgesStops: boolean;
   readonly interlockReport: () => InterlockReport | undefined;
 }
 
@@ -93,7 +99,7 @@ const SHORTEST_AUDIT_INTERVAL = 100n * NS_PER_MS;
 export function checkOptions(options: ConnectOptions): CheckedOptions {
   requireAll(options);
   const { cluster, endpoints, store, clock, auditEveryNs, software = 'taa/sdk', rateErrorPpb } = options;
-  const { opensslFiles = false, discover = true } = options;
+  const { opensslFiles = false, discover = true, acknowledgesStops = true } = options;
   requireEndpoints(endpoints);
   if (store === '') throw invalid('`store` names no directory');
   if (auditEveryNs !== undefined) requireInterval(auditEveryNs);
@@ -110,6 +116,7 @@ export function checkOptions(options: ConnectOptions): CheckedOptions {
   }
   if (typeof opensslFiles !== 'boolean') throw invalid('`opensslFiles` must be true or false');
   if (typeof discover !== 'boolean') throw invalid('`discover` must be true or false');
+  if (typeof acknowledgesStops !== 'boolean') throw invalid('`acknowledgesStops` must be true or false');
   const { genesis, trust } = openGenesis(options.trust);
   if (genesis.clusterId !== cluster) {
     throw new SdkError(
@@ -136,6 +143,7 @@ export function checkOptions(options: ConnectOptions): CheckedOptions {
     software,
     rateErrorPpb,
     opensslFiles,
+    acknowledgesStops,
     interlockReport: interlockReportOf(options),
   };
 }

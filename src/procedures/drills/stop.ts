@@ -48,7 +48,7 @@ const stopMethods = (device: string): readonly StopMethod[] => [
 export async function stopDrill(connected: ClusterAccess, name: string, withinMs: number): Promise<Drill> {
   if (connected.credentials.identity.role !== 'admin')
     throw new CliError(exitCodes.denied, 'DRILL_REFUSED', 'only an admin could release the device again');
-  const { device, stopped, tokenAudit } = await lookUpDevice(connected, name);
+  const { device, stopped, tokenAudit, checks } = await lookUpDevice(connected, name);
   if (tokenAudit != null)
     throw new CliError(
       exitCodes.failed,
@@ -62,6 +62,10 @@ export async function stopDrill(connected: ClusterAccess, name: string, withinMs
       `${name} is stopped already; name a device that issues`,
     );
   const hold = async (context: DrillContext): Promise<void> => {
+    if (checks === 'hostClock')
+      context.note(
+        'the agent has no gate, so check at the TSA that it refuses requests; an agent whose configuration stops nothing acknowledges no stop (taa-agent check)',
+      );
     for (const method of stopMethods(device)) await stopAndRelease({ ...context, device, method, withinMs });
   };
   return { kind: 'drill-stop', title: `Stop of the device ${device}`, sites: [], hold };

@@ -49,6 +49,8 @@ export interface SessionSettings {
   readonly auditEvery: DurNs | null;
   /** True if tokens take their time from the TSA's own clock, not from distributed time. */
   readonly hasOwnClock: boolean;
+  /** False if the program cannot stop its TSA. Default: true. */
+  readonly acknowledgesStops?: boolean;
   /** Length of a tick. */
   readonly cadence: DurNs;
 }
@@ -521,7 +523,7 @@ export class ClientSession {
   }
 
   #acknowledge(order: number): void {
-    if (this.#link.session === null) return;
+    if (this.#link.session === null || this.#settings.acknowledgesStops === false) return;
     const stoppedAt = this.#ports.ownClock()?.tai ?? null;
     const statement = stopStatement(this.#settings.cluster, order, stoppedAt);
     const signature = this.#ports.sign(statement);

@@ -124,6 +124,12 @@ const wrong: readonly {
     code: 'OPTIONS_INVALID',
     says: /opensslFiles/,
   },
+  {
+    what: 'the acknowledgement of stops by a word',
+    change: () => ({ acknowledgesStops: 'no' as never }),
+    code: 'OPTIONS_INVALID',
+    says: /acknowledgesStops/,
+  },
   { what: 'no store', change: () => ({ store: '' }), code: 'OPTIONS_INVALID', says: /store/ },
   {
     what: 'a genesis that is none',
