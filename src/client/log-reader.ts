@@ -39,7 +39,7 @@ export interface RecordSearch {
 }
 
 /** Waits while the node limits the rate, for calls of which thousands are made in a row. */
-async function withinRate<T>(call: () => Promise<T>): Promise<T> {
+export async function withinRate<T>(call: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await call();

@@ -25,11 +25,16 @@ const PAGE = 256;
 
 export async function clusterReportSource(connection: Connection): Promise<ReportSource> {
   await connection.askNewest();
-  const { LogReader } = await import('../../client/log-reader.js');
+  const { LogReader, withinRate } = await import('../../client/log-reader.js');
   const { fetchDocument } = await import('../../client/documents.js');
   const { withIndexedRecords } = await import('./found-records.js');
   const reader = new LogReader(connection);
-  const scanned = await scannedReportSource(reader);
+  const scanned = await scannedReportSource({
+    size: () => reader.size(),
+    body: (hash) => reader.body(hash),
+    // The search for outages asks for thousands of single leaves, faster than a node allows.
+    page: (start, count) => withinRate(() => reader.page(start, count)),
+  });
   return {
     ...scanned,
     issuer: async () => (await connection.call('GetStatus', {})).value.reportIssuer,

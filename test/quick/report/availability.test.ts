@@ -1,12 +1,16 @@
 /** What a monthly report says about the times in which a device was not served, from logs of the real state machine. */
 
 import test from 'ava';
+import { clusterReportSource } from '../../../src/auditor/reports/log.js';
 import { hexOf } from '../../../src/base/bytes.js';
+import type { Connection } from '../../../src/client/connection.js';
+import { deriveReport } from '../../../src/report/derive.js';
 import { decodeReport, type CausedSpan, type MonthlyReport } from '../../../src/report/core/format.js';
 import { csvOf } from '../../../src/report/rendering/csv.js';
 import { textOf } from '../../../src/report/rendering/page.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { durNs } from '../../../src/time/types.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
 import { keyOf, S } from '../../support/authority/cluster.js';
 import { putOnRecord, recover, releasing, unitStolen } from '../../support/report/concern-stories.js';
 import { withoutNames } from '../../support/report/example.js';
@@ -199,4 +203,21 @@ test('the availability of a month is the same whatever happens after its end', a
   log.order(minute(250), { command: 'stopClient', device: log.device, reason: 'unpaid' });
   t.deepEqual((await log.report('2026-11')).says, soon.says);
   t.deepEqual(unservedIn(soon.report), ['233-240 outage']);
+});
+
+test('an auditor derives the same report from a node that limits the rate of its calls', async (t) => {
+  const log = new LastHours();
+  log.audits(220, 222);
+  const { report, file } = await log.november();
+  const { leaves } = log.cluster;
+  let reads = 0;
+  const call = (method: string, { start = 0, count = 0 }): Promise<unknown> => {
+    if (method === 'GetStatus') return Promise.resolve({ value: { logSize: leaves.length } });
+    if (method !== 'GetEntries') return Promise.reject(new RpcError('METHOD_UNKNOWN'));
+    if (++reads === 20) return Promise.reject(new RpcError('RATE_LIMITED'));
+    return Promise.resolve({ value: { leaves: leaves.slice(start, start + count) } });
+  };
+  const source = await clusterReportSource({ call, askNewest: () => undefined } as unknown as Connection);
+  t.like(await deriveReport(source.upTo(source.size), report), { file });
+  t.true(reads > 20);
 });

@@ -104,3 +104,18 @@ test('the search for silences finds each one of more than five minutes, and read
     t.true(reads < 1_000, `${reads} reads`);
   }
 });
+
+test('the reason of an inconclusive audit tells whether the TSA or the TAA was at fault', (t) => {
+  const causes = {
+    TSA_UNREACHABLE: 'noToken',
+    CLOCK_DISPUTED: 'notCertified',
+    LEAP_TABLE_STALE: 'notCertified',
+    DELAY_TOO_LONG: 'inconclusive',
+    CLIENT_STOPPED: 'noAudit',
+  };
+  for (const [reason, cause] of Object.entries(causes)) {
+    const availability = new DeviceAvailability(deviceWith([]), span(100, 200), span(1, 200));
+    availability.add({ ...auditAt(90, 7, 'inconclusive'), reason });
+    t.like(availability.report([], 1).periods, [{ cause }], reason);
+  }
+});
