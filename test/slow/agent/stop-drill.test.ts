@@ -10,7 +10,11 @@ import { directoryFor } from '../../support/directory-for.js';
 test('the stop drill fails for an agent whose configuration stops nothing, and passes once it has an output', async (t) => {
   t.timeout(600_000);
   const directory = directoryFor(t, 'taa-stop-drill-');
-  const cluster = await LabCluster.start({ directory: join(directory, 'cluster'), sites: ['tokyo', 'osaka'], policy: new Map() });
+  const cluster = await LabCluster.start({
+    directory: join(directory, 'cluster'),
+    sites: ['tokyo', 'osaka'],
+    policy: new Map(),
+  });
   t.teardown(() => cluster.close());
   const admin = commandLine(cluster);
   const { files, pem: tls } = cluster.files.enrol('client', 'tsa-1');
