@@ -173,6 +173,12 @@ const readers: {
     phase: reader.oneOf('phase', damagePhases),
     detail: readText(reader, 'detail'),
   }),
+  findingDismissed: (reader) => ({
+    kind: 'findingDismissed',
+    code: readText(reader, 'code'),
+    identity: readText(reader, 'identity'),
+    detail: readText(reader, 'detail'),
+  }),
   diverged: (reader) => ({ kind: 'diverged', detail: readText(reader, 'detail') }),
   forkEvidence: (reader) => ({
     kind: 'forkEvidence',

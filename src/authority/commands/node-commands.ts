@@ -154,6 +154,7 @@ export type NodeCommand =
   /** The node's own tree differs from the published one. */
   | { readonly kind: 'diverged'; readonly detail: string }
   | ({ readonly kind: 'storageDamage' } & StorageDamage)
+  | ({ readonly kind: 'findingDismissed' } & FindingDismissal)
   /** A peer has signed another tree than this node; `evidence` is the checkpoint with its signature. */
   | { readonly kind: 'forkEvidence'; readonly detail: string; readonly evidence: Uint8Array }
   /** The delivery results of notices to subscribers. */
@@ -268,6 +269,7 @@ export const nodeCommandKinds = [
   'enterUnits',
   'coverage',
   'tokenFailure',
+  'findingDismissed',
 ] as const satisfies readonly NodeCommandKind[];
 
 /** The first state machine version of each kind that version 5 does not know. */
@@ -290,6 +292,7 @@ export const nodeCommandSince: Partial<Record<NodeCommandKind, number>> = {
   enterUnits: 8,
   coverage: 8,
   tokenFailure: 9,
+  findingDismissed: 10,
 };
 
 export const damagePhases = ['found', 'repaired'] as const;
@@ -297,6 +300,14 @@ export const damagePhases = ['found', 'repaired'] as const;
 /** Damage in a node's own ledger or documents. */
 export interface StorageDamage {
   readonly phase: (typeof damagePhases)[number];
+  readonly detail: string;
+}
+
+/** A person has ended the node's findings with this code. */
+export interface FindingDismissal {
+  readonly code: string;
+  readonly identity: string;
+  /** The person's reason. */
   readonly detail: string;
 }
 

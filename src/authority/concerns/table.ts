@@ -143,6 +143,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   anchorFailed: NOBODY,
   backupMade: NOBODY,
   storageDamage: NOBODY,
+  findingDismissed: NOBODY,
   diverged: NOBODY,
   forkEvidence: NOBODY,
   stateDigest: NOBODY,

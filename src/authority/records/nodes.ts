@@ -199,6 +199,15 @@ export const nodeRecords = {
       detail,
     },
   ),
+  findingDismissed: evidence(
+    10,
+    'A person dismissed findings of a node, such as that about a suspect member.',
+    {
+      code: text('The code of the findings.'),
+      identity,
+      detail: text('The person’s reason.'),
+    },
+  ),
   stateDigest: operation(
     5,
     'The digest of the replicated state before this entry: what a snapshot is proven by.',

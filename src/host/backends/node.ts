@@ -15,6 +15,7 @@ import { LedgerError } from '../../audit/errors.js';
 import { promisifyCall } from '../../store/index.js';
 import type { LeapTable } from '../../time/leap-table.js';
 import { nodeId } from '../../raft/types.js';
+import { hasFeature } from '../../verify/features.js';
 import { encodeMembershipSteps } from '../../verify/members/membership-chain.js';
 import { READ_TIMEOUT, readWhenCurrent } from '../../node/proposing/linearizable-read.js';
 import type { NodeCore } from '../../node/node.js';
@@ -335,9 +336,19 @@ export class NodeBackendAdapter {
     });
   }
 
+  /** The record comes first, so that no finding ends without one. Before version 10, only the journal names the person. */
   async #dismissFindings(code: string, reason: string, identity: string): Promise<number> {
     const { findings, findingFile } = this.#options;
     const dismissed = findings.dismissible(code);
+    if (dismissed.length === 0) return 0;
+    const { authority, nodeCommands } = this.#core;
+    if (hasFeature(authority.stateMachineVersion(), 'nodeFindings')) {
+      const dismissal = { code, identity, detail: reason };
+      const result = await new Promise<CommandResult>((done) =>
+        nodeCommands.findingDismissed(dismissal, done),
+      );
+      if (result.status !== 'accepted') throw errorOf(result);
+    }
     findings.dismiss(dismissed, identity, reason);
     await findingFile.flush();
     return dismissed.length;

@@ -8,6 +8,7 @@ import type {
   BackupMade,
   ReportedClockReading,
   NoticeSent,
+  FindingDismissal,
   StorageDamage,
   DerivedReportSummary,
   NodeCommand as Statement,
@@ -305,6 +306,10 @@ export class NodeCommands {
   /** Needs state machine version 8. */
   storageDamage(damage: StorageDamage, done: Done): void {
     this.#propose({ kind: 'storageDamage', ...damage }, COMMAND_TIMEOUT, done);
+  }
+
+  findingDismissed(dismissal: FindingDismissal, done: Done): void {
+    this.#propose({ kind: 'findingDismissed', ...dismissal }, COMMAND_TIMEOUT, done);
   }
 
   diverged(detail: string): void {

@@ -98,6 +98,7 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
   ntpServed: ['NTP による時刻配信', '装置が NTP でノードから時刻を受け取りました（1 日分の集計）。'],
   backupMade: ['バックアップ', 'ノードのバックアップが作成され、読み戻して検証されました。'],
   storageDamage: ['保存データの破損', 'ノードが、自身の保存データの破損を検出したか、その修復を終えました。'],
+  findingDismissed: ['検出事項の解除', '担当者が、理由を示してノードの検出事項を解除しました。'],
   diverged: ['ログの不一致', 'ノードが、自身のログと公開されたログとの不一致を検出しました。'],
   stateDigest: ['状態のダイジェスト', 'スナップショットの証明に使う、複製された状態のダイジェストです。'],
   entryOpened: ['台帳への記載', '台帳に項目が記載されました。'],
