@@ -409,17 +409,29 @@ tests:
     interval: 1m
     input_series:
       - { series: 'taa_raft_critical_site{job="taa",instance="tokyo",site="osaka"}', values: '1x10' }
-      - { series: 'taa_raft_critical_site_by_design{job="taa",instance="tokyo",site="osaka"}', values: '1x10' }
+      - {
+          series: 'taa_raft_critical_site_by_design{job="taa",instance="tokyo",site="osaka"}',
+          values: '1x10',
+        }
     alert_rule_test:
       - { alertname: TaaOneMoreLossStopsService, eval_time: 5m, exp_alerts: [] }
 
   - name: one node could not start again, one has only a note, and a short finding passes
     interval: 1m
     input_series:
-      - { series: 'taa_node_findings{job="taa",instance="tokyo",code="START_BLOCKED",level="problem"}', values: '1x20' }
+      - {
+          series: 'taa_node_findings{job="taa",instance="tokyo",code="START_BLOCKED",level="problem"}',
+          values: '1x20',
+        }
       - { series: 'taa_node_findings{job="taa",instance="osaka",code="clock",level="note"}', values: '1x20' }
-      - { series: 'taa_node_findings{job="taa",instance="osaka",code="backup",level="problem"}', values: '1x20' }
-      - { series: 'taa_node_findings{job="taa",instance="osaka",code="NODE_REPORT",level="problem"}', values: '1x5 stale' }
+      - {
+          series: 'taa_node_findings{job="taa",instance="osaka",code="backup",level="problem"}',
+          values: '1x20',
+        }
+      - {
+          series: 'taa_node_findings{job="taa",instance="osaka",code="NODE_REPORT",level="problem"}',
+          values: '1x5 stale',
+        }
     alert_rule_test:
       - alertname: TaaFindingStands
         eval_time: 16m

@@ -7,7 +7,8 @@ import { runWorld } from '../../support/simulation/world.js';
 
 test('a campaign has worlds of every version, raises them, and restores backups under each', (t) => {
   const worlds = Array.from({ length: 300 }, (_, seed) => describeSeed(seed));
-  const versionsOf = (some: typeof worlds): number[] => [...new Set(some.map(({ born }) => born))].sort((a, b) => a - b);
+  const versionsOf = (some: typeof worlds): number[] =>
+    [...new Set(some.map(({ born }) => born))].sort((a, b) => a - b);
   const raises = ({ orders }: (typeof worlds)[number]): number =>
     orders.filter(({ kind }) => kind === 'raise').length;
   t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 1)), [9, 10]);
