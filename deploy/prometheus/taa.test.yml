@@ -125,6 +125,7 @@ tests:
       - { alertname: TaaNotWatched, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeDown, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoLeader, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaServiceLost, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaOneMoreLossStopsService, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNotPublished, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaSignerUnavailable, eval_time: 2h, exp_alerts: [] }

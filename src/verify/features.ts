@@ -95,8 +95,6 @@ export const firstVersionWith = {
   keyDoubts: 10,
   /** People state true times when they correct the doubt about a measured wrong clock. */
   trueTimeCorrections: 10,
-  /** The time for recording a token does not run while the cluster certifies no device. */
-  outageGrace: 10,
   /** The level of a comparison follows the difference that it proves. */
   provedLevels: 10,
   /** The register has the kind `line-contract`. */
