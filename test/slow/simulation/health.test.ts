@@ -25,7 +25,7 @@ for (const seed of range === undefined ? [...seeds, ...KEPT_SEEDS] : seeds)
   );
 
 if (range === undefined) {
-  for (const seed of [1, 2, 3])
+  for (let seed = 1; seed <= runs(10); seed += 1)
     test.serial(`in sound world ${seed}, TSAs that come and go raise no finding`, async (t) => {
       await setImmediate();
       t.true(runChurnWorld(seed) > 0);
