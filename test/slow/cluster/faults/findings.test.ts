@@ -136,10 +136,8 @@ test.serial('a TSA and its clone are both told of each other again and again', a
     t.teardown(() => client.close());
     return codes;
   });
-  await until('three messages to each', () =>
-    told.every((codes) => codes.filter((code) => code === 'CERTIFICATE_SHARED').length >= 3),
-  );
-  t.pass();
+  const isTold = (codes: string[]) => codes.filter((code) => code === 'CERTIFICATE_SHARED').length >= 3;
+  await t.notThrowsAsync(until('three messages to each', () => told.every(isTold)));
 });
 
 test.serial('a clone of a node is named by every process, for as long as it runs', async (t) => {
