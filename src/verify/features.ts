@@ -101,6 +101,12 @@ export const firstVersionWith = {
   lineContracts: 10,
   /** A node records who dismisses its findings. Programs that support this version also check that the keys were copied. */
   nodeFindings: 10,
+  /** The time for the record of a token does not run while the cluster certifies no device. */
+  outageGrace: 10,
+  /** A node may have a frequency standard, which carries its clock through an outage of the reference. */
+  frequencyStandards: 10,
+  /** Outages of the reference are recorded, and a clock fault during an outage proposes a doubt back to the last reference sample. */
+  holdoverDoubts: 10,
 } as const;
 
 export type Feature = keyof typeof firstVersionWith;
