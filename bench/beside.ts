@@ -5,20 +5,18 @@ import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { connection } from '../test/support/cluster/command-line.js';
+import { compared, inTurns, type Figures } from './support/builds.js';
 import { closedLoop } from './support/closed-loop.js';
 import { BenchError } from './support/errors.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { cpuSeconds, workDirectory } from './support/machine.js';
 import { optionError, optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
-import { median, medianInterval, rounded } from './support/statistics.js';
 import { TaaTarget } from './support/taa-target.js';
 
 const USAGE = '--checkout DIRECTORY, --concurrency 64, --rounds 5, --seconds 3, --dir /var/tmp';
 /** Code is slower until V8 has compiled it. */
 export const WARM_MS = 10_000;
-
-export type Figures = Readonly<Record<string, number>>;
 
 export async function beside(args: readonly string[]): Promise<void> {
   const defaults = { checkout: '', concurrency: '64', rounds: '5', seconds: '3', dir: '/var/tmp' };
@@ -91,16 +89,14 @@ export const appendsOf =
     return { opsPerSecond, p50Ms, serverCpuSecondsPer1000 };
   };
 
-/** Medians of each figure and of its ratio within a round, and where that ratio lies. The two take turns in going first. */
+/** The two take turns in going first. */
 export async function alternately(
   own: TaaTarget,
   other: TaaTarget,
   rounds: number,
   measure: (target: TaaTarget) => Promise<Figures>,
 ) {
-  const pairs: (readonly [Figures, Figures])[] = [];
-  for (let round = 0; round < rounds; round++) pairs.push(await pairOf(own, other, round, measure));
-  return compared(pairs);
+  return compared(await inTurns([own, other], rounds, measure));
 }
 
 export async function pairOf(
@@ -112,24 +108,6 @@ export async function pairOf(
   if (round % 2 === 0) return [await measure(own), await measure(other)];
   const theirs = await measure(other);
   return [await measure(own), theirs];
-}
-
-export function compared(pairs: readonly (readonly [Figures, Figures])[]) {
-  const each = <T>(pick: (one: number, theirs: number) => number, sum: (values: number[]) => T) =>
-    Object.fromEntries(
-      Object.keys(pairs[0]?.[0] ?? {}).map((name) => [
-        name,
-        sum(pairs.map(([one, theirs]) => pick(one[name] ?? NaN, theirs[name] ?? NaN))),
-      ]),
-    );
-  const middle = (values: number[]): number => rounded(median(values));
-  const ratio = (one: number, theirs: number): number => one / theirs;
-  return {
-    this: each((one) => one, middle),
-    beside: each((_, theirs) => theirs, middle),
-    ratio: each(ratio, middle),
-    ratio95: each(ratio, (values) => medianInterval(values).map(rounded)),
-  };
 }
 
 /** Of a follower, from the start of its process until it is ready. */

@@ -15,21 +15,19 @@ import { readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findPackageRoot } from '../src/files/package-root.js';
-import type { CertificateHolder } from '../src/lab/cluster-files.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { Crowd, registerMany } from '../test/support/crowd/crowd.js';
 import { epochMs } from '../test/support/crowd/messages.js';
+import { buildsOf, compared, inTurns, type Build, type Figures } from './support/builds.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { cpuSeconds, watchOthers, workDirectory } from './support/machine.js';
 import { numbersOf, optionError, optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
 import { percentile, rounded } from './support/statistics.js';
-import { startCluster } from './support/taa-target.js';
 import { CommitMonitor } from './support/commit-monitor.js';
 
 const USAGE =
-  '--tsas 50,500, --processes 4, --scenes start,site,restart,busy, --timeout 120, --profile DIRECTORY, --sdk MODULE, --taad PROGRAM, --dir /var/tmp';
+  '--tsas 50,500, --processes 4, --scenes start,site,restart,busy, --timeout 120, --beside CHECKOUT, --rounds 1, --profile DIRECTORY, --sdk MODULE, --taad PROGRAM, --dir /var/tmp';
 
 const SCENES = ['start', 'site', 'restart', 'busy'] as const;
 /** A connection that was reset is noticed at once; the processes of the crowd report ten times a second. */
@@ -41,6 +39,9 @@ interface Options {
   readonly processes: number;
   readonly scenes: readonly Scene[];
   readonly timeoutMs: number;
+  /** Another checkout, built; empty: none. */
+  readonly beside: string;
+  readonly rounds: number;
   /** Where every process leaves its processor profile; empty: nowhere. */
   readonly profile: string;
   /** The SDK of another build; empty: of this one. */
@@ -49,66 +50,74 @@ interface Options {
   readonly directory: string;
 }
 
+/** What the scenes cost a build, by number of TSAs and scene. */
+type Costs = Map<string, Figures>;
+
 export async function crowd(args: readonly string[]): Promise<void> {
   const options = readOptions(args);
+  const builds = buildsOf(options.beside);
   const directory = workDirectory(options.directory);
   const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
   const orderly = whenInterrupted(removeDirectory);
-  const profile = options.profile === '' ? [] : ['--cpu-prof', `--cpu-prof-dir=${options.profile}`];
-  let cluster: LabCluster | null = null;
   try {
-    cluster = await startCluster({
-      directory: join(directory, 'taa'),
-      policy: new Map(),
-      process: {
-        ...(options.taad === '' ? {} : { program: options.taad }),
-        // In a session of its own, as a service is: Linux shares the processors among sessions first.
-        // `--cpu-prof` is an option of Node, not of the program, and not allowed in NODE_OPTIONS.
-        wrapper: [
-          'nice',
-          '-n',
-          priorityOfUnit(),
-          'setsid',
-          'sh',
-          '-c',
-          `exec "$0" ${profile.join(' ')} "$@"`,
-        ],
-      },
-    });
-    const names = Array.from({ length: Math.max(...options.tsas) }, (_, n) => `tsa-${n + 1}`);
-    const holders = await registerMany(cluster, names);
-    for (const count of options.tsas)
-      await measure(cluster, holders.slice(0, count), options, directory, profile);
+    const rounds = await inTurns(builds, options.rounds, (build, round) =>
+      measureBuild(build, options, join(directory, `${build.name}-${round}`)),
+    );
+    for (const tsas of builds.length > 1 ? options.tsas : [])
+      for (const scene of options.scenes) {
+        const pairs = rounds.map((pair) => pair.map((costs) => costs.get(`${tsas} ${scene}`) ?? {}));
+        print({ bench: 'crowd', scene, tsas, ...compared(pairs) });
+      }
   } finally {
-    await cluster?.close();
     orderly();
     removeDirectory();
   }
 }
 
-async function measure(
-  cluster: LabCluster,
-  holders: readonly CertificateHolder[],
-  options: Options,
-  directory: string,
-  execArgv: readonly string[],
-): Promise<void> {
-  const stores = join(directory, `stores-${holders.length}`);
-  const { processes, sdk } = options;
-  const tsas = await Crowd.start(cluster, holders, {
-    processes,
-    directory: stores,
-    execArgv,
-    ...(sdk === '' ? {} : { sdk }),
+/** In a new cluster, which has the machine to itself. */
+async function measureBuild(build: Build, options: Options, directory: string): Promise<Costs> {
+  const { processes, scenes, timeoutMs } = options;
+  const isOwn = build.name === 'this';
+  const profile = isOwn && options.profile !== '' ? ['--cpu-prof', `--cpu-prof-dir=${options.profile}`] : [];
+  const cluster = await build.startCluster({
+    directory: join(directory, 'taa'),
+    policy: new Map(),
+    process: {
+      ...(isOwn && options.taad !== '' ? { program: options.taad } : {}),
+      // In a session of its own, as a service is: Linux shares the processors among sessions first.
+      // `--cpu-prof` is an option of Node, not of the program, and not allowed in NODE_OPTIONS.
+      wrapper: ['nice', '-n', priorityOf(build), 'setsid', 'sh', '-c', `exec "$0" ${profile.join(' ')} "$@"`],
+    },
   });
+  const costs: Costs = new Map();
   try {
-    for (const scene of ['start', ...options.scenes.filter((one) => one !== 'start')] as const) {
-      const result = await play(cluster, tsas, scene, options.timeoutMs);
-      print({ bench: 'crowd', scene, tsas: holders.length, processes, ...result });
+    const names = Array.from({ length: Math.max(...options.tsas) }, (_, n) => `tsa-${n + 1}`);
+    const holders = await registerMany(cluster, names);
+    for (const count of options.tsas) {
+      const tsas = await Crowd.start(cluster, holders.slice(0, count), {
+        processes,
+        directory: join(directory, `stores-${count}`),
+        execArgv: profile,
+        sdk: isOwn && options.sdk !== '' ? options.sdk : build.sdk,
+      });
+      try {
+        for (const scene of scenes) {
+          const result = await play(cluster, tsas, scene, timeoutMs);
+          print({ bench: 'crowd', build: build.name, scene, tsas: count, processes, ...result });
+          const { lastMs, tsaCpuSeconds, nodeCpuSeconds } = result;
+          const ofNodes = nodeCpuSeconds === undefined ? {} : { nodeCpuSeconds };
+          // The last of those who were served says nothing about the others.
+          const allServedMs = result.served === count ? lastMs : Number.NaN;
+          costs.set(`${count} ${scene}`, { lastMs: allServedMs, tsaCpuSeconds, ...ofNodes });
+        }
+      } finally {
+        await tsas.close();
+      }
     }
   } finally {
-    await tsas.close();
+    await cluster.close();
   }
+  return costs;
 }
 
 async function play(cluster: LabCluster, tsas: Crowd, scene: Scene, timeoutMs: number) {
@@ -164,8 +173,8 @@ async function disturb(cluster: LabCluster, scene: Scene): Promise<number | null
 }
 
 /** Nodes run before other programs, as deploy/taad.service has it. Without the permission, `nice` only warns. */
-function priorityOfUnit(): string {
-  const unit = readFileSync(join(findPackageRoot(), 'deploy', 'taad.service'), 'utf8');
+function priorityOf({ root }: Build): string {
+  const unit = readFileSync(join(root, 'deploy', 'taad.service'), 'utf8');
   return /^Nice=(-?\d+)$/m.exec(unit)?.[1] ?? '0';
 }
 
@@ -192,6 +201,8 @@ function readOptions(args: readonly string[]): Options {
       processes: '4',
       scenes: SCENES.join(','),
       timeout: '120',
+      beside: '',
+      rounds: '1',
       profile: '',
       sdk: '',
       taad: '',
@@ -207,7 +218,10 @@ function readOptions(args: readonly string[]): Options {
   return {
     tsas: numbersOf('tsas', values.tsas, USAGE),
     processes: Math.floor(positive('processes', values.processes, 1, USAGE)),
-    scenes,
+    // The other scenes need a crowd that has started.
+    scenes: ['start', ...scenes.filter((scene) => scene !== 'start')],
+    beside: values.beside,
+    rounds: Math.floor(positive('rounds', values.rounds, 1, USAGE)),
     timeoutMs: 1000 * positive('timeout', values.timeout, 1, USAGE),
     profile: values.profile,
     sdk: values.sdk === '' ? '' : resolve(values.sdk),

@@ -6,7 +6,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, fdatasyncSync, openSync, readFileSync, readdirSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fdatasyncSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
@@ -18,7 +18,7 @@ import { commandLine } from '../test/support/cluster/command-line.js';
 import { load } from './gate/load.js';
 import { BenchError } from './support/errors.js';
 import { whenInterrupted } from './support/interrupt.js';
-import { workDirectory } from './support/machine.js';
+import { schedulerCounts, workDirectory } from './support/machine.js';
 import { optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
 import { median, rounded } from './support/statistics.js';
@@ -237,12 +237,7 @@ const compared = (unit: string, agent: number, bare: number): object => ({
 const residentMiB = (pid: number): number =>
   Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]) / 1024;
 
-/** Of all threads. /proc/PID/stat counts in steps of 10 ms, which is what an idle process uses in seconds. */
-const processorMs = (pid: number): number =>
-  readdirSync(`/proc/${pid}/task`).reduce(
-    (sum, thread) => sum + parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1')) / 1e6,
-    0,
-  );
+const processorMs = (pid: number): number => schedulerCounts([pid]).cpuMs;
 
 /** Runs a program of ./gate/. @returns its process id, once it is ready */
 async function startPeer(name: string, ...args: readonly string[]): Promise<number> {

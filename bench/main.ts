@@ -19,6 +19,7 @@ import { disk } from './disk.js';
 import { BenchError } from './support/errors.js';
 import { failover } from './failover.js';
 import { gate } from './gate.js';
+import { idle } from './idle.js';
 import { indexes } from './indexes.js';
 import { memory } from './memory.js';
 import { month } from './month.js';
@@ -42,6 +43,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   disk,
   failover,
   gate,
+  idle,
   indexes,
   memory,
   month,

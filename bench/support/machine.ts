@@ -8,13 +8,14 @@ import {
   fdatasyncSync,
   mkdtempSync,
   openSync,
+  readdirSync,
   readFileSync,
   rmSync,
   statfsSync,
   writeSync,
 } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
+import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BenchError } from './errors.js';
 import { percentile } from './statistics.js';
@@ -30,13 +31,13 @@ const MEMORY_FILE_SYSTEMS = new Map([
   [0x8584_58f6, 'ramfs'],
 ]);
 
-/** A new directory below `parent`. @throws BenchError if that is in memory */
+/** The absolute path of a new directory below `parent`. @throws BenchError if that is in memory */
 export function workDirectory(parent: string): string {
   const memory = MEMORY_FILE_SYSTEMS.get(statfsSync(parent).type);
   if (memory !== undefined) {
     throw new BenchError(`${parent} is a ${memory}: give a directory on a real disk with --dir`, 2);
   }
-  return mkdtempSync(join(parent, 'taa-bench-'));
+  return mkdtempSync(resolve(parent, 'taa-bench-'));
 }
 
 const GIB = 2 ** 30;
@@ -55,7 +56,7 @@ export function requireRoom(directory: string): void {
 
 /** Median time of a small append followed by fdatasync, one after the other. Unit: ms. */
 export function fdatasyncMs(directory: string): number {
-  const file = join(directory, 'fdatasync-probe');
+  const file = resolve(directory, 'fdatasync-probe');
   const descriptor = openSync(file, 'a', 0o600);
   const bytes = new Uint8Array(PROBE_BYTES);
   try {
@@ -91,6 +92,18 @@ function cpuOf(pid: number): number {
   // The name in parentheses may hold anything; the fields after it are numbers.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+}
+
+/** Of all threads of these processes so far. `cpuSeconds` counts in steps of 10 ms, which is what an idle process uses in seconds. */
+export function schedulerCounts(pids: readonly number[]): { cpuMs: number; wakeUps: number } {
+  const counts = { cpuMs: 0, wakeUps: 0 };
+  for (const pid of pids)
+    for (const thread of readdirSync(`/proc/${pid}/task`)) {
+      const read = (file: string): string => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1');
+      counts.cpuMs += parseInt(read('schedstat')) / 1e6;
+      counts.wakeUps += Number(/^voluntary_ctxt_switches:\s*(\d+)/m.exec(read('status'))?.[1]);
+    }
+  return counts;
 }
 
 /** Starts watching. @returns a function that tells which share of all processors other processes have used since. 0 … 1 */

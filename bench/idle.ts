@@ -1,0 +1,90 @@
+/**
+ * What a node costs while nobody asks it for anything, with the timing that its build writes into a new node's `taad.yaml`. Beside
+ * another build, both clusters run at the same time, so that whatever else the machine does affects both.
+ */
+
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parse, stringify } from 'yaml';
+import type { LabCluster } from '../src/lab/lab-cluster.js';
+import { freePorts } from '../src/lab/ports.js';
+import type * as Enrolment from '../src/operator/enrolment/node-configuration.js';
+import { buildsOf, compared, type Build, type Figures } from './support/builds.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { schedulerCounts, workDirectory } from './support/machine.js';
+import { optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { rounded } from './support/statistics.js';
+
+const USAGE = '--beside CHECKOUT, --settle 30, --seconds 10, --rounds 3, --dir /var/tmp';
+
+interface Configuration {
+  readonly clock: object;
+}
+
+export async function idle(args: readonly string[]): Promise<void> {
+  const defaults = { beside: '', settle: '30', seconds: '10', rounds: '3', dir: '/var/tmp' };
+  const values = optionsOf(args, defaults, USAGE);
+  const builds = buildsOf(values.beside);
+  const settleMs = 1000 * positive('settle', values.settle, 0, USAGE);
+  const runMs = 1000 * positive('seconds', values.seconds, 1, USAGE);
+  const rounds = positive('rounds', values.rounds, 1, USAGE);
+  const directory = workDirectory(values.dir);
+  const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
+  const orderly = whenInterrupted(removeDirectory);
+  const clusters: LabCluster[] = [];
+  try {
+    for (const build of builds) {
+      const options = { directory: join(directory, build.name), policy: new Map() };
+      clusters.push(await build.startCluster(options, (cluster) => configureAsInProduction(cluster, build)));
+    }
+    await sleep(settleMs);
+    const results: Figures[][] = [];
+    for (let round = 0; round < rounds; round++) {
+      const figures = await Promise.all(clusters.map((cluster) => costOfOneNode(cluster, runMs)));
+      for (const [at, { name }] of builds.entries()) print({ bench: 'idle', build: name, ...figures[at] });
+      results.push(figures);
+    }
+    if (builds.length > 1) print({ bench: 'idle', ...compared(results) });
+  } finally {
+    await Promise.all(clusters.map((cluster) => cluster.close()));
+    orderly();
+    removeDirectory();
+  }
+}
+
+/**
+ * Keeps the laboratory's addresses and keys, and takes the rest from the generated file. The one reference on loopback needs the profile
+ * `leased`, which polls every 16 s instead of every four minutes.
+ */
+async function configureAsInProduction(cluster: LabCluster, build: Build): Promise<void> {
+  const { firstNodeConfiguration } = await build.import<typeof Enrolment>(
+    'src/operator/enrolment/node-configuration.js',
+  );
+  const [unusedPort] = await freePorts(1);
+  for (const [name, file] of cluster.files.configurations) {
+    const address = '127.0.0.1:1';
+    const generated = firstNodeConfiguration(
+      { role: 'node', name, site: name, kind: 'full', address, administration: address },
+      { join: false, peers: [], passphraseFile: '' },
+    );
+    const laboratory = parse(readFileSync(file, 'utf8')) as Configuration;
+    const hostClock = { chronyd: `127.0.0.1:${unusedPort}`, configuration: 'chrony.conf' };
+    const clock = { ...laboratory.clock, profile: 'leased', hostClock };
+    writeFileSync(file, stringify({ ...(parse(generated) as Configuration), ...laboratory, clock }));
+  }
+}
+
+/** The mean of the leader and its followers. */
+async function costOfOneNode(cluster: LabCluster, runMs: number): Promise<Figures> {
+  const pids = cluster.names.map((name) => cluster.process(name).pid);
+  const [before, begun] = [schedulerCounts(pids), performance.now()];
+  await sleep(runMs);
+  const after = schedulerCounts(pids);
+  const nodeSeconds = (pids.length * (performance.now() - begun)) / 1000;
+  return {
+    cpuMsPerSecond: rounded((after.cpuMs - before.cpuMs) / nodeSeconds),
+    wakeUpsPerSecond: rounded((after.wakeUps - before.wakeUps) / nodeSeconds),
+  };
+}
