@@ -11,7 +11,7 @@ export type { BoundLimits, PolicyLimits } from './core/machine.js';
 export { profiles } from './core/profile.js';
 export type { ProfileName } from './core/profile.js';
 export type { SourceStatus } from './core/sources/source.js';
-export type { AnomalyEvent, ClockEvent, ComparisonEvent, SourceRole } from './core/events.js';
+export type { AnomalyEvent, ClockEvent, ComparisonEvent, OutageEvent, SourceRole } from './core/events.js';
 export { checkHostClock } from './chronyd/host-check.js';
 export type { HostClockFinding } from './chronyd/host-check.js';
 export { queryServerClock } from './server-clock.js';

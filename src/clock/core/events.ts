@@ -51,6 +51,34 @@ export interface ComparisonEvent extends EventTime {
   readonly taiMinusUtc: number;
 }
 
+/** The time that the clock carried through an outage, against the reference. */
+export interface OutageComparison {
+  /** Middle of the carried bound minus the reference's time. */
+  readonly offset: DurNs;
+  /** The true difference lies within offset ± uncertainty. */
+  readonly uncertainty: DurNs;
+  /** Half the width of the carried bound at the end. */
+  readonly bound: DurNs;
+}
+
+export interface OutageEnd {
+  /** The last reference sample from which the clock served before the outage. */
+  readonly lastSample: TaiNs;
+  /** By the reference, which may be wrong. */
+  readonly ended: TaiNs;
+  readonly source: string;
+  readonly address: string;
+  /** Null if no time was carried, because the host has rebooted and no standard has brought the time back. */
+  readonly comparison: OutageComparison | null;
+  /** Several answers agree that the reference lies outside the carried bound. */
+  readonly contradicted: boolean;
+}
+
+/** The reference answers again after it was stale, also if the clock has stopped or the node has restarted meanwhile. */
+export interface OutageEvent extends EventTime, OutageEnd {
+  readonly kind: 'outageEnded';
+}
+
 export type AnomalyCode =
   | 'suspectSample'
   | 'leapContradiction'
@@ -60,6 +88,9 @@ export type AnomalyCode =
   | 'referenceSuspected'
   | 'referenceConfirmed'
   | 'referenceCleared'
+  /** `referenceJumped`: the clock waits, because it follows no jump. `jumpResolved`: that wait has ended. */
+  | 'referenceJumped'
+  | 'jumpResolved'
   | 'highWaterAhead'
   | 'wallClockStepped'
   | 'workerStalled'
@@ -127,6 +158,7 @@ export interface LeapEvent extends EventTime {
 export type ClockEvent =
   | TransitionEvent
   | ComparisonEvent
+  | OutageEvent
   | AnomalyEvent
   | SampleRejectedEvent
   | KissEvent

@@ -41,6 +41,7 @@ export class ClockEventCounts {
         add(this.#kisses, kissCodes.includes(event.code) ? event.code : 'other');
         break;
       case 'comparison':
+      case 'outageEnded':
       case 'sampleRejected':
       case 'leap':
         break;

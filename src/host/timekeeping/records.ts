@@ -130,6 +130,7 @@ export class ClockRecorder {
       case 'transition':
         this.#core.clockChanged(event);
         break;
+      case 'outageEnded':
       case 'sampleRejected':
         break;
     }
