@@ -119,6 +119,15 @@ export interface ClockReading extends TaiInterval {
   readonly peers: PeerVerdict;
   /** Rounds among the peers, since start, in which a majority agreed; a measurement is confirmed by two later ones. */
   readonly peerRounds: number;
+  /** Present while the reference is silent. */
+  readonly outage?: ReferenceOutage;
+}
+
+export interface ReferenceOutage {
+  /** Time since the last accepted sample of the reference, which an earlier run of the node may have taken. */
+  readonly ageNs: DurNs;
+  /** The rate error assumed for the frequency standard on which the bound rests, ppb; null if it rests on the host's oscillator alone. */
+  readonly standardPpb: number | null;
 }
 
 /** Deferred work, on real or simulated time. */

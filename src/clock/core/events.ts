@@ -111,6 +111,12 @@ export type AnomalyCode =
   | 'processPaused'
   | 'released'
   | 'peerSocketFailed'
+  /** The frequency standard has begun to carry the clock. */
+  | 'standardCarries'
+  /** The frequency standard has stepped, or runs outside its declared rate. Nothing shows that a wrong time was served. */
+  | 'standardDropped'
+  /** Other clocks contradict the time that the frequency standard has carried, so a wrong time may have been served. */
+  | 'standardDisproved'
   | PeerNoteCode;
 
 export interface AnomalyEvent extends EventTime {

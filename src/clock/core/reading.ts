@@ -5,6 +5,7 @@
 
 import { taiMinusUtcAt, type LeapTable } from '../../time/leap-table.js';
 import {
+  durNs,
   monoNs,
   NS_PER_S,
   taiNs,
@@ -29,6 +30,8 @@ export interface PublishedClockState {
     readonly bound: Bound;
     readonly overlay: Overlay;
     readonly lastSampleMono: MonoNs;
+    /** Present if a frequency standard has narrowed the bound since that sample: the rate error assumed for it. */
+    readonly standardPpb?: number;
   } | null;
   readonly limits: MachineLimits;
   readonly leap: LeapState;
@@ -138,14 +141,15 @@ export function readingAt(
     instants = { ...instants, best: floor, latest: instants.latest > floor ? instants.latest : floor };
   }
   let state = published.state;
+  const ageNs = durNs(mono - known.lastSampleMono);
   const stalled = mono - heartbeat > WORKER_STALL_NS;
   if (state === 'synchronised' || state === 'holdover') {
-    const serving = servingState(mono - known.lastSampleMono, halfWidthOf(instants), limits).state;
+    const serving = servingState(ageNs, halfWidthOf(instants), limits).state;
     // A reader only lowers the state. Only the worker raises it, with a record.
     if (serving === 'outOfTolerance' || state === 'synchronised') state = serving;
     if (state === 'synchronised' && stalled) state = 'holdover';
   }
-  return {
+  const reading: ClockReading = {
     earliest: instants.earliest,
     best: instants.best,
     latest: instants.latest,
@@ -162,4 +166,7 @@ export function readingAt(
     peers: stalled ? 'unknown' : published.peers,
     peerRounds: published.peerRounds,
   };
+  const { standardPpb = null } = known;
+  if (ageNs <= limits.staleAfterNs && standardPpb === null) return reading;
+  return { ...reading, outage: { ageNs, standardPpb } };
 }

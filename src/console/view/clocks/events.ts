@@ -120,6 +120,18 @@ export const anomalies = {
     'The socket for comparing clocks failed.',
     '時計の比較に使うソケットでエラーが発生しました。',
   ],
+  standardCarries: [
+    'The reference is silent, and the frequency standard carries the clock.',
+    '基準時刻源が応答しないため、周波数標準器で時計を維持しています。',
+  ],
+  standardDropped: [
+    'The frequency standard stepped or left its declared rate, and must be measured again.',
+    '周波数標準器の時刻が跳んだか、申告された周波数偏差を超えたため、測定をやり直します。',
+  ],
+  standardDisproved: [
+    'Other clocks contradict the time that the frequency standard carried.',
+    '周波数標準器で維持していた時刻が、ほかの時計と矛盾しました。',
+  ],
   peerSilent: ['The clock of another node does not answer.', 'ほかのノードの時計が応答しません。'],
   peerBack: ['The clock of another node answers again.', 'ほかのノードの時計が再び応答しました。'],
   peerDisagrees: ['The clock of another node disagrees.', 'ほかのノードの時計と一致しません。'],
