@@ -35,6 +35,7 @@ export function initialState(genesis: Genesis): { readonly state: State; readonl
     devices: new Map(),
     identities: new Map(),
     nodes: new Map(),
+    clocks: new Map(),
     pending: new Map(),
     nextDeadline: null,
     minute: 0n,

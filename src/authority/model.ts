@@ -8,6 +8,7 @@ import type { DrillDays } from '../register/drills.js';
 import type { PersonRole } from '../verify/members/person-orders.js';
 import type { ClockState, DurNs, LeapState, PeerVerdict, ReferenceAnomaly, TaiNs } from '../time/types.js';
 import type { ConfirmedBy } from '../verify/certificate/confirmation.js';
+import type { StatedOutage } from '../verify/certificate/outage.js';
 import type { LeafIndex } from '../audit/types.js';
 import type { UnitClock } from '../verify/doubts/written-times.js';
 import type { DeviceLeases } from './audits/leases.js';
@@ -174,6 +175,8 @@ export interface MeasurementFacts {
   readonly unmonitored: boolean;
   /** What the monitors said of the reference. */
   readonly anomaly?: ReferenceAnomaly | undefined;
+  /** Present if the clock had no recent sample of its reference, from state machine version 10 on. */
+  readonly outage?: StatedOutage | undefined;
   /** What a majority of the nodes said of the clock, and in how many rounds a majority had agreed with it so far. */
   readonly peers: PeerVerdict;
   readonly peerRounds: number;

@@ -23,6 +23,7 @@ import { clockReleases, type ApprovedLeap, type LeapEntry } from './model.js';
 import { outboxBody, readOutbox } from './subscribers/outbox-snapshot.js';
 import { emptyOutbox } from './subscribers/outbox.js';
 import { certificatesBody, readCertificates } from './expiry/state.js';
+import { clocksBody, readClocks } from './members/outages.js';
 import { initialPeople } from './members/people.js';
 import { encodePolicy, readClusterPolicy } from './policy.js';
 import { readRecoveries, recoveriesBody } from './recovery/history.js';
@@ -78,6 +79,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     // The encoder sorts the keys of maps, so the order of insertion does not matter.
     devices: mapValues(state.devices, deviceEncoder(state.version)),
     nodes: mapValues(state.nodes, ({ run, version, supports }) => ({ run, version, supports })),
+    clocks: clocksBody(state.clocks),
     pending: pending.map(auditBody),
     anchors: state.anchors.length === 0 ? undefined : state.anchors.map((service) => ({ ...service })),
     minute: state.minute,
@@ -196,6 +198,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
     devices,
     identities: new Map([...devices.values()].map(({ device }) => [device.identity, device.id])),
     nodes: readMapOf(reader, 'nodes', readNode),
+    clocks: readClocks(reader),
     pending: new Map(pending.map((audit) => [auditKey(audit.device, audit.sequence), audit])),
     nextDeadline: null,
     anchors: readAnchorServices(reader),

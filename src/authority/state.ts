@@ -14,6 +14,7 @@ import type { DoubtState } from './doubts.js';
 import type { MembersState } from './members/members.js';
 import type { ApprovedLeap, Audit, AuditPolicy, ClockRelease, ClusterPolicy, Device } from './model.js';
 import type { Outbox } from './subscribers/outbox.js';
+import type { ClockOnRecord } from './members/outages.js';
 import type { PeopleState } from './members/people.js';
 import type { Recovery } from './recovery/history.js';
 import type { CommandOutcome } from './refusals.js';
@@ -129,6 +130,8 @@ export interface State {
   /** Identity → device id. */
   readonly identities: Map<string, string>;
   readonly nodes: Map<string, NodeState>;
+  /** By node. */
+  readonly clocks: Map<string, ClockOnRecord>;
   /** Audits without an outcome, by `auditKey`. Oldest first. */
   readonly pending: Map<string, Audit>;
   /** Earliest deadline of a pending audit. */

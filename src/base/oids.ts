@@ -22,6 +22,8 @@ export const taaOids = {
   clockConfirmation: `${taaArc}.5.1`,
   /** Statement extension: the audit was by time-stamp tokens, and the TSA has no interlock. */
   tokenAudit: `${taaArc}.5.2`,
+  /** Statement extension: the auditor's clock had no recent sample of its reference. */
+  referenceOutage: `${taaArc}.5.3`,
   /** Attribute of a certificate request: what a node or a person says about itself when it joins. */
   joinDetails: `${taaArc}.6.1`,
 } as const;

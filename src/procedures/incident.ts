@@ -104,6 +104,7 @@ const timelineTypes: readonly RecordType[] = [
   'refused',
   'clockTransition',
   'clockAnomaly',
+  'clockOutage',
   'clockRelease',
   'voided',
   'diverged',

@@ -11,6 +11,7 @@
 // Time-audit statements: what a certificate says, and that its node signed it.
 export { decodeStatement, StatementError, type TimeAuditStatement } from './certificate/statement.js';
 export type { ClockConfirmation } from './certificate/confirmation.js';
+export type { StatedOutage } from './certificate/outage.js';
 export type { TokenAudit } from './certificate/token-audit.js';
 export {
   covers,

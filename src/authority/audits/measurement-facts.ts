@@ -3,6 +3,7 @@
 import { clockStates, leapStates, peerVerdicts, referenceAnomalies } from '../../time/types.js';
 import { CborError, type CborValue } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
+import type { StatedOutage } from '../../verify/certificate/outage.js';
 import { firstVersionWith, hasFeature } from '../../verify/features.js';
 import type { AuditSample, MeasurementFacts } from '../model.js';
 import { MAX_CLIENT_STATEMENT, MAX_SAMPLES } from '../commands/node-commands.js';
@@ -16,6 +17,7 @@ export function factsBody(
   return {
     ...facts,
     samples: facts.samples.map(({ t1, t2, t3, t4 }) => [t1, t2, t3, t4]),
+    outage: facts.outage && { ...facts.outage },
     tokenAudit: facts.tokenAudit && { ...facts.tokenAudit },
   };
 }
@@ -23,7 +25,7 @@ export function factsBody(
 /** @param version of the state machine; by default one that knows every field @throws CborError */
 export function readFacts(
   reader: CborReader,
-  version: number = firstVersionWith.tokenAudits,
+  version: number = firstVersionWith.holdoverDoubts,
 ): MeasurementFacts {
   return {
     device: readDevice(reader),
@@ -47,10 +49,17 @@ export function readFacts(
     seed: reader.optionalBytes('seed', { length: 16 }),
     clientStatement: reader.bytes('clientStatement', { max: MAX_CLIENT_STATEMENT }),
     clientSignature: reader.bytes('clientSignature', { max: 1024 }),
+    ...(hasFeature(version, 'holdoverDoubts') &&
+      reader.has('outage') && { outage: reader.map('outage', readOutage) }),
     ...(hasFeature(version, 'tokenAudits') &&
       reader.has('tokenAudit') && { tokenAudit: reader.map('tokenAudit', readTokenFacts) }),
   };
 }
+
+const readOutage = (reader: CborReader): StatedOutage => ({
+  age: readLength(reader, 'age'),
+  ...(reader.has('standardPpb') && { standardPpb: reader.uint('standardPpb') }),
+});
 
 function readSample(value: CborValue, path: string): AuditSample {
   if (!Array.isArray(value) || value.length !== 4) {

@@ -185,6 +185,7 @@ export function statementOf(audit: Audit, context: StatementContext): TimeAuditS
         unit: sha256(unitKey),
       },
     }),
+    ...(facts.outage && { outage: facts.outage }),
     validity: { from: label(from), to: label(taiNs(from + policy.certificateLife)) },
     lease: leaseOf(audit),
     extensions: [],

@@ -40,6 +40,7 @@ export type Happened = TaiInterval;
 export const delayableKinds = [
   'clockTransition',
   'clockAnomaly',
+  'clockOutage',
   'accessDenied',
   'diverged',
   'forkEvidence',

@@ -14,7 +14,7 @@ import { MAX_RECOVERY_BYTES } from '../../verify/members/recovery.js';
 import { readBackupMade } from '../members/backups.js';
 import { readFacts } from '../audits/measurement-facts.js';
 import { MAX_TLS_CERTIFICATE } from '../expiry/commands.js';
-import { readNodeReport } from '../members/node-report.js';
+import { readNodeReport, rolesAt } from '../members/node-report.js';
 import { MAX_NTP_KEY_ID, MAX_NTP_SUMMARIES, readNtpSummary } from '../ntp.js';
 import {
   damagePhases,
@@ -96,11 +96,11 @@ const readers: {
     ...readWhy(reader),
     clock: reader.map('clock', readClockReading),
   }),
-  clockComparison: (reader) => ({
+  clockComparison: (reader, version) => ({
     kind: 'clockComparison',
     source: readText(reader, 'source'),
     address: readText(reader, 'address'),
-    role: reader.oneOf('role', ['reference', 'monitor']),
+    role: reader.oneOf('role', rolesAt(version)),
     authenticated: reader.bool('authenticated'),
     offset: readLength(reader, 'offset'),
     uncertainty: readLength(reader, 'uncertainty'),
@@ -108,6 +108,27 @@ const readers: {
     state: reader.oneOf('state', clockStates),
     sample: reader.uint('sample'),
     halfWidth: reader.has('halfWidth') ? readLength(reader, 'halfWidth') : undefined,
+  }),
+  clockHoldover: (reader) => ({
+    kind: 'clockHoldover',
+    lastSample: readInstant(reader, 'lastSample'),
+    at: readInstant(reader, 'at'),
+    servesUntil: readInstant(reader, 'servesUntil'),
+    halfWidth: readLength(reader, 'halfWidth'),
+    standardPpb: reader.optionalUint('standardPpb'),
+  }),
+  clockOutage: (reader) => ({
+    kind: 'clockOutage',
+    lastSample: readInstant(reader, 'lastSample'),
+    source: readText(reader, 'source'),
+    address: readText(reader, 'address'),
+    ended: readInstant(reader, 'ended'),
+    comparison: reader.optionalMap('comparison', (comparison) => ({
+      offset: readLength(comparison, 'offset'),
+      uncertainty: readLength(comparison, 'uncertainty'),
+      bound: readLength(comparison, 'bound'),
+    })),
+    contradicted: reader.bool('contradicted'),
   }),
   clockAnomaly: (reader) => ({
     kind: 'clockAnomaly',

@@ -24,6 +24,7 @@ import {
   nodeStarted,
   nodeStopping,
 } from '../members/nodes.js';
+import { clockHoldover, clockOutage } from '../members/outages.js';
 import { applyRecovery } from '../members/recoveries.js';
 import { applyTlsCertificate } from '../expiry/commands.js';
 import { applyNtpKeyIssued, applyNtpServed } from '../ntp.js';
@@ -66,6 +67,10 @@ export function dispatch(context: ApplyContext, command: Command): CommandOutcom
       return clockTransition(context, command);
     case 'clockComparison':
       return clockComparison(context, command);
+    case 'clockHoldover':
+      return clockHoldover(context, command);
+    case 'clockOutage':
+      return clockOutage(context, command);
     case 'clockAnomaly':
       return clockAnomaly(context, command);
     case 'leapCheck':

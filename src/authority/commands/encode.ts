@@ -17,6 +17,8 @@ export function nodeCommandBody(command: NodeCommand): CborObject {
       return factsBody(command.facts);
     case 'clockTransition':
       return clipTexts({ ...command, kind: undefined, clock: { ...command.clock } });
+    case 'clockOutage':
+      return clipTexts({ ...command, kind: undefined, comparison: command.comparison && { ...command.comparison } });
     case 'leapCheck':
       return { ...command, kind: undefined, clock: { ...command.clock } };
     case 'nodeReport':

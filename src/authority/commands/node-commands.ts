@@ -6,7 +6,7 @@ import type { Month } from '../../time/month.js';
 import type { BackupMade } from '../members/backups.js';
 import type { MeasurementFacts } from '../model.js';
 import type { TlsCertificateReport } from '../expiry/commands.js';
-import type { NodeReport } from '../members/node-report.js';
+import type { NodeReport, RecordedRole } from '../members/node-report.js';
 import type { NtpKeyIssue, NtpSummary } from '../ntp.js';
 import type { AnchorAttempt } from '../anchors.js';
 
@@ -24,6 +24,32 @@ export interface ReportedClockReading {
   readonly leap: LeapState;
   readonly unmonitored: boolean;
   readonly peers: PeerVerdict;
+}
+
+/** A clock serves time although its reference is silent. */
+export interface Holdover {
+  /** The last sample of the reference, and the time of this report. */
+  readonly lastSample: TaiNs;
+  readonly at: TaiNs;
+  /** When the clock stops unless a sample comes. */
+  readonly servesUntil: TaiNs;
+  /** The largest bound of the served time in this outage so far. */
+  readonly halfWidth: DurNs;
+  /** The assumed bound of the rate error of the frequency standard; absent unless one carries the clock. */
+  readonly standardPpb?: number | undefined;
+}
+
+/** The reference answers again. */
+export interface EndedOutage {
+  readonly lastSample: TaiNs;
+  /** By the reference, which may be wrong. */
+  readonly ended: TaiNs;
+  readonly source: string;
+  readonly address: string;
+  /** The carried time − the reference lies within offset ± uncertainty. Absent if no time was carried, as after a reboot. */
+  readonly comparison?: Readonly<{ offset: DurNs; uncertainty: DurNs; bound: DurNs }> | undefined;
+  /** Several answers agree that the reference lies outside the bound that was carried. */
+  readonly contradicted: boolean;
 }
 
 export type NodeCommand =
@@ -78,7 +104,7 @@ export type NodeCommand =
       readonly kind: 'clockComparison';
       readonly source: string;
       readonly address: string;
-      readonly role: 'reference' | 'monitor';
+      readonly role: RecordedRole;
       readonly authenticated: boolean;
       readonly offset: DurNs;
       readonly uncertainty: DurNs;
@@ -90,6 +116,8 @@ export type NodeCommand =
        */
       readonly halfWidth?: DurNs | undefined;
     }
+  | ({ readonly kind: 'clockHoldover' } & Holdover)
+  | ({ readonly kind: 'clockOutage' } & EndedOutage)
   | {
       readonly kind: 'clockAnomaly';
       readonly code: string;
@@ -270,6 +298,8 @@ export const nodeCommandKinds = [
   'coverage',
   'tokenFailure',
   'findingDismissed',
+  'clockHoldover',
+  'clockOutage',
 ] as const satisfies readonly NodeCommandKind[];
 
 /** The first state machine version of each kind that version 5 does not know. */
@@ -293,6 +323,8 @@ export const nodeCommandSince: Partial<Record<NodeCommandKind, number>> = {
   coverage: 8,
   tokenFailure: 9,
   findingDismissed: 10,
+  clockHoldover: 10,
+  clockOutage: 10,
 };
 
 export const damagePhases = ['found', 'repaired'] as const;

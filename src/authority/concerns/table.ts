@@ -93,6 +93,8 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
 
   // Clocks. A clock that leaves its stated accuracy opens an incident, which has its own record.
   clockComparison: NOBODY,
+  clockHoldover: NOBODY,
+  clockOutage: NOBODY,
   clockRelease: NOBODY,
   clockAnomaly: NOBODY,
   leapTable: NOBODY,

@@ -131,9 +131,16 @@ export interface HostFacts {
   readonly otherPorts: readonly number[];
 }
 
+export const recordedRoles = ['reference', 'monitor', 'standard'] as const;
+export type RecordedRole = (typeof recordedRoles)[number];
+
+/** The roles of time sources that this state machine version accepts. */
+export const rolesAt = (version: number): readonly RecordedRole[] =>
+  recordedRoles.filter((role) => role !== 'standard' || hasFeature(version, 'frequencyStandards'));
+
 export interface ReportedSource {
   readonly name: string;
-  readonly role: 'reference' | 'monitor';
+  readonly role: RecordedRole;
   readonly address: string;
   readonly authentication: 'none' | 'aes-cmac' | 'nts';
   readonly operator?: string | undefined;
@@ -196,7 +203,7 @@ const texts = (reader: CborReader, key: string): readonly string[] =>
  */
 export const readNodeReport = (
   reader: CborReader,
-  version: number = firstVersionWith.sourceOperators,
+  version: number = firstVersionWith.frequencyStandards,
 ): NodeReport => ({
   program: reader.map('program', (program) => ({
     version: text(program, 'version'),
@@ -284,7 +291,7 @@ const readHost = (host: CborReader): HostFacts => ({
 
 const readSource = (source: CborReader, version: number): ReportedSource => ({
   name: text(source, 'name'),
-  role: source.oneOf('role', ['reference', 'monitor']),
+  role: source.oneOf('role', rolesAt(version)),
   address: text(source, 'address'),
   authentication: source.oneOf('authentication', ['none', 'aes-cmac', 'nts']),
   ...(hasFeature(version, 'sourceOperators') &&

@@ -6,6 +6,7 @@ import { personNamed } from '../../verify/members/people.js';
 import { voidForClock, voidForRun } from '../audits/apply.js';
 import { updateDoubts } from '../doubts.js';
 import { nodeReportBody } from './node-report.js';
+import { doubtRunningOutage, outageAfterTransition, referenceSampled } from './outages.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { clockStateChanged } from '../subscribers/alerts.js';
 import type { ApplyContext } from '../apply-context.js';
@@ -47,6 +48,7 @@ export function clockTransition(context: ApplyContext, command: Of<'clockTransit
   voidForClock(context, to);
   clockStateChanged(context, to, leaf);
   updateDoubts(context, leaf);
+  outageAfterTransition(context, command, leaf);
   return accept(leaf);
 }
 
@@ -54,7 +56,7 @@ export function clockTransition(context: ApplyContext, command: Of<'clockTransit
  * Records TAA − source, which is TAA − UTC(NICT) if the source is a reference. `level` says which limit of the policy
  * is exceeded. For a reference, that is by the uncertainty of the clock if that is stated, otherwise by the largest
  * difference that this comparison allows. For a monitor, it is by the difference that is proved: a long path says
- * nothing against the clock.
+ * nothing against the clock. A frequency standard does not give the time, so its offset exceeds no limit.
  */
 export function clockComparison(context: ApplyContext, command: Of<'clockComparison'>): CommandOutcome {
   const { taaAlarm, taaStop } = context.state.policy;
@@ -63,14 +65,20 @@ export function clockComparison(context: ApplyContext, command: Of<'clockCompari
   const [proved, possible] = [distance - uncertainty, distance + uncertainty];
   const ofMonitor = hasFeature(context.state.version, 'provedLevels') ? proved : possible;
   const size = role === 'reference' ? (halfWidth ?? possible) : ofMonitor;
-  const level = size > taaStop ? 'stop' : size > taaAlarm ? 'alarm' : 'ok';
-  return accept(context.record('clockComparison', { ...command, kind: undefined, level }));
+  const level = role === 'standard' ? 'ok' : size > taaStop ? 'stop' : size > taaAlarm ? 'alarm' : 'ok';
+  const leaf = context.record('clockComparison', { ...command, kind: undefined, level });
+  referenceSampled(context, command);
+  return accept(leaf);
 }
 
-export const clockAnomaly = (
+export function clockAnomaly(
   context: ApplyContext,
   { code, source, detail }: Of<'clockAnomaly'>,
-): CommandOutcome => accept(context.record('clockAnomaly', { code, source, detail, ...context.delay }));
+): CommandOutcome {
+  const leaf = context.record('clockAnomaly', { code, source, detail, ...context.delay });
+  if (code === 'standardDisproved') doubtRunningOutage(context, leaf);
+  return accept(leaf);
+}
 
 export const diverged = (context: ApplyContext, { detail }: Of<'diverged'>): CommandOutcome =>
   accept(context.record('diverged', { detail, ...context.delay }));

@@ -1,7 +1,7 @@
 /** The records of an audit: measurement, confirmation, and then certificate or voiding. */
 
 import { referenceAnomalies } from '../../time/types.js';
-import { clockConditions, clockFields, clockState, peerRounds } from './clocks.js';
+import { clockConditions, clockFields, clockState, peerRounds, standardPpb } from './clocks.js';
 import { device, evidence, run, session, delayFields } from './declaration.js';
 import { array, bool, bytes, int64, map, oneOf, optional, text, uint } from './fields.js';
 import { tsaFailures } from '../../verify/token/audit.js';
@@ -68,6 +68,13 @@ const measured = {
   clockSamples: clockFields.samples,
   ...clockConditions,
   anomaly: optional(oneOf(referenceAnomalies, 'Whether monitor sources contradicted the reference.')),
+  outage: optional(
+    map('Present if the clock had no recent sample of its reference.', {
+      age: int64('The age of the last sample, in ns.'),
+      standardPpb,
+    }),
+    10,
+  ),
   peerRounds,
   run,
   seed: optional(bytes('16 bytes from which the nonces of the probes derive.')),

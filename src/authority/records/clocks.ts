@@ -2,6 +2,7 @@
 
 import { clockStates, leapStates, peerVerdicts } from '../../time/types.js';
 import { leapPhases } from '../commands/node-commands.js';
+import { recordedRoles } from '../members/node-report.js';
 import { delayFields, detail, evidence, operation, ordered, reason } from './declaration.js';
 import { array, bool, bytes, int, int64, map, nullable, oneOf, optional, text, uint } from './fields.js';
 
@@ -25,6 +26,15 @@ export const clockFields = {
   ...clockConditions,
 };
 
+export const sourceRole = oneOf(
+  recordedRoles,
+  'Whether the clock follows the source, is only checked by it, or, from version 10, takes only its rate during an outage.',
+);
+export const standardPpb = optional(
+  uint('The assumed bound on the rate error of the frequency standard, in parts per billion, if one carried the clock.'),
+);
+
+const lastSample = int64('The last sample of the reference before the outage, in TAI ns.');
 const clock = map('A reading of the node’s clock when it noticed the event.', clockFields);
 const source = text('The name of the time source; empty if no single source is meant.');
 const change = int('The leap second: 1 if it is inserted, −1 if it is left out, and 0 if there is none.');
@@ -46,7 +56,7 @@ export const clockRecords = {
   clockComparison: evidence(5, 'TAA clock − source, as measured, with its uncertainty.', {
     source,
     address: text('The network address of the source.'),
-    role: oneOf(['reference', 'monitor'], 'Whether the clock follows the source or is only checked by it.'),
+    role: sourceRole,
     authenticated: bool('True if the answer of the source was authenticated.'),
     offset: int64('TAA − source, in ns.'),
     uncertainty: int64('The true difference lies within `offset` ± this value, in ns.'),
@@ -56,8 +66,30 @@ export const clockRecords = {
     halfWidth: optional(int64('The bound on the error of the served time, in ns, if the time was known.')),
     level: oneOf(
       ['ok', 'alarm', 'stop'],
-      'Whether `taaAlarm` or `taaStop` of the policy was exceeded. From version 10, a monitor’s level follows the difference that is proved: |`offset`| − `uncertainty`.',
+      'Whether `taaAlarm` or `taaStop` of the policy was exceeded. From version 10, a monitor’s level follows the difference that is proved: |`offset`| − `uncertainty`. A standard’s level is always `ok`.',
     ),
+  }),
+  clockHoldover: evidence(10, 'A node’s clock serves time although its reference is silent.', {
+    lastSample,
+    at: int64('The time of the clock when it made this report, in TAI ns.'),
+    servesUntil: int64('When the clock stops unless the reference answers, in TAI ns.'),
+    halfWidth: int64('The largest bound on the error of the served time in this outage so far, in ns.'),
+    standardPpb,
+  }),
+  clockOutage: evidence(10, 'The reference answers again, and was compared with the time that the clock had carried.', {
+    lastSample,
+    source,
+    address: text('The network address of the source.'),
+    ended: int64('When the reference answered again, by its own time, in TAI ns.'),
+    comparison: optional(
+      map('Absent if the clock carried no time, as after a reboot without a frequency standard.', {
+        offset: int64('The middle of the carried interval − the reference, in ns.'),
+        uncertainty: int64('The true difference lies within `offset` ± this value, in ns.'),
+        bound: int64('Half the width of the carried interval, in ns.'),
+      }),
+    ),
+    contradicted: bool('True if several answers agree that the reference lies outside the carried bound.'),
+    ...delayFields,
   }),
   clockTransition: operation(5, 'A node’s clock changed its state.', {
     from: oneOf(clockStates, 'The previous state.'),

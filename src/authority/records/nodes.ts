@@ -1,6 +1,7 @@
 /** The records of the operation of nodes, and of access to them. */
 
 import { damagePhases } from '../commands/node-commands.js';
+import { sourceRole } from './clocks.js';
 import {
   access,
   delayFields,
@@ -71,7 +72,7 @@ export const nodeRecords = {
         map('The configured time sources.', {
           name,
           address,
-          role: oneOf(['reference', 'monitor'], 'Whether the clock follows the source or is checked by it.'),
+          role: sourceRole,
           authentication: oneOf(['none', 'aes-cmac', 'nts'], 'How its answers are authenticated.'),
           operator: optional(text('Who runs it, if that is configured; from version 9 on.')),
         }),

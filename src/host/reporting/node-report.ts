@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import {
   readNodeReport,
+  rolesAt,
+  type RecordedRole,
   type ComparedClock,
   type KeyInUse,
   type NodeReport,
@@ -213,18 +215,25 @@ export function describeConfiguration(
     listeners: Object.entries(listen).flatMap(([name, address]) =>
       address === null ? [] : [{ function: name, address: addressText(address) }],
     ),
-    sources: sources.map((source) => ({
-      name: source.name,
-      role: canSteer(source) ? 'reference' : 'monitor',
-      ...describeSource(source),
-      ...(hasFeature(version, 'sourceOperators') && { operator: source.operator }),
-    })),
+    sources: sources
+      .map((source) => ({
+        name: source.name,
+        role: roleOf(source),
+        ...describeSource(source),
+        ...(hasFeature(version, 'sourceOperators') && { operator: source.operator }),
+      }))
+      .filter(({ role }) => rolesAt(version).includes(role)),
     algorithms: {
       list: allowList.edition,
       tls: [tlsProfile.version, ...tlsProfile.cipherSuites, ...tlsProfile.groups],
       exceptions: sources.some((source) => 'nts' in source) ? [nts.name] : [],
     },
   };
+}
+
+function roleOf(source: ClockSourceOptions): RecordedRole {
+  if (canSteer(source)) return 'reference';
+  return 'role' in source && (source.role as RecordedRole) === 'standard' ? 'standard' : 'monitor';
 }
 
 function describeSource(source: ClockSourceOptions): Pick<ReportedSource, 'address' | 'authentication'> {

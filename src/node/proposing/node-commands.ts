@@ -9,6 +9,8 @@ import type {
   ReportedClockReading,
   NoticeSent,
   FindingDismissal,
+  Holdover,
+  EndedOutage,
   StorageDamage,
   DerivedReportSummary,
   NodeCommand as Statement,
@@ -17,7 +19,7 @@ import type { ComparisonEvent, EventTime, LeapEvent } from '../../clock/core/eve
 import { halfWidthOf } from '../../clock/core/reading.js';
 import { encodeCommand, isBatchable } from '../../authority/commands/commands.js';
 import type { MeasurementFacts } from '../../authority/model.js';
-import type { NodeReport } from '../../authority/members/node-report.js';
+import { rolesAt, type NodeReport } from '../../authority/members/node-report.js';
 import type { NtpKeyIssue, NtpSummary } from '../../authority/ntp.js';
 import { needsNodeSignature } from '../../authority/commands/node-signature.js';
 import { hasFeature } from '../../verify/features.js';
@@ -94,7 +96,8 @@ export class NodeCommands {
     this.#measured = measured;
   }
 
-  measure(facts: MeasurementFacts, done: Done): void {
+  measure(measured: MeasurementFacts, done: Done): void {
+    const facts = this.#recordable(measured);
     this.#measured.add(facts);
     this.#propose({ kind: 'measure', facts }, COMMAND_TIMEOUT, (result) => {
       // A refused measurement never becomes an audit, and a client can cause ten refusals a second.
@@ -105,7 +108,12 @@ export class NodeCommands {
 
   /** Needs state machine version 9. `done` runs when the state machine has answered, however long that takes. */
   tokenFailure(facts: MeasurementFacts, done: Done): void {
-    this.#spool.record({ kind: 'tokenFailure', facts }, done);
+    this.#spool.record({ kind: 'tokenFailure', facts: this.#recordable(facts) }, done);
+  }
+
+  #recordable(facts: MeasurementFacts): MeasurementFacts {
+    const isKnown = facts.outage === undefined || hasFeature(this.#version(), 'holdoverDoubts');
+    return isKnown ? facts : { ...facts, outage: undefined };
   }
 
   confirm(device: string, sequence: number, clock: ClockReading, done: Done): void {
@@ -198,6 +206,7 @@ export class NodeCommands {
   /** @param reading the clock's reading right after the comparison */
   clockComparison(comparison: Comparison, reading: ClockReading): void {
     const { source, address, role, authenticated, offset, uncertainty, delay, state, sample } = comparison;
+    if (!rolesAt(this.#version()).includes(role)) return;
     const isKnown = reading.state === 'synchronised' || reading.state === 'holdover';
     this.#propose(
       {
@@ -216,6 +225,18 @@ export class NodeCommands {
       RECORD_TIMEOUT,
       ignoreResult,
     );
+  }
+
+  /** Records nothing before state machine version 10. */
+  clockHoldover(holdover: Holdover, done: Done): void {
+    if (hasFeature(this.#version(), 'holdoverDoubts'))
+      this.#propose({ kind: 'clockHoldover', ...holdover }, RECORD_TIMEOUT, done);
+  }
+
+  /** Records nothing before state machine version 10. */
+  clockOutage(outage: EndedOutage): void {
+    if (hasFeature(this.#version(), 'holdoverDoubts'))
+      this.#spool.record({ kind: 'clockOutage', ...outage });
   }
 
   leapCheck(check: LeapCheck, reading: ClockReading): void {

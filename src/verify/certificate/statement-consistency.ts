@@ -61,6 +61,7 @@ function requireNames(statement: TimeAuditStatement): void {
   check(seen.size === extensions.length, 'an extension stands twice');
   check(!seen.has(taaOids.clockConfirmation), 'the confirmation of the clock is not the first extension');
   check(!seen.has(taaOids.tokenAudit), 'the extension of an audit by token comes after an unknown one');
+  check(!seen.has(taaOids.referenceOutage), 'the extension of an outage comes after an unknown one');
 }
 
 function requireCounts(statement: TimeAuditStatement): void {

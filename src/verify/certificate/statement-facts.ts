@@ -5,6 +5,7 @@
 
 import { durNs, taiNs, type ClockState, type DurNs, type LeapState, type TaiNs } from '../../time/types.js';
 import type { ClockConfirmation } from './confirmation.js';
+import type { StatedOutage } from './outage.js';
 import type { TokenAudit } from './token-audit.js';
 import { CodedError } from '../../base/errors.js';
 
@@ -90,6 +91,8 @@ export interface TimeAuditStatement {
   readonly confirmation: ClockConfirmation | null;
   /** Present if the audit was by time-stamp tokens. Such a TSA has no interlock, and `lease` is zero. */
   readonly tokenAudit?: TokenAudit;
+  /** Present if the auditor's clock had no recent sample of its reference. */
+  readonly outage?: StatedOutage;
   /** Evidence validity: from ≤ t < to. */
   readonly validity: { readonly from: LabelledInstant; readonly to: LabelledInstant };
   /** How long the statement permits the device to issue, on its own monotonic clock. Zero unless the verdict is pass. */

@@ -23,6 +23,7 @@ import {
 } from '../../base/der-codec.js';
 import { taaOids } from '../../base/oids.js';
 import { clockConfirmation } from './confirmation.js';
+import { outageCodec } from './outage.js';
 import { requireConsistent } from './statement-consistency.js';
 import {
   StatementError,
@@ -106,7 +107,7 @@ const extensions: DerCodec<readonly StatementExtension[]> = {
   },
 };
 
-const contents = fields<Omit<TimeAuditStatement, 'confirmation' | 'tokenAudit'>>({
+const contents = fields<Omit<TimeAuditStatement, 'confirmation' | 'tokenAudit' | 'outage'>>({
   clusterId: text,
   policy: record({ oid: objectId, version: count }),
   serial: count,
@@ -132,11 +133,12 @@ const contents = fields<Omit<TimeAuditStatement, 'confirmation' | 'tokenAudit'>>
 /** DER of a statement; equal statements give equal bytes. @throws StatementError when it contradicts itself */
 export function encodeStatement(statement: TimeAuditStatement): Uint8Array {
   requireConsistent(statement);
-  const { confirmation, tokenAudit } = statement;
+  const { confirmation, tokenAudit, outage } = statement;
   // The extensions that are known here come first and in this order, so that a statement has one encoding.
   const own = [
     confirmation && { oid: taaOids.clockConfirmation, value: clockConfirmation.write(confirmation) },
     tokenAudit && { oid: taaOids.tokenAudit, value: tokenAuditCodec.write(tokenAudit) },
+    outage && { oid: taaOids.referenceOutage, value: outageCodec.write(outage) },
   ].flatMap((known) => (known ? [{ ...known, critical: false }] : []));
   const all = { ...statement, extensions: [...own, ...statement.extensions] };
   return sequence(count.write(statementVersion), contents.write(all));
@@ -179,8 +181,10 @@ function readStatement(der: Uint8Array): TimeAuditStatement {
     taaOids.clockConfirmation,
     clockConfirmation,
   );
-  const [tokenAudit, others] = takeExtension(rest, taaOids.tokenAudit, tokenAuditCodec);
-  return { ...statement, confirmation, ...(tokenAudit && { tokenAudit }), extensions: others };
+  const [tokenAudit, later] = takeExtension(rest, taaOids.tokenAudit, tokenAuditCodec);
+  const [outage, others] = takeExtension(later, taaOids.referenceOutage, outageCodec);
+  const known = { confirmation, ...(tokenAudit && { tokenAudit }), ...(outage && { outage }) };
+  return { ...statement, ...known, extensions: others };
 }
 
 /** Decodes the first extension if it has this identifier. @returns its value or null, and the remaining extensions */

@@ -1,5 +1,8 @@
 /** Describes how the measuring clock was confirmed, for a reader who has only the certificate. */
 
+import { formatSpan } from '../../../../src/operator/time-text.js';
+import { MINUTE, NS_PER_S } from '../../../../src/time/types.js';
+import type { StatedOutage } from '../../../../src/verify/certificate/outage.js';
 import type { TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
 
 export const confirmations: Readonly<Record<string, string>> = {
@@ -23,6 +26,7 @@ const anomalyMessages = {
 export function confirmationFields({
   clock,
   confirmation,
+  outage,
 }: TimeAuditStatement): readonly (readonly [string, string])[] {
   if (confirmation === null) return [['clock confirmed by', 'not stated']];
   const anomaly = clock.unmonitored ? 'no monitor source was heard' : anomalyMessages[confirmation.anomaly];
@@ -30,5 +34,12 @@ export function confirmationFields({
     ['clock confirmed by', confirmations[confirmation.by] ?? confirmation.by],
     ['other nodes', peerMessages[confirmation.peers]],
     ['monitors', anomaly],
+    ...(outage === undefined ? [] : [['reference', outageText(outage)] as const]),
   ];
+}
+
+function outageText({ age, standardPpb }: StatedOutage): string {
+  const carrier =
+    standardPpb === undefined ? 'the oscillator of the host' : `a frequency standard within ${standardPpb} ppb`;
+  return `silent for ${formatSpan(age - (age % (age < MINUTE ? NS_PER_S : MINUTE)))}; ${carrier} carried the clock, and the interval allows for that`;
 }
