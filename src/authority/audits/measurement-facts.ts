@@ -1,6 +1,6 @@
 /** Encodes and decodes the facts of a measurement for commands, records and snapshots. */
 
-import { clockStates, leapStates, peerVerdicts, referenceAnomalies } from '../../time/types.js';
+import { clockStates, leapStates, peerVerdicts, referenceAnomalies, type ClockReading } from '../../time/types.js';
 import { CborError, type CborValue } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
 import type { StatedOutage } from '../../verify/certificate/outage.js';
@@ -10,6 +10,13 @@ import { MAX_CLIENT_STATEMENT, MAX_SAMPLES } from '../commands/node-commands.js'
 import { asInstant, isInstant, MAX_LENGTH, readDevice, readLength, readOffset } from '../commands/values.js';
 import type { RecordFields } from '../records.js';
 import { readTokenFacts } from '../token-audits/encoding.js';
+
+/** What a measurement states about an outage of the reference. */
+export function outageFacts({ outage }: ClockReading): Pick<MeasurementFacts, 'outage'> {
+  if (outage === undefined) return {};
+  const { ageNs: age, standardPpb } = outage;
+  return { outage: standardPpb === null ? { age } : { age, standardPpb } };
+}
 
 export function factsBody(
   facts: MeasurementFacts,

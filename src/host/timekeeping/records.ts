@@ -1,12 +1,17 @@
 /**
- * Turns clock events into records: every change of state with its reason, every anomaly, and a periodic TAA − UTC(NICT) for each source,
- * even when no TSA asks. The clock starts before the node, so its early events are buffered here.
+ * Turns clock events into records: every change of state with its reason, every anomaly and outage, and a periodic TAA − UTC(NICT) for
+ * each source, even when no TSA asks. The clock starts before the node, so its early events are buffered here.
  */
 
 import type { AnomalyEvent, ClockEvent, ClockService, ComparisonEvent } from '../../clock/index.js';
 import { NS_PER_S, type MonoNs } from '../../time/types.js';
 import { allowListExceptions } from '../../base/allow-list.js';
 import type { NodeCore } from '../../node/node.js';
+import {
+  HOLDOVER_REPORT_INTERVAL,
+  HoldoverReports,
+  isHoldingOver,
+} from '../../node/cluster-time/holdover-reports.js';
 import type { Logger } from '../../node/environment.js';
 import type { ClockConfig } from '../config/clock.js';
 import { ClockWarnings } from './warnings.js';
@@ -35,6 +40,7 @@ const loggedAnomalies: Partial<
 
 /** A source is recorded at most this often. The samples in between still enter the estimate. */
 const COMPARISON_INTERVAL = 10n * NS_PER_S;
+const HOLDOVER_CHECK_MS = 1_000;
 
 /**
  * Buffers the clock's events from now on, for listeners that do not exist yet.
@@ -55,6 +61,9 @@ export class ClockRecorder {
   readonly #logger: Logger;
   readonly #unsubscribe: () => void;
   readonly #recorded = new Map<string, MonoNs>();
+  readonly #holdover = new HoldoverReports(() => this.#core.nodeCommands);
+  readonly #timer = setInterval(() => void this.#checkHoldover(), HOLDOVER_CHECK_MS);
+  #isClosed = false;
 
   readonly host: HostClockMonitor;
   readonly #concerns: ClockWarnings;
@@ -98,9 +107,17 @@ export class ClockRecorder {
   }
 
   close(): void {
+    this.#isClosed = true;
+    clearInterval(this.#timer);
     this.host.close();
     this.#concerns.close();
     this.#unsubscribe();
+  }
+
+  async #checkHoldover(): Promise<void> {
+    // A worker that has stopped ends the process.
+    const status = isHoldingOver(this.#clock.reading()) ? await this.#clock.status().catch(() => null) : null;
+    if (!this.#isClosed) this.#holdover.check(this.#clock.reading(), status?.servesUntilMono ?? null);
   }
 
   #recordException(source: string): void {
@@ -131,6 +148,8 @@ export class ClockRecorder {
         this.#core.clockChanged(event);
         break;
       case 'outageEnded':
+        this.#holdover.ended(event);
+        break;
       case 'sampleRejected':
         break;
     }
@@ -154,7 +173,9 @@ export class ClockRecorder {
   #onComparison(event: ComparisonEvent): void {
     if (event.role === 'reference') this.#core.clockSampled();
     const last = this.#recorded.get(event.source);
-    if (last !== undefined && event.mono - last < COMPARISON_INTERVAL) return;
+    const isTimeSource = event.role === 'reference' || event.role === 'monitor';
+    const interval = isTimeSource ? COMPARISON_INTERVAL : HOLDOVER_REPORT_INTERVAL;
+    if (last !== undefined && event.mono - last < interval) return;
     this.#recorded.set(event.source, event.mono);
     this.#core.nodeCommands.clockComparison(event, this.#clock.reading());
   }

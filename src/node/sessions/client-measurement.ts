@@ -7,7 +7,7 @@
  */
 
 import type { AuditSample, MeasurementFacts } from '../../authority/model.js';
-import { isJudgeable } from '../../authority/audits/measurement-facts.js';
+import { isJudgeable, outageFacts } from '../../authority/audits/measurement-facts.js';
 import { bestSample } from '../../authority/audits/verdict.js';
 import { equalBytes } from '../../base/bytes.js';
 import { durNs, NS_PER_MS, NS_PER_S, type ClockReading, type DurNs } from '../../time/types.js';
@@ -187,6 +187,7 @@ export class ClientMeasurement {
       leap: clock.leap,
       unmonitored: clock.unmonitored,
       anomaly: clock.anomaly,
+      ...outageFacts(clock),
       peers: clock.peers,
       peerRounds: clock.peerRounds,
       run: this.#node.run,

@@ -5,7 +5,7 @@
  * between makes the interval wider, never wrong.
  */
 
-import { isJudgeable } from '../../authority/audits/measurement-facts.js';
+import { isJudgeable, outageFacts } from '../../authority/audits/measurement-facts.js';
 import type { AuditSample, Judgement, MeasurementFacts } from '../../authority/model.js';
 import {
   MAX_EVIDENCE_BYTES,
@@ -292,6 +292,7 @@ export class TokenAuditRun {
       leap: clock.leap,
       unmonitored: clock.unmonitored,
       anomaly: clock.anomaly,
+      ...outageFacts(clock),
       peers: clock.peers,
       peerRounds: clock.peerRounds,
       clientStatement: new Uint8Array(0),
