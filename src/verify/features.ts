@@ -107,6 +107,8 @@ export const firstVersionWith = {
   frequencyStandards: 10,
   /** Outages of the reference are recorded, and a clock fault during an outage proposes a doubt back to the last reference sample. */
   holdoverDoubts: 10,
+  /** Programs that support this version send a peer their bundles compressed. The state machine is not concerned. */
+  compressedCatchUp: 10,
 } as const;
 
 export type Feature = keyof typeof firstVersionWith;
