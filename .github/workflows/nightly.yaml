@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [seeds, versions, years, sites, windows]
+        part: [proto, seeds, versions, years, sites, windows]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     # Like .ci/run, .ci/nightly wants Debian 12, Node 20 and root.
