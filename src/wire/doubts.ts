@@ -84,6 +84,9 @@ export const AWAITS_REVIEW =
 export const LACKS_CLOCK_HISTORY =
   'A clock was found wrong, and the cluster does not know who held its key before state machine version 10. Tokens of that clock may still get a Yes. Run taactl doubt enter.';
 
+export const DOUBTS_NOT_ENTERED =
+  'Earlier doubts are unknown, so verifiers answer "provisional" at best. Run taactl doubt enter.';
+
 export const proposedDoubtsText = (count: number): string =>
   `Proposed doubts: ${count}. They await your decision. Run taactl doubt list, then taactl doubt confirm or withdraw.`;
 

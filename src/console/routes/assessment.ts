@@ -4,11 +4,14 @@ import { evidenceGaps } from '../../authority/audits/conditions.js';
 import type { Device } from '../../client/device-summary.js';
 import { explainReason } from '../../wire/reasons.js';
 import type { ClockLimits } from '../view/clock-state.js';
-import { alertStates } from '../view/devices.js';
+import { alertStates, gapToTell, kindsOf, stateToTell } from '../view/devices.js';
 import type { Matter } from '../view/matters.js';
 import type { ExpiryWarning } from '../../authority/expiry/texts.js';
 import type {
   Concern,
+  DoubtsInForce,
+  Matters,
+  ProposedDoubts,
   NamedDevices,
   Link,
   Member,
@@ -30,16 +33,12 @@ export interface StaffOverviewFacts {
   /** The open incidents; null if the node cannot list them. */
   readonly incidents: Matters | null;
   /** Those in force. */
-  readonly doubts: Matters & {
-    readonly known: 'all' | 'notKept' | 'notEntered' | 'notReviewed' | 'proposed' | 'lasting';
-  };
+  readonly doubts: DoubtsInForce & { readonly known: 'all' | 'notKept' | 'notEntered' | 'notReviewed' };
+  readonly proposedDoubts: ProposedDoubts;
+  /** Warnings of the nodes that other concerns say in the console's own words. */
+  readonly restatedWarnings: readonly string[];
   /** The last day's clock disruptions, oldest first; null if the node cannot list them. */
   readonly disruptions: readonly Disruption[] | null;
-}
-
-interface Matters {
-  readonly count: number;
-  readonly newest: readonly Matter[];
 }
 
 export interface Disruption {
@@ -75,7 +74,7 @@ export function assess(
     ...(staff !== null && leader === null ? [{ kind: 'noLeader' } as const] : []),
     ...survey.silent.map(({ node }) => ({ kind: 'silent', node }) as const),
     ...(staff === null ? [] : clusterConcerns(survey, links ?? [], staff, leader !== null)),
-    ...deviceConcerns(devices),
+    ...deviceConcerns(devices, own?.matters ?? []),
     ...(staff === null || staff.waitingOrders === 0
       ? []
       : [{ kind: 'orders', count: staff.waitingOrders } as const]),
@@ -112,10 +111,11 @@ function verdictOf({ seen }: Survey, concerns: readonly Concern[], staff: StaffO
   if (!seen.some(({ clock }) => servesTime(clock))) return 'noTime';
   if (staff.interruptions.some(({ scope }) => scope === 'all')) return 'interrupted';
   if (seen.some(({ status }) => status.warningSubjects.includes('SERVICE_LOST'))) return 'notServed';
+  if (!seen.some(({ clock }) => clock.state === 'CLOCK_STATE_SYNCHRONISED')) return 'holdover';
   if (has('fragile')) return 'fragile';
   if (concerns.length === 0) return 'well';
   // A doubt can stay for years, and must not hide that something new needs a person.
-  return concerns.every(({ kind }) => kind === 'doubts') ? 'doubts' : 'attention';
+  return !staff.doubts.isLasting && concerns.every(({ kind }) => kind === 'doubts') ? 'doubts' : 'attention';
 }
 
 function membersOf(survey: Survey): readonly Member[] {
@@ -174,7 +174,7 @@ function clusterConcerns(
     ),
     ...groupSimilarMessages(
       'warning',
-      seen.flatMap(({ node, status }) => status.warnings.map((says) => ({ node, says }))),
+      seen.flatMap(({ node, status }) => status.warnings.map((says) => ({ node, says }))).filter(({ says }) => !staff.restatedWarnings.includes(says)),
     ),
     ...best.nodes
       .filter(({ node }) => !isAsked(node))
@@ -209,7 +209,7 @@ function clockConcerns(seen: readonly SurveyedNode[], limits: ClockLimits | null
   return [
     ...groupsOf(clocks, ({ state }) => state)
       .filter(([state]) => state !== 'synchronised')
-      .map(([state, group]) => ({ kind: 'clock', state, nodes: group.map(({ node }) => node) }) as const),
+      .map(([state, group]): Concern => state === 'holdover' ? { kind: 'holdover', clocks: group } : { kind: 'clock', state, nodes: group.map(({ node }) => node) }),
     ...(uncertain.length === 0 ? [] : [{ kind: 'uncertain', nodes: uncertain } as const]),
   ];
 }
@@ -238,17 +238,18 @@ const ownConcerns = ({ matters }: SubscriberOverviewFacts): readonly Concern[] =
   matters?.filter(({ status }) => status === 'open').map(asConcern) ?? [{ kind: 'untold', what: 'own' }];
 
 /** Concerns that come from the log and the register rather than from a node's status. */
-function recordedConcerns({ incidents, doubts, disruptions }: StaffOverviewFacts): readonly Concern[] {
-  const listed = (kind: 'incidents' | 'doubts', { count, newest }: Matters): readonly Concern[] =>
-    count === 0 ? [] : [{ kind, count, newest }];
+function recordedConcerns(staff: StaffOverviewFacts): readonly Concern[] {
+  const { incidents, doubts, proposedDoubts, disruptions } = staff;
+  const listed = (concern: Concern & Matters): readonly Concern[] => (concern.count === 0 ? [] : [concern]);
   return [
+    ...listed({ kind: 'proposedDoubts', ...proposedDoubts }),
     ...(disruptions === null
       ? [{ kind: 'untold', what: 'disruptions' } as const]
       : disruptionConcerns(disruptions)),
     ...(incidents === null
       ? [{ kind: 'untold', what: 'incidents' } as const]
-      : listed('incidents', incidents)),
-    ...listed('doubts', doubts),
+      : listed({ kind: 'incidents', ...incidents })),
+    ...listed({ kind: 'doubts', ...doubts }),
     ...(doubts.known === 'all' ? [] : [{ kind: 'untold', what: doubts.known } as const]),
   ];
 }
@@ -273,17 +274,23 @@ const named = (devices: readonly Device[]): NamedDevices => ({
   first: devices.slice(0, MOST_NAMED).map(({ id, name }) => ({ id, name })),
 });
 
-const deviceConcerns = (devices: readonly Device[]): readonly Concern[] =>
+/** An open matter, such as a stop order, tells of its devices itself, and with its reason. */
+const isToldBy = (matters: readonly Matter[], { id, state }: Device): boolean =>
+  matters.some(
+    ({ status, deviceState, devices }) =>
+      status === 'open' && deviceState === state && devices.some((one) => one.id === id),
+  );
+
+const deviceConcerns = (devices: readonly Device[], matters: readonly Matter[]): readonly Concern[] =>
   [
-    ...alertStates.map((state) => ({
-      kind: 'devices' as const,
-      state,
-      ...named(devices.filter((one) => one.state === state)),
-    })),
+    ...alertStates.map((state) => {
+      const inState = devices.filter((one) => stateToTell(one) === state && !isToldBy(matters, one));
+      return { kind: 'devices' as const, state, kinds: kindsOf(inState), ...named(inState) };
+    }),
     ...evidenceGaps.map((gap) => ({
       kind: 'evidenceGap' as const,
       gap,
-      ...named(devices.filter((one) => one.evidenceGap === gap)),
+      ...named(devices.filter((one) => gapToTell(one) === gap)),
     })),
   ].filter(({ count }) => count > 0);
 

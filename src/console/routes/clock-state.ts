@@ -8,7 +8,12 @@ import { servesTime, type Clock } from '../../client/survey.js';
 export function clockNowOf(clock: Clock): ClockNow {
   const { now } = clock;
   const isServed = now !== null && servesTime(clock);
+  const ages = clock.sources.flatMap(({ role, lastAgeNs }) =>
+    role === 'reference' && lastAgeNs !== '-1' ? Number(lastAgeNs) / 1e9 : [],
+  );
   return {
+    lastsS: isServed && clock.holdoverLeftNs !== '0' ? Number(clock.holdoverLeftNs) / 1e9 : null,
+    sampleAgeS: ages.length === 0 ? null : Math.min(...ages),
     state: clockStates.ours('state', clock.state),
     bound: isServed ? Number(BigInt(now.latestTaiNs) - BigInt(now.earliestTaiNs)) / 2 : null,
   };

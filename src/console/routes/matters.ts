@@ -8,6 +8,7 @@ import { EVERYBODY } from '../../register/entry.js';
 import { endOfPeriod, type Doubt } from '../../verify/doubts/doubt.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import type { Concern__Output } from '../../wire/gen/taa/v1/Concern.js';
+import type { AlertState } from '../view/devices.js';
 import type { Bilingual } from '../view/language.js';
 import type { Matter } from '../view/matters.js';
 import { label } from './instants.js';
@@ -44,6 +45,12 @@ export function mattersOfConcerns(
   return [...matters.values()];
 }
 
+const deviceStateByKind: Readonly<Partial<Record<string, AlertState>>> = {
+  stop: 'stopped',
+  hold: 'held',
+  keySuspended: 'suspended',
+};
+
 function matterOfConcern(concern: Concern__Output, names: DeviceNames, now: bigint): Matter {
   const { kind, cause, number, device, node, site, reason, open, withdrawn } = concern;
   const since = BigInt(concern.sinceTaiNs);
@@ -56,10 +63,11 @@ function matterOfConcern(concern: Concern__Output, names: DeviceNames, now: bigi
     since: labelOrNull(since),
     until: labelOrNull(BigInt(concern.untilTaiNs)),
     status: open ? 'open' : withdrawn ? 'withdrawn' : since > now ? 'planned' : 'ended',
+    deviceState: deviceStateByKind[kind],
   };
 }
 
-/** For a doubt that applies. */
+/** For a doubt that applies or is proposed. */
 export const matterOfDoubt = (
   { id, cause, devices, node, since, until, ...doubt }: Doubt,
   names: DeviceNames,
@@ -105,6 +113,10 @@ export async function matterOfIncident(
     status: 'open',
   };
 }
+
+/** The code of the cause for which an incident was opened automatically; empty if a person opened it. */
+export const causeOfIncident = async (connection: Connection, opened: number): Promise<string> =>
+  (await originOf(connection, opened)).cause;
 
 type Origin = Readonly<Record<'cause' | 'device' | 'reason', string>>;
 

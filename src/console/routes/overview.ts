@@ -4,14 +4,21 @@ import { clockFactsOf } from '../../auditor/clock-charts/history.js';
 import type { Connection } from '../../client/connection.js';
 import { listDoubts, type DoubtsOfNode } from '../../client/doubts.js';
 import { LogReader } from '../../client/log-reader.js';
-import { isLasting, isWithdrawn } from '../../verify/doubts/doubt.js';
+import { isLasting, isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
+import { withoutProposed } from '../../verify/doubts/proposals.js';
+import {
+  AWAITS_REVIEW,
+  DOUBTS_NOT_ENTERED,
+  openDoubtsAdvice,
+  proposedDoubtsText,
+} from '../../wire/doubts.js';
 import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { jsonHandler, type ConsolePage } from '../route.js';
 import { jumpIn } from '../view/clocks/events.js';
 import { fetchExpiryWarnings } from '../../operator/renewal/list.js';
 import type { Matter } from '../view/matters.js';
-import { overview } from '../view/overview/api.js';
+import { overview, type Matters } from '../view/overview/api.js';
 import {
   assess,
   MOST_NAMED,
@@ -22,6 +29,7 @@ import {
 import { limitsOf } from './clock-state.js';
 import { listClients, deviceOf } from '../../client/devices.js';
 import {
+  causeOfIncident,
   deviceNames,
   mattersOfConcerns,
   matterOfDoubt,
@@ -79,35 +87,76 @@ async function readStaffFacts(
     connection.call('ListInterruptions', {}).catch(nullIfUnable),
     listDoubts(connection),
   ]);
-  const inForce = doubts?.doubts.filter((doubt) => !isWithdrawn(doubt)) ?? [];
+  const incidents = await incidentsOf(connection).catch(nullIfUnable);
+  const asking =
+    doubts !== null && doubts.proposed.length > 0 ? await askingForDecision(connection, incidents ?? []) : [];
+  const others = incidents?.filter((incident) => !asking.includes(incident)) ?? null;
   return {
     limits,
     waitingOrders: orders?.value.orders.length ?? 0,
     expiries: await fetchExpiryWarnings(connection),
     interruptions: interruptions?.value.interruptions.filter((each) => each.inForce) ?? [],
-    incidents: await incidentsOf(connection, names).catch(nullIfUnable),
-    doubts: {
-      count: inForce.length,
-      newest: inForce
-        .slice(-MOST_NAMED)
-        .reverse()
-        .map((doubt) => matterOfDoubt(doubt, names)),
-      known: completenessOf(doubts),
-    },
+    incidents: others && (await mattersOfIncidents(connection, others, names).catch(nullIfUnable)),
+    ...doubtFactsOf(doubts, asking, names),
     disruptions: await disruptionsOf(connection, now, logSize).catch(nullIfUnable),
   };
 }
 
-async function incidentsOf(
-  connection: Connection,
+/** A proposed doubt is told once: not again as a doubt in force, as its incident, or as a warning of the nodes. */
+function doubtFactsOf(
+  listed: DoubtsOfNode | null,
+  asking: readonly RegisterEntry__Output[],
   names: DeviceNames,
-): Promise<StaffOverviewFacts['incidents']> {
+): Pick<StaffOverviewFacts, 'doubts' | 'proposedDoubts' | 'restatedWarnings'> {
+  const proposed = listed?.proposed.map((doubt): Doubt => ({ ...doubt, proposed: true })) ?? [];
+  const inForce = withoutProposed(listed?.doubts ?? []).filter((doubt) => !isWithdrawn(doubt));
+  const mattersOf = (doubts: readonly Doubt[]): Matters => ({
+    count: doubts.length,
+    newest: doubts
+      .slice(-MOST_NAMED)
+      .reverse()
+      .map((doubt) => matterOfDoubt(doubt, names)),
+  });
+  const known = completenessOf(listed);
+  return {
+    doubts: { ...mattersOf(inForce), isLasting: inForce.some(isLasting), known },
+    proposedDoubts: { ...mattersOf(proposed), incidents: asking.map(({ number }) => Number(number)) },
+    restatedWarnings: [
+      proposedDoubtsText(proposed.length),
+      ...openDoubtsAdvice(inForce),
+      ...(known === 'notReviewed' ? [AWAITS_REVIEW] : []),
+      ...(known === 'notEntered' ? [DOUBTS_NOT_ENTERED] : []),
+    ],
+  };
+}
+
+async function askingForDecision(
+  connection: Connection,
+  incidents: readonly RegisterEntry__Output[],
+): Promise<readonly RegisterEntry__Output[]> {
+  const asking: RegisterEntry__Output[] = [];
+  for (const incident of incidents)
+    if ((await causeOfIncident(connection, Number(incident.openedLeaf))) === 'doubtProposed')
+      asking.push(incident);
+  return asking;
+}
+
+/** Those that are open. */
+async function incidentsOf(connection: Connection): Promise<readonly RegisterEntry__Output[]> {
   const open: RegisterEntry__Output[] = [];
   for (let start = 1; start > 0;) {
     const { entries, next } = (await connection.call('ListEntries', { withoutTexts: true, start })).value;
     open.push(...entries.filter(({ kind, closedTaiNs }) => kind === 'incident' && closedTaiNs === '0'));
     start = Number(next) > start ? Number(next) : 0;
   }
+  return open;
+}
+
+async function mattersOfIncidents(
+  connection: Connection,
+  open: readonly RegisterEntry__Output[],
+  names: DeviceNames,
+): Promise<Matters> {
   const newest: Matter[] = [];
   for (const entry of open.slice(-MOST_NAMED).reverse()) {
     const { number, openedLeaf, sinceTaiNs, sites, subscribers, texts } = entry;
@@ -160,7 +209,6 @@ function nullIfUnable(error: unknown): null {
 
 function completenessOf(doubts: DoubtsOfNode | null): StaffOverviewFacts['doubts']['known'] {
   if (doubts === null) return 'notKept';
-  if (!doubts.complete) return doubts.awaitsReview ? 'notReviewed' : 'notEntered';
-  if (doubts.proposed.length > 0) return 'proposed';
-  return doubts.doubts.some(isLasting) ? 'lasting' : 'all';
+  if (doubts.complete) return 'all';
+  return doubts.awaitsReview ? 'notReviewed' : 'notEntered';
 }

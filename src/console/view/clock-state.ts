@@ -1,5 +1,6 @@
 /** A node's clock as several pages show it. */
 
+import { span, timeLeft } from './format.js';
 import type { Tag } from './html.js';
 import { bilingual, translate, type Language } from './language.js';
 import { badge } from './components.js';
@@ -9,6 +10,10 @@ export interface ClockNow {
   readonly state: string;
   /** UTC(NICT) lies within ± this of the served time; null while none is served. Unit: ns. */
   readonly bound: number | null;
+  /** How long it serves time if its reference gives no further sample. Null while it serves none, and for a subscriber. */
+  readonly lastsS: number | null;
+  /** The age of the newest sample of its reference; null if there was none. */
+  readonly sampleAgeS: number | null;
 }
 
 /** The limits on the uncertainty of a node's clock. Unit: ns. */
@@ -45,3 +50,27 @@ export const stateBadge = (state: string, language: Language): Tag =>
     state === 'synchronised' ? 'good' : state === 'holdover' || state === 'acquiring' ? 'warn' : 'bad',
     stateText(state, language),
   );
+
+const holdover = bilingual({
+  en: {
+    wouldLast: (left: string) => `Would last ${left} without its reference`,
+    left: (left: string) => `Stops in ${left} without a new sample of its reference`,
+    sampled: (age: string) => ` (the last was ${age} ago)`,
+  },
+  ja: {
+    wouldLast: (left) => `基準時刻源が途絶えても ${left}継続できます`,
+    left: (left) => `基準時刻源の新しい測定がなければ、あと ${left}で停止します`,
+    sampled: (age) => `（最後の測定は ${age}前）`,
+  },
+});
+
+/** How long a synchronised clock would last without its reference, or how long a clock in holdover has left. Empty if that is unknown. */
+export function holdoverText({ state, lastsS, sampleAgeS }: ClockNow, language: Language): string {
+  if (lastsS === null) return '';
+  const say = holdover[language];
+  if (state !== 'holdover') return say.wouldLast(timeLeft(lastsS, language));
+  return (
+    say.left(timeLeft(lastsS, language)) +
+    (sampleAgeS === null ? '' : say.sampled(span(sampleAgeS, language)))
+  );
+}

@@ -115,9 +115,7 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       'Every key of the TSA was reported as stolen and is refused for ever, so a release does not help. Its owner makes a new key, and the TAA registers it.',
       'taactl client add-key CERTIFICATE',
     ],
-    failed: [
-      'Its clock is outside the limit, and its owner must correct it. An interlock stops the TSA until it passes an audit. A TSA that is audited by token goes on issuing until its owner stops it.',
-    ],
+    failed: ['Its clock is outside the limit, and its owner must correct it.'],
     wrongSigner: [
       'The TSA answered with a key that is not registered for it. Its owner says whether the unit is new; only then does the TAA register it.',
       'taactl client add-unit DEVICE CERTIFICATE',
@@ -159,9 +157,7 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       'この TSA の鍵はすべて危殆化が報告され、二度と使えません。停止を解除しても再開できません。所有者が新しい鍵を作成し、TAA が登録します。',
       'taactl client add-key CERTIFICATE',
     ],
-    failed: [
-      '時計の時刻差が規格値を超えているため、所有者が時計を合わせる必要があります。インターロックのある TSA は、監査に合格するまで停止します。トークンで監査する TSA は、所有者が停止するまで発行を続けます。',
-    ],
+    failed: ['時計の時刻差が規格値を超えているため、所有者が時計を合わせる必要があります。'],
     wrongSigner: [
       'TSA が、登録されていない鍵で署名して応答しました。新しいユニットであることを所有者に確認できた場合に限り、TAA が登録します。',
       'taactl client add-unit DEVICE CERTIFICATE',
@@ -200,10 +196,66 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
   },
 });
 
-export function deviceAdvice(state: AlertState, language: Language, isOfSubscriber: boolean): Child {
+/** The kinds among some devices. */
+export type DeviceKinds = readonly ('interlock' | 'byToken')[];
+
+export const kindsOf = (devices: readonly Device[]): DeviceKinds =>
+  (['interlock', 'byToken'] as const).filter((kind) =>
+    devices.some(({ byToken }) => byToken === (kind === 'byToken')),
+  );
+
+const afterFailure = bilingual({
+  en: {
+    interlock: ' An interlock stops the TSA until it passes an audit.',
+    byToken: ' A TSA that is audited by token goes on issuing until its owner stops it.',
+  },
+  ja: {
+    interlock: 'インターロックのある TSA は、監査に合格するまで停止します。',
+    byToken: 'トークンで監査する TSA は、所有者が停止するまで発行を続けます。',
+  },
+});
+
+/** @param kinds of the devices that are in this state */
+export function deviceAdvice(
+  state: AlertState,
+  kinds: DeviceKinds,
+  language: Language,
+  isOfSubscriber: boolean,
+): Child {
   const [text, ...commands] = advice[language][state];
-  return [text, !isOfSubscriber && commands.map((command, i) => [i === 0 ? ' ' : ' → ', code(command)])];
+  return [
+    text,
+    state === 'failed' && kinds.map((kind) => afterFailure[language][kind]),
+    !isOfSubscriber && commands.map((command, i) => [i === 0 ? ' ' : ' → ', code(command)]),
+  ];
 }
+
+/** In these states an interlock is closed for a reason of its own. */
+const closedStates: readonly DeviceState[] = [
+  'compromised',
+  'failed',
+  'held',
+  'silent',
+  'stopped',
+  'suspended',
+];
+
+/** The gap to warn about. A TSA that may not issue has no new tokens, so its gap is told once it may issue again. */
+export const gapToTell = ({ evidenceGap, state, byToken }: Device): EvidenceGap | null =>
+  !byToken && closedStates.includes(state) ? null : evidenceGap;
+
+const statesCausedBy: Readonly<Partial<Record<EvidenceGap, readonly DeviceState[]>>> = {
+  noUnit: ['uncertified'],
+  noValidUnit: ['uncertified'],
+  notRecording: ['expired'],
+  inconclusive: ['expired', 'uncertified'],
+};
+
+/** The state to give advice on. If the state only follows from a gap, the advice on the gap names the cause. */
+export const stateToTell = ({ evidenceGap, state }: Device): AlertState | null =>
+  isAlertState(state) && !(evidenceGap !== null && statesCausedBy[evidenceGap]?.includes(state) === true)
+    ? state
+    : null;
 
 export const gapMessages = bilingual({
   en: { badge: 'No evidence', title: 'Tokens issued now would not get a Yes' },
@@ -222,13 +274,16 @@ export const gapAdvice = (gap: EvidenceGap, language: Language, isOfSubscriber: 
   !isOfSubscriber && [' ', code(gapCommands[gap] ?? 'taactl client add-unit DEVICE CERTIFICATE')],
 ];
 
-export const gapBadge = ({ evidenceGap }: Device, language: Language): Child =>
-  evidenceGap !== null && [' ', badge('warn', gapMessages[language].badge)];
+export const gapBadge = (device: Device, language: Language): Child =>
+  gapToTell(device) !== null && [' ', badge('warn', gapMessages[language].badge)];
 
 export const noInterlockMessage = bilingual({
   en: 'A TSA that is audited by token has no interlock. After a failed audit or a stop order it goes on issuing until its owner stops it.',
   ja: 'トークンで監査する TSA にはインターロックがありません。監査に不合格となっても、停止を指示しても、所有者が停止するまで発行を続けます。',
 });
+
+/** The advice after a failed audit says this already. */
+export const needsNoInterlockMessage = ({ byToken, state }: Device): boolean => byToken && state !== 'failed';
 
 export const deviceBadge = (state: DeviceState, language: Language): Tag =>
   badge(deviceTones[state], deviceMessages[language][state]);

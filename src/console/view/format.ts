@@ -61,6 +61,20 @@ export function span(seconds: number, language: Language): string {
   return `${Math.floor(Math.max(0, seconds) / unit.seconds)}${unit[language]}`;
 }
 
+/** Like `span`, with the next smaller unit too: whoever plans a repair needs to know that 2 d are 2 d 23 h. */
+export function timeLeft(seconds: number, language: Language): string {
+  const parts = spanUnits.map((unit, i) => ({
+    unit,
+    amount: Math.floor((seconds % (spanUnits[i - 1]?.seconds ?? Infinity)) / unit.seconds),
+  }));
+  const first = parts.findIndex(({ amount }) => amount > 0);
+  if (seconds < 120) return span(seconds, language);
+  return parts
+    .slice(first, first + 2)
+    .flatMap(({ unit, amount }) => (amount > 0 ? `${amount}${unit[language]}` : []))
+    .join(language === 'en' ? ' ' : '');
+}
+
 const numbers = new Intl.NumberFormat('en');
 
 export const count = (value: number): string => numbers.format(value);

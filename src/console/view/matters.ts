@@ -1,5 +1,6 @@
 /** Restrictions, compromises, doubts and incidents, as the overview, a TSA's page and the register list them. */
 
+import type { AlertState } from './devices.js';
 import { time } from './format.js';
 import { h, untrustedText, type Child, type Tag } from './html.js';
 import { bilingual, type Bilingual, type Language } from './language.js';
@@ -20,6 +21,8 @@ export interface Matter {
   /** Null: it has no end yet. */
   readonly until: string | null;
   readonly status: 'open' | 'planned' | 'ended' | 'withdrawn';
+  /** The state in which it keeps its devices while it is open, such as `stopped` for a stop order. */
+  readonly deviceState?: AlertState | undefined;
 }
 
 const messages = bilingual({

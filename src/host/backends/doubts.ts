@@ -14,6 +14,7 @@ import { decodeDoubtLists, DoubtTree } from '../../verify/doubts/lists.js';
 import { hasFeature } from '../../verify/features.js';
 import {
   AWAITS_REVIEW,
+  DOUBTS_NOT_ENTERED,
   LACKS_CLOCK_HISTORY,
   openDoubtsAdvice,
   proposedDoubtsText,
@@ -87,9 +88,7 @@ export class NodeDoubtsBackend implements DoubtsBackend {
     const known = this.known();
     const { unknownUntil = null, awaitsReview, proposed = [], doubts = [] } = known ?? {};
     return [
-      ...(unknownUntil === null
-        ? []
-        : ['Earlier doubts are unknown, so verifiers answer "provisional" at best. Run taactl doubt enter.']),
+      ...(unknownUntil === null ? [] : [DOUBTS_NOT_ENTERED]),
       ...(known !== null && lacksClockHistory(known) ? [LACKS_CLOCK_HISTORY] : []),
       ...(awaitsReview === true ? [AWAITS_REVIEW] : []),
       ...(proposed.length === 0 ? [] : [proposedDoubtsText(proposed.length)]),

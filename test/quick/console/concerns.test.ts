@@ -27,8 +27,10 @@ import { deriveReport } from '../../../src/report/derive.js';
 import { scannedLog } from '../../../src/report/scan.js';
 import { parseMonth } from '../../../src/time/month.js';
 import { taiNs } from '../../../src/time/types.js';
+import { MAX_CLOCK_DOUBTS_EACH } from '../../../src/verify/doubts/caps.js';
 import { verifyReport } from '../../../src/verify/report-receipt.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
+import { proposedDoubtsText } from '../../../src/wire/doubts.js';
 import { S, MS } from '../../support/authority/cluster.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { cluster as pki, clusterId, type TestServers } from '../../support/rpc/fake-node.js';
@@ -406,3 +408,37 @@ test.serial(
     });
   },
 );
+
+test.serial(
+  'a proposed doubt is one entry, which names its incident and is not called in force',
+  async (t) => {
+    const { world } = audited(9);
+    const { cluster } = world;
+    // The fault beyond a node's cap is only proposed.
+    for (let faults = 0; faults <= MAX_CLOCK_DOUBTS_EACH; faults++) {
+      world.wait(3_600n * S);
+      const fault = { from: 'synchronised', to: 'disrupted', reason: 'outvoted' } as const;
+      cluster.propose('n1', { kind: 'clockTransition', ...fault, clock: clockOf(world) });
+    }
+    const node = await nodeOf(t, world);
+    const { admin } = node.node.backend;
+    const status = admin.status();
+    admin.status = () => ({ ...status, warnings: [proposedDoubtsText(1), 'the disk is full'] });
+    const said = (await overviewOf(t, world, 'admin', node)).said();
+    t.regex(
+      said,
+      /One proposed doubt awaits a decision.*may have been faulty.*n1.*Afterwards, close incident no\. \d/s,
+    );
+    t.true(said.includes(`${MAX_CLOCK_DOUBTS_EACH} doubts are in force`));
+    t.notRegex(said, /Proposed doubts: |A doubt was proposed/i);
+    t.regex(said, /the disk is full/);
+  },
+);
+
+test.serial('a subscriber is told of a stop once, with its reason and what ends it', async (t) => {
+  const { world } = audited();
+  world.order({ command: 'stopClient', device: world.device, reason: 'inspection' });
+  const { said } = await overviewOf(t, world, 'subscriber');
+  t.notRegex(said(), /One TSA stopped/);
+  t.regex(said(), /Ordered to stop.*tsa1.*Reason: inspection.*lifts the stop/s);
+});

@@ -27,7 +27,7 @@ const last = (type: string) => records.findLast((record) => record.type === type
 test('a record is shown in sentences, with the name of its device', (t) => {
   t.regex(
     said(last('measurement'), 'en'),
-    /found the clock of tsa-1 between \+69\d\sms and \+70\d\sms .* Audit 2 failed$/,
+    /found the clock of tsa-1 \+700\sms ±[\d.]+\s[mµ]s from the reference\. Audit 2 failed$/,
   );
   t.regex(said(last('measurement'), 'ja'), /tsa-1 の時計.*監査 2 不合格$/);
   t.regex(

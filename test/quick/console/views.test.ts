@@ -7,8 +7,9 @@ import { assess, type StaffOverviewFacts } from '../../../src/console/routes/ass
 import { deviceOf } from '../../../src/client/devices.js';
 import { surveyOf, type Clock, type SurveyedNode, type Status } from '../../../src/client/survey.js';
 import { anomalies, transitionReasons } from '../../../src/console/view/clocks/events.js';
+import { clockNowOf } from '../../../src/console/routes/clock-state.js';
 import { clocksView, eventTable } from '../../../src/console/view/clocks/page.js';
-import { length, momentText, signed, span, time } from '../../../src/console/view/format.js';
+import { length, momentText, signed, span, time, timeLeft } from '../../../src/console/view/format.js';
 import { flat, h, textOf, type Child, type Tag } from '../../../src/console/view/html.js';
 import { newExpiry } from '../../../src/authority/expiry/expiry.js';
 import { warningsOf } from '../../../src/authority/expiry/texts.js';
@@ -33,7 +34,9 @@ const inside: StaffOverviewFacts = {
   expiries: [],
   interruptions: [],
   incidents: { count: 0, newest: [] },
-  doubts: { count: 0, newest: [], known: 'all' },
+  doubts: { count: 0, newest: [], isLasting: false, known: 'all' },
+  proposedDoubts: { count: 0, newest: [], incidents: [] },
+  restatedWarnings: [],
   disruptions: [],
 };
 
@@ -329,5 +332,104 @@ test('the overview counts the leases, and says first that the TSAs are not serve
   t.regex(
     textOf(overviewView(shown, 'en')),
     /The TSAs are not served.*with a lease\s*1 of 12.*11 of 12 TSAs/s,
+  );
+});
+
+const overviewText = (nodes: readonly SurveyedNode[], devices: readonly Device[] = []): string =>
+  textOf(overviewView(assess(surveyOf(nodes, []), devices, inside), 'en')).replaceAll('\u00a0', ' ');
+
+const lasting = (node: string, minutes: bigint): SurveyedNode =>
+  seen(node, {}, { holdoverLeftNs: String(minutes * MINUTE) });
+
+/** Its newest sample of the reference is three hours old, while a monitor still answers. */
+const inOutage = (node: string, minutes: bigint): SurveyedNode =>
+  seen(
+    node,
+    {},
+    {
+      state: 'CLOCK_STATE_HOLDOVER',
+      holdoverLeftNs: String(minutes * MINUTE),
+      sources: [
+        { role: 'reference', lastAgeNs: '-1' },
+        { role: 'reference', lastAgeNs: String(180n * MINUTE) },
+        { role: 'monitor', lastAgeNs: String(MINUTE) },
+      ],
+    },
+  );
+
+test('the overview says how long each synchronised clock would last without its reference', (t) => {
+  t.regex(
+    overviewText([lasting('fukuoka', 49n), lasting('osaka', 4_319n), tokyo]),
+    /All is well.*fukuoka.*Would last 49 min without.*osaka.*Would last 2 d 23 h without its reference\s*tokyo(?!.*Would last)/s,
+  );
+});
+
+test('an outage of the reference is one entry, with the time that each clock has left', (t) => {
+  const nodes = [inOutage('fukuoka', 37n), inOutage('osaka', 150n), inOutage('tokyo', 2_880n)];
+  const said = overviewText(nodes);
+  t.is(assess(surveyOf(nodes, []), [], inside).concerns.length, 1);
+  t.regex(
+    said,
+    /runs for a limited time.*fukuoka: Stops in 37 min .*last was 3 h ago.*osaka: Stops in 2 h 30 min.*tokyo: Stops in 2 d /s,
+  );
+  t.is(said.split('Stops in').length - 1, 3);
+  t.regex(overviewText([...nodes.slice(0, 2), tokyo]), /something needs attention/);
+});
+
+test('the page of the clocks gives the holdover of each clock that serves time', (t) => {
+  const stopped = seen('tokyo', {}, { state: 'CLOCK_STATE_OUT_OF_TOLERANCE', holdoverLeftNs: '1' });
+  const nodes = [lasting('fukuoka', 49n), inOutage('osaka', 37n), stopped].map(({ node, clock }) => ({
+    name: node,
+    clock: { ...clockNowOf(clock), sourceName: 'UTC(NICT)', sources: [] },
+  }));
+  const said = textOf(clocksView({ nodes, limits: null }, '', null, () => 0, 'ja'));
+  t.deepEqual(said.match(/\d+分(継続|で停止)|\d秒/g), ['49分継続', '37分で停止']);
+});
+
+test('the time that is left is rounded down, to two units', (t) => {
+  t.deepEqual(
+    [0.4, 119, 179, 3_600, 3_719, 86_460, 259_199].map((seconds) =>
+      timeLeft(seconds, 'en').replaceAll('\u00a0', ' '),
+    ),
+    ['0 s', '119 s', '2 min', '1 h', '1 h 1 min', '1 d', '2 d 23 h'],
+  );
+});
+
+test('the advice after a failed audit speaks only of the kinds of TSA that failed', (t) => {
+  const nodes = [fukuoka, osaka, tokyo];
+  const [locked, open] = [
+    deviceWith({ failed: true }),
+    deviceWith({ failed: true, tokenAudit: { url: 'x' } }),
+  ];
+  t.deepEqual(
+    [[locked], [open], [locked, open]].map((devices) =>
+      overviewText(nodes, devices).match(/An interlock stops|goes on issuing/g),
+    ),
+    [['An interlock stops'], ['goes on issuing'], ['An interlock stops', 'goes on issuing']],
+  );
+});
+
+test('a problem with the tokens of a TSA is told while it can issue, and instead of its consequence', (t) => {
+  for (const [client, told] of [
+    [{ evidenceGap: 'noUnit' }, ['evidenceGap']],
+    [{ evidenceGap: 'noUnit', failed: true }, ['devices']],
+    [{ evidenceGap: 'noUnit', failed: true, tokenAudit: { url: 'x' } }, ['devices', 'evidenceGap']],
+    [{ evidenceGap: 'inconclusive', ...quietFor(2n * MINUTE) }, ['evidenceGap']],
+    [{ evidenceGap: 'noUnit', ...quietFor(2n * MINUTE) }, ['devices', 'evidenceGap']],
+  ] satisfies [Client, string[]][]) {
+    const { concerns } = assess(surveyOf([fukuoka, osaka, tokyo], []), [deviceWith(client)], inside);
+    t.deepEqual<string[], string[]>(
+      concerns.map(({ kind }) => kind),
+      told,
+      JSON.stringify(client),
+    );
+  }
+});
+
+test('a lease that still runs is never shown as 0 s', (t) => {
+  const device = deviceWith({ leaseEndTaiNs: String(NOW + 400_000_000n) });
+  t.regex(
+    textOf(listView([device], { text: '', state: '', page: 0 }, () => 0, 'en')),
+    /May issue.*under 1\ss$/s,
   );
 });

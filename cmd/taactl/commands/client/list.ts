@@ -12,7 +12,11 @@ import {
   gapAdvice,
   gapMessages,
   isAlertState,
+  gapToTell,
+  kindsOf,
+  needsNoInterlockMessage,
   noInterlockMessage,
+  stateToTell,
   alertStates,
   foundText,
 } from '../../../../src/console/view/devices.js';
@@ -178,16 +182,18 @@ function auditAge({ judged: { auditAgeS }, lastSequence }: ClientWithState): str
 /** One paragraph of advice for each state in the list that needs attention. */
 const adviceFor = (clients: readonly ClientWithState[], { connection }: ClusterAccess): string =>
   alertStates
-    .filter((state) => clients.some(({ judged }) => judged.state === state))
-    .map(
-      (state) =>
-        `\n${deviceMessages.en[state]}: ${textOf(deviceAdvice(state, 'en', connection.isOfSubscriber))}\n`,
-    )
+    .flatMap((state) => {
+      const kinds = kindsOf(clients.map(({ judged }) => judged).filter((one) => stateToTell(one) === state));
+      const advice = textOf(deviceAdvice(state, kinds, 'en', connection.isOfSubscriber));
+      return kinds.length === 0 ? [] : `\n${deviceMessages.en[state]}: ${advice}\n`;
+    })
     .concat(clients.map(noTokenNote))
     .concat(clients.filter(({ announcedUnits }) => announcedUnits.length > 0).map(announcementNote))
     .concat(clients.map(accuracyNote))
     .concat(gapParagraphs(clients, connection.isOfSubscriber))
-    .concat(clients.some(({ judged }) => judged.byToken) ? `\n${noInterlockMessage.en}\n` : [])
+    .concat(
+      clients.some(({ judged }) => needsNoInterlockMessage(judged)) ? `\n${noInterlockMessage.en}\n` : [],
+    )
     .join('');
 
 const noTokenNote = ({ judged: { name, state }, tokenAudit }: ClientWithState): string =>
@@ -206,7 +212,7 @@ const announcementNote = ({ judged: { name }, recordingKeys }: ClientWithState):
 
 const gapParagraphs = (clients: readonly ClientWithState[], isOfSubscriber: boolean): string[] =>
   evidenceGaps.flatMap((gap) => {
-    const names = clients.filter(({ judged }) => judged.evidenceGap === gap).map(nameOf);
+    const names = clients.filter(({ judged }) => gapToTell(judged) === gap).map(nameOf);
     const advice = textOf(gapAdvice(gap, 'en', isOfSubscriber));
     return names.length === 0 ? [] : [`\n${gapMessages.en.title}: ${names.join(', ')}. ${advice}\n`];
   });

@@ -1,6 +1,6 @@
 /** The Clocks page: current state, history, sources and events of all nodes or of one. */
 
-import { stateBadge, type ClockLimits } from '../clock-state.js';
+import { holdoverText, stateBadge, type ClockLimits } from '../clock-state.js';
 import { length, momentText, signed, span, time } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import { translate, type Language } from '../language.js';
@@ -93,6 +93,10 @@ export function clocksView(
 
 function nodeTable(nodes: Clocks['nodes'], language: Language): Tag {
   const say = messages[language];
+  const holdover: TableColumn<Clocks['nodes'][number]> = {
+    title: say.holdover,
+    cell: ({ clock }) => clock !== null && holdoverText(clock, language),
+  };
   return table<Clocks['nodes'][number]>(
     say.now,
     [
@@ -107,6 +111,7 @@ function nodeTable(nodes: Clocks['nodes'], language: Language): Tag {
         number: true,
         cell: ({ clock }) => (clock?.bound == null ? '–' : `±${length(clock.bound)}`),
       },
+      ...(nodes.some(({ clock }) => clock?.lastsS != null) ? [holdover] : []),
     ],
     nodes,
     ({ name }) => name,

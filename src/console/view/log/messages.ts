@@ -26,21 +26,8 @@ export const messages = bilingual({
     allFields: 'All fields',
     asRecorded: 'As they are recorded; times and lengths in nanoseconds',
     verdicts: { pass: 'passed', fail: 'failed', inconclusive: 'decided nothing' },
-    measured: (
-      node: Child,
-      device: Child,
-      low: string,
-      high: string,
-      audit: string,
-      verdict: Child,
-    ): Child => [
-      ...[
-        node,
-        ' found the clock of ',
-        device,
-        ` between ${low} and ${high} from the reference. Audit ${audit} `,
-        verdict,
-      ],
+    measured: (node: Child, device: Child, found: string, audit: string, verdict: Child): Child => [
+      ...[node, ' found the clock of ', device, ` ${found} from the reference. Audit ${audit} `, verdict],
     ],
     certified: (node: Child, device: Child, audit: string): Child => [
       node,
@@ -119,12 +106,12 @@ export const messages = bilingual({
     allFields: 'すべての項目',
     asRecorded: '記録されたままの値（時刻と時間の単位はナノ秒）',
     verdicts: { pass: '合格', fail: '不合格', inconclusive: '判定不能' },
-    measured: (node, device, low, high, audit, verdict) => [
+    measured: (node, device, found, audit, verdict) => [
       ...[
         node,
         ' の測定では、',
         device,
-        ` の時計と基準時刻源との差は ${low} から ${high} の間でした。監査 ${audit} `,
+        ` の時計と基準時刻源との差は ${found} でした。監査 ${audit} `,
         verdict,
       ],
     ],

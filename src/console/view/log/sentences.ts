@@ -2,6 +2,7 @@
 
 import { stateText } from '../clock-state.js';
 import { anomalies, detailText, eventText, transitionReasons } from '../clocks/events.js';
+import { foundText } from '../devices.js';
 import { length, signed, time } from '../format.js';
 import { untrustedText, type Child } from '../html.js';
 import { translate, type Language } from '../language.js';
@@ -45,9 +46,9 @@ export function describeRecord(
   const device = id === undefined ? null : named(id);
   const verdict = fields['judgement.verdict'];
   if (type === 'measurement' && verdict !== undefined) {
-    const end = (name: string): string => signed(Number(fields[`judgement.${name}`]));
+    const found = foundText({ low: Number(fields['judgement.low']), high: Number(fields['judgement.high']) });
     const outcome = badge(verdictTones[verdict] ?? 'warn', translate(say.verdicts, verdict));
-    return say.measured(untrustedText(node), device, end('low'), end('high'), sequence, outcome);
+    return say.measured(untrustedText(node), device, found, sequence, outcome);
   }
   if (type === 'certificate') return say.certified(untrustedText(node), device, sequence);
   const { source = '', from = '', to = '' } = fields;

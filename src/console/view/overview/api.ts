@@ -1,7 +1,7 @@
 import type { EvidenceGap } from '../../../authority/audits/conditions.js';
 import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
-import type { AlertState } from '../devices.js';
+import type { AlertState, DeviceKinds } from '../devices.js';
 import type { Bilingual } from '../language.js';
 import type { Matter } from '../matters.js';
 
@@ -39,6 +39,7 @@ export type Concern =
   | { readonly kind: 'cut'; readonly between: Link['between'] }
   | { readonly kind: 'fragile'; readonly sites: readonly string[] }
   | { readonly kind: 'clock'; readonly nodes: readonly string[]; readonly state: string }
+  | { readonly kind: 'holdover'; readonly clocks: readonly (ClockNow & { readonly node: string })[] }
   | { readonly kind: 'uncertain'; readonly nodes: readonly string[] }
   /** Nodes whose messages differ only in names and numbers. */
   | { readonly kind: 'impaired' | 'warning' | 'note'; readonly sayings: readonly NodeMessage[] }
@@ -50,25 +51,34 @@ export type Concern =
       readonly jumpNs: number | null;
     }
   | { readonly kind: 'matter'; readonly matter: Matter }
-  | { readonly kind: 'incidents' | 'doubts'; readonly count: number; readonly newest: readonly Matter[] }
+  | ({ readonly kind: 'incidents' } & Matters)
+  | ({ readonly kind: 'doubts' } & DoubtsInForce)
+  | ({ readonly kind: 'proposedDoubts' } & ProposedDoubts)
   /** Information that the node could not provide. */
   | {
       readonly kind: 'untold';
-      readonly what:
-        | 'own'
-        | 'incidents'
-        | 'disruptions'
-        | 'notKept'
-        | 'notEntered'
-        | 'notReviewed'
-        | 'proposed'
-        | 'lasting';
+      readonly what: 'own' | 'incidents' | 'disruptions' | 'notKept' | 'notEntered' | 'notReviewed';
     }
   | ({ readonly kind: 'expiry' } & DueExpiry)
-  | ({ readonly kind: 'devices'; readonly state: AlertState } & NamedDevices)
+  | ({ readonly kind: 'devices'; readonly state: AlertState; readonly kinds: DeviceKinds } & NamedDevices)
   | ({ readonly kind: 'evidenceGap'; readonly gap: EvidenceGap } & NamedDevices)
   | { readonly kind: 'interrupted'; readonly reason: string }
   | { readonly kind: 'orders'; readonly count: number };
+
+export interface Matters {
+  readonly count: number;
+  readonly newest: readonly Matter[];
+}
+
+export interface DoubtsInForce extends Matters {
+  /** One of them has no end, and so applies to tokens that are yet to be made. */
+  readonly isLasting: boolean;
+}
+
+export interface ProposedDoubts extends Matters {
+  /** The numbers of the open incidents that ask for the decision. */
+  readonly incidents: readonly number[];
+}
 
 export interface NamedDevices {
   readonly count: number;
@@ -81,6 +91,7 @@ export type Verdict =
   | 'noTime'
   | 'interrupted'
   | 'notServed'
+  | 'holdover'
   | 'fragile'
   | 'attention'
   | 'doubts'

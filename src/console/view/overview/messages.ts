@@ -15,6 +15,7 @@ export const messages = bilingual({
       attention: 'The service runs, but something needs attention.',
       doubts: 'The service runs, but some earlier evidence is in doubt.',
       fragile: 'The service runs, but one more failure would stop it.',
+      holdover: 'The service runs for a limited time: no clock is synchronised to its reference.',
       interrupted: 'The service is interrupted by order.',
       notServed: 'The TSAs are not served: most of them have lost their leases, and may not issue.',
       noTime: 'No certificates: no node that answers can vouch for the time.',
@@ -71,6 +72,13 @@ export const messages = bilingual({
     clock: (nodes: Child, state: string): ConcernText => [
       ['Clock ', state.toLowerCase(), ': ', nodes],
       'The sources and events say why. A clock recovers by itself once its reference answers and agrees.',
+    ],
+    holdover: (nodes: Child): ConcernText => [
+      ['Clock in holdover: ', nodes],
+      [
+        'The time is still right, but its uncertainty grows. Restore the connection to the reference: ',
+        code('taactl clock sources'),
+      ],
     ],
     quarantined: ['Find out why its reference was doubted, then: ', code('taactl clock release')] as Child,
     uncertain: (nodes: Child): ConcernText => [
@@ -142,18 +150,22 @@ export const messages = bilingual({
         'The recovery may have lost doubts, so no answer is final',
         ['Enter them again, and confirm: ', code('taactl recovery review')],
       ] as ConcernText,
-      lasting: [
-        'A doubt has no end, so new tokens of that TSA are in doubt',
-        [
-          'It ends when the unit that failed passes at the same URL. Otherwise state when that clock stopped: ',
-          code('taactl doubt correct'),
-        ],
-      ] as ConcernText,
-      proposed: [
-        'A proposed doubt awaits a decision',
-        ['Confirm or withdraw it: ', code('taactl doubt list')],
-      ] as ConcernText,
     },
+    lasting: [
+      'A doubt without an end also applies to new tokens. It ends when the unit that failed passes at the same URL. Otherwise state when that clock stopped: ',
+      code('taactl doubt correct'),
+    ] as Child,
+    proposedDoubts: (count: number): ConcernText => [
+      count === 1 ? 'One proposed doubt awaits a decision' : `${count} proposed doubts await a decision`,
+      [
+        'Find out whether the clock was wrong, then run ',
+        code('taactl doubt confirm'),
+        ' or ',
+        code('taactl doubt withdraw'),
+        '.',
+      ],
+    ],
+    thenClose: (numbers: string) => ` Afterwards, close incident no. ${numbers}.`,
     interrupted: (reason: Child): ConcernText => [
       ['Service is interrupted: ', reason],
       [code('taactl service list'), ' says for whom, and until when.'],
@@ -171,6 +183,8 @@ export const messages = bilingual({
       attention: 'サービスは稼働中ですが、対応が必要な項目があります。',
       doubts: 'サービスは稼働中ですが、過去の証拠の一部に疑義があります。',
       fragile: 'サービスは稼働中ですが、あと 1 拠点を失うと停止します。',
+      holdover:
+        'サービスは稼働中ですが、継続できる時間に限りがあります。基準時刻源に同期している時計がありません。',
       interrupted: '指示により、サービスを休止しています。',
       notServed: 'TSA にサービスが届いていません。大半の TSA がリースを失い、発行できない状態です。',
       noTime: '証明書を発行できません。時刻を保証できるノードが応答していません。',
@@ -227,6 +241,13 @@ export const messages = bilingual({
     clock: (node, state) => [
       [node, ' の時計：', state],
       '原因は時刻源と事象の一覧で確認できます。基準時刻源が正しく応答すれば自動で回復します。',
+    ],
+    holdover: (nodes) => [
+      ['ホールドオーバー中の時計：', nodes],
+      [
+        '時刻は正しいままですが、不確かさが増え続けます。基準時刻源への接続を復旧してください：',
+        code('taactl clock sources'),
+      ],
     ],
     quarantined: ['基準時刻源が疑われた原因を確かめてから解除します：', code('taactl clock release')],
     uncertain: (node) => [
@@ -293,15 +314,22 @@ export const messages = bilingual({
         '復旧で疑義が失われたおそれがあるため、判定は確定しません',
         ['登録し直してから、確認を完了してください：', code('taactl recovery review')],
       ],
-      lasting: [
-        '終期のない疑義があり、その TSA の新しいトークンも疑義の対象になります',
-        [
-          '不合格になったユニットが同じ URL で合格すると終了します。合格の見込みがなければ、その時計が止まった時刻を指定してください：',
-          code('taactl doubt correct'),
-        ],
-      ],
-      proposed: ['判断待ちの疑義があります', ['確定するか撤回してください：', code('taactl doubt list')]],
     },
+    lasting: [
+      '終期のない疑義は、新しいトークンにも適用されます。不合格になったユニットが同じ URL で合格すると終了します。合格の見込みがなければ、その時計が止まった時刻を指定してください：',
+      code('taactl doubt correct'),
+    ],
+    proposedDoubts: (count) => [
+      `${count} 件の疑義が提案され、判断を待っています`,
+      [
+        '時計が誤っていたかを調べ、',
+        code('taactl doubt confirm'),
+        ' で確定するか、',
+        code('taactl doubt withdraw'),
+        ' で撤回してください。',
+      ],
+    ],
+    thenClose: (numbers) => `その後、障害 No. ${numbers} を完了にします。`,
     interrupted: (reason) => [
       ['サービスを休止しています：', reason],
       ['対象と期間は ', code('taactl service list'), ' で確認できます。'],

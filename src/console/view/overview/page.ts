@@ -1,12 +1,12 @@
 /** The Overview page: whether the service is healthy and, if not, who has to do what. */
 
-import { stateBadge, stateText, type ClockLimits } from '../clock-state.js';
+import { holdoverText, stateBadge, stateText, type ClockLimits } from '../clock-state.js';
 import { deviceAdvice, gapAdvice, gapMessages, deviceTones } from '../devices.js';
 import { count, length, time } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import { matterFacts, matterItem, matterTitle, type Matter } from '../matters.js';
-import { badge, banner, card, columns, figures, heading, link, type Tone } from '../components.js';
+import { badge, banner, card, columns, figures, heading, link, note, type Tone } from '../components.js';
 import { legend } from '../plot.js';
 import type { Visit } from '../visit.js';
 import {
@@ -37,6 +37,7 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
   doubts: 'warn',
   ownDoubts: 'warn',
   ownUnknown: 'quiet',
+  holdover: 'warn',
   fragile: 'warn',
   interrupted: 'warn',
   notServed: 'bad',
@@ -131,6 +132,18 @@ function concernItem(concern: Concern, language: Language, isOfSubscriber: boole
           matterFacts(matter, language),
         ),
       ),
+    concern.kind === 'holdover' &&
+      concern.clocks.map(
+        (clock) =>
+          clock.lastsS !== null &&
+          h(
+            'p',
+            { class: 'matter' },
+            h('b', {}, untrustedText(clock.node)),
+            messages[language].colon,
+            holdoverText(clock, language),
+          ),
+      ),
     h('p', {}, remedy),
     'sayings' in concern && otherNodeMessages(concern.sayings, language),
   );
@@ -183,6 +196,8 @@ function concernText(
       const [what, remedy] = say.clock(clocksOf(concern.nodes), stateText(concern.state, language));
       return [what, concern.state === 'quarantined' ? say.quarantined : remedy];
     }
+    case 'holdover':
+      return say.holdover(clocksOf(concern.clocks.map(({ node }) => node)));
     case 'uncertain':
       return say.uncertain(clocksOf(concern.nodes));
     case 'disrupted':
@@ -201,10 +216,10 @@ function concernText(
       ];
     }
     case 'devices': {
-      const { state, count } = concern;
+      const { state, count, kinds } = concern;
       return [
         [say.devices[state](count), deviceLinks(concern, language, { state })],
-        deviceAdvice(state, language, isOfSubscriber),
+        deviceAdvice(state, kinds, language, isOfSubscriber),
       ];
     }
     case 'evidenceGap':
@@ -219,10 +234,25 @@ function concernText(
       const [what, remedy] = say[concern.kind](concern.count);
       return [link(what, 'register'), remedy];
     }
-    case 'doubts':
-      return say.doubts(concern.count);
-    case 'matter':
-      return [matterTitle(concern.matter, language), matterFacts(concern.matter, language)];
+    case 'doubts': {
+      const [what, remedy] = say.doubts(concern.count);
+      return [what, concern.isLasting ? say.lasting : remedy];
+    }
+    case 'proposedDoubts': {
+      const [what, remedy] = say.proposedDoubts(concern.count);
+      return [
+        what,
+        [remedy, concern.incidents.length > 0 && say.thenClose(concern.incidents.join(say.comma))],
+      ];
+    }
+    case 'matter': {
+      const { matter } = concern;
+      const advice = matter.deviceState && [
+        h('br'),
+        deviceAdvice(matter.deviceState, [], language, isOfSubscriber),
+      ];
+      return [matterTitle(matter, language), [matterFacts(matter, language), advice ?? null]];
+    }
     case 'untold':
       return say.untold[concern.what];
   }
@@ -237,6 +267,8 @@ function clockItem({ name, clock }: Member, limits: ClockLimits | null, language
     clock === null ? badge('bad', messages[language].silent) : stateBadge(clock.state, language),
     h('strong', {}, bound === null ? '–' : `±${length(bound)}`),
     limits !== null && gauge(bound, limits),
+    // The time that is left in holdover stands among the concerns.
+    clock?.state === 'synchronised' && clock.lastsS !== null && note(holdoverText(clock, language)),
   );
 }
 

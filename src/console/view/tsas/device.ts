@@ -8,7 +8,10 @@ import {
   deviceTones,
   deviceMessages,
   foundText,
-  isAlertState,
+  gapToTell,
+  kindsOf,
+  needsNoInterlockMessage,
+  stateToTell,
   noInterlockMessage,
 } from '../devices.js';
 import { count, length, momentText, signed, span, time } from '../format.js';
@@ -38,7 +41,7 @@ import { HistoryPanel, withGaps } from '../history-panel.js';
 import type { Plot } from '../plot.js';
 import type { Visit } from '../visit.js';
 import * as api from './api.js';
-import { auditAgeText, certificateText } from './list.js';
+import { auditAgeText, certificateText, leaseText } from './list.js';
 import { tokenField } from './evidence.js';
 import { messages } from './messages.js';
 
@@ -116,15 +119,16 @@ function orderButton(
 }
 
 export function deviceStatus(details: api.DeviceDetails, language: Language, isOfSubscriber: boolean): Child {
-  const { state, stop, isHeld, leaseLeftS, found, byToken, evidenceGap, recordedTokens } = details;
+  const { state, stop, isHeld, found, byToken, recordedTokens } = details;
+  const [alert, evidenceGap] = [stateToTell(details), gapToTell(details)];
   const say = messages[language];
   return [
-    isAlertState(state) &&
-      state !== 'stopped' &&
+    alert !== null &&
+      alert !== 'stopped' &&
       banner(
         deviceTones[state],
         deviceMessages[language][state],
-        h('p', {}, deviceAdvice(state, language, isOfSubscriber)),
+        h('p', {}, deviceAdvice(alert, kindsOf([details]), language, isOfSubscriber)),
       ),
     stop !== null &&
       !isHeld &&
@@ -139,7 +143,7 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
         gapMessages[language].title,
         h('p', {}, gapAdvice(evidenceGap, language, isOfSubscriber)),
       ),
-    byToken && note(noInterlockMessage[language]),
+    needsNoInterlockMessage(details) && note(noInterlockMessage[language]),
     figures([
       { name: say.state, value: deviceBadge(state, language) },
       { name: say.found, value: foundText(found) },
@@ -148,9 +152,7 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
         name: say.certificate,
         value: certificateText(details, language),
       },
-      ...(byToken
-        ? []
-        : [{ name: say.leaseLeft, value: leaseLeftS === null ? '–' : span(leaseLeftS, language) }]),
+      ...(byToken ? [] : [{ name: say.leaseLeft, value: leaseText(details, language) }]),
       ...(recordedTokens === null ? [] : [{ name: say.recordedTokens, value: count(recordedTokens) }]),
     ]),
   ];

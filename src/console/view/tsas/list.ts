@@ -116,6 +116,12 @@ export function certificateText({ certificate, state }: Device, language: Langua
 export const auditAgeText = ({ auditAgeS }: Device, language: Language): string =>
   auditAgeS === null ? '–' : messages[language].ago(span(auditAgeS, language));
 
+/** Rounded down, a running lease would show as 0 s. */
+export function leaseText({ leaseLeftS }: Device, language: Language): string {
+  if (leaseLeftS === null) return '–';
+  return leaseLeftS < 1 ? messages[language].underASecond : span(leaseLeftS, language);
+}
+
 function columnsIn(language: Language): readonly TableColumn<Device>[] {
   const say = messages[language];
   return [
@@ -135,7 +141,7 @@ function columnsIn(language: Language): readonly TableColumn<Device>[] {
     {
       title: say.leaseLeft,
       number: true,
-      cell: ({ leaseLeftS }) => (leaseLeftS === null ? '–' : span(leaseLeftS, language)),
+      cell: (device) => leaseText(device, language),
     },
   ];
 }
