@@ -35,6 +35,8 @@ const actions: Readonly<Record<SimpleControl, (lab: Laboratory) => unknown>> = {
   'set-wrong': (lab) => (lab.isTsaRight = false),
   'move-reference': ({ time }) => time.falsifyReference(REFERENCE_ERROR),
   'restore-reference': ({ time }) => time.falsifyReference(0n),
+  'silence-reference': ({ cluster }) => cluster.reference.stop(),
+  'resume-reference': ({ cluster }) => cluster.reference.start(),
   'release-clocks': (lab) => lab.releaseClocks('the reference was moved on purpose'),
 };
 
@@ -60,6 +62,7 @@ const hindrances = {
     en: 'First release the TSA that was stopped by an order.',
     ja: '先に、停止指示を受けた TSA を解除してください。',
   },
+  silent: { en: 'First let the reference answer.', ja: '先に、基準時刻源の応答を再開してください。' },
   clocks: { en: 'First the clocks must serve time.', ja: '先に、時計が時刻を提供している必要があります。' },
   service: {
     en: 'First every running node must be able to certify, and no line may be cut.',
@@ -92,12 +95,13 @@ export class LabControls {
 
   /** The controls to show: from each pair, the one that would change the current state. */
   offers(observation: LabObservation): readonly ControlOffer[] {
-    const { isNodeStopped, isLinkCut, isTsaRight, isReferenceMoved } = observation.positions;
+    const { isNodeStopped, isLinkCut, isTsaRight, isReferenceMoved, isReferenceSilent } = observation.positions;
     const levers: readonly LabControl[] = [
       isNodeStopped ? 'start-node' : 'stop-node',
       isLinkCut ? 'mend-link' : 'cut-link',
       isTsaRight ? 'set-wrong' : 'set-right',
       isReferenceMoved ? 'restore-reference' : 'move-reference',
+      isReferenceSilent ? 'resume-reference' : 'silence-reference',
       'steal-key',
       'leap-second',
       'end-month',
@@ -111,12 +115,15 @@ export class LabControls {
     if (observation.honest.certificates === 0 && this.#narrations.length === 0) return hindrances.starting;
     if (this.#isBusy || this.#isClosed) return hindrances.busy;
     const place = controlSlots[lever];
-    if (place === 'node' || place === 'link' || place === 'release') return null;
+    if (place === 'node' || place === 'link' || place === 'release' || lever === 'resume-reference') return null;
     if (observation.honest.isStopped || observation.wrong.isStopped) return hindrances.stopped;
-    // A clock that serves no time could not detect a jump of the reference.
-    if (place === 'reference')
-      return allRunning(observation, ({ clock }) => clock === 'serving') ? null : hindrances.clocks;
     if (place === 'tsa') return null;
+    if (observation.positions.isReferenceSilent) return hindrances.silent;
+    // A clock that is seeking the time has not yet decided about the last jump.
+    if (place === 'reference')
+      return allRunning(observation, ({ clock }) => clock !== 'searching') ? null : hindrances.clocks;
+    if (place === 'outage')
+      return allRunning(observation, ({ clock }) => clock === 'serving') ? null : hindrances.clocks;
     if (place !== 'theft' && !hasRoomForLeap(this.#lab)) return hindrances.year;
     return !observation.positions.isLinkCut && allRunning(observation, ({ isWell }) => isWell)
       ? null

@@ -61,6 +61,7 @@ function labViewOf(observation: LabObservation, lab: Laboratory, controls: LabCo
   return {
     time: time === null ? null : formatUtc(time.tai, lab.time.table),
     isReferenceMoved: observation.positions.isReferenceMoved,
+    isReferenceSilent: observation.positions.isReferenceSilent,
     isLinkCut: observation.positions.isLinkCut,
     nodes: observation.nodes.map((node) => ({
       name: node.name,

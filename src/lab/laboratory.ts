@@ -121,7 +121,7 @@ export class Laboratory {
     }
   }
 
-  /** Resolves when all nodes are ready. Releases any clock that an earlier run left in quarantine, as its node would never be ready. */
+  /** Resolves when all nodes are ready. Releases any clock that an earlier run left waiting for a person, as its node would never be ready. */
   async startNodes(): Promise<void> {
     const ready = Promise.all(this.cluster.names.map((name) => this.cluster.startNode(name)));
     const isReady = ready.then(() => true);
@@ -185,6 +185,7 @@ export class Laboratory {
       isLinkCut: this.link.isCut,
       isTsaRight: this.isTsaRight,
       isReferenceMoved: this.time.referenceError !== 0n,
+      isReferenceSilent: !cluster.reference.isAnswering,
     };
     return { positions, nodes, honest: this.honest.observation, wrong: this.wrong.observation };
   }

@@ -2,6 +2,7 @@
 
 import { controlSlots, type LabControl, type Narration } from '../console/view/lab/api.js';
 import { siteNameOf } from '../console/view/lab/messages.js';
+import { MINUTE } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
 import { faultsOf, type LeapPassage } from './leap-second/passage.js';
 import {
@@ -65,7 +66,22 @@ function ownClock(before: LabObservation, now: LabObservation): LabMessage | nul
       };
 }
 
+const BACK: LabMessage = {
+  en: 'That is the time which the clocks had kept, so they serve again without a release.',
+  ja: '時計が保持していた時刻と一致するため、解除しなくても時刻の提供が再開されました。',
+};
+
+function holdover(_before: LabObservation, now: LabObservation): LabMessage | null {
+  if (!allRunning(now, ({ holdoverLeft }) => holdoverLeft !== null)) return null;
+  const minutes = Math.min(...answeringNodes(now).map(({ holdoverLeft }) => Number((holdoverLeft ?? 0n) / MINUTE)));
+  return {
+    en: `The clocks go on by their own oscillators, and confirm each other. Their error bounds grow, so the first would stop in ${minutes} minutes. In service, a frequency standard carries a site for days.`,
+    ja: `時計は自分の発振器で動き続け、互いに確認し合います。誤差の上限が広がるため、早いものは ${minutes} 分後に止まります。実運用では、周波数標準器があれば数日間持ちこたえます。`,
+  };
+}
+
 function jump(before: LabObservation, now: LabObservation): LabMessage | null {
+  if (heldClocks(before).length > 0) return allRunning(now, ({ clock }) => clock === 'serving') ? BACK : null;
   if (!allRunning(now, ({ name, epoch }) => epoch > (answerOf(before, name)?.epoch ?? epoch))) return null;
   const { en, ja } = listOf(answeringNodes(now).map(({ name }) => name));
   return {
@@ -123,6 +139,17 @@ const scripts: Readonly<Record<SimpleControl, NarrationScript>> = {
   'restore-reference': {
     deed: { en: 'The reference clock jumped to the true time.', ja: '基準時刻源を正しい時刻に戻しました。' },
     effect: jump,
+  },
+  'silence-reference': {
+    deed: { en: 'The reference clock stopped answering.', ja: '基準時刻源の応答を止めました。' },
+    effect: holdover,
+  },
+  'resume-reference': {
+    deed: { en: 'The reference clock answers again.', ja: '基準時刻源の応答を再開しました。' },
+    effect: (_before, now) =>
+      allRunning(now, ({ clock, holdoverLeft }) => clock === 'serving' && holdoverLeft === null)
+        ? { en: 'The clocks agree with it, and are synchronised again.', ja: '時計は基準時刻源と一致し、再び同期しました。' }
+        : null,
   },
   'release-clocks': {
     deed: {
@@ -197,8 +224,8 @@ export function obstacleIn(observation: LabObservation): LabMessage | null {
     return null;
   const { en, ja } = listOf(held);
   return {
-    en: `The clocks of ${en} now wait for a person, as after three jumps within an hour or a dispute that no majority decides: no certificate is issued, and tsa-honest has stopped issuing by itself. Release the clocks.`,
-    ja: `${ja}の時計は人の判断を待っています（1 時間に 3 回の時刻の飛び、または多数決で決まらない不一致）。証明書は発行されず、tsa-honest は自ら発行を止めました。時計を解除してください。`,
+    en: `The clocks of ${en} now wait for a person, because no clock follows a jump by itself: no certificate is issued, and tsa-honest has stopped issuing. Undo the jump, or release the clocks.`,
+    ja: `${ja}の時計は人の判断を待っています。時計は時刻の飛びに自動では追従しないためです。証明書は発行されず、tsa-honest は発行を止めました。基準を元に戻すか、時計を解除してください。`,
   };
 }
 
@@ -225,9 +252,9 @@ function aftermath(trail: Trail, effect: LabObservation): readonly LabMessage[] 
     const majority = majorityIn(now);
     return majority === null ? null : [majority, service];
   }
-  if (place !== 'reference') return [service];
+  if (place !== 'reference' && place !== 'release') return [service];
   const decided = decidedSince(effect.wrong, now.wrong);
-  return decided === null ? null : [ACQUIRED, belief(now, decided), service];
+  return decided === null ? null : [belief(now, decided), service];
 }
 
 /** Names the leader and its followers; null if they are not a majority. */
@@ -244,17 +271,12 @@ function majorityIn(observation: LabObservation): LabMessage | null {
   };
 }
 
-const ACQUIRED: LabMessage = {
-  en: 'Then they started afresh from the reference.',
-  ja: 'その後、基準時刻源から時刻を取り直しました。',
-};
-
 function belief({ positions }: LabObservation, decided: DecidedAudit): LabMessage {
   const off = signedMs(decided);
   return positions.isReferenceMoved
     ? {
-        en: `So they now believe a wrong time: tsa-wrong, which nobody touched, is measured at ${off}. The jump is in the log, but this laboratory has no second source; in service, three independent monitors that contradict the reference stop the clocks.`,
-        ja: `つまり今は誤った時刻を信じています。何も変えていない tsa-wrong の測定値が ${off} になりました。時刻の飛びはログに残りますが、この実験環境には別の時刻源がありません。実運用では、独立した 3 つの監視用時刻源が基準と食い違えば時計を止めます。`,
+        en: `So they now believe a wrong time: tsa-wrong, which nobody touched, is measured at ${off}. The jump is in the log. In service, release a clock only after an independent clock has shown that the reference is right.`,
+        ja: `つまり今は誤った時刻を信じています。何も変えていない tsa-wrong の測定値が ${off} になりました。時刻の飛びはログに残ります。実運用では、独立した時計で基準時刻源が正しいと確かめてから解除してください。`,
       }
     : { en: `tsa-wrong is measured at ${off} again.`, ja: `tsa-wrong の測定値は ${off} に戻りました。` };
 }

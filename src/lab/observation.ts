@@ -16,6 +16,8 @@ export interface NodeAnswer {
   readonly isWell: boolean;
   /** `held`: it serves no time until an administrator releases it. */
   readonly clock: 'serving' | 'searching' | 'held';
+  /** While the clock is in holdover, for how long it goes on serving; otherwise null. Unit: ns. */
+  readonly holdoverLeft: bigint | null;
   readonly epoch: number;
   /** The number of reference samples accepted since the node started. */
   readonly samples: number;
@@ -72,6 +74,7 @@ export interface ControlSettings {
   readonly isLinkCut: boolean;
   readonly isTsaRight: boolean;
   readonly isReferenceMoved: boolean;
+  readonly isReferenceSilent: boolean;
 }
 
 export interface LabObservation {

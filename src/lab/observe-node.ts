@@ -29,12 +29,14 @@ function answerOf(status: Status, clock: Clock): NodeAnswer {
   const { state, now } = clock;
   const serves = state === 'CLOCK_STATE_SYNCHRONISED' || state === 'CLOCK_STATE_HOLDOVER';
   const mayBeHeld = !serves && state !== 'CLOCK_STATE_UNSYNCHRONISED' && state !== 'CLOCK_STATE_ACQUIRING';
+  const isHeld = (mayBeHeld && clock.toSynchronisationNs === '-1') || clock.referenceJumpNs !== '0';
   return {
     leader: status.leader,
     term: Number(status.term),
     records: Number(status.logSize),
     isWell: status.impairments.length === 0,
-    clock: serves ? 'serving' : mayBeHeld && clock.toSynchronisationNs === '-1' ? 'held' : 'searching',
+    clock: serves ? 'serving' : isHeld ? 'held' : 'searching',
+    holdoverLeft: state === 'CLOCK_STATE_HOLDOVER' ? BigInt(clock.holdoverLeftNs) : null,
     epoch: Number(clock.epoch),
     samples: Number(clock.acceptedSamples),
     time:

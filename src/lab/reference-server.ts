@@ -55,6 +55,10 @@ export class ReferenceServer {
     return this.#port;
   }
 
+  get isAnswering(): boolean {
+    return this.#worker !== null;
+  }
+
   /** Immediately sets the served time's offset from the timescale fixed at start-up. */
   setOffset(ns: bigint): void {
     Atomics.store(this.#controls, CONTROLS.offset, ns);

@@ -57,7 +57,7 @@ export async function waitForArrival(
 ): Promise<LabObservation> {
   const held: string[] = [];
   const arrived = await pollUntil(lab, signal, async (observation) => {
-    // A clock sees the skip as a jump of its reference, and the third jump within an hour puts it into quarantine.
+    // A clock sees the skip as a jump of its reference, and follows no jump by itself.
     if (isHeld(observation)) held.push(...(await lab.releaseClocks('the laboratory skipped some days')));
     return isLate() || allRunning(observation, ({ time }) => time !== null && time.tai > arrival - NS_PER_S);
   });
@@ -68,7 +68,7 @@ export async function waitForArrival(
 function released(nodes: readonly string[]): LabMessage {
   const { en, ja } = listOf(nodes);
   return {
-    en: `That jump was one too many for the clocks of ${en}: the administrator released them.`,
-    ja: `この時刻の飛びで${ja}の時計が止まったため、管理者が解除しました。`,
+    en: `No clock follows a jump by itself, so the administrator released those of ${en}.`,
+    ja: `時計は時刻の飛びに自動では追従しないため、管理者が${ja}の時計を解除しました。`,
   };
 }

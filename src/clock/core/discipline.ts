@@ -3,8 +3,8 @@
  * tests and the simulator feed it simulated ones.
  *
  * ./sources/poller.ts decides which source to poll next, ./sources/response-handler.ts evaluates responses, ./peers.ts compares the clock
- * with those of the other nodes, and ./timekeeper.ts decides whether time is served. This file connects them, and adds leap seconds and
- * operators' releases.
+ * with those of the other nodes, ./continuity/ compares the reference with the time that was served before, and ./timekeeper.ts decides
+ * whether time is served. This file connects them, and adds leap seconds and operators' releases.
  *
  * Invariant: a restriction is published by the same call that found the reason for it.
  */
@@ -12,6 +12,7 @@
 import { taiMinusUtcAt, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs, type MonoNs } from '../../time/types.js';
 import { ResponseHandler } from './sources/response-handler.js';
+import { Continuity } from './continuity/continuity.js';
 import { LEASE_NS } from './high-water.js';
 import type { HostView } from './host-clock/host-sync.js';
 import type { ClockEffect, ClockInput, ClockReleaseOrder, DisciplineConfig, InputTime } from './inputs.js';
@@ -58,6 +59,8 @@ export interface DisciplineStatus {
   readonly servesUntilMono: MonoNs | null;
   /** Names of the authenticated monitors that keep contradicting the reference. */
   readonly contradictingMonitors: readonly string[];
+  /** Reference − earlier time, while the clock waits because its reference has jumped; otherwise null. */
+  readonly referenceJumpNs: bigint | null;
   /** Why the clock serves no time although it needs no release and may have samples; null if there is no such reason. */
   readonly waitsFor: 'chronyd' | 'narrowerBound' | null;
 }
@@ -67,6 +70,7 @@ export class Discipline {
   readonly #time: Timekeeper;
   readonly #sources: SourceSet;
   readonly #leap: LeapTracker;
+  readonly #continuity: Continuity;
   readonly #responses: ResponseHandler;
   readonly #poller: SourcePoller;
   readonly #peers: PeerMonitor | null;
@@ -84,10 +88,12 @@ export class Discipline {
     this.#sources = new SourceSet(config.sources, memory.sources, config.seed, now.mono, now.wallNs);
     const leap = mergeEarlierEntries(config.leap, memory.leapEntries);
     this.#leap = new LeapTracker(leap, memory.leapDoubt, taiNs(memory.highWaterTai));
+    this.#continuity = new Continuity(this.#time, this.#sources, this.#leap, profile, memory.continuity);
     this.#responses = new ResponseHandler(
       this.#time,
       this.#sources,
       this.#leap,
+      this.#continuity,
       profile.rhoColdPpb,
       memory.driftPpb,
     );
@@ -108,7 +114,7 @@ export class Discipline {
     this.#dispatch(input);
     this.#compareWithPeers();
     this.#poller.checkAddresses();
-    this.#time.assess();
+    this.#continuity.assess(this.#peers?.verdict === 'agree');
     this.#recordLeapFindings();
     this.#poller.pollDueSources();
     this.#persistIfDue();
@@ -154,12 +160,14 @@ export class Discipline {
         // The virtual machine may have moved to another host with another oscillator.
         this.#time.forgetDrift();
         this.#responses.oscillatorChanged();
+        this.#continuity.oscillatorDoubted();
         this.#time.disrupt('machineDisrupted', input.detail);
         return;
       case 'paused':
         out.anomaly('processPaused', null, `the node stood still for ${input.forNs.toString()} ns`);
         return;
       case 'suspended':
+        this.#continuity.oscillatorDoubted();
         this.#time.disrupt('suspended', `the host slept for ${input.forNs.toString()} ns`);
         return;
       case 'wallStepped': {
@@ -194,6 +202,7 @@ export class Discipline {
     if (!this.awaitsChronyd) out.requestPersist();
     if (view === null || !firstStart.isRateUnbounded || tracker.bound === null) return;
     const detail = `chronyd corrects the oscillator by ${view.tracking.frequencyPpm.toFixed(1)} ppm, and has not settled yet`;
+    this.#continuity.oscillatorDoubted();
     if (isServing) this.#time.disrupt('oscillatorDoubted', detail);
     else this.#time.step({ kind: 'moved' }, detail);
   }
@@ -202,6 +211,7 @@ export class Discipline {
   #epochEnded(): void {
     this.#peers?.reset();
     this.#responses.epochEnded();
+    this.#continuity.epochEnded();
   }
 
   #persistIfDue(): void {
@@ -238,7 +248,7 @@ export class Discipline {
 
   /** This clock's time stamp at `mono`, for a peer. */
   stampAt(mono: MonoNs): PeerStamp {
-    return ownStamp(this.#time.tracker.bound, mono);
+    return ownStamp(this.#continuity.claim, mono);
   }
 
   /** Notes that a peer has queried this clock. @returns whether to tick the clock now, to query the peers in return */
@@ -248,7 +258,7 @@ export class Discipline {
 
   /** State and assumptions of this clock, which are sent to peers with the time stamps. */
   ownClockState(): PeerClockState {
-    return toPeerClockState(this.#time.machine, this.#time.tracker.bound, this.#rhoColdPpb);
+    return toPeerClockState(this.#time.machine, this.#continuity.claim, this.#rhoColdPpb);
   }
 
   sourceStatus(): readonly SourceStatus[] {
@@ -267,6 +277,7 @@ export class Discipline {
       holdoverSinceMono: this.#time.holdoverSinceMono,
       servesUntilMono: this.#time.servesUntil(),
       contradictingMonitors: this.#responses.contradictingMonitors,
+      referenceJumpNs: this.#continuity.jumpNs,
       waitsFor: this.#waitsFor(),
     };
   }
@@ -291,6 +302,7 @@ export class Discipline {
   memory(stopping = false): ClockMemory {
     return {
       ...this.#time.memory(stopping),
+      ...this.#continuity.memory(),
       released: this.#released,
       leapDoubt: this.#leap.doubtAt(this.#time.instant),
       leapEntries: this.#leap.entries,
@@ -303,14 +315,15 @@ export class Discipline {
   #compareWithPeers(): void {
     const peers = this.#peers;
     if (peers === null) return;
-    const { now, out, tracker } = this.#time;
+    const { now, out } = this.#time;
     const outcome = peers.finishRoundIfOver(now.mono, (at) =>
-      ownView(this.ownClockState(), tracker.bound, at),
+      ownView(this.ownClockState(), this.#continuity.claim, at),
     );
     if (outcome !== null) {
       this.#time.inDoubt = outcome.inDoubt;
       if (outcome.verdict === 'agree') this.#peerRounds++;
       for (const { code, peer, detail } of outcome.notes) out.anomaly(code, peer, detail);
+      this.#continuity.onRound(outcome.views);
       this.#onRound(outcome);
       if (outcome.wanted) out.push({ kind: 'peerRound' });
     }
@@ -358,6 +371,7 @@ export class Discipline {
     const after = taiMinusUtcAt(read, this.#leap.table);
     if (before === after || tracker.bound === null) return;
     this.#time.step({ kind: 'leapLearnt' }, `TAI − UTC is ${after} s, and time was read with ${before} s`);
+    this.#continuity.acceptReference('a leap second explains the jump');
   }
 
   #recordLeapFindings(): void {
@@ -387,9 +401,7 @@ export class Discipline {
     this.#time.out.anomaly('released', null, `an operator released: ${what}`);
     switch (what) {
       case 'latch':
-        this.#responses.released();
-        this.#sources.forgetDenials();
-        this.#time.step({ kind: 'released', inDoubt: this.#time.inDoubt }, 'released by an operator');
+        this.#releaseLatches();
         break;
       case 'highWater':
         this.#time.releaseHighWater();
@@ -399,5 +411,15 @@ export class Discipline {
         break;
     }
     this.#time.out.requestPersist();
+  }
+
+  #releaseLatches(): void {
+    const { waitsForOperator, waitsAfterJump, inDoubt } = this.#time;
+    this.#responses.released();
+    this.#sources.forgetDenials();
+    // After a jump the samples are sound, and collecting them again would use up the polling budget.
+    this.#time.step({ kind: 'released', inDoubt: inDoubt && !waitsAfterJump }, 'released by an operator');
+    // A release of a clock that only lacks its reference does not approve a jump that nobody has seen yet.
+    if (waitsForOperator) this.#continuity.acceptReference('released by an operator');
   }
 }

@@ -97,6 +97,8 @@ export type MachineEvent =
    * afresh.
    */
   | { readonly kind: 'moved' }
+  /** The samples so far are outdated, while the clock waits after a jump. However often that happens, the jump is one disruption. */
+  | { readonly kind: 'reacquire' }
   /** The samples so far were converted with a wrong TAI − UTC. */
   | { readonly kind: 'leapLearnt' }
   | { readonly kind: 'excessRate' }
@@ -189,6 +191,8 @@ export function machineStep(machine: ClockMachine, event: MachineEvent, limits: 
       return onAssess(machine, event.facts, limits);
     case 'disruption':
       return onDisruption(machine, event.reason, event.wallNs);
+    case 'reacquire':
+      return goNewEpoch(machine, machine.state, 'reacquiring');
     case 'leapLearnt':
       // A disputed clock keeps waiting for an operator.
       return goNewEpoch(machine, machine.disputed ? machine.state : 'unsynchronised', 'leapLearnt');

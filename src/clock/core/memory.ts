@@ -1,11 +1,15 @@
 /**
  * The clock's memory, i.e. the state that it persists over a restart: drift, high-water mark, epoch, latches, the policy's limits, doubts
- * about leap seconds, polling budgets and back-off. Samples are not kept, because the monotonic clock starts anew.
+ * about leap seconds, polling budgets, back-off, and the last served bound. Samples are not kept.
  *
  * The encoding is one JSON object with 64-bit numbers as decimal strings. `decodeMemory` never throws: it returns null unless the memory is
  * complete and plausible. Its caller checks the checksum, host and clocksource (../memory-file.ts).
  */
 
+import { monoNs, taiNs } from '../../time/types.js';
+import type { Bound } from './bound.js';
+import type { ContinuityMemory } from './continuity/continuity.js';
+import type { Jump } from './continuity/jump-monitor.js';
 import type { BackOff, Budget } from './budget.js';
 import type { LeapDoubt } from './leap/leap-tracker.js';
 import { isFirstOfMonth, type OperatorLeap } from './leap/leap-policy.js';
@@ -43,6 +47,8 @@ export interface ClockMemory {
   readonly limits?: PolicyLimits;
   /** The host's chronyd has not settled since the node's first start. */
   readonly awaitsChronyd?: boolean;
+  /** The last served bound, an outage in progress, and a jump of the reference. Absent until time has been served. */
+  readonly continuity?: ContinuityMemory;
 }
 
 export const freshMemory: ClockMemory = {
@@ -150,6 +156,31 @@ function limits(value: unknown): PolicyLimits {
   return { policyVersion: count(fields['policyVersion']), syncNs, holdNs };
 }
 
+function bound(value: unknown): Bound {
+  const fields = object(value);
+  const [lo, hi, rhoPpb] = [bigint(fields['lo']), bigint(fields['hi']), bigint(fields['rhoPpb'])];
+  if (lo > hi || rhoPpb < 0n) throw new Malformed();
+  return { mono: monoNs(bigint(fields['mono'])), lo, hi, ratePpb: bigint(fields['ratePpb']), rhoPpb };
+}
+
+function jump(value: unknown): Jump {
+  const fields = object(value);
+  return { byNs: bigint(fields['byNs']), says: orNull(fields['says'], bound) };
+}
+
+function continuity(value: unknown): ContinuityMemory {
+  const fields = object(value);
+  return {
+    lastSample: taiNs(bigint(fields['lastSample'])),
+    taiMinusUtc: count(fields['taiMinusUtc']),
+    bound: orNull(fields['bound'], bound),
+    isTrusted: flag(fields['isTrusted']),
+    wallOffsetNs: bigint(fields['wallOffsetNs']),
+    isInOutage: flag(fields['isInOutage']),
+    jump: orNull(fields['jump'], jump),
+  };
+}
+
 export function decodeMemory(text: string): ClockMemory | null {
   try {
     const fields = object(JSON.parse(text));
@@ -172,6 +203,7 @@ export function decodeMemory(text: string): ClockMemory | null {
       sources: Object.fromEntries(sources),
       ...(fields['limits'] === undefined ? {} : { limits: limits(fields['limits']) }),
       ...(fields['awaitsChronyd'] === undefined ? {} : { awaitsChronyd: flag(fields['awaitsChronyd']) }),
+      ...(fields['continuity'] === undefined ? {} : { continuity: continuity(fields['continuity']) }),
     };
   } catch {
     return null;

@@ -83,7 +83,7 @@ export function peerViewAt(name: string, exchange: PeerExchange, at: MonoNs): No
   };
 }
 
-const excludes = (a: Range, b: Range): boolean => a.lo > b.hi || b.lo > a.hi;
+export const excludes = (a: Range, b: Range): boolean => a.lo > b.hi || b.lo > a.hi;
 
 /** The intersection; null if it is empty. */
 function intersect(a: Range, b: Range): Range | null {

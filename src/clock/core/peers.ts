@@ -75,6 +75,16 @@ export interface PeerNote {
   readonly detail: string;
 }
 
+/** The clocks that a round has compared. */
+export interface RoundViews {
+  readonly self: NodeView;
+  readonly selfVotes: boolean;
+  /** The other voters that have answered. */
+  readonly voters: readonly NodeView[];
+  /** Of all voters, whether they have answered or not. */
+  readonly majority: number;
+}
+
 export interface RoundOutcome {
   readonly verdict: RoundVerdict;
   /** This node and a peer contradict each other, so this node must not start to serve time now. */
@@ -88,6 +98,7 @@ export interface RoundOutcome {
   /** Human-readable explanation. */
   readonly detail: string;
   readonly notes: readonly PeerNote[];
+  readonly views: RoundViews;
 }
 
 export interface PeerStatus {
@@ -352,6 +363,12 @@ export class PeerMonitor {
         .filter((why) => why !== null)
         .join('; '),
       notes,
+      views: {
+        self,
+        selfVotes: this.#votes,
+        voters: views.filter((_view, i) => i > 0 && voters.has(i)),
+        majority: this.#majority,
+      },
     };
   }
 

@@ -61,6 +61,8 @@ export class Timekeeper {
   #stateSinceMono: MonoNs;
   /** In the last round this clock's bound contradicted the bound that a peer serves. */
   inDoubt = false;
+  /** The reference has jumped, and the clock does not follow (./continuity/jump-monitor.ts). */
+  waitsAfterJump = false;
 
   /** @param epochEnded called when an epoch ends, after which earlier measurements cannot be compared with later ones */
   constructor(
@@ -120,7 +122,7 @@ export class Timekeeper {
   /** True if no time will be served until an operator releases the clock. */
   get waitsForOperator(): boolean {
     const { state, rateHeld, disputed } = this.#machine;
-    return state === 'quarantined' || rateHeld || disputed || this.#highWater.waitsForRelease;
+    return state === 'quarantined' || rateHeld || disputed || this.waitsAfterJump || this.#highWater.waitsForRelease;
   }
 
   /** False while the oscillator is in such doubt that samples of the reference prove nothing. */
@@ -209,7 +211,9 @@ export class Timekeeper {
 
   disrupt(reason: DisruptionReason, detail: string): void {
     this.#disruptedMono = this.#now.mono;
-    this.step({ kind: 'disruption', reason, wallNs: this.#now.wallNs }, detail);
+    if (this.waitsAfterJump && (reason === 'emptyIntersection' || reason === 'innovation'))
+      this.step({ kind: 'reacquire' }, detail);
+    else this.step({ kind: 'disruption', reason, wallNs: this.#now.wallNs }, detail);
   }
 
   step(event: MachineEvent, detail: string): void {
@@ -244,8 +248,8 @@ export class Timekeeper {
     if (!served && this.isServing) this.#corrections.servingBegan(piece, this.#now.mono);
   }
 
-  /** Decides after every input whether time may be served. */
-  assess(): void {
+  /** Decides after every input whether time may be served. @param isJumping the samples may show a jump of the reference */
+  assess(isJumping: boolean): void {
     const { known, samples, addresses } = this.#tracker;
     if (known === null) return;
     const instants = knownAt(known, this.#now.mono);
@@ -255,11 +259,11 @@ export class Timekeeper {
       ageNs: this.#now.mono - known.lastSampleMono,
       halfWidthNs: halfWidthOf(instants),
       aboveHighWater: this.#highWater.allows(instants.best),
-      inDoubt: this.inDoubt,
+      inDoubt: this.inDoubt || isJumping,
     };
     this.step({ kind: 'assess', facts }, '');
     if (this.isServing) this.#highWater.served(instants.best);
-    else if (this.#machine.state === 'acquiring') this.#checkHighWater(instants.best);
+    else if (this.#machine.state === 'acquiring' && !isJumping) this.#checkHighWater(instants.best);
   }
 
   #checkHighWater(best: TaiNs): void {

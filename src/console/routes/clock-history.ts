@@ -83,6 +83,7 @@ const recoveries = [
   'peerAgrees',
   'sourceUsable',
   'referenceCleared',
+  'jumpResolved',
   'persistRecovered',
   'hostClockInOrder',
   'released',

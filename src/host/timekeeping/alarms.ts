@@ -3,6 +3,7 @@
 import type { ClockStatus, SourceStatus } from '../../clock/index.js';
 import type { Logger } from '../../node/environment.js';
 import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { formatNs } from '../../time/duration-text.js';
 import { HOUR, type MonoNs } from '../../time/types.js';
 
 const MAX_MONITOR_SILENCE_NS = HOUR;
@@ -16,9 +17,14 @@ const waits: Readonly<Record<NonNullable<ClockStatus['waitsFor']>, string>> = {
     'raise taaStop with taactl policy change, or name a nearer reference (taactl clock sources shows the round trip)',
 };
 
+const describeJump = (byNs: bigint): string =>
+  `the reference has jumped by ${formatNs(byNs, true)}, which UTC(NICT) never does, so this clock serves no time; ` +
+  'it resumes by itself when the reference comes back. If another clock shows that the reference is right, run taactl clock release';
+
 export class ClockAlarms {
   readonly #startedMono: MonoNs;
   readonly #contradicted: StandingAlarm;
+  readonly #jumped: StandingAlarm;
   readonly #silent: StandingAlarm;
   readonly #denied: StandingAlarm;
   readonly #waiting: StandingAlarm;
@@ -26,12 +32,15 @@ export class ClockAlarms {
   constructor(logger: Logger, startedMono: MonoNs) {
     this.#startedMono = startedMono;
     this.#contradicted = new StandingAlarm('CLOCK_CONTRADICTED', logger);
+    this.#jumped = new StandingAlarm('CLOCK_REFERENCE_JUMPED', logger);
     this.#silent = new StandingAlarm('CLOCK_MONITOR_SILENT', logger, 'warning');
     this.#denied = new StandingAlarm('CLOCK_DENIED', logger, 'warning');
     this.#waiting = new StandingAlarm('CLOCK_WAITS', logger, 'warning');
   }
 
-  update({ sources, contradictingMonitors, waitsFor }: ClockStatus, mono: MonoNs, wallNs: bigint): void {
+  update(status: ClockStatus, mono: MonoNs, wallNs: bigint): void {
+    const { sources, contradictingMonitors, waitsFor, referenceJumpNs } = status;
+    this.#jumped.update(referenceJumpNs === null ? null : describeJump(referenceJumpNs));
     const bySource = (problemOf: (source: SourceStatus) => string | null): ReadonlyMap<string, string> =>
       new Map(
         sources.flatMap((source) => {

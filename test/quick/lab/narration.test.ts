@@ -53,7 +53,7 @@ interface Differences {
 function sight({ nodes, stopped, isMoved = false, honest, wrong }: Differences = {}): LabObservation {
   const time = { tai: leap.sinceTai, taiMinusUtc: NEW };
   const clock = { clock: 'serving', epoch: 1, samples: 9, time, leapList: '', hears: NODES } as const;
-  const answer = { leader: 'tokyo', term: 1, records: 10, isWell: true, ...clock, ...nodes };
+  const answer = { holdoverLeft: null, leader: 'tokyo', term: 1, records: 10, isWell: true, ...clock, ...nodes };
   const counts = { interruptions: 0, certificates: 1, decisions: 1 };
   const tsa = { name: '', mayIssue: true, isStopped: false, certificate: certificate(9), ...counts };
   return {
@@ -62,6 +62,7 @@ function sight({ nodes, stopped, isMoved = false, honest, wrong }: Differences =
       isLinkCut: false,
       isTsaRight: false,
       isReferenceMoved: isMoved,
+      isReferenceSilent: false,
     },
     nodes: NODES.map((name) => ({
       name,
@@ -96,11 +97,21 @@ test('the narration describes a jump of the reference as the clocks experienced 
   t.is(told('move-reference', {}, later), 'watching: The reference clock jumped back by 200 ms.');
   const believed = { nodes: { epoch: 2 }, ...later, wrong: { decisions: 9, ...offBy(900n) }, isMoved: true };
   t.regex(
-    told('move-reference', { nodes: { epoch: 2 } }, believed),
+    told('release-clocks', { nodes: { epoch: 2 } }, believed),
     /^misled: .* believe a wrong time.* \+900 ms/,
   );
   const held = { nodes: { epoch: 2, clock: 'held' }, honest: { mayIssue: false } } as const;
   t.regex(told('move-reference', held), /^stopped: .* noticed .* wait for a person/);
+});
+
+test('the narration of an outage waits for the holdover, and says how long the clocks last', (t) => {
+  t.is(told('silence-reference', {}), 'watching: The reference clock stopped answering.');
+  const nodes = { holdoverLeft: 1_000_000n * NS_PER_MS };
+  t.regex(
+    told('silence-reference', { nodes }, { nodes, honest: { certificate: certificate(30) } }),
+    /^goesOn: .* stop in 16 minutes.* issued certificate 30/,
+  );
+  t.is(told('resume-reference', { nodes }), 'watching: The reference clock answers again.');
 });
 
 test('each way in which a leap second can go wrong is found', (t) => {

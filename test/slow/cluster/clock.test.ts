@@ -2,7 +2,7 @@
  * A reference that stops, a reference that lies, a stop order, a forged order: on a running cluster, seen from the TSA and
  * from the log.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -17,7 +17,9 @@ import type { CborMap, CborValue } from '../../../src/base/cbor.js';
 import type { GetClockResponse__Output } from '../../../src/wire/gen/taa/v1/GetClockResponse.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { alteredBuild } from '../../support/cluster/altered-build.js';
+import { commandLine } from '../../support/cluster/command-line.js';
 import { clockOf, recordsOf } from '../../support/cluster/one-node.js';
+import { followReference } from '../../support/cluster/moved-reference.js';
 import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
 
 /** A tenth of a percent: without a reference, the bound of a clock grows by 1 ms a second. */
@@ -190,6 +192,25 @@ test.serial(
     t.deepEqual(certified, [], 'it never becomes a certificate');
   },
 );
+
+test.serial('no clock follows that jump, also after kill -9, until a release says whether the earlier time was right', async (t) => {
+  const waits = async (name: string): Promise<boolean> => (await clockOf(cluster, name)).referenceJumpNs !== '0';
+  for (const name of cluster.names) await until(`${name} to wait`, () => waits(name));
+  const memory = join(cluster.dataDirectory('tokyo'), 'clock', 'memory');
+  await until('the jump in the memory', () => readFileSync(memory, 'utf8').includes('"byNs"'));
+  await cluster.process('tokyo').kill();
+  cluster.launch('tokyo');
+  await until('tokyo to wait again', () => waits('tokyo'));
+  const taactl = commandLine(cluster);
+  await until('the alarm', async () => /CLOCK_REFERENCE_JUMPED: .*jumped by \+\d{3}/.test((await taactl('status')).out));
+  const release = ['clock', 'release', '--node', 'tokyo', '--reason', 'compared with GNSS'];
+  const unanswered = await taactl(...release);
+  t.is(unanswered.code, 2);
+  t.regex(unanswered.err, /Was the time that tokyo served before the jump right\?/);
+  t.regex((await taactl(...release, '--earlier-time', 'wrong')).out, /taactl doubt add --faulty-node tokyo/);
+  await leafOf('clockRelease', (record) => record.get('reason') === 'compared with GNSS; the earlier time was wrong');
+  await followReference(cluster);
+});
 
 test.serial(
   'a stop order reaches a live TSA, is acknowledged, survives its restart; a release and a new pass reopen',

@@ -23,6 +23,7 @@ import { DAY, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { chronydPath } from '../../support/clock/chronyd-launcher.js';
 import { commandLine } from '../../support/cluster/command-line.js';
+import { followReference } from '../../support/cluster/moved-reference.js';
 import { until } from '../../support/cluster/until.js';
 
 /** The cluster's time minus this host's. */
@@ -231,6 +232,7 @@ test.serial(
     await until('leap indicator 3', async () => (await ask(server)).leap === 3);
     cluster.reference.setOffset(AHEAD + DAY);
     await cluster.reference.start();
+    await followReference(cluster);
     const nodesOnRecord = async (): Promise<number> =>
       new Set((await recordsOf('ntpServed')).map(({ node }) => node)).size;
     await until('a summary from every node', async () => (await nodesOnRecord()) === 3);

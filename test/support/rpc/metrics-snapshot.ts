@@ -142,6 +142,7 @@ export const snapshot: MetricsSnapshot = {
       holdoverSinceMono: monoNs(0n),
       servesUntilMono: null,
       contradictingMonitors: [],
+      referenceJumpNs: null,
       waitsFor: null,
     },
     counts: {

@@ -7,6 +7,7 @@
 
 import { taiMinusUtcAt } from '../../../time/leap-table.js';
 import { durNs, taiNs, type ReferenceAnomaly } from '../../../time/types.js';
+import type { Continuity } from '../continuity/continuity.js';
 import type { RejectionTest } from '../events.js';
 import type { HostReport } from '../host-clock/host-report.js';
 import type { LeapTracker } from '../leap/leap-tracker.js';
@@ -25,6 +26,7 @@ export class ResponseHandler {
   readonly #time: Timekeeper;
   readonly #sources: SourceSet;
   readonly #leap: LeapTracker;
+  readonly #continuity: Continuity;
   readonly #rhoColdPpb: bigint;
   readonly #smear: SmearMonitor;
   readonly #outliers: OutlierMonitor;
@@ -38,12 +40,14 @@ export class ResponseHandler {
     time: Timekeeper,
     sources: SourceSet,
     leap: LeapTracker,
+    continuity: Continuity,
     rhoColdPpb: bigint,
     driftPpb: number | null,
   ) {
     this.#time = time;
     this.#sources = sources;
     this.#leap = leap;
+    this.#continuity = continuity;
     this.#rhoColdPpb = rhoColdPpb;
     this.#smear = new SmearMonitor(driftPpb);
     this.#outliers = new OutlierMonitor(rhoColdPpb);
@@ -200,10 +204,11 @@ export class ResponseHandler {
   // ── references ─────────────────────────────────────────────────────────────────────────────────────────────────
 
   #onReferenceSample(source: TimeSource, address: string, sample: Sample, authenticated: boolean): void {
+    const { name, profile } = source.config;
+    this.#continuity.onAnswer({ source: name, address, sample, isReceiver: source.isReceiver });
     const { takesSamples, tracker, out } = this.#time;
     if (!takesSamples) return;
     this.#recordLeapIndicator(source, sample, true);
-    const { name, profile } = source.config;
     const verdict = tracker.judgeSample(sample, address, profile.innovationFloorNs);
     switch (verdict.kind) {
       case 'excluded':
@@ -220,6 +225,7 @@ export class ResponseHandler {
       }
       case 'fits':
         this.#time.accept(sample, address, verdict.bound);
+        this.#continuity.onAccepted(sample);
         if (source.isReceiver) this.#time.tracker.heardReceiver();
         if (this.#time.firstStart.isWaiting) this.#forgetRate();
         this.#smear.recordAgreement(address, this.#time.instant);

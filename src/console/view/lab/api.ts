@@ -13,6 +13,8 @@ export const controlSlots = {
   'set-wrong': 'tsa',
   'move-reference': 'reference',
   'restore-reference': 'reference',
+  'silence-reference': 'outage',
+  'resume-reference': 'outage',
   'steal-key': 'theft',
   'leap-second': 'leap',
   'end-month': 'month',
@@ -62,6 +64,7 @@ export interface LabView {
   /** A UTC label from a node's clock; null while no clock serves time. */
   readonly time: string | null;
   readonly isReferenceMoved: boolean;
+  readonly isReferenceSilent: boolean;
   readonly isLinkCut: boolean;
   readonly nodes: readonly LabNodeView[];
   readonly honest: LabTsaView;

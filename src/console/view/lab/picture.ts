@@ -84,10 +84,11 @@ function tsa(x: number, { name, mayIssue, certificate, offset }: LabTsaView, lan
 
 export function picture(labView: LabView, language: Language): Tag {
   const say = messages[language];
-  const { isReferenceMoved } = labView;
+  const { isReferenceMoved, isReferenceSilent } = labView;
+  const fault = isReferenceSilent ? say.silent : isReferenceMoved ? say.moved : null;
   const parts = [
-    box([190, 19], 230, isReferenceMoved ? 'warn' : 'quiet', [isReferenceMoved ? say.moved : say.reference]),
-    arrow(190, 36, 70, true),
+    box([190, 19], 230, fault === null ? 'quiet' : 'warn', [fault ?? say.reference]),
+    arrow(190, 36, 70, !isReferenceSilent),
     cluster(labView, language),
     tsa(90, labView.honest, language),
     tsa(290, labView.wrong, language),

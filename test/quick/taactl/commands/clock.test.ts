@@ -37,6 +37,7 @@ const answer: GetClockResponse__Output = {
   holdLimitNs: '50000000',
   leapStatus: null,
   toSynchronisationNs: '0',
+  referenceJumpNs: '0',
   correctionsNs: '0',
   holdoverAgeNs: '0',
   holdoverLeftNs: '0',

@@ -204,6 +204,7 @@ export class SimulatedClock implements PeerClock {
     host.reference.clocks.add(this);
     life.atDeath.push(() => host.reference.clocks.delete(this));
     if (host.isBeyondSpecification) this.assumptionBroke();
+    if (host.memory.continuity?.jump) this.#releaseSoon();
     asked?.datagrams.attach(asked.node, life, this);
     this.#input({ kind: 'addresses', source: SOURCE, addresses: [ADDRESS] });
     this.#armTick();
@@ -359,8 +360,16 @@ export class SimulatedClock implements PeerClock {
         this.#host.memory = this.#discipline.memory();
         break;
       case 'event':
+        if (effect.event.kind === 'anomaly' && effect.event.code === 'referenceJumped') this.#releaseSoon();
         break;
     }
+  }
+
+  /** Here the reference is the truth by definition, so an operator lets the clock follow each jump. */
+  #releaseSoon(): void {
+    this.#host.scheduler.inLife(this.#life, 50 * MS, () => {
+      this.#input({ kind: 'release', what: 'latch', number: ++this.#host.releases });
+    });
   }
 
   #armTick(): void {

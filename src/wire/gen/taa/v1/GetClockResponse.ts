@@ -99,6 +99,11 @@ export interface GetClockResponse {
    * from a node that does not say.
    */
   'holdoverLeftNs'?: (number | string | Long);
+  /**
+   * By how much the reference has jumped against the time that this clock served before, while the clock waits for that reason. Unit: ns;
+   * otherwise 0.
+   */
+  'referenceJumpNs'?: (number | string | Long);
 }
 
 export interface GetClockResponse__Output {
@@ -192,4 +197,9 @@ export interface GetClockResponse__Output {
    * from a node that does not say.
    */
   'holdoverLeftNs': (string);
+  /**
+   * By how much the reference has jumped against the time that this clock served before, while the clock waits for that reason. Unit: ns;
+   * otherwise 0.
+   */
+  'referenceJumpNs': (string);
 }

@@ -1,0 +1,34 @@
+/**
+ * Whether this host's oscillator has kept pace with those of a majority. The peer rounds ask the same, but start afresh in each epoch. A
+ * jump of the reference ends the epoch, so telling that jump from one of the oscillator needs a comparison that goes on.
+ */
+
+import type { MonoNs } from '../../../time/types.js';
+import { OscillatorTrack, type NodeView } from '../peer-relation.js';
+import type { RoundViews } from '../peers.js';
+
+/** `moved`: some oscillator has moved, and no majority shows that it was another's. */
+export type OscillatorFinding = 'steady' | 'moved' | 'unknown';
+
+const inAnyEpoch = (view: NodeView): NodeView => ({ ...view, epoch: 0 });
+
+export class OscillatorCheck {
+  readonly #tracks = new Map<string, OscillatorTrack>();
+
+  onRound({ self, selfVotes, voters, majority }: RoundViews, now: MonoNs): OscillatorFinding {
+    const findings = voters.map((peer) => this.#compare(inAnyEpoch(self), inAnyEpoch(peer), now));
+    const steady = findings.filter((finding) => finding === 'steady').length;
+    if (steady > 0 && steady + Number(selfVotes) >= majority) return 'steady';
+    return findings.includes('moved') ? 'moved' : 'unknown';
+  }
+
+  #compare(self: NodeView, peer: NodeView, now: MonoNs): OscillatorFinding {
+    const known = this.#tracks.get(peer.name);
+    if (known?.update(self, peer, now) === null) return 'steady';
+    // A peer that has rebooted is compared from here on.
+    const track = new OscillatorTrack();
+    track.update(self, peer, now);
+    this.#tracks.set(peer.name, track);
+    return known === undefined ? 'unknown' : 'moved';
+  }
+}
