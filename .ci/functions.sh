@@ -94,7 +94,8 @@ summarise() { # NAME…
   for name; do
     log=$work/$name.log allowed=$allowed_skips
     [[ $name != quick ]] || allowed=.
-    grep -a '^not ok' "$log"
+    # With the reason, because the end of the output is often all that a reader gets.
+    awk '/^not ok/ { print; left = 12; next } /^(ok|#)/ { next } left-- > 0 && /^ / { print substr($0, 1, 300) }' "$log"
     grep -a ' # SKIP' "$log" | grep -avE "$allowed" | sed 's/^ok/not ok/'
     if [[ $(grep -aE '^[0-9]+ passed, ' "$log" | tail -n 1) =~ ^([0-9]+)\ passed,\ ([0-9]+)\ failed,\ ([0-9]+)\ skipped$ ]]; then
       passed=$((passed + BASH_REMATCH[1])) skipped=$((skipped + BASH_REMATCH[3]))

@@ -69,6 +69,9 @@ const mutatingMethods: readonly Method[] = [
   'IssueNtpKey',
 ];
 
+/** A node gives up on an order after five seconds, which one slow election can take. Sent again, a signed order still acts only once. */
+const SUBMIT_PASSES = 4;
+
 interface Node {
   readonly endpoint: Endpoint;
   readonly admin: Clients['taa.v1.AdminService'];
@@ -154,7 +157,10 @@ export class Connection {
     if (this.isReadOnly && mutatingMethods.includes(method))
       throw new Error(`a dry run does not call ${method}`);
     let failure = new RpcError('UNREACHABLE', 'no endpoint was given');
-    for (const node of this.inCallOrder()) {
+    const [nodes, deadline] = [this.inCallOrder(), performance.now() + deadlineMs];
+    const passes = method === 'SubmitCommand' ? SUBMIT_PASSES : 1;
+    for (const [at, node] of Array.from({ length: passes }, () => nodes).flat().entries()) {
+      if (at >= nodes.length && (failure.reason !== 'OUTCOME_UNKNOWN' || performance.now() > deadline)) break;
       try {
         const value = await unary(node, method, request, deadlineMs, this.#signal);
         // Try this node first from now on; otherwise every page of a log would wait for the deadline of a dead node.

@@ -157,6 +157,23 @@ test('an order that one node may have taken has an unknown outcome, whatever the
   t.is(await orderWhere(refused, suspended), 'CREDENTIAL_SUSPENDED');
 });
 
+test('an order whose outcome is unknown is sent again, unchanged, and its result is reported', async (t) => {
+  const connection = new Connection({ cluster: clusterId, endpoints: [{ node: 'n0', address: '127.0.0.1:1' }], tls });
+  t.teardown(() => connection.close());
+  const sent: unknown[] = [];
+  for (const { admin } of connection.nodes) {
+    admin.GetStatus = ((...args: readonly unknown[]) =>
+      (args.at(-1) as (error: null, value: object) => void)(null, { clusterTimeTaiNs: '0' })) as never;
+    admin.SubmitCommand = ((request: unknown, ...args: readonly unknown[]) => {
+      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
+      done(sent.push(request) < 3 ? new RpcError('OUTCOME_UNKNOWN') : null, { leafIndex: '7' });
+    }) as never;
+  }
+  const order = { command: 'stopClient', device: 'd-0', reason: 'x' } as const;
+  t.like(await signAndSubmit(connection, administrator, order), { leaf: 7 });
+  t.deepEqual(sent, [sent[0], sent[0], sent[0]]);
+});
+
 test('an order does not expire at once when cluster time has stood still for a day', async (t) => {
   const now = taiFromPosixNs(BigInt(Date.now()) * 1_000_000n, builtinLeapTable);
   const day = 86_400n * NS_PER_S;

@@ -106,9 +106,12 @@ async function recordingTsa(t: ExecutionContext, name: string, intervalS = 5n) {
       return agent;
     },
     untilAnswered: (expected: 'token' | 'notRecorded'): Promise<void> =>
-      until(expected, async () =>
-        (await Promise.all(Array.from({ length: CLIENTS }, stamp))).includes(expected),
-      ),
+      until(expected, async () => {
+        // With a pause after each round, a busy machine would ask no faster than the quota refills.
+        for (let round = 0; round < 20; round++)
+          if ((await Promise.all(Array.from({ length: CLIENTS }, stamp))).includes(expected)) return true;
+        return false;
+      }),
     /** Clients keep asking from well before `event` until it has ended. */
     async underLoad(event: () => Promise<void>): Promise<void> {
       const [enough, end] = [received.length + 300, new AbortController()];

@@ -252,6 +252,10 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   t.regex((await run('status')).out, /add a second member/);
   const joining = nagoya.process();
   t.teardown(() => joining.kill());
+  t.teardown(() => {
+    for (const file of t.passed ? [] : [cluster.logFile('tokyo'), joining.options.logFile])
+      t.log(readFileSync(file, 'utf8').slice(-2_000));
+  });
   await until(
     'the order of nagoya',
     async () => (await run('node', 'add', nagoya.memberFile, '--address', nagoya.address)).code === 0,
@@ -289,7 +293,6 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   t.regex(await admin('doubt', 'show', added), /confirmed at[^]*Every token of the device/);
 
   const review = await admin('recovery', 'review', '--receipts', at('clients'));
-  t.log(review);
   t.regex(review, /held +3 of 3 devices\nincident +\d+, for all subscribers/);
   t.regex(review, /new-sdk +held .*OBEYS A LOST STOP \(order \d+: contract ended\)/);
   t.regex(review, /old-sdk +held .*its SDK cannot report stops/);
