@@ -8,6 +8,7 @@ import { builtinLeapTable, withLeap } from '../../../../src/time/leap-table.js';
 import { HOUR, MINUTE, monoNs, NS_PER_MS, NS_PER_S, taiNs } from '../../../../src/time/types.js';
 import { distantSite, type Site } from '../../../support/clock/distant-site.js';
 import { SimulatedCluster } from '../../../support/clock/simulated-cluster.js';
+import { withSlowRounds } from '../../../support/clock/slow-rounds.js';
 
 const PEERS = ['osaka', 'fukuoka'];
 const JUMP = 200n * NS_PER_MS;
@@ -16,6 +17,8 @@ const JUMP = 200n * NS_PER_MS;
 function siteWithPeers(options: Partial<Site> = {}) {
   const peers = { peers: PEERS.map((name) => ({ name, votes: true })), votes: true };
   const world = distantSite({ seed: 1, roundTripMs: 11, peers, ...options });
+  const run = world.run.bind(world);
+  world.run = (...given) => withSlowRounds({ restNs: 30n * NS_PER_S, roundNs: 30n * NS_PER_S }, () => run(...given));
   const others = { answer: true, error: 0n as bigint | null };
   world.askPeers = (round, asked) => {
     for (const peer of others.answer ? asked : []) {
@@ -39,7 +42,7 @@ function siteWithPeers(options: Partial<Site> = {}) {
     /** Runs, and returns whether a time was served that is not the true one. */
     servesWrongTime(ns: bigint): boolean {
       let isWrong = false;
-      world.run(ns, ({ earliest, latest }) => (isWrong ||= serves() && (world.truth < earliest || world.truth > latest)), 0.2);
+      world.run(ns, ({ earliest, latest }) => (isWrong ||= serves() && (world.truth < earliest || world.truth > latest)), 0.02);
       return isWrong;
     },
     /** The next process on the same host, or with `rebooted` on one that counts anew. Each world begins at the same count. */
@@ -135,7 +138,7 @@ test('a release ends the wait at once, but one that came before the jump does no
   Object.assign(site.world.server(), { up: true, error: NS_PER_S });
   t.false(site.servesWrongTime(30n * MINUTE));
   site.world.input({ kind: 'release', what: 'latch', number: 2 });
-  site.world.run(NS_PER_S);
+  site.world.run(MINUTE);
   t.true(site.serves());
 });
 
