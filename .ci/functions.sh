@@ -57,6 +57,8 @@ install_test_programs() {
   packages+=(dbus-daemon libnss3-tools libtpm2-pkcs11-1 libtss2-tcti-swtpm0 libtss2-tcti-tabrmd0 p11-kit-modules swtpm)
   # Of wrong clocks, and of edited PDFs.
   packages+=(faketime mupdf-tools qpdf)
+  # Of the example client.
+  packages+=(protobuf-compiler python3-cryptography python3-grpcio python3-protobuf)
   # Of off-site backups.
   packages+=(restic)
   # Of the servers below.

@@ -178,6 +178,8 @@ export interface OutcomeMessage {
   readonly lease: DurNs;
   /** The measurement was recorded but never certified, whatever its verdict: only a new audit helps. */
   readonly voided: boolean;
+  /** What exactly is wrong, for the developer of a client. */
+  readonly detail?: string | undefined;
 }
 
 /** A message from the node. */

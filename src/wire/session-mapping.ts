@@ -120,6 +120,7 @@ export const { toProto: responseToProto, fromProto: responseFromProto } = field.
       receipt: field.anyBytes,
       lease: field.span,
       voided: field.flag,
+      detail: field.laterScalar(field.anyText, ''),
     },
     stopOrder: stop,
     stopRelease: { order: field.count() },

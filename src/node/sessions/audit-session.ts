@@ -32,6 +32,7 @@ import { ClusterUpdates } from './cluster-updates.js';
 import type { Environment } from '../environment.js';
 import type { SessionNotices } from './session-notices.js';
 import type { SessionReports } from './session-reports.js';
+import { faultOfStop } from './statement-faults.js';
 import type { Observer, SessionCaller } from '../node-api.js';
 import { withoutVerdict, type Outcomes } from './outcomes.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
@@ -451,9 +452,9 @@ export class AuditSession {
       },
       reading,
       (message) => this.#write(message),
-      (result) => {
+      (result, detail) => {
         this.#measuring = null;
-        if (typeof result === 'string') this.#write(withoutVerdict(request, result));
+        if (typeof result === 'string') this.#write(withoutVerdict(request, result, detail));
         else this.#commit(result);
       },
     );
@@ -508,9 +509,8 @@ export class AuditSession {
     if (device?.stop?.leaf !== order || device.stop.acknowledgedLeaf !== null) return;
     const { cluster, env, nodeCommands } = this.#node;
     if (!isStopSigned(cluster, { order, statement, signature }, [this.#caller.spki], env.verifier)) {
-      this.#fail(
-        refusal('MALFORMED_MESSAGE', 'the session key did not sign that this order was carried out'),
-      );
+      const fault = faultOfStop(cluster, { order, statement, signature });
+      this.#fail(refusal('MALFORMED_MESSAGE', `the stop order is not acknowledged: ${fault}`));
       return;
     }
     // An acknowledgement goes through consensus. One at a time is enough: the log is shared with others.

@@ -14,6 +14,7 @@ import { durNs, NS_PER_MS, NS_PER_S, type ClockReading, type DurNs } from '../..
 import { isMeasurementSigned, probeNonce, interlockOfReadings } from '../../verify/device-statements.js';
 import type { SessionRequest, SessionResponse } from '../../wire/messages.js';
 import type { Environment } from '../environment.js';
+import { faultOfReadings } from './statement-faults.js';
 
 /** Exchanges per audit; the one with the shortest round trip counts. */
 const PROBES_PER_AUDIT = 4;
@@ -54,7 +55,7 @@ export class ClientMeasurement {
   readonly #seed: Uint8Array;
   readonly #samples: AuditSample[] = [];
   readonly #send: (message: SessionResponse) => void;
-  readonly #done: (result: MeasurementFacts | string) => void;
+  readonly #done: (result: MeasurementFacts | string, detail?: string) => void;
   #timescale: 'tai' | 'utc' = 'tai';
   /** This node's clock, as it was read last, and the bounds of all its readings so far. */
   #clock: ClockReading;
@@ -73,7 +74,7 @@ export class ClientMeasurement {
     client: MeasuredClient,
     clock: ClockReading,
     send: (message: SessionResponse) => void,
-    done: (result: MeasurementFacts | string) => void,
+    done: (result: MeasurementFacts | string, detail?: string) => void,
   ) {
     this.#node = node;
     this.#client = client;
@@ -126,12 +127,14 @@ export class ClientMeasurement {
     const prober = { node, run, seed: this.#seed };
     const isSigned = isMeasurementSigned(cluster, facts, prober, [this.#client.spki], env.verifier);
     const isReadable = this.#client.takesInterlock || interlockOfReadings(statement) === null;
-    this.end(isSigned && isReadable ? facts : 'READINGS_NOT_SIGNED');
+    if (!isSigned) this.end('READINGS_NOT_SIGNED', faultOfReadings(cluster, facts, prober));
+    else if (!isReadable) this.end('READINGS_NOT_SIGNED', '"interlock" has more than ReadingsRequest allows');
+    else this.end(facts);
   }
 
-  end(result: MeasurementFacts | string): void {
+  end(result: MeasurementFacts | string, detail?: string): void {
     this.cancel();
-    this.#done(result);
+    this.#done(result, detail);
   }
 
   cancel(): void {

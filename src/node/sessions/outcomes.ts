@@ -107,7 +107,7 @@ export class Outcomes {
 }
 
 /** An answer to a request that got no sequence number: measure again. */
-export const withoutVerdict = (request: number, reason: string): OutcomeMessage => ({
+export const withoutVerdict = (request: number, reason: string, detail?: string): OutcomeMessage => ({
   kind: 'outcome',
   request,
   sequence: 0,
@@ -118,6 +118,7 @@ export const withoutVerdict = (request: number, reason: string): OutcomeMessage 
   receipt: new Uint8Array(0),
   lease: durNs(0n),
   voided: false,
+  ...(detail !== undefined && { detail }),
 });
 
 const outcomeMessage = (

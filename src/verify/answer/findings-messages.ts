@@ -241,8 +241,8 @@ function missingDoubts({
     );
   if (asOf === null)
     return bilingual(
-      `A doubts file would show whether a key was reported stolen, a clock was faulty or records were lost. A TAA has one from state machine version 7 on: ${command}.`,
-      `鍵の盗難、時計の異常、記録の喪失の有無は、疑義ファイルで確認できます。状態機械の版 7 以降の TAA から取得してください（${command}）。`,
+      `A doubts file would show whether a key was reported stolen, a clock was faulty or records were lost. Fetch it: ${command}.`,
+      `鍵の盗難、時計の異常、記録の喪失の有無は、疑義ファイルで確認できます。TAA から取得してください（${command}）。`,
     );
   const date = wholeSecond(asOf, leapTable);
   if (isStale === true)

@@ -90,8 +90,8 @@ const unexplainedPart = (cause: 'deviceKey' | 'recovery', device: string): Part 
           '直前の監査の後にクラスタが復旧されていますが、失われた記録の期間を示す最新の疑義ファイルがありません',
         ),
   remark: bilingual(
-    `A TAA has one from state machine version 7 on: taactl cert get ${device} --doubts-only --out NAME.`,
-    `状態機械の版 7 以降の TAA から取得してください（taactl cert get ${device} --doubts-only --out NAME）。`,
+    `Fetch the doubts file: taactl cert get ${device} --doubts-only --out NAME.`,
+    `疑義ファイルを TAA から取得してください（taactl cert get ${device} --doubts-only --out NAME）。`,
   ),
 });
 

@@ -47,6 +47,10 @@ export interface AuditOutcome {
    * The measurement was committed, but will not be certified; `reason` says why.
    */
   'voided'?: (boolean);
+  /**
+   * What exactly is wrong, in English, for the developer of a client. Empty if `reason` says all, and before release 0.6.0.
+   */
+  'detail'?: (string);
 }
 
 /**
@@ -93,4 +97,8 @@ export interface AuditOutcome__Output {
    * The measurement was committed, but will not be certified; `reason` says why.
    */
   'voided': (boolean);
+  /**
+   * What exactly is wrong, in English, for the developer of a client. Empty if `reason` says all, and before release 0.6.0.
+   */
+  'detail': (string);
 }
