@@ -133,6 +133,14 @@ groups:
         annotations:
           summary: 'The clock of {{ $labels.instance }} is in holdover: it hears no reference, or only over a long way, and becomes less certain.'
           runbook: docs/guides/troubleshooting.md#the-clock
+      # Half of the holdover is spent: 40 minutes are left of 80, or 36 hours of 72. Subscribers are told at the same time.
+      - alert: TaaHoldoverRunsOut
+        expr: (taa_clock_holdover_left_seconds > 0) <= taa_clock_reference_age_seconds and ignoring (state) taa_clock_state{state="holdover"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The clock of {{ $labels.instance }} stops in {{ $value | humanizeDuration }} unless its reference answers again.'
+          runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaClockBeyondAlarmLimit
         expr: taa_clock_uncertainty_seconds >= ignoring (limit) taa_clock_limit_seconds{limit="alarm"}
         for: 10m

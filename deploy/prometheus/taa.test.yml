@@ -23,6 +23,8 @@ tests:
       - { series: 'taa_clock_state{job="taa",instance="tokyo",state="synchronised"}', values: '1x120' }
       - { series: 'taa_clock_state{job="taa",instance="tokyo",state="holdover"}', values: '0x120' }
       - { series: 'taa_clock_uncertainty_seconds{job="taa",instance="tokyo"}', values: '0.002x120' }
+      - { series: 'taa_clock_holdover_left_seconds{job="taa",instance="tokyo"}', values: '4800x120' }
+      - { series: 'taa_clock_reference_age_seconds{job="taa",instance="tokyo"}', values: '240x120' }
       - { series: 'taa_clock_limit_seconds{job="taa",instance="tokyo",limit="alarm"}', values: '0.01x120' }
       - { series: 'taa_clock_limit_seconds{job="taa",instance="tokyo",limit="stop"}', values: '0.05x120' }
       - {
@@ -132,6 +134,7 @@ tests:
       - { alertname: TaaNodeImpaired, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaClockDoesNotServe, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaClockInHoldover, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaHoldoverRunsOut, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaClockBeyondAlarmLimit, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaClockNearStopLimit, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaClocksContradict, eval_time: 2h, exp_alerts: [] }
@@ -326,6 +329,32 @@ tests:
             exp_annotations:
               summary: 'The log key of tokyo does not sign on its token; taactl status says why.'
               runbook: docs/guides/troubleshooting.md#alarms
+
+  - name: half of a holdover of 80 minutes is spent, and then half of one of 72 hours
+    interval: 1m
+    input_series:
+      - { series: 'taa_clock_state{job="taa",instance="tokyo",state="holdover"}', values: '0x11 1x67 0x9' }
+      - { series: 'taa_clock_holdover_left_seconds{job="taa",instance="tokyo"}', values: '4800-60x80 0x8' }
+      - { series: 'taa_clock_reference_age_seconds{job="taa",instance="tokyo"}', values: '0+60x89' }
+      - { series: 'taa_clock_state{job="taa",instance="osaka",state="holdover"}', values: '1x89' }
+      - { series: 'taa_clock_holdover_left_seconds{job="taa",instance="osaka"}', values: '133200-60x89' }
+      - { series: 'taa_clock_reference_age_seconds{job="taa",instance="osaka"}', values: '126000+60x89' }
+    alert_rule_test:
+      - { alertname: TaaHoldoverRunsOut, eval_time: 39m, exp_alerts: [] }
+      - alertname: TaaHoldoverRunsOut
+        eval_time: 42m
+        exp_alerts:
+          - exp_labels: { job: taa, instance: tokyo, severity: critical }
+            exp_annotations:
+              summary: 'The clock of tokyo stops in 38m 0s unless its reference answers again.'
+              runbook: docs/guides/troubleshooting.md#the-clock
+      - alertname: TaaHoldoverRunsOut
+        eval_time: 85m
+        exp_alerts:
+          - exp_labels: { job: taa, instance: osaka, severity: critical }
+            exp_annotations:
+              summary: 'The clock of osaka stops in 1d 11h 35m 0s unless its reference answers again.'
+              runbook: docs/guides/troubleshooting.md#the-clock
 
   - name: a clock loses its reference, until it does not serve any more
     interval: 1m

@@ -34,6 +34,8 @@ export interface NodeReport {
   readonly safeguards?: Safeguards | undefined;
   /** Absent before version 8 of the state machine, and if the node has never tried a backup. */
   readonly backups?: readonly ReportedBackup[] | undefined;
+  /** For how long the clock would serve without a further sample of the reference, ns. Absent before version 10, and while it serves none. */
+  readonly holdover?: bigint | undefined;
 }
 
 /** `local` is the directory that `taad backup` writes, and `offsite` its copy in a restic repository. */
@@ -235,6 +237,9 @@ export const readNodeReport = (
   })),
   ...(hasFeature(version, 'safeguards') && reader.has('safeguards')
     ? { safeguards: reader.map('safeguards', readSafeguards) }
+    : {}),
+  ...(hasFeature(version, 'holdoverDoubts') && reader.has('holdover')
+    ? { holdover: readLength(reader, 'holdover') }
     : {}),
   ...(hasFeature(version, 'backupReports') && reader.has('backups')
     ? { backups: reader.maps('backups', readBackup, backupKinds.length) }

@@ -39,6 +39,7 @@ import type { NodeConfig } from '../config/index.js';
 import type { SigningKey } from '../keys/signing-keys.js';
 import { DailyJob } from './daily-job.js';
 import { operatorMessage } from '../../daemon/failure.js';
+import { holdoverLeft } from '../timekeeping/holdover.js';
 import type { HostClockMonitor } from '../timekeeping/host-clock.js';
 import type { BackupMonitor } from '../monitors/backups.js';
 import { mailProtection, passphraseProtection } from '../monitors/safeguards.js';
@@ -114,6 +115,7 @@ async function report(node: NodeReportDeps, closed: AbortSignal): Promise<boolea
       ? await safeguardsOf(node, member, last, now)
       : undefined,
     backups: await backupsOf(node),
+    holdover: await holdoverOf(node),
   };
   closed.throwIfAborted();
   const result = await new Promise<CommandResult>((resolve) =>
@@ -121,6 +123,12 @@ async function report(node: NodeReportDeps, closed: AbortSignal): Promise<boolea
   );
   if (result.status === 'refused') throw new Error(`it was refused (${result.reason}: ${result.detail})`);
   return result.status === 'accepted';
+}
+
+async function holdoverOf({ core, clock }: NodeReportDeps): Promise<NodeReport['holdover']> {
+  if (!hasFeature(core.authority.stateMachineVersion(), 'holdoverDoubts')) return undefined;
+  const left = holdoverLeft(await clock.status(), clock.reading());
+  return left === 0n ? undefined : left;
 }
 
 async function backupsOf({ core, backups }: NodeReportDeps): Promise<NodeReport['backups']> {

@@ -18,8 +18,8 @@ import { readMonth } from '../../authority/commands/values.js';
 /**
  * Version 2 lists the subscriber's concerns, counts certificates in doubt separately, and counts the time of a stop as a gap. Reports made
  * under version 1 are still derived and read in that format. Version 3 adds the counts of tokens. Only a report that has such a count takes
- * it, so that no other changes its bytes or needs a newer reader. Version 4 adds the availability, and likewise only a report with an outage
- * or an unserved device takes it.
+ * it, so that no other changes its bytes or needs a newer reader. Version 4 adds the availability and the outages of the reference, and
+ * likewise only a report with an outage or an unserved device takes it.
  */
 export type ReportVersion = 1 | 2 | 3 | 4;
 
@@ -236,6 +236,23 @@ const clock = {
   days: list({ day: uint(31), comparisons: count, offset: part(extent), bound: length }),
 };
 
+/** A time in which a clock had no sample of its reference. */
+const referenceOutage = {
+  node: words,
+  site: words,
+  /** The last sample before the outage. */
+  since: instant,
+  /** Null: the part of the log that was read does not show an end. */
+  until: orNull(instant),
+  /** The largest stated bound of the served time; null if no holdover is on record. */
+  bound: orNull(length),
+  /** The assumed rate error of the frequency standard; null if none carried the clock. */
+  standardPpb: orNull<number>(count),
+  /** The carried time − the reference at the end; null if they were not compared. */
+  comparison: orNull(part({ offset: length, uncertainty: length })),
+  contradicted: flag,
+};
+
 /** A correction that became known after the measurements. Values are picoseconds, times are POSIX seconds. */
 const correction = {
   /** `UTC − UTC(NICT)` from a Circular T, or `TAA − UTC(NICT)` by common view. */
@@ -279,6 +296,7 @@ const content = {
   outages: sinceVersion(4, list(causedSpan), []),
   devices: list(device),
   clocks: list(clock),
+  referenceOutages: sinceVersion(4, list(referenceOutage), []),
   corrections: list(correction),
   /** Special notes: the salted hash of the text, which is kept beside the log. */
   notes: list({ leaf: count, recorded: instant, details: digest }),
@@ -314,6 +332,7 @@ export type DeviceDay = ValueOf<typeof day>;
 export type DeviceReport = ValueOf<typeof device>;
 export type NtpReport = ValueOf<typeof ntp>;
 export type ClockReport = ValueOf<typeof clock>;
+export type ReportedOutage = ValueOf<typeof referenceOutage>;
 export type Correction = ValueOf<typeof correction>;
 export type ReportContent = ValueOf<typeof content>;
 export type ReportedConcern = ValueOf<typeof concern>;

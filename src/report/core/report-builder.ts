@@ -165,6 +165,7 @@ export class MonthlyReportBuilder {
       outages: this.#version < 4 ? [] : outages.filter(concernsSubscriber),
       devices,
       clocks,
+      referenceOutages: this.#version < 4 ? [] : context.referenceOutages(period),
       corrections: context.corrections(),
       notes: context.notes(this.#subscriber),
     };
@@ -172,8 +173,9 @@ export class MonthlyReportBuilder {
 }
 
 /** A report takes version 3 or 4 only if it needs the fields of that version. */
-function leastVersionFor({ devices, outages }: ReportContent, rules: ReportVersion): ReportVersion {
-  if (outages.length > 0 || devices.some(({ availability }) => availability.totals.length > 0)) return 4;
+function leastVersionFor({ devices, outages, referenceOutages }: ReportContent, rules: ReportVersion): ReportVersion {
+  if (outages.length + referenceOutages.length > 0) return 4;
+  if (devices.some(({ availability }) => availability.totals.length > 0)) return 4;
   if (devices.some(({ recordedTokens, withheldTokens }) => recordedTokens + withheldTokens > 0)) return 3;
   return rules === 1 ? 1 : 2;
 }

@@ -21,6 +21,7 @@ import {
   type Standard,
 } from './format.js';
 import { correctionsIn } from './later-corrections.js';
+import { ReferenceOutages } from './reference-outages.js';
 import { commonOf, fieldsOf, strictFieldsOf } from '../../authority/records/index.js';
 
 const ownTypes = [
@@ -36,6 +37,8 @@ const ownTypes = [
   'membershipChanged',
   'circularT',
   'commonView',
+  'clockHoldover',
+  'clockOutage',
   'wrongTokens',
   'reportNote',
   'report',
@@ -80,6 +83,7 @@ export class ReportContext {
   readonly #policies: PolicySince[] = [];
   readonly #sites = new Map<string, string>();
   readonly #corrections: Correction[] = [];
+  readonly #outages = new ReferenceOutages();
   readonly #notes: NoteOnRecord[] = [];
   readonly #withheld: Readonly<{ device: string; from: bigint; until: bigint; count: number }>[] = [];
   readonly #earlier = new Map<string, EarlierReport>();
@@ -125,6 +129,12 @@ export class ReportContext {
         this.#corrections.push(
           ...correctionsIn(leaf, record, beginningOf(this.month), beginningOf(this.month + 1)),
         );
+        return;
+      case 'clockHoldover':
+        this.#outages.addHoldover(leaf, record);
+        return;
+      case 'clockOutage':
+        this.#outages.addEnd(leaf, record);
         return;
       case 'wrongTokens': {
         const { device, from, until, count } = strictFieldsOf(type, record, leaf);
@@ -183,6 +193,10 @@ export class ReportContext {
     return this.#withheld
       .filter((report) => report.device === device && report.from < period.to && report.until >= period.from)
       .reduce((sum, { count }) => Math.min(sum + count, Number.MAX_SAFE_INTEGER), 0);
+  }
+
+  referenceOutages(period: Span): ReportContent['referenceOutages'] {
+    return this.#outages.within(period, (node) => this.siteOf(node));
   }
 
   siteOf(node: string): string {

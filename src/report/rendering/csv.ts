@@ -3,7 +3,8 @@
 import { hexOf } from '../../base/bytes.js';
 import { csvOf as csvText } from '../../base/csv.js';
 import { beginningOf } from '../../time/month.js';
-import type { CausedSpan, Extent, MonthlyReport, Results, Span } from '../core/format.js';
+import { durNs } from '../../time/types.js';
+import type { CausedSpan, Extent, MonthlyReport, ReportedOutage, Results, Span } from '../core/format.js';
 import { msText, utcLabels } from './figures.js';
 import { nameOf, type ReportNames } from './names.js';
 import type { Language } from '../../base/language.js';
@@ -50,6 +51,7 @@ const titles = {
   ...tokenColumns,
   seconds: { en: 'length_s', ja: '長さ [s]' },
   periods: { en: 'periods', ja: '回数' },
+  bound: { en: 'bound_ms', ja: '保証限界 [ms]' },
 } as const;
 
 const columnsOfVersion = {
@@ -72,6 +74,7 @@ type About =
   | 'unserved-total'
   | 'unserved'
   | 'outage'
+  | 'reference-outage'
   | 'ntp'
   | 'clock'
   | 'clock-day';
@@ -90,7 +93,7 @@ export function csvOf(
 }
 
 function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
-  const { devices, clocks, concerns, outages, period } = report.content;
+  const { devices, clocks, concerns, outages, referenceOutages, period } = report.content;
   const utc = utcLabels(report);
   const row = (about: About, id: string, name: string, span: Span, more: Row): Row => ({
     ...{ about, id, name, from: utc(span.from), to: utc(span.to) },
@@ -144,6 +147,13 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
       })),
     ]),
     ...outages.map((outage) => row('outage', '', '', outage, causeAndLength(outage))),
+    ...referenceOutages.map(({ node, site, since, until, bound, standardPpb, comparison, contradicted }) => ({
+      ...row('reference-outage', node, site, { from: since, to: until ?? since }, range(extentOf(comparison))),
+      ...(until === null ? { to: '' } : { seconds: secondsText(until - since) }),
+      kind: standardPpb === null ? 'oscillator' : 'standard',
+      reason: contradicted ? 'contradicted' : '',
+      bound: bound === null ? '' : msText(bound),
+    })),
     ...concerns.map(
       ({ kind, cause, reason, number, device, node, site, since, until, reported, withdrawn }) => ({
         ...{ about: 'concern', id: device || node, name: device === '' ? site : nameOf(names, device) },
@@ -167,6 +177,13 @@ const counts = ({ certified, inDoubt, failed, inconclusive, voided, waiting }: R
 const secondsText = (ns: bigint): string => (Number(ns) / 1e9).toFixed(3);
 
 const causeAndLength = ({ from, to, cause }: CausedSpan): Row => ({ cause, seconds: secondsText(to - from) });
+
+const extentOf = (compared: ReportedOutage['comparison']): Extent | null =>
+  compared && {
+    lowest: durNs(compared.offset - compared.uncertainty),
+    mean: compared.offset,
+    highest: durNs(compared.offset + compared.uncertainty),
+  };
 
 const range = (offset: Extent | null): Row =>
   offset === null

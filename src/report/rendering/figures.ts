@@ -17,6 +17,8 @@ export function msText(ns: bigint): string {
   return `${sign}${us / 1_000n}.${(us % 1_000n).toString().padStart(3, '0')}`;
 }
 
+export const plusMinus = (ns: bigint): string => `±${msText(ns).replace('+', '')}`;
+
 export const rangeText = (extent: Extent | null, words: ReportMessages): string =>
   extent === null ? words.noValue : words.between(msText(extent.lowest), msText(extent.highest));
 

@@ -136,6 +136,17 @@ const english = {
   mean: 'Mean of the samples [ms]',
   bound: 'Stated bound of the clock [ms]',
   exceeded: 'Alarms',
+  referenceOutages: 'Outages of the reference',
+  referenceOutagesText:
+    'While its reference is silent, a clock carries the time on by itself and states a growing bound, which every audit allows for. ' +
+    'When the reference answers again, the carried time is compared with it. A contradiction puts the certificates of that outage in doubt.',
+  carriedBy: 'Carried by',
+  oscillator: 'oscillator of the host',
+  frequencyStandard: (ppb: number): string => `frequency standard, ±${ppb} ppb`,
+  atReturn: (reference: string): string => `TAA - ${reference} at the end [ms]`,
+  outageRuns: 'not ended yet',
+  outageContradicted: 'contradiction',
+  outageNotContradicted: 'no contradiction',
   noClocks: 'No measurement of a clock is on record for this month.',
   corrections: 'Values known later',
   correctionsText:
@@ -345,6 +356,17 @@ const japanese: ReportMessages = {
   mean: '測定値の\n平均 [ms]',
   bound: '保証限界 [ms]',
   exceeded: '警報回数',
+  referenceOutages: '基準時刻源の途絶',
+  referenceOutagesText:
+    '基準時刻源が応答しない間、TAA時計は自力で時刻を保持します。その間に広がる保証限界は、すべての監査に反映しています。' +
+    '応答が戻った時点で、保持していた時刻を基準時刻源と比較します。矛盾があれば、途絶中の時刻差証明書は疑義の対象になります。',
+  carriedBy: '時刻の保持',
+  oscillator: 'ホストの発振器',
+  frequencyStandard: (ppb) => `周波数標準器 ±${ppb} ppb`,
+  atReturn: (reference) => `復帰時の TAA－${reference} [ms]`,
+  outageRuns: '継続中',
+  outageContradicted: '矛盾あり',
+  outageNotContradicted: '矛盾なし',
   noClocks: 'この月には、TAA時計の測定記録がありません。',
   corrections: '後日判明した値',
   correctionsText: '対象期間の後に公表された値、または衛星で比較した値です。上記の測定値は変更していません。',

@@ -11,13 +11,14 @@ import { deviceBlocks, hasIncident, recordedTokensRows, standardRows } from './d
 import {
   countText,
   lengthText,
-  msText,
+  msText, plusMinus,
   nsOfPs,
   periodText,
   posixText,
   rangeText,
   utcLabels,
 } from './figures.js';
+import { referenceOutageBlocks } from './reference-outage-blocks.js';
 import { monthPlot } from './month-plot.js';
 import { documentNumber, nameOf, noteOf, safeNames, type ReportNames } from './names.js';
 import { isolated, type Block, type Page } from './page.js';
@@ -70,6 +71,7 @@ export function reportPage(
       ...results(shown),
       ...availabilityBlocks(shown),
       ...clocks(shown),
+      ...referenceOutageBlocks(shown),
       ...laterCorrections(shown),
       ...notes(shown),
       ...about(shown),
@@ -182,8 +184,6 @@ function results({ report, names, words, reference }: RenderContext): readonly B
 }
 
 const othersOf = ({ inconclusive, voided, waiting }: Results): number => inconclusive + voided + waiting;
-
-const plusMinus = (ns: bigint): string => `±${msText(ns).replace('+', '')}`;
 
 /** Whether a sample lies further out than the largest bound and the largest uncertainty together can explain. */
 const hasOutlier = ({ offset, bound, uncertainty }: ClockReport): boolean =>

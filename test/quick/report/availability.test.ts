@@ -49,11 +49,11 @@ test('the pages and the table show an outage and the availability, in both langu
     /TAAの停止が1回、合計31分 59秒.*稼働率\n80\.3.*監査の記録なし/s,
   );
   const csv = csvOf(report, hash, names, 'en');
-  t.regex(csv, /,withheld_tokens,length_s,periods\r\n/);
-  t.regex(csv, /^outage,,,2026-11-30 21:00:01,2026-11-30 21:32:00,.*,outage,.*,1919\.000,\r$/m);
-  t.regex(csv, /^unserved,d-.*,2026-11-30 22:50:01,.*,noAudit,.*,1021\.\d{3},\r$/m);
-  t.regex(csv, /^unserved-total,d-.*,outage,.*,1801\.\d{3},1\r$/m);
-  t.regex(csvOf(report, hash, names, 'ja'), /,長さ \[s\],回数\r\n/);
+  t.regex(csv, /,withheld_tokens,length_s,periods,bound_ms\r\n/);
+  t.regex(csv, /^outage,,,2026-11-30 21:00:01,2026-11-30 21:32:00,.*,outage,.*,1919\.000,,\r$/m);
+  t.regex(csv, /^unserved,d-.*,2026-11-30 22:50:01,.*,noAudit,.*,1021\.\d{3},,\r$/m);
+  t.regex(csv, /^unserved-total,d-.*,outage,.*,1801\.\d{3},1,\r$/m);
+  t.regex(csvOf(report, hash, names, 'ja'), /,長さ \[s\],回数,保証限界 \[ms\]\r\n/);
 });
 
 /** What happens between the audit of minute 10 and that of minute 31, and the periods that the report lists for it. */
@@ -172,7 +172,7 @@ test('under state machine version 9 a month with an outage has the bytes that th
 });
 
 test('a report of format 4 keeps its bytes', async (t) => {
-  t.is(hexOf((await november).says), '9fc90be7941ad2ca2d5bbf6a6640b0e55372be615b4720ca5b60636180de91ed');
+  t.is(hexOf((await november).says), '71847a1dd6e541a90230af49fdbb603bf55769236dc79c8eb2f81d7835d8e7f6');
 });
 
 test('raising the version corrects no report, and a correction for another reason states the availability', async (t) => {

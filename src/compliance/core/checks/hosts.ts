@@ -44,9 +44,17 @@ export const sourceRoles = dailyReportCheck(({ sources }, context, node) => {
     sources
       .flatMap((source) => (source.role === role ? [`${source.name} (${source.address})`] : []))
       .join(', ');
+  const standard = named('standard');
+  const [en, ja] =
+    standard === ''
+      ? ['', '']
+      : [
+          `; the frequency standard ${standard} is an oscillator: it gives no time, and is measured against the reference`,
+          `。周波数標準器 ${standard} は発振器であり、時刻は与えず、基準時刻源に対して測定されます`,
+        ];
   const roles = green(
-    `only ${named('reference')} steers the clock; sources that only watch it: ${named('monitor') || 'none'}`,
-    `時計を制御するのは ${named('reference')} のみです。監視専用の時刻源：${named('monitor') || 'なし'}`,
+    `only ${named('reference')} steers the clock; sources that only watch it: ${named('monitor') || 'none'}${en}`,
+    `時計を制御するのは ${named('reference')} のみです。監視専用の時刻源：${named('monitor') || 'なし'}${ja}`,
     {},
   );
   const isWitness = context.facts.members.some(({ id, kind }) => id === node && kind === 'witness');

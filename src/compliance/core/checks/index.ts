@@ -4,6 +4,7 @@ import { amber, type Check } from '../finding.js';
 import * as clocks from './clocks.js';
 import * as controls from './controls.js';
 import * as expiry from './expiry.js';
+import { holdoverAvailable } from './holdover.js';
 import * as hosts from './hosts.js';
 import { incidentChecks } from './incidents.js';
 import { keysAccountedFor } from './key-custody.js';
@@ -29,6 +30,7 @@ export const checks = {
   ...subscribers,
   ...incidentChecks,
   anchoredOutside,
+  holdoverAvailable,
   subscribersTold,
   jisUnshown: alwaysAmber(
     'conformity to JIS X 5094 is not claimed clause by clause; the examiner judges it',

@@ -158,6 +158,7 @@ export const japanTaa: Scheme = {
           'survivesSiteLoss',
           'backedUp',
           'sitesApart',
+          'holdoverAvailable',
         ),
         row('O4 H', 'proves', 'Confidentiality', '機密保持', 'accessByRole', 'mailProtected'),
         row(
@@ -368,6 +369,7 @@ export const japanTaa: Scheme = {
           'clocksTraceable',
           'sitesApart',
           'reservesLeft',
+          'holdoverAvailable',
         ),
         row('S5', 'performs', 'Servers with logs have the time', 'ログを残すサーバの時刻同期', 'logClocks'),
       ],

@@ -1,0 +1,31 @@
+/** What the criteria say about outages of the reference and about frequency standards. */
+
+import test from 'ava';
+import { HOUR, MINUTE } from '../../../src/time/types.js';
+import { MS } from '../../support/authority/cluster.js';
+import { outageCommand } from '../../support/authority/outage-story.js';
+import { Story } from '../../support/compliance/story.js';
+
+const sentencesOf = async (story: Story, row: string): Promise<string> =>
+  (await story.row(row)).findings.map(({ says }) => says.en).join('\n');
+
+test('T2 names a frequency standard as an oscillator', async (t) => {
+  const story = new Story(10);
+  const standard = { name: 'rb', role: 'standard', address: '192.0.2.9', authentication: 'aes-cmac' } as const;
+  story.report(({ sources }) => ({ sources: [...sources, standard] }));
+  t.regex(await sentencesOf(story, 'T2'), /the frequency standard rb \(192\.0\.2\.9\) is an oscillator/);
+});
+
+test('O3.6 and S4 state the available holdover, and the last outage with its comparison', async (t) => {
+  const story = new Story(10);
+  story.report(() => ({ holdover: 81n * MINUTE }), ['n1']);
+  story.report(() => ({ holdover: 72n * HOUR + MINUTE }), ['n2']);
+  story.cluster.propose('n2', outageCommand(story.cluster.now - 48n * HOUR, story.cluster.now, 7n * MS));
+  for (const row of ['O3.6', 'S4']) {
+    const sentences = await sentencesOf(story, row);
+    t.regex(sentences, /n1: .*served for 81 minutes without.*n2: .*served for 72 hours without/s);
+    t.regex(sentences, /n2: its last outage .* from 2026-11-16 to 2026-11-18; carried time − reference = 7 ms ± 2 ms/);
+  }
+  story.passDays(3);
+  t.notRegex(await sentencesOf(story, 'O3.6'), /would have served/);
+});
