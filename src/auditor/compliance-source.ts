@@ -7,6 +7,8 @@ import { conditionFactsIn } from '../client/device-condition.js';
 import { type ClusterFacts, factsOf } from '../compliance/core/cluster-facts.js';
 import { type FindRecords, gather } from '../compliance/gather.js';
 import type { Connection } from '../client/connection.js';
+import { nameOf } from '../client/device-lookup.js';
+import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
 import { fetchSalted } from '../client/documents.js';
 import { fetchExpiries } from '../operator/renewal/list.js';
 import { LogReader } from '../client/log-reader.js';
@@ -18,15 +20,24 @@ import { historiesIn, withFilingDays } from '../compliance/core/entry-history.js
 export interface ComplianceSource {
   readonly facts: ClusterFacts;
   readonly find: FindRecords;
+  /** By id. The table has only ids, because an examiner gets it too. */
+  readonly deviceNames: ReadonlyMap<string, string>;
   readonly evidence: () => Promise<ExportSource>;
 }
 
 export async function clusterComplianceSource(connection: Connection): Promise<ComplianceSource> {
   await connection.askNewest();
   const log = new LogReader(connection);
-  const facts = await fetchFacts(connection);
+  const { clients } = (await connection.call('ListClients', {})).value;
+  const facts = await fetchFacts(connection, clients);
+  const deviceNames = new Map(clients.map((client) => [client.device, nameOf(client)]));
   // The log size is read after the state, so that the log has every record that the state refers to.
-  return { facts, find: await recordFinder(log), evidence: () => fetchEvidence(connection, log) };
+  return {
+    facts,
+    deviceNames,
+    find: await recordFinder(log),
+    evidence: () => fetchEvidence(connection, log),
+  };
 }
 
 /** Returns a function that searches the log up to its present size. */
@@ -48,12 +59,11 @@ async function retryWhenRateLimited<T>(call: () => Promise<T>): Promise<T> {
   }
 }
 
-async function fetchFacts(connection: Connection): Promise<ClusterFacts> {
-  const [{ value: status }, { value: policy }, people, clients, subscribers, entries] = await Promise.all([
+async function fetchFacts(connection: Connection, clients: readonly Client__Output[]): Promise<ClusterFacts> {
+  const [{ value: status }, { value: policy }, people, subscribers, entries] = await Promise.all([
     connection.call('GetStatus', {}),
     connection.call('GetPolicy', {}),
     connection.call('ListPeople', {}),
-    connection.call('ListClients', {}),
     connection.call('ListSubscribers', {}),
     fetchEntries(connection, { withoutTexts: true }),
   ]);
@@ -80,7 +90,7 @@ async function fetchFacts(connection: Connection): Promise<ClusterFacts> {
       ...(policy.anchors.length > 0 && { anchors: policy.anchors }),
     },
     people: people.value.people,
-    devices: clients.value.clients.map((client) => ({
+    devices: clients.map((client) => ({
       ...conditionFactsIn(client),
       id: client.device,
       subscriber: client.subscriber,
@@ -134,6 +144,7 @@ export async function withCopiedComplianceSource<T>(
     try {
       return await work({
         facts: factsOf(log.authority, log.genesis.lab, keptSizes(path)),
+        deviceNames: new Map(log.authority.devices().map((device) => [device.id, nameOf(device)])),
         find: (query) => history.newest(query),
         evidence: async () => ({
           ...log,

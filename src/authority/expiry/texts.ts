@@ -70,6 +70,10 @@ const caps = {
 
 export type CapName = keyof typeof caps;
 
+/** A later program may list a cap that this one does not know. */
+export const capNamed = (name: string) =>
+  Object.hasOwn(caps, name) ? caps[name as CapName] : cap(name, name);
+
 /** What ends on a date, by its remedy. */
 const remedies = {
   renew: {
@@ -227,8 +231,7 @@ function countTexts({
       },
       commands: ['taactl person register CERTIFICATE_FILE'],
     };
-  // A later program may list a cap that this one does not know.
-  const { title, advice } = Object.hasOwn(caps, name) ? caps[name as CapName] : cap(name, name);
+  const { title, advice } = capNamed(name);
   return {
     problem: {
       en: `the cluster has ${used} of at most ${limit} ${title.en}`,

@@ -518,7 +518,7 @@ test('a check for leap seconds from before the cluster had a time counts from wh
     t.true(cluster.propose(node, { kind: 'leapCheck', ...check, daysLeft: 200, clock }).accepted);
   const timeless = await story.table();
   t.is(jsonOf(timeless).time, null);
-  t.regex(overviewOf(timeless, 'en'), /which has no time yet/);
+  t.regex(overviewOf(timeless, 'en'), /^Each row is a criterion.*which has no time yet/s);
   t.notRegex(pageOf(timeless, new Map(), 'en'), /1969|1970/);
   cluster.now = start + S;
   const lengths = { offset: durNs(0n), uncertainty: durNs(MS), delay: durNs(MS) };

@@ -105,6 +105,9 @@ test.serial('on day 1 nearly all is red, and the printed remedies mend it', asyn
   t.timeout(15 * 60_000);
   const first = await person.as()('compliance', 'status');
   t.is(first.code, 1, first.err);
+  t.regex(first.out, /^Each row is a criterion.*\nRed is expected in a laboratory\./);
+  t.regex(first.out, /^ +taactl drill stop tsa/m);
+  t.notRegex(first.out, /d-[\da-f]{16}/);
   t.regex(first.out, /^F5 .* - +RED +RED +RED/m);
   t.true((await tableNow()).counts.red >= 70);
   t.is((await person.as()('compliance', 'status', 'O11')).code, 2);

@@ -104,12 +104,12 @@ const status = command(
   async (flags, session) => {
     const rows = flags.rows ?? [];
     const scheme = filterScheme(schemes[flags.scheme], rows);
-    const { detailsOf, overviewOf } = await import('./text.js');
+    const { detailsOf, overviewOf, withDeviceNames } = await import('./text.js');
     const { jsonOf } = await import('../../../../src/compliance/core/table-json.js');
-    await withTable(flags, session, scheme, (table) => {
+    await withTable(flags, session, scheme, (table, { deviceNames }) => {
       const document = jsonOf(table);
       print(session, flags, document, () =>
-        (rows.length === 0 ? overviewOf : detailsOf)(table, flags.language),
+        withDeviceNames((rows.length === 0 ? overviewOf : detailsOf)(table, flags.language), deviceNames),
       );
       if (document.counts.red > 0) session.exitCode = exitCodes.failed;
     });

@@ -12,6 +12,7 @@ import {
   type Table,
   type Task,
 } from '../../../../src/compliance/core/table.js';
+import { messages as registerMessages } from '../../../../src/console/view/register/messages.js';
 import { printable, renderTable } from '../../../shared/output/table.js';
 import type { Language } from '../../../../src/base/language.js';
 
@@ -42,6 +43,23 @@ function firstEvidence({ findings }: JudgedRow): string {
 }
 
 const isPaper = ({ finding }: Task): boolean => finding.paper !== undefined;
+
+/** The commands among the remedies take a name as well as an id. */
+export const withDeviceNames = (text: string, names: ReadonlyMap<string, string>): string =>
+  text.replaceAll(/\bd-[\da-f]{16}\b/g, (id) => printable(names.get(id) ?? id));
+
+const legend: Readonly<Record<Language, string>> = {
+  en: 'Each row is a criterion for accreditation: green is met, amber is weak or due soon, RED lacks evidence. What to do follows the table.',
+  ja: '各行は認定基準の項目です。green は適合、amber は証拠が弱いか期限が近いもの、RED は証拠がないものです。対処は表の後に示します。',
+};
+
+/** Says what the table is, and why nearly all of it is red at first. */
+function introductionOf({ laboratory }: Table, papers: number, language: Language): readonly string[] {
+  const why = registerMessages[language].whyRed;
+  const stop = language === 'en' ? '. ' : '。';
+  if (laboratory) return [legend[language], why.laboratory + stop + why.laboratoryWhy];
+  return [legend[language], ...(papers > 1 ? [why.papersWhy] : [])];
+}
 
 export function overviewOf(table: Table, language: Language): string {
   const grid = renderTable<JudgedRow>(
@@ -75,7 +93,11 @@ export function overviewOf(table: Table, language: Language): string {
         ]
       : taskLines(tasks, language);
   const more = 'taactl compliance status ROW shows all evidence of a row.';
-  return grid + lines(['', ...toDo, ...(toDo.length > 0 ? [''] : []), ...summaryOf(table, language), more]);
+  return (
+    lines([...introductionOf(table, papers, language), '']) +
+    grid +
+    lines(['', ...toDo, ...(toDo.length > 0 ? [''] : []), ...summaryOf(table, language), more])
+  );
 }
 
 /** Consecutive tasks with the same remedy print it only once. */

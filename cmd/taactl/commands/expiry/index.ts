@@ -1,7 +1,7 @@
 /** `taactl expiry`: everything that ends or fills up, and the cluster's two steps of the yearly renewal. */
 
 import { urgencyOf, type Expiry } from '../../../../src/authority/expiry/expiry.js';
-import { dateOf, warningLine, warningsOf } from '../../../../src/authority/expiry/texts.js';
+import { capNamed, dateOf, warningLine, warningsOf } from '../../../../src/authority/expiry/texts.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { subjectOf } from '../../../../src/files/certificate-chain.js';
@@ -47,10 +47,13 @@ async function list(flags: GlobalFlags, session: Session): Promise<void> {
   const entries = expiries.map((entry) => entryJson(entry, now));
   const warnings = warningsOf(expiries, now).map(warningLine);
   print(session, flags, { entries, warnings }, () => {
+    const shown = entries.filter(
+      ({ kind, state }) => flags.output === 'wide' || kind !== 'cap' || state !== 'ok',
+    );
     const table = renderTable<(typeof entries)[number]>(
       [
         { title: 'kind', value: ({ kind }) => kind },
-        { title: 'name', value: ({ name }) => name },
+        { title: 'name', value: ({ kind, name }) => (kind === 'cap' ? capNamed(name).title.en : name) },
         {
           title: 'ends or used',
           value: ({ until, used, limit }) => (used === null ? day(until) : `${used} of ${limit}`),
@@ -63,9 +66,16 @@ async function list(flags: GlobalFlags, session: Session): Promise<void> {
             renewedUntil === null ? state : `${state}, renewal not fetched`,
         },
       ],
-      entries,
+      shown,
     );
-    return warnings.length === 0 ? table : `${table}\n${warnings.join('\n')}\n`;
+    const roomy = entries.length - shown.length;
+    const lines = [
+      ...(roomy === 0
+        ? []
+        : [`${roomy} limits, such as the number of devices, have room; -o wide lists them.`]),
+      ...warnings,
+    ];
+    return lines.length === 0 ? table : `${table}\n${lines.join('\n')}\n`;
   });
 }
 

@@ -158,6 +158,21 @@ test('doctor counts the leases, notes what single TSAs lack, and calls no site o
   t.regex((await doctor({})).out, /^\[tsas\] n1: not checked: its program does not count/m);
 });
 
+test('expiry lists a limit, in words, once it is nearly full or with -o wide', async (t) => {
+  const { ask, first, second } = await healthyNodes(t);
+  const list = [
+    newExpiry('cap', 'personKeys', { used: 1, limit: 10 }),
+    newExpiry('cap', 'clockDoubts', { used: 1, limit: 10 }),
+    newExpiry('cap', 'openEntries', { used: 8, limit: 10 }),
+  ];
+  for (const { backend } of [first, second]) Object.assign(backend.expiry, { list: () => list });
+  const { out } = await ask('expiry');
+  t.regex(out, /^cap +open entries of the register +8 of 10 .*soon\n\n2 limits, .* have room/m);
+  t.notRegex(out, /former keys|personKeys/);
+  t.regex((await ask('expiry', '-o', 'wide')).out, /^cap +former keys of one person +1 of 10/m);
+  t.like((await ask('expiry', '-o', 'json')).json(), { entries: list.map(({ name }) => ({ name })) });
+});
+
 test('every kind of entry of expiry can be ok and over, and one without a known end is not ok', async (t) => {
   const { ask, first, second } = await healthyNodes(t);
   const statesOf = async (values: Parameters<typeof newExpiry>[2]): Promise<readonly string[]> => {
