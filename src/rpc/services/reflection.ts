@@ -8,8 +8,8 @@ import { createRequire } from 'node:module';
 import type { handleBidiStreamingCall, MethodDefinition, Server, ServerDuplexStream } from '@grpc/grpc-js';
 import type { PackageDefinition } from '@grpc/proto-loader';
 import type * as Library from '@grpc/reflection';
-import { loadDefinitions } from '../../wire/definitions.js';
 import type { ServiceName } from '../../wire/descriptor.js';
+import { reflectedFiles } from './reflection-descriptors.js';
 
 const METHOD = 'ServerReflectionInfo';
 const PATHS = ['v1', 'v1alpha'].map((version) => `/grpc.reflection.${version}.ServerReflection/${METHOD}`);
@@ -46,7 +46,8 @@ let files: PackageDefinition | null = null;
 function versions(services: readonly ServiceName[]): ReadonlyMap<string, Version> {
   const { ReflectionService } = createRequire(import.meta.url)('@grpc/reflection') as typeof Library;
   const added = new Map<string, Version>();
-  files ??= oneOfEachFile(loadDefinitions({}));
+  // The library reads nothing else of a definition.
+  files ??= { all: { fileDescriptorProtos: reflectedFiles() } } as unknown as PackageDefinition;
   new ReflectionService(files, { services: [...services] }).addToServer({
     addService: (definition, handlers) => {
       const method = definition[METHOD] as Version['method'];
@@ -54,19 +55,4 @@ function versions(services: readonly ServiceName[]): ReadonlyMap<string, Version
     },
   });
   return added;
-}
-
-/**
- * Keeps one message for each set of files. All messages share one array with all files, which the library would decode again for each
- * message: half a second.
- */
-function oneOfEachFile(definition: PackageDefinition): PackageDefinition {
-  const known = new Set<unknown>();
-  return Object.fromEntries(
-    Object.entries(definition).filter(([, { fileDescriptorProtos: files }]) => {
-      if (!Array.isArray(files) || known.has(files)) return false;
-      known.add(files);
-      return true;
-    }),
-  );
 }

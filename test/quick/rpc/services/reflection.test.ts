@@ -5,6 +5,10 @@
 
 import test from 'ava';
 import type { ListenerName } from '../../../../src/rpc/access.js';
+import {
+  fileDescriptorCodec,
+  type FileDescriptor,
+} from '../../../../src/rpc/services/reflection-descriptors.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
 import { cluster, serverIdentity, startFake, type TestServers } from '../../../support/rpc/fake-node.js';
 import { reflect, versions, type Question, type Reflect } from '../../../support/rpc/reflection-client.js';
@@ -49,6 +53,45 @@ test.serial('a laboratory lists what each listener serves, and describes it', as
   }
   t.deepEqual(fake.node.denials, []);
 });
+
+test.serial(
+  'the reflected descriptors obey the rules that Go and Python enforce, and name fields as proto/ does',
+  async (t) => {
+    const fake = await startFake(t, { lab: nobody });
+    const fileWith = async (symbol: string): Promise<FileDescriptor> => {
+      const answer = await ask(fake, 'clients', versions[0] as Reflect, { fileContainingSymbol: symbol });
+      if (answer instanceof RpcError) throw answer;
+      return fileDescriptorCodec().decode(answer.fileDescriptorResponse?.fileDescriptorProto[0] as Buffer);
+    };
+    const [taa, rpc, any] = [
+      await fileWith('taa.v1.TimeService'),
+      await fileWith('google.rpc.Status'),
+      await fileWith('google.protobuf.Any'),
+    ];
+    t.deepEqual([taa.dependency, rpc.dependency, any.dependency], [[], [any.name], []]);
+
+    const maps = [...taa.messageType, ...rpc.messageType].flatMap(({ name, field, nestedType }) =>
+      nestedType
+        .filter(({ options }) => options?.mapEntry)
+        .map((entry) => ({
+          name,
+          entry: entry.name,
+          field: field.find(({ typeName }) => typeName === entry.name)?.name,
+        })),
+    );
+    t.deepEqual(
+      maps.find(({ name }) => name === 'Notice'),
+      { name: 'Notice', entry: 'ValuesEntry', field: 'values' },
+    );
+    for (const { name, entry, field = '' } of maps)
+      t.is(entry.toLowerCase(), `${field.replaceAll('_', '')}entry`, name);
+
+    t.like(taa.messageType.find(({ name }) => name === 'Instant')?.field[0], {
+      name: 'earliest_tai_ns',
+      jsonName: 'earliestTaiNs',
+    });
+  },
+);
 
 test.serial('a cluster that is no laboratory has no reflection', async (t) => {
   const fake = await startFake(t);
