@@ -419,6 +419,9 @@ export class TsaClient {
       case 'survey':
         void this.#connections.survey();
         break;
+      case 'connect':
+        this.#connections.connect(effect.node);
+        break;
       case 'askTime':
         void this.#connections.askTime(effect.round, effect.node);
         break;

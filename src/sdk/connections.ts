@@ -100,6 +100,10 @@ export class Connections {
     this.#onDirectoryChanged();
   }
 
+  connect(node: string): void {
+    if (!this.#stopped) this.#nodes.channelTo(node).warm();
+  }
+
   async askTime(round: number, node: string): Promise<void> {
     const answer = await this.#nodes.answerOf(node);
     this.#listener.handle({ kind: 'timeAnswered', round, node, exchange: answer?.exchange ?? null });

@@ -87,7 +87,7 @@ export class NodeChannel {
     );
   }
 
-  /** Connects, or reconnects after a loss, so that a failover finds the connection open. */
+  /** Connects, or reconnects after a loss, so that a later call finds the connection open. */
   warm(): void {
     this.#client.getChannel().getConnectivityState(true);
   }

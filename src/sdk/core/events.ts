@@ -200,6 +200,8 @@ export type ClientEffect =
   | { readonly kind: 'storeCertificate'; readonly certificate: VerifiedCertificate }
   /** Survey the nodes now. Each result comes back as `surveyed` or `unanswered`. */
   | { readonly kind: 'survey' }
+  /** Open the connection to a node that will be asked soon. Never answered. */
+  | { readonly kind: 'connect'; readonly node: string }
   /** Ask a node for the time, outside of a session. Always answered by `timeAnswered`. */
   | { readonly kind: 'askTime'; readonly round: number; readonly node: string }
   /** Replaces the stored faults. The next run gets each as `tokenFault`. */

@@ -119,14 +119,19 @@ export class NodeLink {
     this.leave(now, 'DEADLINE_EXCEEDED', `${link.node} did not open the session in time`);
   }
 
-  /** The node has put this client in its admission queue. @param expected the node's estimate of the wait */
-  onQueued(expected: DurNs): void {
+  /**
+   * The node has put this client in its admission queue.
+   * @param expected the node's estimate of the wait
+   * @returns the node; null if no session is being opened
+   */
+  onQueued(expected: DurNs): string | null {
     const link = this.#state;
-    if (link.kind !== 'opening') return;
+    if (link.kind !== 'opening') return null;
     link.ticks = 0;
     link.inLineFor = durNs(QUEUE_WAIT_FACTOR * expected + WELCOME_TIMEOUT);
     if (expected > BUSY_ERROR_AFTER)
       this.#effects.error('OVERLOADED', `many clients connect to ${link.node} at the same time`, true);
+    return link.node;
   }
 
   /** @returns the session; null if a different node than the dialled one answered, in which case the client leaves it */

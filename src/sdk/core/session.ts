@@ -106,7 +106,7 @@ export class ClientSession {
     this.#link = link;
     this.#reports = new DeviceReports(cluster, ports, link, effects);
     const sites = ports.sites ?? (() => new Map<string, string>());
-    this.#sites = new SiteComparison({ sites, clock, interlock, schedule, endpoints, effects });
+    this.#sites = new SiteComparison({ sites, clock, interlock, schedule, endpoints, effects }, clocks.after);
     const evidence = new PassEvidence(ports, interlock, effects);
     this.#evidence = evidence;
     const components = { ports, course: schedule, interlock, stops, endpoints, link, evidence, effects };
@@ -372,7 +372,7 @@ export class ClientSession {
     const { session } = this.#link;
     if (message.kind === 'welcome') this.#onWelcome(message, now);
     else if (message.kind === 'goingAway') this.#link.leave(now, message.reason, 'the node is going away');
-    else if (message.kind === 'inLine') this.#link.onQueued(message.expected);
+    else if (message.kind === 'inLine') this.#onQueued(message.expected);
     // A restriction takes effect even before Welcome.
     else if (message.kind === 'stopOrder')
       this.#stops.ordered({ order: message.order, reason: message.reason });
@@ -428,6 +428,11 @@ export class ClientSession {
       case 'notice': // handled outside the session, in ../notice-inbox.ts
         break;
     }
+  }
+
+  #onQueued(expected: DurNs): void {
+    const node = this.#link.onQueued(expected);
+    if (node !== null && this.#sites.status === 'pending') this.#sites.queuedAt(node);
   }
 
   #onWelcome(welcome: Received<'welcome'>, now: MonoNs): void {

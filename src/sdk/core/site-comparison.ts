@@ -25,6 +25,11 @@ import { boundOf, gapBetween, type DatedInterval } from './time-bound.js';
 
 /** After this time without an answer, the remaining sites are asked too. */
 const HEDGE_AFTER = 250n * NS_PER_MS;
+/**
+ * The first round waits half as long as the client took to get its first time, but no longer than this. After a slow start the second site
+ * is probably as busy as the first, and a third connection would only add to the load of both.
+ */
+const LONGEST_FIRST_HEDGE = NS_PER_S;
 const SHORTEST_PAUSE = NS_PER_S;
 /** At the default rate error, a node can move the time by 36 ms between two rounds. */
 const LONGEST_PAUSE = MINUTE;
@@ -46,6 +51,7 @@ interface Round {
   /** The node whose claim is compared. */
   readonly node: string;
   readonly beganAt: MonoNs;
+  readonly hedgeAfter: bigint;
   readonly unasked: string[];
   readonly awaited: Set<string>;
   readonly dissent: Map<string, DatedInterval>;
@@ -62,6 +68,7 @@ export interface ComparisonComponents {
 
 export class SiteComparison {
   readonly #components: ComparisonComponents;
+  readonly #startedAt: MonoNs;
   /** Null before the first round has ended. */
   #accepted: DatedInterval | null = null;
   #status: SecondSite = 'pending';
@@ -70,7 +77,8 @@ export class SiteComparison {
   /** Null: the next round is due at once. */
   #lastRoundAt: MonoNs | null = null;
 
-  constructor(components: ComparisonComponents) {
+  constructor(components: ComparisonComponents, now: MonoNs) {
+    this.#startedAt = now;
     this.#components = components;
     this.forget();
   }
@@ -88,11 +96,20 @@ export class SiteComparison {
   }
 
   /**
+   * The client waits in the admission queue of this node, so the other nodes are probably crowded too. The second site's handshake begins
+   * now: during the first round it would take so long that every client of the crowd connected to a third site as well.
+   */
+  queuedAt(node: string): void {
+    const [second] = this.#otherSites(node);
+    if (second !== undefined) this.#components.effects.add({ kind: 'connect', node: second });
+  }
+
+  /**
    * The session's node has told the time. Rounds begin only here, so that a node is judged by what it has just said.
    * @param every the planned time between two audits
    */
   claimed(node: string, every: DurNs, now: MonoNs): void {
-    const { clock, endpoints, sites } = this.#components;
+    const { clock } = this.#components;
     if (!this.#hasSeveralSites()) {
       this.#accept(null, 'unreachable');
       return;
@@ -104,15 +121,16 @@ export class SiteComparison {
     if (this.#round?.node === node) return;
     const pause = clock.isWithheld ? SHORTEST_PAUSE : clamp<bigint>(every, SHORTEST_PAUSE, LONGEST_PAUSE);
     if (this.#lastRoundAt !== null && now - this.#lastRoundAt < pause) return;
-    const siteOf = sites();
     this.#rounds += 1;
     this.#round = {
       id: this.#rounds,
       node,
       beganAt: now,
-      unasked: endpoints
-        .ranked()
-        .filter((other) => siteOf.has(other) && siteOf.get(other) !== siteOf.get(node)),
+      hedgeAfter:
+        this.#rounds === 1
+          ? clamp((now - this.#startedAt) / 2n, HEDGE_AFTER, LONGEST_FIRST_HEDGE)
+          : HEDGE_AFTER,
+      unasked: this.#otherSites(node),
       awaited: new Set(),
       dissent: new Map(),
     };
@@ -125,7 +143,7 @@ export class SiteComparison {
   }
 
   tick(now: MonoNs): void {
-    if (this.#round !== null && now - this.#round.beganAt >= HEDGE_AFTER)
+    if (this.#round !== null && now - this.#round.beganAt >= this.#round.hedgeAfter)
       this.#ask(this.#round, Infinity, now);
   }
 
@@ -257,6 +275,14 @@ export class SiteComparison {
     return (
       claim !== null && this.#accepted !== null && gapBetween(claim, clock.carry(this.#accepted, now)) !== 0n
     );
+  }
+
+  /** The nodes of other sites than that of this node, the best first. */
+  #otherSites(node: string): string[] {
+    const siteOf = this.#components.sites();
+    return this.#components.endpoints
+      .ranked()
+      .filter((other) => siteOf.has(other) && siteOf.get(other) !== siteOf.get(node));
   }
 
   /** In a cluster that audits at one site, nobody could ever confirm a corrected time. */

@@ -225,6 +225,8 @@ export class Sdk {
         });
       case 'survey':
         return this.#survey().forEach(answer);
+      case 'connect':
+        return;
       case 'notify':
         this.#notify(effect.notice);
     }

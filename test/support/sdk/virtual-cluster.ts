@@ -480,6 +480,8 @@ export class VirtualTsa {
   readonly certificates: VerifiedCertificate[] = [];
   /** What is on the TSA's disk. */
   disk: StoredStop;
+  /** The nodes to which it has connected in advance. */
+  readonly connected: string[] = [];
   storedFaults: readonly TokenFault[] = [];
   readonly journal: Map<number, readonly TokenEntry[]>;
   diskFails = false;
@@ -663,6 +665,9 @@ export class VirtualTsa {
       }
       case 'survey':
         this.#askAll();
+        break;
+      case 'connect':
+        this.connected.push(effect.node);
         break;
       case 'askTime':
         this.#askTime(effect.round, this.#cluster.node(effect.node));

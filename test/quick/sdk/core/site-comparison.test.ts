@@ -110,6 +110,39 @@ test('a silent second site does not delay the start while a third one answers', 
   t.is(tsa.state, 'open');
 });
 
+/** A TSA that has waited eight seconds in the admission queue of n1. */
+function inCrowd() {
+  const { cluster, tsa, n1 } = sites();
+  n1.lineTakes = durNs(8n * S);
+  const answered: string[] = [];
+  tsa.before = (event) => void (event.kind === 'timeAnswered' && answered.push(event.node));
+  run(cluster, 7_900n * MS);
+  return { cluster, tsa, answered };
+}
+
+test('a TSA connects to its second site while it waits for admission, and only then', (t) => {
+  t.deepEqual(inCrowd().tsa.connected, ['n2']);
+  const { cluster, tsa } = sites();
+  run(cluster, 3n * S);
+  t.deepEqual(tsa.connected, []);
+});
+
+test('a TSA of a crowd does not turn to a third site because the second is slow too', (t) => {
+  const { cluster, tsa, answered } = inCrowd();
+  cluster.node('n2').latency = 220n * MS;
+  run(cluster, 3n * S);
+  t.deepEqual([tsa.state, answered], ['open', ['n2']]);
+});
+
+test('a frozen second site delays a TSA of a crowd by about a second', (t) => {
+  const { cluster, tsa, answered } = inCrowd();
+  cluster.node('n2').state = 'frozen';
+  run(cluster, 1_700n * MS);
+  t.deepEqual([tsa.session.secondSite, answered], ['agrees', ['n3']]);
+  run(cluster, 700n * MS);
+  t.is(tsa.state, 'open');
+});
+
 for (const liar of ['n1', 'n2'])
   test(`two sites that disagree close the interlock until ${liar}, which is wrong, is stopped`, (t) => {
     const { cluster, tsa } = sites(['n1', 'n2']);
