@@ -79,6 +79,22 @@ It was out of tolerance from {since} until {until}.
 
 No certificate was issued with it in this time. You need not do anything.`,
   ),
+  holdoverRunsOut: template(
+    'A clock of the time authority may have to stop',
+    `The clock at {site} ({node}) gets no answer from its time source.
+Last answer: {since}
+Unless the source answers again, the clock stops at about: {until}
+
+Until then it is as accurate as we state, and goes on auditing your devices. Afterwards other sites take over; if none can, no certificates are issued, and your devices stop issuing time-stamps.
+You need not do anything now. We will tell you when the source answers again, or when the clock stops.`,
+  ),
+  referenceBack: template(
+    'A clock of the time authority hears its time source again',
+    `The clock at {site} ({node}) gets answers from its time source again.
+The source was silent from {since} until {until}.
+
+The source does not contradict the time that the clock kept meanwhile. You need not do anything.`,
+  ),
   recoveryExpected: template(
     'When we expect to recover',
     `We expect the service to recover by {until}.

@@ -22,6 +22,8 @@ const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
   deviceRecovered: ['device', 'since', 'until', 'failures'],
   clockOut: ['node', 'site', 'since'],
   clockBack: ['node', 'site', 'since', 'until'],
+  holdoverRunsOut: ['node', 'site', 'since', 'until'],
+  referenceBack: ['node', 'site', 'since', 'until'],
   recoveryExpected: ['site', 'device', 'until', 'words'],
   interruptionPlanned: ['site', 'device', 'from', 'until', 'words'],
   disclosureChanged: ['from', 'words'],

@@ -15,7 +15,7 @@
 import type { LeafIndex } from '../../audit/types.js';
 import type { CborObject } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
-import { clamp, clockReason, taiNs, type TaiNs } from '../../time/types.js';
+import { clamp, clockReason, HOUR, taiNs, type TaiNs } from '../../time/types.js';
 import { CLOCK_FAULT_PERIOD } from '../../verify/doubts/causes.js';
 import { hasFeature } from '../../verify/features.js';
 import type { ApplyContext } from '../apply-context.js';
@@ -23,6 +23,8 @@ import type { NodeCommand } from '../commands/node-commands.js';
 import { updateDoubts } from '../doubts.js';
 import { accept, type CommandOutcome } from '../refusals.js';
 import { readMapOf } from '../snapshot-readers.js';
+import { notify } from '../subscribers/outbox.js';
+import { memberInForce } from './members.js';
 
 type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
 
@@ -31,6 +33,8 @@ interface Outage {
   readonly since: TaiNs;
   /** The node's own time in that record. */
   readonly noticed: TaiNs;
+  /** The end of the holdover that subscribers were told to expect. */
+  readonly announced?: TaiNs | undefined;
 }
 
 /** What the log has shown of one node's clock, from state machine version 10 on. */
@@ -39,6 +43,8 @@ export interface ClockOnRecord {
   readonly sampled: TaiNs;
   /** When the clock stopped serving time; absent while it serves. */
   readonly stopped?: TaiNs | undefined;
+  /** When subscribers were last told that its holdover runs out. */
+  readonly warned?: TaiNs | undefined;
   /** Kept until the comparison that ends it is recorded, which the records of later samples may overtake. */
   readonly outage?: Outage | undefined;
 }
@@ -84,8 +90,32 @@ export function clockHoldover(context: ApplyContext, command: Of<'clockHoldover'
   // The first sample after the outage may be recorded first.
   if (command.at <= clock.sampled) return accept(leaf);
   const outage = runningOutageOf(clock) ?? { since: clock.sampled, noticed: command.at };
-  context.state.clocks.set(context.node, { ...clock, outage });
+  const { servesUntil } = command;
+  // The end comes nearer if a standard fails. One notice an hour is the most that a node can cause.
+  const isNews = outage.announced === undefined || servesUntil < outage.announced - HOUR;
+  const warns = isRunningOut(command) && isNews && context.time - (clock.warned ?? 0n) >= HOUR;
+  context.state.clocks.set(
+    context.node,
+    warns
+      ? { ...clock, warned: context.time, outage: { ...outage, announced: servesUntil } }
+      : { ...clock, outage },
+  );
+  if (warns) tellSubscribers(context, 'holdoverRunsOut', leaf, command.lastSample, servesUntil);
   return accept(leaf);
+}
+
+function tellSubscribers(
+  context: ApplyContext,
+  kind: 'holdoverRunsOut' | 'referenceBack',
+  leaf: LeafIndex,
+  since: TaiNs,
+  until: TaiNs,
+): void {
+  const { node, state } = context;
+  const member = memberInForce(state, node);
+  // A witness, or a node that is still joining, measures nobody.
+  if (member !== undefined && member.kind !== 'witness')
+    notify(context, { kind, leaf, subscribers: 'all', facts: { node, site: member.site, since, until } });
 }
 
 export function clockOutage(context: ApplyContext, command: Of<'clockOutage'>): CommandOutcome {
@@ -96,13 +126,15 @@ export function clockOutage(context: ApplyContext, command: Of<'clockOutage'>): 
   context.state.clocks.set(context.node, clock);
   const offset = -(command.comparison?.offset ?? 0n);
   if (command.contradicted) proposeDoubt(context, leaf, outage?.since ?? clock.sampled, offset);
+  else if (outage?.announced !== undefined)
+    tellSubscribers(context, 'referenceBack', leaf, command.lastSample, command.ended);
   return accept(leaf);
 }
 
 /** Call it after the doubt that the transition causes by itself, so that a short outage, which that doubt covers, proposes nothing. */
 export function outageAfterTransition(
   context: ApplyContext,
-  { to, reason, clock: reading }: Of<'clockTransition'>,
+  { from, to, reason, clock: reading }: Of<'clockTransition'>,
   leaf: LeafIndex,
 ): void {
   const { state, node, time } = context;
@@ -111,7 +143,8 @@ export function outageAfterTransition(
   // Certificates are dated by the clock itself, which may be ahead.
   const now = taiNs(clamp<bigint>(reading.best, time, time + CLOCK_FAULT_PERIOD));
   state.clocks.set(node, { ...clock, stopped: clockReason(to) === null ? undefined : (clock.stopped ?? now) });
-  if (provenFaults.has(reason)) doubtRunningOutage(context, leaf);
+  // A clock that does not serve has dropped the carried time, and may hold nothing but a forged answer.
+  if (provenFaults.has(reason) && clockReason(from) === null) doubtRunningOutage(context, leaf);
 }
 
 /** Proposes a doubt if the node is in an outage. @param leaf the record of the fault */
@@ -142,11 +175,16 @@ export const clocksBody = (clocks: ReadonlyMap<string, ClockOnRecord>): Map<stri
 export const readClocks = (reader: CborReader): Map<string, ClockOnRecord> =>
   reader.has('clocks') ? readMapOf(reader, 'clocks', readClock) : new Map<string, never>();
 
+const optionalInstant = (reader: CborReader, key: string): TaiNs | undefined =>
+  reader.has(key) ? taiNs(reader.int64(key)) : undefined;
+
 const readClock = (reader: CborReader): ClockOnRecord => ({
   sampled: taiNs(reader.int64('sampled')),
-  stopped: reader.has('stopped') ? taiNs(reader.int64('stopped')) : undefined,
+  stopped: optionalInstant(reader, 'stopped'),
+  warned: optionalInstant(reader, 'warned'),
   outage: reader.optionalMap('outage', (outage) => ({
     since: taiNs(outage.int64('since')),
     noticed: taiNs(outage.int64('noticed')),
+    announced: optionalInstant(outage, 'announced'),
   })),
 });

@@ -70,6 +70,10 @@ export interface NoticeFacts {
     readonly since: TaiNs;
     readonly until: TaiNs;
   };
+  /** A clock has not heard its reference since `since`, and stops at `until` unless it does. */
+  readonly holdoverRunsOut: NoticeFacts['clockBack'];
+  /** That clock hears its reference again, which does not contradict it. */
+  readonly referenceBack: NoticeFacts['clockBack'];
   /** When somebody expects an interruption to end, or a clock to serve again. */
   readonly recoveryExpected: NoticeScope & { readonly until: TaiNs };
   /** Announced before it begins. */
@@ -167,6 +171,8 @@ const sinceVersion8 = [
 
 const sinceVersion9 = ['doubtProposed', 'wrongTokens'] as const;
 
+const sinceVersion10 = ['holdoverRunsOut', 'referenceBack'] as const;
+
 /** Orders name these kinds, so a later state machine version may only append to the list. */
 export const noticeKinds = [
   'termsChanged',
@@ -191,10 +197,12 @@ export const noticeKinds = [
   ...sinceVersion7,
   ...sinceVersion8,
   ...sinceVersion9,
+  ...sinceVersion10,
 ] as const satisfies readonly NoticeKind[];
 
 /** The first version of the state machine that records notices of this kind. */
 export function versionOfNotice(kind: NoticeKind): number {
   const isIn = (kinds: readonly NoticeKind[]): boolean => kinds.includes(kind);
+  if (isIn(sinceVersion10)) return 10;
   return isIn(sinceVersion9) ? 9 : isIn(sinceVersion8) ? 8 : isIn(sinceVersion7) ? 7 : 6;
 }

@@ -3,7 +3,8 @@
 import test from 'ava';
 import { HOUR, MINUTE } from '../../../src/time/types.js';
 import { MS } from '../../support/authority/cluster.js';
-import { outageCommand } from '../../support/authority/outage-story.js';
+import { clockChange } from '../../support/authority/doubt-stories.js';
+import { holdoverCommand, outageCommand, sampleCommand } from '../../support/authority/outage-story.js';
 import { Story } from '../../support/compliance/story.js';
 
 const sentencesOf = async (story: Story, row: string): Promise<string> =>
@@ -28,4 +29,30 @@ test('O3.6 and S4 state the available holdover, and the last outage with its com
   }
   story.passDays(3);
   t.notRegex(await sentencesOf(story, 'O3.6'), /would have served/);
+});
+
+test('traceability is amber while a standard carries the clock, and red without one or after the clock has stopped', async (t) => {
+  const story = new Story(10);
+  const { cluster } = story;
+  const lastSample = cluster.now;
+  const findingOfN1 = async (): Promise<string> =>
+    /^.*n1: .*/m.exec(await story.faults('O8.1'))?.[0] ?? 'green';
+  const holdsOver = (more: { readonly standardPpb?: number }): void =>
+    void cluster.propose('n1', holdoverCommand(lastSample, cluster.now, lastSample + 72n * HOUR, more));
+  cluster.propose('n1', sampleCommand());
+  cluster.now += 5n * HOUR;
+  holdsOver({});
+  t.regex(await findingOfN1(), /^red/);
+  holdsOver({ standardPpb: 100 });
+  t.regex(await findingOfN1(), /^amber: .*silent for 5 hours; a frequency standard .* ±20 ms, for another 67 hours/);
+  cluster.propose('n1', clockChange(cluster.now, 'holdover', 'disrupted', 'outvoted'));
+  t.regex(await findingOfN1(), /^red/, 'stopped');
+  cluster.now += MINUTE;
+  holdsOver({ standardPpb: 100 });
+  cluster.now += 11n * MINUTE;
+  story.passDays(0);
+  t.regex(await findingOfN1(), /^red/, 'the node reports no more');
+  holdsOver({ standardPpb: 100 });
+  cluster.propose('n1', sampleCommand());
+  t.is(await findingOfN1(), 'green');
 });

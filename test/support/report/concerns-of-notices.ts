@@ -41,6 +41,8 @@ export const concernsOfNotice: { readonly [K in NoticeKind]: readonly ConcernKin
   tokensUsable: [],
   termsChanged: [],
   clockBack: [],
+  holdoverRunsOut: [],
+  referenceBack: [],
   recoveryExpected: [],
   interruptionPlanned: [],
   disclosureChanged: [],

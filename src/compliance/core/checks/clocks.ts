@@ -26,18 +26,22 @@ import {
 import { signaturesIn } from '../entry-history.js';
 import type { PastRecord } from '../past-records.js';
 import { RESTART } from '../remedies.js';
+import { carriedByStandard } from './holdover.js';
 
 /** How many recent comparisons are searched. Monitors and the host clock are compared too, some more often than the reference. */
 const COMPARISONS = 128;
 const levels: Readonly<Record<string, Finding['colour']>> = { ok: 'green', alarm: 'amber' };
 
-export const clocksTraceable = perNodeCheck(({ past, now }, { id }) => {
+export const clocksTraceable = perNodeCheck((context, { id }) => {
+  const { past, now } = context;
   const remedy = ['taactl clock status', 'taactl clock sources'];
   const record = past.newestWhere(
     { type: 'clockComparison', node: id },
     COMPARISONS,
     ({ fields }) => fields('clockComparison').role === 'reference',
   );
+  const carried = carriedByStandard(context, id, record);
+  if (carried !== null) return [carried];
   if (record === undefined || now - record.time > HOUR_S)
     return [
       red('not compared with its reference in the last hour', '直近 1 時間に基準時刻源との比較がありません', {

@@ -102,6 +102,7 @@ for (const [state, reason] of [
   test(`a forged answer that ends an outage with ${reason} keeps the ten minutes`, (t) => {
     const outage = inOutage();
     outage.changes(3_000, 'holdover', state, reason);
+    outage.changes(3_001, 'acquiring', 'disrupted', 'outvoted');
     outage.ends(3_002, 7n * MS);
     t.deepEqual([outage.inForce, outage.proposed], [['n1 2990-3000'], []]);
   });
@@ -132,7 +133,7 @@ test('samples of monitors, of a standard and of other nodes do not shorten the p
 test('one fault needs one decision, and a clock that has served again needs another', (t) => {
   const outage = inOutage();
   outage.changes(3_000, 'holdover', 'disrupted', 'outvoted');
-  outage.changes(3_100, 'disrupted', 'disrupted', 'oscillatorDoubted');
+  outage.at(3_100, { kind: 'clockAnomaly', code: 'standardDisproved', source: 'rb', detail: '' });
   t.deepEqual(outage.proposed, ['n1 0-3000']);
   outage.changes(3_200, 'acquiring', 'holdover', 'acquired');
   outage.changes(3_300, 'holdover', 'disrupted', 'emptyIntersection');
@@ -199,4 +200,28 @@ test('a certificate of version 10 states the outage in its last extension, and v
     t.true(Buffer.from(content).toString('hex').endsWith(value));
     t.false(older.measure('n1', { ...factsOf(older.device('a'), 'a', 0, 0n), outage }).accepted);
   }
+});
+
+const noticesIn = ({ records }: Step): readonly unknown[] =>
+  records.flatMap((record) => (record.get('type') === 'notice' ? [record.get('kind')] : []));
+
+test('subscribers are told once when half of the holdover is spent, and when the reference is back', (t) => {
+  const outage = inOutage();
+  t.deepEqual(noticesIn(outage.holdsOver(2_159)), []);
+  const warning = outage.holdsOver(2_160).records.at(-1);
+  t.deepEqual(
+    [warning?.get('kind'), Object.fromEntries(warning?.get('facts') as CborMap)],
+    ['holdoverRunsOut', { node: 'n1', site: 'tokyo', since: START, until: timeOf(4_320) }],
+  );
+  t.deepEqual(noticesIn(outage.holdsOver(2_300)), []);
+  t.deepEqual(noticesIn(outage.ends(2_400, 7n * MS)), ['referenceBack']);
+  t.deepEqual(noticesIn(inOutage().ends(2_100, 7n * MS)), [], 'nobody had been warned');
+});
+
+test('subscribers are told again if the end of a holdover comes nearer, but at most once an hour', (t) => {
+  const outage = inOutage();
+  const lasts = (minute: number, until: number) =>
+    noticesIn(outage.at(minute, holdoverCommand(START, timeOf(minute), timeOf(until)))).length;
+  t.deepEqual([lasts(2_160, 4_320), lasts(2_170, 2_260), lasts(2_220, 2_260), lasts(2_230, 2_259)], [1, 0, 1, 0]);
+  t.deepEqual(noticesIn(outage.ends(2_240, 300n * MS)), ['doubtProposed']);
 });
