@@ -299,6 +299,11 @@ function describeIssuing(judged: JudgedMoment): PartMessage | null {
           'the last lease of the device had ended before the moment, so the TSA was not permitted to issue',
           '機器の最後のリースはその時点より前に終了しており、発行は許可されていませんでした',
         );
+      if (inForce.statement.lease === 0n && judged.clock.vouched)
+        return because(
+          `the clock was vouched for, but audit ${holder} gave no lease, as is usual for a plain clock, so the device was not permitted to issue tokens`,
+          `時計は保証されていましたが、監査 ${holder} にはリースがなく（時計のみの機器では正常です）、トークンの発行は許可されていませんでした`,
+        );
       return issuingAnswer(judged) === 'no'
         ? because(
             `the lease of audit ${holder} had ended at ${end.en}, so the TSA was not permitted to issue`,

@@ -170,6 +170,7 @@ const documentOf = ({
 });
 
 function stateOf({ judged: { state, byToken }, stopAcknowledged }: ClientWithState): string {
+  if (state === 'audited') return 'active, no lease';
   if (!isAlertState(state)) return byToken ? 'active, no interlock' : 'active';
   return state === 'stopped' && !stopAcknowledged ? 'stop ordered' : deviceMessages.en[state].toLowerCase();
 }
