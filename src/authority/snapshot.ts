@@ -13,6 +13,7 @@ import { membershipOfGenesis } from '../verify/members/membership.js';
 import { readSignedOrder } from '../verify/orders.js';
 import { earliestDeadline } from './audits/apply.js';
 import { auditBody, deviceEncoder, readAudit, readDevice } from './audits/snapshot.js';
+import { readCertifying } from './audits/token-log.js';
 import { coverageBody, readCoverage } from './subscribers/coverage.js';
 import { initialDoubts, doubtStateBody, readDoubtState } from './doubts.js';
 import { AuthorityError, malformedState, olderVersion } from './errors.js';
@@ -109,6 +110,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     tlsKeys: tlsKeysBody(state.tlsKeys),
     certificates: certificatesBody(state.certificates),
     unitKeys: state.unitKeys,
+    certifying: state.certifying,
     coverage: coverageBody(state),
     doubts: doubtStateBody(state.doubts),
     backups: backupsBody(state.backups),
@@ -222,6 +224,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
       ? readRetiredKeys(reader.value('spentKeys'))
       : new Map<string, never>(),
     ...readCoverage(reader),
+    ...readCertifying(reader),
     ...(reader.has('unitKeys') && { unitKeys: reader.map('unitKeys', readUnitKeys) }),
     doubts:
       (hasFeature(version, 'doubts') ? reader.optionalMap('doubts', readDoubtState) : undefined) ??

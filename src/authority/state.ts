@@ -8,6 +8,7 @@
 import { durNs, type TaiNs } from '../time/types.js';
 import { concat, equalBytes, hexOf } from '../base/bytes.js';
 import type { SignedOrder } from '../verify/orders.js';
+import type { Certifying } from '../verify/token-lists.js';
 import type { Backups } from './members/backups.js';
 import type { CoverageState } from './subscribers/coverage.js';
 import type { DoubtState } from './doubts.js';
@@ -156,6 +157,8 @@ export interface State {
   readonly reports: ReportsState;
   spentKeys: RetiredKeys;
   unitKeys?: UnitKeys;
+  /** When the two days for the record of a token have run. */
+  certifying?: Certifying;
   /** In the order of their leaves. */
   distrustedRoots: readonly DistrustedRoot[];
   /** Of people who sign with a card, in the order in which they were set. */

@@ -1,5 +1,5 @@
 /**
- * Finds a device's token lists by the times of their tokens. A list may be recorded up to two days after them, so its position in the log
+ * Finds a device's token lists by the times of their tokens. A list may be recorded days after them, so its position in the log
  * would not do.
  */
 

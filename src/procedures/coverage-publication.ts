@@ -87,7 +87,7 @@ export async function publishCoverage(
       READABLE_FOR_ALL,
     );
     const lists = await (hasLists
-      ? publishLists(log, directory, device, trustOfGenesis(genesis))
+      ? publishLists(log, directory, device, genesis)
       : withdrawLists(directory, device));
     const last = statements.at(-1);
     const nextDay = Math.max(choice.day, last === undefined ? 0 : last.day + 1);

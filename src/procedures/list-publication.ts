@@ -4,18 +4,19 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkpointFields, ProofError } from '../auditor/evidence/leaf-proof.js';
 import { timeAt } from '../auditor/evidence/receipt.js';
-import { listFileOfHour } from '../auditor/evidence/token-lists.js';
+import { listFileOfHour, windowStartAfter } from '../auditor/evidence/token-lists.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { cachingVerifier } from '../base/signature-cache.js';
 import type { LogReader } from '../client/log-reader.js';
 import { writeFileAtomically } from '../files/atomic-file.js';
 import { HOUR } from '../time/types.js';
-import type { BundleTrust } from '../verify/certificate/bundle.js';
+import { trustOfGenesis } from '../verify/certificate/bundle.js';
+import type { Genesis } from '../verify/genesis.js';
 import { recordOf } from '../verify/log/audit-records.js';
 import {
   decodeTokenListsFile,
   encodeTokenListsFile,
-  hourSettlesAt,
+  isHourSettled,
   listFileName,
   verifyTokenLists,
 } from '../verify/moment/list-file.js';
@@ -44,16 +45,17 @@ export async function publishLists(
   log: LogReader,
   directory: string,
   device: string,
-  trust: BundleTrust,
+  genesis: Genesis,
 ): Promise<PublishedLists> {
   const published = await log.checkpoint();
   const now = await timeAt(log, published.size - 1);
+  const windowStart = await windowStartAfter(log, genesis, device, published.size);
   const existing = new Set(await listFilesOf(directory, device));
-  const verifier = cachingVerifier(nodeVerifier);
+  const [trust, verifier] = [trustOfGenesis(genesis), cachingVerifier(nodeVerifier)];
   const result = { newLists: 0, oversizedLists: [] as string[] };
   const since = (await recordingSince(log, device, published.size)) ?? now;
   // The hour before covers the difference between TAI and UTC.
-  for (let hour = Number(since / HOUR) - 1; hourSettlesAt(hour) < now; hour++) {
+  for (let hour = Number(since / HOUR) - 1; isHourSettled(hour, now, windowStart); hour++) {
     const name = listFileName(device, hour);
     if (existing.has(name)) continue;
     const whole = await listFileOfHour(log, device, hour, published);

@@ -431,6 +431,9 @@ export class TsaClient {
       case 'appendTokens':
         this.#store.appendTokens(effect.segment, effect.tokens);
         break;
+      case 'listExpired':
+        this.#store.listExpired(effect.tokens);
+        break;
       case 'dropTokens':
         this.#store.dropTokens(effect.segment);
         break;

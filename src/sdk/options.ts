@@ -161,7 +161,9 @@ function interlockReportOf({
     try {
       const report = interlockReport();
       const hasFlags = [report.probed, report.records].every((flag) => typeof flag === 'boolean');
-      return hasFlags && interlockChecks.includes(report.checks) ? report : undefined;
+      const { low, high } = report.probedOffset ?? { low: 0n, high: 0n };
+      const hasBounds = [low, high].every((bound) => bound === BigInt.asIntN(64, bound)) && low <= high;
+      return hasFlags && hasBounds && interlockChecks.includes(report.checks) ? report : undefined;
     } catch {
       return undefined;
     }

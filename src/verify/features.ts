@@ -103,6 +103,8 @@ export const firstVersionWith = {
   nodeFindings: 10,
   /** The time for the record of a token does not run while the cluster certifies no device. */
   outageGrace: 10,
+  /** A device states the error that its probes found in the TSA's clock. */
+  probedOffsets: 10,
   /** A node may have a frequency standard, which carries its clock through an outage of the reference. */
   frequencyStandards: 10,
   /** Outages of the reference are recorded, and a clock fault during an outage proposes a doubt back to the last reference sample. */

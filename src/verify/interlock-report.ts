@@ -4,8 +4,10 @@
  * older release, keeps no earlier claim.
  */
 
-import type { CborMap } from '../base/cbor.js';
+import { equalBytes } from '../base/bytes.js';
+import { encode, type CborMap } from '../base/cbor.js';
 import { CborReader, isMap, orNull } from '../base/cbor-reader.js';
+import type { Feature } from './features.js';
 
 /** The strongest first. */
 export const interlockChecks = ['token', 'clock', 'hostClock'] as const;
@@ -18,6 +20,11 @@ export interface InterlockReport {
   readonly probed: boolean;
   /** No token leaves before its hash is stored for the log. */
   readonly records: boolean;
+  /**
+   * The bounds of the TSA's clock − UTC in ns, if the last probes have shown that it is not zero. Audits measure only the host's clock, so
+   * nothing else could disprove the accuracy that the tokens state. It is sent from state machine version 10 on.
+   */
+  readonly probedOffset?: { readonly low: bigint; readonly high: bigint };
 }
 
 /** @throws CborError */
@@ -25,7 +32,20 @@ export const readInterlockReport = (reader: CborReader): InterlockReport => ({
   checks: reader.oneOf('checks', interlockChecks),
   probed: reader.bool('probed'),
   records: reader.bool('records'),
+  ...(reader.has('probedOffset') && {
+    probedOffset: reader.map('probedOffset', (offset) => ({
+      low: offset.int64('low'),
+      high: offset.int64('high'),
+    })),
+  }),
 });
+
+export const isSameReport = (a: InterlockReport, b: InterlockReport | null): boolean =>
+  b !== null && equalBytes(encode({ ...a }), encode({ ...b }));
+
+/** What a cluster needs to accept this report. */
+export const featureOfReport = ({ probedOffset }: InterlockReport): Feature =>
+  probedOffset === undefined ? 'interlockReports' : 'probedOffsets';
 
 /** The report in a `measurement` record or in decoded readings; null if there is none that this program understands. Never throws. */
 export function interlockIn(record: CborMap): InterlockReport | null {

@@ -6,13 +6,21 @@
  *       |<--- 15 min --->|                    |<- 60 s ->|       since: at most two days before the record
  *                                                                until: at most the end of the lease
  *
+ * From state machine version 10 on, the two days run only while the cluster is *certifying*, that is, for an hour after each certificate
+ * of any device. An outage of the TAA therefore costs no token its record:
+ *
+ *     certificates   | | | | | |                             | | | | | | | |
+ *     certifying     [───────────]          outage           [──────────────▶
+ *     two days            [──────]                           [────────────] record
+ *                       since
+ *
  * Invariant: `since` never decreases. So even a thief of both the unit's and the device's key cannot add a token to a time that it has passed.
  */
 
 import { equalBytes } from '../base/bytes.js';
 import type { CborMap } from '../base/cbor.js';
 import type { SignatureVerifier } from '../base/crypto.js';
-import { DAY, MINUTE } from '../time/types.js';
+import { DAY, HOUR, MINUTE } from '../time/types.js';
 import { decodeAnyDeviceReport, type TokenList } from './device-reports.js';
 import { integerOf } from './log/audit-records.js';
 import { HASH_BYTES } from './log/merkle.js';
@@ -22,6 +30,8 @@ export { MAX_LIST_HASHES } from './device-reports.js';
 
 export const LIST_LOOKBACK = 15n * MINUTE;
 export const MAX_LIST_DELAY = 2n * DAY;
+/** For how long after a certificate the cluster counts as certifying. Two days therefore need only about 48 periods. */
+export const CERTIFYING_FOR = HOUR;
 /** Cluster time lags, and the clock of a TSA may be ahead within its limit. */
 const LIST_LEAD = MINUTE;
 /** The lists that one session may have sent without an outcome. */
@@ -45,9 +55,38 @@ export interface TokenListRecord extends Omit<TokenList, 'at'> {
   readonly key: Uint8Array;
 }
 
-/** The oldest `genTime` that can count in a list that is recorded at `time`. @param certifiedAt when the last certificate was recorded */
-export function windowStart(certifiedAt: bigint, time: bigint): bigint {
-  const [byCertificate, byDelay] = [certifiedAt - LIST_LOOKBACK, time - MAX_LIST_DELAY];
+/**
+ * The periods in which the cluster was certifying, oldest first, as far back as two days of them reach. Where this is undefined, the two
+ * days have never paused: until the first certificate under state machine version 10.
+ */
+export type Certifying = readonly { readonly from: bigint; readonly until: bigint }[];
+
+/** The periods after a certificate of any device was recorded at `time`. */
+export function certifyingAfter(before: Certifying | undefined, time: bigint): Certifying {
+  const [periods, until] = [before ?? [{ from: 0n, until: time }], time + CERTIFYING_FOR];
+  const [last, start] = [periods.at(-1), delayStart(periods, time)];
+  const next =
+    last !== undefined && time <= last.until
+      ? [...periods.slice(0, -1), { from: last.from, until }]
+      : [...periods, { from: time, until }];
+  return next.filter((period) => period.until > start);
+}
+
+/** The time since which the cluster has been certifying for two days; 0 if the periods are shorter than that. */
+export function delayStart(certifying: Certifying | undefined, time: bigint): bigint {
+  if (certifying === undefined) return time - MAX_LIST_DELAY;
+  let left = MAX_LIST_DELAY;
+  for (const { from, until } of certifying.toReversed()) {
+    const end = until < time ? until : time;
+    if (end - from >= left) return end - left;
+    left -= end - from;
+  }
+  return 0n;
+}
+
+/** The oldest `genTime` that can count in a list that is recorded at `time`. @param certifiedAt when the device's last certificate was recorded */
+export function windowStart(certifiedAt: bigint, certifying: Certifying | undefined, time: bigint): bigint {
+  const [byCertificate, byDelay] = [certifiedAt - LIST_LOOKBACK, delayStart(certifying, time)];
   return byCertificate > byDelay ? byCertificate : byDelay;
 }
 

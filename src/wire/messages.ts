@@ -203,11 +203,12 @@ export type SessionResponse =
   /** The proof that an order has distrusted a root of the genesis. */
   | { readonly kind: 'rootDistrusted'; readonly proof: Uint8Array }
   | { readonly kind: 'probe'; readonly request: number; readonly nonce: Uint8Array }
-  /** `takesInterlock`: the readings may include the report of what the client checks. */
+  /** `takesInterlock`: the readings may include the report of what the client checks. `takesProbedOffset`: with that field. */
   | {
       readonly kind: 'readingsRequest';
       readonly request: number;
       readonly takesInterlock?: boolean | undefined;
+      readonly takesProbedOffset?: boolean | undefined;
     }
   | OutcomeMessage
   | ({ readonly kind: 'stopOrder' } & StopOrderMessage)

@@ -109,7 +109,11 @@ export const { toProto: responseToProto, fromProto: responseFromProto } = field.
     tokenListOutcome: { at: field.instant, proof: field.anyBytes, reason: field.anyText },
     rootDistrusted: { proof: field.anyBytes },
     probe: { request: number, nonce: probeNonce },
-    readingsRequest: { request: number, takesInterlock: field.laterScalar(field.flag, false) },
+    readingsRequest: {
+      request: number,
+      takesInterlock: field.laterScalar(field.flag, false),
+      takesProbedOffset: field.laterScalar(field.flag, false),
+    },
     outcome: {
       request: number,
       sequence: field.count(),

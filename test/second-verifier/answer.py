@@ -6,7 +6,7 @@ from typing import NamedTuple
 from audits import (Around, Moment, audits_around, ends_in_lapse, failure_between, is_failed_throughout, is_unbroken,
                     lapse_during, lease_end, may_have_passed, may_lie_between, pairs_of_unit, span)
 from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Audit, Evidence
-from doubts import applies
+from doubts import applies, is_wrong_clock_in_force
 from statement import SECOND
 
 SETTLED_AFTER = 2 * 86_400 * SECOND
@@ -71,6 +71,13 @@ def judge(question: Question) -> Judged:
 
 def weakest(bases) -> str | None:
     return min(filter(None, bases), key=BASES.index, default=None)
+
+
+def wrong_clock(basis: str | None, devices: list[Evidence]) -> dict | None:
+    """The newest doubt in force about a wrong clock, if the answer rests on sampling."""
+    doubts = [doubt for evidence in devices for doubt in (evidence.doubts.entries if evidence.doubts else [])
+              if basis in ("sampled", "hostClock", "unknown") and is_wrong_clock_in_force(doubt, evidence.doubts.entries)]
+    return max(doubts, key=lambda doubt: (doubt["reported"], doubt["id"]), default=None)
 
 
 def _basis(relied: list[Audit]) -> str:

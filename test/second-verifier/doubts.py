@@ -95,3 +95,13 @@ def _read_list(data: bytes) -> dict:
         if "amendment" in doubt and cbor.record(doubt["amendment"], AMENDMENT)["kind"] not in ("corrected", "withdrawn"):
             raise Malformed("an amendment of an unknown kind")
     return fields
+
+
+def is_wrong_clock_in_force(doubt: dict, entries: list[dict]) -> bool:
+    """A proposal is followed by its marker, an entry with the same `id` whose period is the instant 1."""
+    def is_marker(entry: dict) -> bool:
+        return entry.get("since") == entry["until"] == 1
+
+    is_proposed = any(entry is doubt and after["id"] == doubt["id"] and is_marker(after) for entry, after in zip(entries, entries[1:]))
+    return doubt["cause"] == "unitKey" and "key" not in doubt and not is_marker(doubt) and not is_proposed and \
+        doubt.get("amendment", {}).get("kind") != "withdrawn"

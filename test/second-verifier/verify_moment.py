@@ -1,7 +1,8 @@
 """Says what a bracket proves about a moment, offline, by the rules of docs/reference/formats.md.
 
 Prints one line of JSON for each moment: whether the clock was vouched for, whether issuing was permitted, whether that
-is settled, and the answer. For a token it prints the answer and its basis, and also takes a proof file.
+is settled, and the answer. For a token it prints the answer, its basis and the number of a known wrong clock's
+doubt, and also takes a proof file.
 Exit status: 0 answered, 4 refused, 2 a wrong argument.
 """
 
@@ -12,7 +13,7 @@ import time
 from pathlib import Path
 
 from anchors_file import earliest_anchor, read_anchors
-from answer import Question, judge
+from answer import Question, judge, wrong_clock
 from audits import Moment
 from bracket import read_files
 from certificate import TAI_MINUS_UTC
@@ -39,10 +40,11 @@ def answer_token(genesis: Genesis, token: bytes, given: list[bytes], now: int) -
     proofs = [file for file in given if kind_of(file) == "proof"]
     files = [part for file in given for part in (files_in_proof(file, claim.hash) if file in proofs else [file])]
     list_files = [file for file in files if kind_of(file) == "tokenLists"]
-    answer, basis = judge_token(claim, read_files(genesis, [file for file in files if file not in list_files]),
-                                [record for file in list_files for record in read_lists(genesis, file)],
+    devices = read_files(genesis, [file for file in files if file not in list_files])
+    answer, basis = judge_token(claim, devices, [record for file in list_files for record in read_lists(genesis, file)],
                                 (now + TAI_MINUS_UTC - MAX_DOUBTS_AGE_S) * SECOND if proofs else 0)
-    return {"answer": answer, "basis": basis}
+    doubt = wrong_clock(basis, devices)
+    return {"answer": answer, "basis": basis} | ({"wrongClock": doubt["id"]} if doubt else {})
 
 
 def main(arguments: list[str]) -> int:

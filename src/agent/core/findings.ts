@@ -2,6 +2,7 @@
 
 import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
 import type { SecondSite } from '../../sdk/core/site-comparison.js';
+import { EXPIRED_FILE } from '../../sdk/core/tokens/token-entry.js';
 import type { TokenLogStatus } from '../../sdk/core/tokens/token-log.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
 import { DAY_S, taiNs } from '../../time/types.js';
@@ -132,7 +133,7 @@ export function recordingFindings({
       finding(
         'problem',
         'TOKENS_AWAIT_RECORD',
-        "no token has reached the TAA's log for ten minutes, and those that wait for two days never get a Yes; keep the agent running, and tell the operator of the TAA",
+        "no token has reached the TAA's log for ten minutes, and those that wait for two days while the TAA is in service never get a Yes; keep the agent running, and tell the operator of the TAA",
       ),
     refusal === 'TOKEN_QUOTA_EXCEEDED' &&
       finding(
@@ -144,7 +145,7 @@ export function recordingFindings({
       finding(
         'note',
         'TOKENS_EXPIRED',
-        `tokens that did not reach the TAA's log in time, and will never get a Yes: ${expired}; have their documents stamped again, and restart the agent to end this note`,
+        `tokens that did not reach the TAA's log in time, and will never get a Yes: ${expired}; store/${EXPIRED_FILE} in the agent's directory lists them. Have their documents stamped again, and restart the agent to end this note`,
       ),
   ].filter((found) => found !== false);
 }

@@ -70,6 +70,7 @@ export class TsaProbing {
   #state: ProbingState = { isClosed: false, trustedAt: null };
   #round: Round | null = null;
   #lastResult: RoundResult | null = null;
+  #lastOffset: OffsetBounds | null = null;
   /** That of the last round or, while closed, of the last wrong probe. A TSA must not hide an error by being slow for a moment. */
   #usualResponseTime: bigint | null = null;
   #firstOpenAt: bigint | null = null;
@@ -98,6 +99,11 @@ export class TsaProbing {
   /** Null before the first round has ended. */
   get lastResult(): RoundResult | null {
     return this.#lastResult;
+  }
+
+  /** What the last round found; null if it got no token, or a wrong one. */
+  get lastOffset(): OffsetBounds | null {
+    return this.#lastOffset;
   }
 
   get isInRound(): boolean {
@@ -142,7 +148,7 @@ export class TsaProbing {
     }
     if (result === null) return null;
     if (!this.isClosed) this.#usualResponseTime = round.responseTime;
-    this.#endRound(result, after);
+    this.#endRound(result, after, { low: round.low, high: round.high });
     return null;
   }
 
@@ -240,9 +246,10 @@ export class TsaProbing {
     };
   }
 
-  #endRound(result: RoundResult, now: Open): void {
+  #endRound(result: RoundResult, now: Open, offset: OffsetBounds | null = null): void {
     this.#round = null;
     this.#lastResult = result;
+    this.#lastOffset = offset;
     this.#schedule.roundEnded(now.time.best, confirmsClock(result));
     this.#state = { ...this.#state, budgetFullAt: this.#schedule.budgetFullAt };
   }

@@ -4,6 +4,7 @@ import { equalBytes } from '../../base/bytes.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import type { TokenFault, WrongTokens } from '../../verify/device-reports.js';
 import type { TimeStampRequest } from '../../verify/token/request.js';
+import type { ProbedClock } from './accuracy.js';
 import { sumOfWrongTokens, toInt64 } from './faults.js';
 import {
   TsaProbing,
@@ -34,6 +35,8 @@ export interface TsaCondition {
   /** A client's token had a wrong time, and no round of probes has been good since. */
   readonly hasWrongTokens: boolean;
   readonly sightings: readonly SignerSighting[];
+  /** Absent unless the last round of probes found the clock within the limit, or near it. */
+  readonly probed?: ProbedClock;
 }
 
 export class TokenCheck {
@@ -44,6 +47,8 @@ export class TokenCheck {
   /** Those that no probe has explained, by finding the clock right or wrong. */
   #wrongTokens: WrongTokens | null = null;
   #closedAt: bigint | null = null;
+  /** That of the last probe's token. */
+  #statedAccuracy = 0n;
 
   constructor(settings: TokenCheckSettings, verifier: SignatureVerifier, stored?: ProbingState) {
     this.probing = new TsaProbing(settings, stored);
@@ -52,9 +57,15 @@ export class TokenCheck {
   }
 
   get condition(): TsaCondition {
-    const { state, lastResult } = this.probing;
+    const { state, lastResult, lastOffset } = this.probing;
     const hasWrongTokens = this.#wrongTokenAt !== null && this.#wrongTokenAt > (state.trustedAt ?? 0n);
-    return { probing: state, lastRound: lastResult, hasWrongTokens, sightings: this.signers.sightings };
+    return {
+      probing: state,
+      lastRound: lastResult,
+      hasWrongTokens,
+      sightings: this.signers.sightings,
+      ...(lastOffset && { probed: { offset: lastOffset, accuracy: this.#statedAccuracy } }),
+    };
   }
 
   /**
@@ -117,6 +128,7 @@ export class TokenCheck {
       this.probing.failed(after);
       return 'unanswered';
     }
+    this.#statedAccuracy = token.accuracy;
     const fault = this.probing.answered(token, before, after);
     if (fault !== null) this.#closedAt = after.time.best;
     const { isClosed, isInRound, lastResult } = this.probing;

@@ -35,6 +35,8 @@ export interface Token {
   /** The TSA's clock read from `from` to just before `to`: `genTime` leaves out digits. POSIX nanoseconds. */
   readonly from: bigint;
   readonly to: bigint;
+  /** As the token states it, in ns; zero if it states none. */
+  readonly accuracy: bigint;
   readonly nonce: bigint | null;
   readonly digest: Uint8Array;
   /** The octets of its TSTInfo. */
@@ -115,8 +117,19 @@ function signerIdIn(signerInfo: DerReader): Uint8Array {
 
 function tokenIn({ content, signerInfo }: Envelope): Token {
   const signerId = unlessMalformed(() => signerIdIn(signerInfo));
-  const { serial, genTime, nonce, digest, posixNs: from, resolution } = readTstInfo(content);
-  return { kind: 'token', serial, genTime, nonce, digest, from, to: from + resolution, content, signerId };
+  const { serial, genTime, nonce, digest, posixNs: from, resolution, accuracy } = readTstInfo(content);
+  return {
+    kind: 'token',
+    serial,
+    genTime,
+    nonce,
+    digest,
+    from,
+    to: from + resolution,
+    accuracy,
+    content,
+    signerId,
+  };
 }
 
 /**

@@ -8,6 +8,7 @@ import { builtinLeapTable, formatUtc, taiNs } from '../../sdk/index.js';
 import type { TokenFault } from '../../verify/device-reports.js';
 import type { InterlockReport } from '../../verify/interlock-report.js';
 import type { DeviceStateMessage } from '../../wire/messages.js';
+import { accuracyFindings, probedOffsetField } from '../core/accuracy.js';
 import { ClockWatch } from '../core/clock-watch.js';
 import { sumOfWrongTokens, withFault } from '../core/faults.js';
 import {
@@ -87,6 +88,7 @@ export class TokenMonitor {
       checks: this.#settings.hasGate ? 'token' : 'hostClock',
       probed: confirmsClock(this.#tsa.lastRound),
       records: this.status.recording !== null,
+      ...probedOffsetField(this.#tsa.probed),
     };
   }
 
@@ -161,6 +163,7 @@ export class TokenMonitor {
     });
     this.#findings = [
       ...aboutTokens,
+      ...accuracyFindings(this.#tsa.probed),
       ...doubtFindings(this.#doubted, this.#now),
       ...this.#recordingFindings(device),
       ...secondSiteFindings(client.secondSite()),

@@ -16,7 +16,7 @@ import { CborReader, parse } from '../../base/cbor-reader.js';
 import { taiNs } from '../../time/types.js';
 import { midpoint, type TimeAuditStatement } from '../../verify/certificate/statement.js';
 import { memberOf, type Membership } from '../../verify/members/membership.js';
-import { interlockIn } from '../../verify/interlock-report.js';
+import { interlockIn, isSameReport } from '../../verify/interlock-report.js';
 import { interlockOfReadings } from '../../verify/device-statements.js';
 
 /** What a certificate states beyond the values that it copies from its measurement record. */
@@ -122,11 +122,7 @@ export class JudgementsInLog {
     if (recorded.policyVersion !== cluster.version || firstDifference(policy, recorded.policy) !== undefined)
       return 'the policy of the measurement is not the one in force';
     const interlock = interlockOfReadings(facts.clientStatement);
-    if (
-      interlock === null
-        ? record.has('interlock')
-        : firstDifference(interlock, interlockIn(record) ?? undefined) !== undefined
-    )
+    if (interlock === null ? record.has('interlock') : !isSameReport(interlock, interlockIn(record)))
       return `${facts.device} did not sign what the measurement says about its checks`;
     const unrecorded = record.has('recording') && interlock?.records !== true ? 'TOKENS_NOT_RECORDED' : null;
     const judgement = (facts.tokenAudit === undefined ? judge : judgeTokens)(facts, {

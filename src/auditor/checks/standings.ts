@@ -34,6 +34,7 @@ export class StandingsInLog {
     const fault = hasFeature(this.version, 'standingRecords')
       ? this.leasesAndGroups.inspect(type, device, record)
       : null;
+    if (type === 'certificate' && hasFeature(this.version, 'outageGrace')) this.tokenLists.certified(record);
     const listFault = this.tokenLists.inspect(type, device, record, this.leasesAndGroups.leaseEndOf(device));
     return this.#follow(type, device, record) ?? fault ?? listFault;
   }

@@ -6,7 +6,15 @@
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
 import { hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
-import { hashCount, recordingKeysIn, tokenListIn, windowEnd, windowStart } from '../../verify/token-lists.js';
+import {
+  certifyingAfter,
+  hashCount,
+  recordingKeysIn,
+  tokenListIn,
+  windowEnd,
+  windowStart,
+  type Certifying,
+} from '../../verify/token-lists.js';
 
 interface Followed {
   /** Its recording keys, joined. */
@@ -20,6 +28,12 @@ interface Followed {
 export class TokenListsInLog {
   private readonly devices = new Map<string, Followed>();
   private readonly recordingKeys = new Set<string>();
+  private certifying: Certifying | undefined;
+
+  /** Takes each certificate from the version on in which outages pause the two days for a list. */
+  certified(record: CborMap): void {
+    this.certifying = certifyingAfter(this.certifying, timeOf(record));
+  }
 
   /** @param leaseEnd no lease of the device lasts longer; null if the log does not show that @returns what is wrong with this record, or null */
   inspect(type: string, device: string, record: CborMap, leaseEnd: bigint | null): string | null {
@@ -32,7 +46,7 @@ export class TokenListsInLog {
     if (type === 'certificate' && known.certifiedAt !== null) known.certifiedAt = timeOf(record);
     if ((type === 'measurement' || type === 'standing') && !this.#followUnits(known, record))
       return `the ${type} says otherwise than the log which units of ${device} record their tokens`;
-    return type === 'tokenList' ? listFault(known, record, leaseEnd) : null;
+    return type === 'tokenList' ? listFault(known, this.certifying, record, leaseEnd) : null;
   }
 
   #followUnits(known: Followed, record: CborMap): boolean {
@@ -49,14 +63,19 @@ const keysIn = (record: CborMap): readonly string[] => recordingKeysIn(record).m
 
 const timeOf = (record: CborMap): bigint => commonOf(record).time ?? 0n;
 
-function listFault({ certifiedAt }: Followed, record: CborMap, leaseEnd: bigint | null): string | null {
+function listFault(
+  { certifiedAt }: Followed,
+  certifying: Certifying | undefined,
+  record: CborMap,
+  leaseEnd: bigint | null,
+): string | null {
   const list = tokenListIn(record);
   if (list === null) return 'the tokenList record cannot be read';
   const { device, time, since, until } = list;
   if (certifiedAt === null) return `${device} has never had a unit that records its tokens`;
   if (fieldsOf('tokenList', record).count !== hashCount(list))
     return `the tokenList of ${device} has another number of hashes than it says`;
-  return since === windowStart(certifiedAt, time) && until <= windowEnd(leaseEnd ?? until, time)
+  return since === windowStart(certifiedAt, certifying, time) && until <= windowEnd(leaseEnd ?? until, time)
     ? null
     : `the window of the tokenList does not follow from the certificates of ${device}`;
 }

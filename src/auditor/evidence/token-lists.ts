@@ -1,17 +1,28 @@
 /** Builds list files from the log (src/verify/moment/list-file.ts): for one token, and for one hour. */
 
 import { commonOf } from '../../authority/records/index.js';
-import { fromHistory, type LogReader } from '../../client/log-reader.js';
+import { fromHistory, type LogReader, type RecordSearch } from '../../client/log-reader.js';
 import { MINUTE, NS_PER_S } from '../../time/types.js';
+import { hasFeature, introducesFeature } from '../../verify/features.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { recordOf } from '../../verify/log/audit-records.js';
 import type { Checkpoint } from '../../verify/log/checkpoint.js';
 import { HASH_BYTES } from '../../verify/log/merkle.js';
 import type { ProvenLeaf } from '../../verify/log/receipt.js';
 import { encodeTokenListsFile, MAX_TOKEN_LISTS_BYTES, periodOfHour } from '../../verify/moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../../verify/time-stamp-token.js';
-import { includesHash, tokenListIn, windowStart } from '../../verify/token-lists.js';
+import {
+  CERTIFYING_FOR,
+  certifyingAfter,
+  delayStart,
+  includesHash,
+  tokenListIn,
+  windowStart,
+  type Certifying,
+} from '../../verify/token-lists.js';
 import { DeviceSearch, type SearchedLog } from './device-search.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf, requireProven } from './leaf-proof.js';
-import { firstAt, type FetchedCheckpoint } from './receipt.js';
+import { firstAt, timeAt, type FetchedCheckpoint } from './receipt.js';
 
 /** Covers leap seconds that this program does not know. */
 const MARGIN = 3n * NS_PER_S;
@@ -55,15 +66,72 @@ async function findLists(
     return indexed.slice(0, MAX_LISTS_OF_TOKEN).map((entry) => requireProven(entry, checkpoint));
   const found: ProvenLeaf[] = [];
   const start = await firstAt(log, genTime - MAX_LEAD, end);
+  // Counting only the certificates that the search sees can end it too late, but never too early.
+  let certifying: Certifying = [];
   for await (const { index, record } of new DeviceSearch(log, device).records({ start, end, tokens })) {
     const { type, time = 0n, device: about } = commonOf(record);
-    if (windowStart(about === device && type === 'certificate' ? time : 0n, time) > tokens.to) break;
+    if (type === 'certificate') certifying = certifyingAfter(certifying, time);
+    if (windowStart(about === device && type === 'certificate' ? time : 0n, certifying, time) > tokens.to)
+      break;
     const list = about === device ? tokenListIn(record) : null;
     if (list !== null && includesHash(list, tokens.hash))
       found.push(await fetchProvenLeaf(log, index, checkpoint));
     if (found.length === MAX_LISTS_OF_TOKEN) break;
   }
   return found;
+}
+
+/** The `since` of a list of the device that is recorded right after `end` leaves. No later list has an earlier one. @throws RpcError */
+export async function windowStartAfter(
+  log: LogReader,
+  genesis: Genesis,
+  device: string,
+  end: number,
+): Promise<bigint> {
+  const now = await timeAt(log, end - 1);
+  const certifiedAt = (await findCertificate(log, { start: 0, end, newest: true }, device))?.time ?? 0n;
+  // Outages can only move the other bound back, so there is usually no need to look for them.
+  const withoutDelay = windowStart(certifiedAt, [], now);
+  if (windowStart(certifiedAt, undefined, now) === withoutDelay) return withoutDelay;
+  return windowStart(certifiedAt, await certifyingInLog(log, genesis, end, now), now);
+}
+
+/** Walks back through the certificates of all devices, and skips those that lie between two others of the same hour. */
+async function certifyingInLog(
+  log: LogReader,
+  genesis: Genesis,
+  end: number,
+  now: bigint,
+): Promise<Certifying | undefined> {
+  const raises = await log.find({
+    filter: { type: 'versionRaised' },
+    start: 0,
+    end,
+    limit: Infinity,
+    newest: false,
+  });
+  const raise = raises.find(({ leaf }) => introducesFeature(recordOf(leaf)?.get('version'), 'outageGrace'));
+  const start = hasFeature(genesis.stateMachineVersion ?? 1, 'outageGrace') ? 0 : (raise?.index ?? end);
+  const times: bigint[] = [];
+  let found = await findCertificate(log, { start, end, newest: true });
+  while (found !== null) {
+    times.unshift(found.time);
+    if (delayStart(times.reduce<Certifying>(certifyingAfter, []), now) > 0n) break;
+    const hourBefore = Math.max(start, await firstAt(log, found.time - CERTIFYING_FOR, end));
+    found =
+      (await findCertificate(log, { start: hourBefore, end: found.index, newest: false })) ??
+      (await findCertificate(log, { start, end: hourBefore, newest: true }));
+  }
+  return times.reduce<Certifying | undefined>(certifyingAfter, undefined);
+}
+
+async function findCertificate(
+  log: LogReader,
+  range: Pick<RecordSearch, 'start' | 'end' | 'newest'>,
+  device?: string,
+): Promise<{ readonly index: number; readonly time: bigint } | null> {
+  const [found] = await log.find({ filter: { type: 'certificate', device }, ...range, limit: 1 });
+  return found === undefined ? null : { index: found.index, time: commonOf(recordOf(found.leaf)).time ?? 0n };
 }
 
 /** Room for the encoding of a leaf, and for a path in a tree of any real size. */

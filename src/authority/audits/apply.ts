@@ -35,7 +35,9 @@ import {
 } from '../state.js';
 import { restrictionFields, standingFields, withAudit, withRestriction } from './device-standing.js';
 import { contentOf, wasSignerValid, type StatementCodec } from './statements.js';
+import { featureOfReport } from '../../verify/interlock-report.js';
 import { certificateFields, withCertificate, withRecordedStanding } from './leases.js';
+import { noteCertifying } from './token-log.js';
 import { isOfNewUnit, withAuditedUnit } from '../units.js';
 import { factsBody } from './measurement-facts.js';
 import type { NodeCommand } from '../commands/node-commands.js';
@@ -91,7 +93,7 @@ export function applyMeasure(context: ApplyContext, { facts }: Of<'measure'>): C
   if (!isSignedByDevice(context, entry, facts)) return refuse('NOT_SIGNED_BY_DEVICE');
   const interlock = interlockOfReadings(facts.clientStatement) ?? undefined;
   // Programs of earlier versions cannot read such readings, and all nodes must refuse alike.
-  if (interlock !== undefined && !hasFeature(state.version, 'interlockReports'))
+  if (interlock !== undefined && !hasFeature(state.version, featureOfReport(interlock)))
     return refuse('NOT_SIGNED_BY_DEVICE');
   if (isAhead(context, facts)) return refuse('DATED_AHEAD');
   const audit = recordMeasurement(context, entry, facts, interlock);
@@ -125,6 +127,7 @@ function applyTokenMeasure(
 function acceptAudit(context: ApplyContext, entry: DeviceState, audit: Audit): CommandOutcome {
   const { state } = context;
   entry.device = withSignerOf(withAudit(state, entry.device, audit), audit);
+  noteCertifying(context);
   entry.device = withRecordedStanding(context, entry.device);
   if (audit.judgement.verdict === 'fail') entry.device = withAuditedUnit(entry.device, audit);
   if (audit.outcome === null) addPending(state, audit);

@@ -153,7 +153,7 @@ function recordList(
   if (tokenLog === undefined) return refuse('NO_RECORDING_UNIT');
   const leaf = context.record('tokenList', {
     device: device.id,
-    since: windowStart(tokenLog.certifiedAt, time),
+    since: windowStart(tokenLog.certifiedAt, context.state.certifying, time),
     until: windowEnd(leasesOf(device).until, time),
     count: hashCount(list),
     key: sha256(list.spki),

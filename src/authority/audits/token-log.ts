@@ -7,7 +7,9 @@
 import type { CborReader } from '../../base/cbor-reader.js';
 import { MINUTE, NS_PER_S } from '../../time/types.js';
 import type { TokenList } from '../../verify/device-reports.js';
-import { hashCount, type TokenQuota } from '../../verify/token-lists.js';
+import { hasFeature } from '../../verify/features.js';
+import { certifyingAfter, hashCount, type Certifying, type TokenQuota } from '../../verify/token-lists.js';
+import type { ApplyContext } from '../apply-context.js';
 import type { TokenLog } from '../model.js';
 
 const DEFAULT_TOKEN_QUOTA: TokenQuota = { rate: 100, burst: 100_000 };
@@ -37,6 +39,22 @@ export function withList(log: TokenLog, list: TokenList, time: bigint): TokenLog
 
 export const isOverQuota = ({ refilledAt, rate, burst }: TokenLog, time: bigint): boolean =>
   refilledAt - time > (BigInt(burst) * NS_PER_S) / BigInt(rate) + BACKLOG;
+
+/** Notes that a certificate was recorded, for whichever device. */
+export function noteCertifying({ state, time }: ApplyContext): void {
+  if (hasFeature(state.version, 'outageGrace')) state.certifying = certifyingAfter(state.certifying, time);
+}
+
+/** @param reader of a whole snapshot @throws CborError */
+export const readCertifying = (reader: CborReader): { certifying?: Certifying } =>
+  reader.has('certifying')
+    ? {
+        certifying: reader.maps('certifying', (period) => ({
+          from: period.int64('from'),
+          until: period.int64('until'),
+        })),
+      }
+    : {};
 
 /** @throws CborError */
 export const readTokenLog = (reader: CborReader): TokenLog => ({

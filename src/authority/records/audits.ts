@@ -133,6 +133,13 @@ export const auditRecords = {
         ),
         probed: bool('True if the device samples its TSA by token.'),
         records: bool('True if the device records each token.'),
+        probedOffset: optional(
+          map('The error of the TSA’s clock, if the device’s last probes proved one within the limit.', {
+            low: int64('The least that the clock can have been ahead, in ns.'),
+            high: int64('The most that it can have been ahead, in ns.'),
+          }),
+          10,
+        ),
       }),
       9,
     ),

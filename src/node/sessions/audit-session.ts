@@ -449,6 +449,7 @@ export class AuditSession {
         spki: this.#caller.spki,
         maxDelay: authority.policyFor(device).maxDelay,
         takesInterlock: hasFeature(authority.stateMachineVersion(), 'interlockReports'),
+        takesProbedOffset: hasFeature(authority.stateMachineVersion(), 'probedOffsets'),
       },
       reading,
       (message) => this.#write(message),

@@ -47,6 +47,7 @@ export interface MeasuredClient {
   readonly maxDelay: DurNs;
   /** Whether the state machine accepts a report of the client's checks in its readings. */
   readonly takesInterlock: boolean;
+  readonly takesProbedOffset?: boolean;
 }
 
 export class ClientMeasurement {
@@ -126,7 +127,8 @@ export class ClientMeasurement {
     const facts = this.#facts(statement, signature);
     const prober = { node, run, seed: this.#seed };
     const isSigned = isMeasurementSigned(cluster, facts, prober, [this.#client.spki], env.verifier);
-    const isReadable = this.#client.takesInterlock || interlockOfReadings(statement) === null;
+    const [report, { takesInterlock, takesProbedOffset }] = [interlockOfReadings(statement), this.#client];
+    const isReadable = report === null || (report.probedOffset ? takesProbedOffset === true : takesInterlock);
     if (!isSigned) this.end('READINGS_NOT_SIGNED', faultOfReadings(cluster, facts, prober));
     else if (!isReadable) this.end('READINGS_NOT_SIGNED', '"interlock" has more than ReadingsRequest allows');
     else this.end(facts);
@@ -152,6 +154,7 @@ export class ClientMeasurement {
         kind: 'readingsRequest',
         request: this.request,
         takesInterlock: this.#client.takesInterlock,
+        takesProbedOffset: this.#client.takesProbedOffset,
       });
     }
   }

@@ -13,7 +13,7 @@ import type { ClientPorts, OwnReading } from './events.js';
 import type { Interlock } from './interlock.js';
 import type { LiveSession, NodeLink } from './node-link.js';
 import type { PassEvidence } from './pass-evidence.js';
-import { readingsStatement } from './statements.js';
+import { readingsStatement, withoutProbedOffset } from './statements.js';
 import type { StopOrderHandler } from './stop-orders.js';
 
 /** A tick that is this many ticks late shows that the process had to wait for the processor. */
@@ -119,11 +119,16 @@ export class AuditExchange {
 
   signReadings(
     { device }: LiveSession,
-    { request, takesInterlock }: Extract<SessionResponse, { readonly kind: 'readingsRequest' }>,
+    {
+      request,
+      takesInterlock,
+      takesProbedOffset,
+    }: Extract<SessionResponse, { readonly kind: 'readingsRequest' }>,
     now: MonoNs,
   ): void {
     const readings = this.#schedule.readings(request);
     if (readings === null) return;
+    const report = takesInterlock === true ? this.#components.ports.interlockReport?.() : undefined;
     const statement = readingsStatement({
       cluster: this.#statementContext.cluster,
       device,
@@ -131,7 +136,7 @@ export class AuditExchange {
       request,
       timescale: this.#timescale,
       readings,
-      interlock: takesInterlock === true ? this.#components.ports.interlockReport?.() : undefined,
+      interlock: takesProbedOffset === true ? report : report && withoutProbedOffset(report),
     });
     const signature = this.#components.ports.sign(statement);
     this.#schedule.signed(statement, now);

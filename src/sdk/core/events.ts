@@ -208,5 +208,7 @@ export type ClientEffect =
   | { readonly kind: 'storeFaults'; readonly faults: readonly TokenFault[] }
   /** Appends to a segment of the journal. Answered by `tokensAppended` once that is durable, or has failed. */
   | { readonly kind: 'appendTokens'; readonly segment: number; readonly tokens: readonly TokenEntry[] }
+  /** Comes before the `dropTokens` of their segments. */
+  | { readonly kind: 'listExpired'; readonly tokens: readonly TokenEntry[] }
   | { readonly kind: 'dropTokens'; readonly segment: number }
   | { readonly kind: 'notify'; readonly notice: ClientNotification };

@@ -33,10 +33,21 @@ export function readingsStatement(statement: {
       checks: interlock.checks,
       probed: interlock.probed,
       records: interlock.records,
+      probedOffset: interlock.probedOffset && {
+        low: interlock.probedOffset.low,
+        high: interlock.probedOffset.high,
+      },
     },
     readings: readings.map((r) => [r.nonce, r.received, r.transmitted]),
   });
 }
+
+/** For a node that would refuse the readings otherwise. */
+export const withoutProbedOffset = ({ checks, probed, records }: InterlockReport): InterlockReport => ({
+  checks,
+  probed,
+  records,
+});
 
 /** @param stoppedAt the TSA's clock when the stop was stored; null if it had no reading */
 export function stopStatement(cluster: string, order: number, stoppedAt: TaiNs | null): Uint8Array {

@@ -114,6 +114,14 @@ export class ClientStore {
     );
   }
 
+  listExpired(tokens: readonly TokenEntry[]): void {
+    this.#write(this.#journal.listExpired(tokens), (cause) =>
+      this.#reportUnusable(`the tokens that missed their record could not be listed: ${messageOf(cause)}`, {
+        cause,
+      }),
+    );
+  }
+
   dropTokens(segment: number): void {
     this.#write(this.#journal.drop(segment), (cause) =>
       this.#reportUnusable(`a file of recorded tokens could not be removed: ${messageOf(cause)}`, { cause }),

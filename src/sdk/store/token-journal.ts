@@ -4,12 +4,16 @@
  */
 
 import { constants, open, readFile, readdir, rm, type FileHandle } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { hexOf } from '../../base/bytes.js';
 import { messageOf } from '../../base/thrown.js';
 import { makeDirectory, syncDirectory } from '../../files/atomic-file.js';
+import { builtinLeapTable } from '../../time/leap-table.js';
+import { taiNs } from '../../time/types.js';
+import { formatUtc } from '../../time/utc-label.js';
 import { HASH_BYTES } from '../../verify/log/merkle.js';
-import type { TokenEntry } from '../core/tokens/token-entry.js';
+import { EXPIRED_FILE, type TokenEntry } from '../core/tokens/token-entry.js';
 import { isMissing } from './durable-file.js';
 
 const CHECKSUM_AT = HASH_BYTES + 8;
@@ -32,6 +36,8 @@ export class TokenJournal {
   #open: { readonly segment: number; readonly file: FileHandle } | null = null;
   /** The segments that this run has read or created. It deletes no other. */
   readonly #own = new Set<number>();
+  /** Settles when the last expired tokens are listed, or could not be. */
+  #listing: Promise<unknown> = Promise.resolve();
 
   constructor(store: string) {
     this.directory = join(store, 'tokens');
@@ -72,10 +78,20 @@ export class TokenJournal {
     if (!HAS_SYNCED_WRITES) await file.datasync();
   }
 
+  /** Appends the tokens to a file for people, who must have their documents stamped again. */
+  listExpired(tokens: readonly TokenEntry[]): Promise<void> {
+    const listed = this.#listing.then(() => appendExpired(dirname(this.directory), tokens));
+    this.#listing = listed.catch(() => undefined);
+    return listed;
+  }
+
   /** Needs no sync: a segment that comes back after a power cut is only sent again. */
   async drop(segment: number): Promise<void> {
     if (this.#open?.segment === segment) await this.close();
-    if (this.#own.delete(segment)) await rm(this.#fileOf(segment), { force: true });
+    if (!this.#own.delete(segment)) return;
+    // Otherwise a crash could leave an expired token in neither file.
+    await this.#listing;
+    await rm(this.#fileOf(segment), { force: true });
   }
 
   /** Never rejects, since all that was acknowledged is synced. */
@@ -95,6 +111,19 @@ export class TokenJournal {
 
   #fileOf(segment: number): string {
     return join(this.directory, `${segment}.v1`);
+  }
+}
+
+async function appendExpired(store: string, tokens: readonly TokenEntry[]): Promise<void> {
+  const rows = tokens.map(({ hash, time }) => `${formatUtc(taiNs(time), builtinLeapTable)},${hexOf(hash)}\n`);
+  const file = await open(join(store, EXPIRED_FILE), 'a', 0o600);
+  try {
+    const isNew = (await file.stat()).size === 0;
+    await file.appendFile([isNew ? 'genTime,SHA-256 of TSTInfo\n' : '', ...rows].join(''));
+    await file.datasync();
+    if (isNew) await syncDirectory(store);
+  } finally {
+    await file.close();
   }
 }
 

@@ -77,8 +77,8 @@ export function recordReason(record: RecordAnswer, leapTable: LeapTable): Biling
   if (record.askAgainAt === undefined) return recordGaps[record.because];
   const { en, ja } = wholeSecond(record.askAgainAt, leapTable);
   return bilingual(
-    `the token is not on record; if it is new, ask again after ${en}`,
-    `トークンは記録されていません。発行の直後であれば、${ja}以降に確認し直してください`,
+    `the token is new, and its record may still be on its way; ask again after ${en}`,
+    `発行の直後のため、トークンの記録がまだ届いていない可能性があります。${ja}以降に確認し直してください`,
   );
 }
 
@@ -133,7 +133,7 @@ export function basisLines({ basis }: JudgedMoment): readonly Line[] {
 
 export function accuracyLines({ disprovedAccuracy }: JudgedMoment): readonly Line[] {
   if (disprovedAccuracy === undefined) return [];
-  const { stated, sequence } = disprovedAccuracy;
+  const { stated, sequence, byProbes } = disprovedAccuracy;
   const [low, high] = [length(disprovedAccuracy.low, true), length(disprovedAccuracy.high, true)];
   const text = joinSentences(
     stated === 0n
@@ -142,10 +142,15 @@ export function accuracyLines({ disprovedAccuracy }: JudgedMoment): readonly Lin
           `The stated accuracy of ±${length(stated)} is disproved.`,
           `記載された精度 ±${length(stated)} は、監査の結果と矛盾します。`,
         ),
-    bilingual(
-      `Audit ${sequence} found the clock off by ${low} to ${high}, so the moment is widened by the limit of the audits.`,
-      `監査 ${sequence} で測定された時刻差は ${low} から ${high} のため、時点の幅を監査の許容範囲の分だけ広げています。`,
-    ),
+    byProbes === true
+      ? bilingual(
+          `The agent's probes before audit ${sequence} found the TSA's clock off by ${low} to ${high}, so the moment is widened by the limit of the audits.`,
+          `監査 ${sequence} の前にエージェントのプローブで測定された TSA の時刻差は ${low} から ${high} のため、時点の幅を監査の許容範囲の分だけ広げています。`,
+        )
+      : bilingual(
+          `Audit ${sequence} found the clock off by ${low} to ${high}, so the moment is widened by the limit of the audits.`,
+          `監査 ${sequence} で測定された時刻差は ${low} から ${high} のため、時点の幅を監査の許容範囲の分だけ広げています。`,
+        ),
   );
   return [{ field: 'accuracy', label: bilingual('Accuracy', '精度'), tone: 'doubt', text }];
 }

@@ -57,7 +57,9 @@ function recordParts(judged: JudgedMoment): readonly Part[] {
   if (record === null) return [];
   const remark = record.recorded
     ? bilingual(`Its hash is in record ${record.leaf}.`, `ハッシュは記録 ${record.leaf} にあります。`)
-    : recordRemarks[record.because];
+    : record.askAgainAt === undefined
+      ? recordRemarks[record.because]
+      : undefined;
   const label = bilingual('Is the token on record?', 'トークンは記録されているか');
   return [
     { field: 'record', label, answer: recordAnswer(judged), reason: recordReason(record, leapTable), remark },
@@ -70,8 +72,8 @@ const recordRemarks: Readonly<Partial<Record<string, Bilingual>>> = {
     '一覧は、証明ファイルと、taactl cert get --token FILE --out NAME が書き出す NAME.tokens に含まれます。',
   ),
   NOT_ON_RECORD: bilingual(
-    'It may have been signed outside the TSA, or its record was lost. After an outage, a record can come up to two days late.',
-    'TSA の外で署名されたか、記録が失われた可能性があります。障害の後は、記録が最長 2 日遅れることがあります。',
+    'It may have been signed outside the TSA, or its record was lost. After an outage of the TSA, a record can come up to two days late, and later still if the TAA was out of service.',
+    'TSA の外で署名されたか、記録が失われた可能性があります。TSA の障害の後は記録が最長 2 日遅れ、TAA が停止していた場合はその分さらに遅れることがあります。',
   ),
 };
 

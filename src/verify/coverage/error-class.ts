@@ -9,14 +9,14 @@
  */
 
 import { NS_PER_MS, NS_PER_S } from '../../time/types.js';
-import { disprovesAccuracy, vouchingAudits } from '../moment/accuracy.js';
+import { auditedOffsets, disprovesAccuracy } from '../moment/accuracy.js';
 import type { JudgedMoment } from '../moment/index.js';
 
 const ACCURACIES = [1n, 10n, 100n, 500n, 1_000n].map((ms) => ms * NS_PER_MS);
 export const MAX_ERROR_CLASS = ACCURACIES.length;
 
 export function errorClassOf(judged: JudgedMoment): number {
-  const results = vouchingAudits(judged).map(({ statement }) => statement.result);
+  const results = auditedOffsets(judged);
   return ACCURACIES.filter((accuracy) => results.some((result) => disprovesAccuracy(accuracy, result)))
     .length;
 }

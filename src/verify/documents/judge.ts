@@ -32,6 +32,8 @@ export interface TokenVerdict {
   readonly askAgainAt?: TaiNs;
   /** It is in doubt only by a proposal, about which people have yet to decide. */
   readonly awaitsDecision?: true;
+  /** When the newest doubt in force about a wrong clock with this key was reported. Only with the basis `sampled`, `hostClock` or `unknown`. */
+  readonly wrongClockReportedAt?: TaiNs;
   readonly isAccuracyDisproved?: true;
   /** The token states an accuracy about which its coverage statement is too coarse to decide. A bracket can. */
   readonly isAccuracyUnchecked?: true;
@@ -123,11 +125,12 @@ export type Outcome = Omit<TokenVerdict, keyof typeof unattributed>;
 
 /** What a row says about an answer, whether it comes from a bracket or from a coverage statement. */
 export function outcomeOf(judged: Grounds & Pick<Judged, 'doubts'>, reason: Bilingual): Outcome {
-  const { answer, basis, record, doubts, disprovedAccuracy } = judged;
+  const { answer, basis, record, doubts, disprovedAccuracy, wrongClock } = judged;
   return {
     answer,
     reason: joinClauses(reason, ...qualifiersOf(judged)),
     ...(basis !== null && { basis }),
+    ...(wrongClock && { wrongClockReportedAt: wrongClock.reported }),
     ...(answer === 'inDoubt' && doubts.awaitsDecision && { awaitsDecision: true }),
     ...((disprovedAccuracy?.stated ?? 0n) > 0n && { isAccuracyDisproved: true }),
     ...(record && recordFields(record)),

@@ -93,6 +93,8 @@ export interface CheckRow extends Outcome {
   /** When evidence that is still to come can be had. */
   readonly askAgainAt?: TaiNs | null;
   readonly awaitsDecision?: boolean;
+  /** When a wrong clock with this key was last reported, if the answer rests on sampling. */
+  readonly wrongClockReportedAt?: TaiNs | null;
   readonly isAccuracyDisproved?: boolean;
   readonly isAccuracyUnchecked?: boolean;
   /** The lists of tokens that were needed, but not given. */

@@ -142,6 +142,7 @@ export function rowOf(
     recordedAt: clock?.recordedAt ?? null,
     askAgainAt: clock?.askAgainAt ?? null,
     awaitsDecision: clock?.awaitsDecision === true,
+    wrongClockReportedAt: clock?.wrongClockReportedAt ?? null,
     isAccuracyDisproved: clock?.isAccuracyDisproved === true,
     isAccuracyUnchecked: clock?.isAccuracyUnchecked === true,
     missingLists: clock?.missingLists ?? null,

@@ -28,6 +28,7 @@ import {
   type DoubtQuery,
 } from '../doubts/doubt.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
+import { probedOffsetsOf } from './accuracy.js';
 import {
   auditsAround,
   auditsOfUnit,
@@ -117,6 +118,7 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
     ...conclusion,
     basis,
     ...wrongClockBeside(basis, doubtsOfDevice(asked)),
+    ...probedOffsetsOf(clock.answer, around),
     unexplained,
     ...parts,
     device: evidence.device,

@@ -18,7 +18,7 @@ import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/
 import type { Doubt } from '../doubts/doubt.js';
 import type { DoubtsRefusal, VerifiedDoubts } from '../doubts/file.js';
 import { readToken, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
-import { withProvenAccuracy, type DisprovedAccuracy } from './accuracy.js';
+import { withProvenAccuracy, type AuditedOffset, type DisprovedAccuracy } from './accuracy.js';
 import type { Basis } from './basis.js';
 import type { ClockAnswer } from './clock.js';
 import { caseOf, judgeDevice, type DeviceCase } from './device.js';
@@ -83,6 +83,8 @@ export interface JudgedMoment extends Judged, MomentParts {
   readonly partners: readonly string[];
   /** Thefts of units that leave this answer standing: for a time those reported as of a later date, for a token that which its record lifts. */
   readonly stolenUnits: readonly Doubt[];
+  /** The errors that the agent's probes had found before the audits that vouch for the clock; absent if they found none. */
+  readonly probedOffsets?: readonly AuditedOffset[];
   /** Present if an audit contradicts the accuracy of the token. `moment` is then widened by the limit of the audits. */
   readonly disprovedAccuracy?: DisprovedAccuracy;
 }

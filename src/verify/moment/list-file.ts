@@ -119,5 +119,11 @@ export function hoursOf({ earliest, latest, since, until }: TokenListRecord): re
   return Array.from({ length: hourAt(to + MARGIN) - first + 1 }, (_, i) => first + i);
 }
 
-/** No list that is recorded after this counts for a token of the hour. */
-export const hourSettlesAt = (hour: number): TaiNs => taiNs(periodOfHour(hour).latest + MAX_LIST_DELAY);
+/**
+ * Whether the file of the hour is due: two days have passed, and no later list can count for one of its tokens.
+ * @param windowStart of a list that is recorded `now`
+ */
+export function isHourSettled(hour: number, now: bigint, windowStart: bigint): boolean {
+  const { latest } = periodOfHour(hour);
+  return latest + MAX_LIST_DELAY < now && latest < windowStart;
+}

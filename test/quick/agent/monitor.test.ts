@@ -185,3 +185,22 @@ test('a missing second site and tokens that wait too long are findings', (t) => 
   agent.run(3);
   t.deepEqual(agent.findings, ['note NO_SECOND_SITE']);
 });
+
+for (const [offsetMs, accuracyMs, isReported, findings] of [
+  [300, 10, true, ['note ACCURACY_DISPROVED']],
+  [-300, 10, true, ['note ACCURACY_DISPROVED']],
+  [300, 400, true, []],
+  [0, 10, false, []],
+] as const)
+  test(`probes of a TSA that is off by ${offsetMs} ms and states ±${accuracyMs} ms ${findings.length > 0 ? 'disprove' : 'leave'} its accuracy`, (t) => {
+    const agent = agentWith('gate');
+    Object.assign(agent.tsa, { offsetMs, profile: { accuracyMs } });
+    agent.run(70);
+    const { probedOffset } = agent.monitor.interlockReport;
+    const error = BigInt(offsetMs * 1e6);
+    t.is(probedOffset !== undefined && probedOffset.low <= error && error <= probedOffset.high, isReported);
+    t.deepEqual<unknown, unknown>([agent.findings, agent.stamp()], [findings, 'granted']);
+    agent.tsa.offsetMs = 0;
+    agent.run(70);
+    t.deepEqual([agent.findings, agent.monitor.interlockReport.probedOffset], [[], undefined]);
+  });

@@ -31,6 +31,22 @@ test('the token journal is read back oldest first, without the segments that wer
   t.is(readFileSync(join(store, 'tokens/10.v1'), 'hex'), `${'03'.repeat(32)}00000000000000031621a0ba`);
 });
 
+test('tokens that missed their record are listed for people before their segment is deleted', async (t) => {
+  const store = directoryFor(t);
+  const journal = new TokenJournal(store);
+  const tokens = [1, 2].map((number) => ({
+    ...entry(number),
+    time: (1_800_000_037n + BigInt(number)) * NS_PER_S,
+  }));
+  await journal.append(1, tokens);
+  for (const token of tokens) void journal.listExpired([token]);
+  await journal.drop(1);
+  t.regex(
+    readFileSync(join(store, 'expired-tokens.csv'), 'utf8'),
+    /^genTime,SHA-256 of TSTInfo\n2027-01-15T08:00:01[.0]*Z,(01){32}\n2027-01-15T08:00:02[.0]*Z,(02){32}\n$/,
+  );
+});
+
 test('a torn end of the token journal is no damage, and a flipped bit costs one entry and is named', async (t) => {
   const journal = new TokenJournal(directoryFor(t));
   for (const segment of [1, 2, 3]) await journal.append(segment, [entry(1), entry(2)]);

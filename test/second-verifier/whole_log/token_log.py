@@ -15,6 +15,7 @@ from whole_log.judgement import measured_at
 from whole_log.leaf import DAY, Leaf, Map
 
 LOOKBACK, MAX_DELAY, LEAD = 15 * 60 * SECOND, 2 * DAY, 60 * SECOND
+CERTIFYING_FOR = 3_600 * SECOND
 HASH_BYTES, MAX_HASHES = 32, 256
 
 
@@ -26,6 +27,8 @@ class TokenLog:
         self.lease_end: dict[str, int] = {}
         self.certified_at: dict[str, int] = {}  # only of devices that have had a recording unit
         self.last_at: dict[str, int] = {}
+        self.last_certificate: int | None = None  # of any device, from version 10 on
+        self.outages: list[tuple[int, int]] = []
 
     def follow(self, leaf: Leaf) -> None:
         record, device = leaf.record, leaf.record.get("device")
@@ -47,8 +50,24 @@ class TokenLog:
                 self._extend_lease(device, self.offered.pop(record["measurement"], 0))
                 if device in self.certified_at:
                     self.certified_at[device] = record["time"]
+                if self.cluster.version >= 10:
+                    self.outages += self._outage_until(record["time"])
+                    self.last_certificate = record["time"]
             case "tokenList":
                 self._require_list(record, device)
+
+    def _outage_until(self, time: int) -> list[tuple[int, int]]:
+        is_out = self.last_certificate is not None and time > self.last_certificate + CERTIFYING_FOR
+        return [(self.last_certificate + CERTIFYING_FOR, time)] if is_out else []
+
+    def _delay_start(self, time: int) -> int:
+        """Two days before this time, not counting outages."""
+        start = time - MAX_DELAY
+        for begin, end in reversed(self.outages + self._outage_until(time)):
+            if end <= start:
+                break
+            start -= end - begin
+        return start
 
     def _extend_lease(self, device: str, end: int) -> None:
         self.lease_end[device] = max(self.lease_end.get(device, 0), end)
@@ -70,6 +89,6 @@ class TokenLog:
         require(signed["at"] > previous, "the list is not newer than the device's previous one")
         require(0 < record["count"] <= MAX_HASHES and len(signed["hashes"]) == HASH_BYTES * record["count"],
                 "its count is not the number of its hashes")
-        require(record["since"] == max(self.certified_at[name] - LOOKBACK, record["time"] - MAX_DELAY)
+        require(record["since"] == max(self.certified_at[name] - LOOKBACK, self._delay_start(record["time"]))
                 and record["until"] <= min(self.lease_end.get(name, 0), record["time"] + LEAD),
                 "its window does not follow from the earlier records")

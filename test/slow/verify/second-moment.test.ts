@@ -29,6 +29,7 @@ import {
 import { sceneOf, tokenStories as storiesOfTokens } from '../../support/verify/token-stories.js';
 import {
   basisStories,
+  NO_GATE,
   RecordingScene,
   recordStories,
   settledScene,
@@ -181,6 +182,30 @@ for (const [title, [answer, basis, , tell]] of Object.entries({ ...basisStories,
       t.deepEqual(await answerToProof(t, settledScene(tell), 0n), { answer, basis });
     },
   );
+
+needsPython(
+  'the second verifier names the newest wrong clock in force beside a Yes that rests on sampling',
+  async (t) => {
+    t.timeout(120_000);
+    const scene = new RecordingScene(10);
+    const { tsa, device } = scene;
+    tsa.interlock = NO_GATE;
+    scene.pass(-30, 30);
+    const [, named, withdrawn = 0] = [1_000, 2_000, 3_000].map((time) => {
+      const until = taiNs(scene.at(time).cluster.now);
+      tsa.order({ command: 'addDoubt', device, since: taiNs(until - 60n * S), until, reason: 'a call' });
+      return tsa.cluster.authority.doubts().doubts.at(-1)?.id;
+    });
+    tsa.order({ command: 'withdrawDoubt', doubt: withdrawn, reason: 'a mistake' });
+    scene.pass(4_000).at(4_010).audit(S);
+    t.is(tsa.cluster.authority.doubts().proposed?.length, 1);
+    t.deepEqual(await answerToProof(t, scene.idle(3), 0n), {
+      answer: 'yes',
+      basis: 'hostClock',
+      wrongClock: named,
+    });
+  },
+);
 
 needsPython(
   'the second verifier gives a proof file that is eight days old a provisional answer',

@@ -7,7 +7,7 @@ import { TokenMonitor, type MonitorSettings } from '../../../src/agent/tokens/mo
 import type { MonitorClient, Timers, TokenState, TokenStore } from '../../../src/agent/tokens/ports.js';
 import { Prober } from '../../../src/agent/tokens/prober.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { answerTimeStampRequest, type TokenProfile } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
 import { NS_PER_MS, taiNs } from '../../../src/time/types.js';
 import type { TokenFault, WrongTokens } from '../../../src/verify/device-reports.js';
@@ -32,7 +32,7 @@ export class SimulatedAgent {
   ms = 0;
   hostOffsetMs = 0;
   /** The TSA's offset comes on top of the host's. */
-  readonly tsa = { offsetMs: 0, answersProbes: true };
+  readonly tsa = { offsetMs: 0, answersProbes: true, profile: {} as TokenProfile };
   readonly taa = {
     isReachable: true,
     hasRecordingUnit: false,
@@ -160,6 +160,7 @@ export class SimulatedAgent {
       request,
       unit,
       BigInt(NOON_MS + this.ms + this.hostOffsetMs + this.tsa.offsetMs) * NS_PER_MS,
+      this.tsa.profile,
     );
   }
 

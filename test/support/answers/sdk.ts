@@ -206,6 +206,8 @@ export class Sdk {
           disk.journal.set(effect.segment, [...(disk.journal.get(effect.segment) ?? []), ...effect.tokens]);
           this.handle({ kind: 'tokensAppended', failure: null });
         });
+      case 'listExpired':
+        return this.#time.trace(`${effect.tokens.length} tokens have missed their record`);
       case 'dropTokens':
         disk.journal.delete(effect.segment);
         return;

@@ -24,8 +24,9 @@ export class ArchivedLog {
   readonly audits: bigint[] = [];
   #details: Uint8Array | null = null;
 
-  constructor(version = 7) {
-    this.tsa = new AuditedDevice(version);
+  /** @param of a state machine version, or a device whose log has been written already */
+  constructor(of: number | AuditedDevice = 7) {
+    this.tsa = typeof of === 'number' ? new AuditedDevice(of) : of;
     this.genesisFile = this.tsa.genesisFile;
   }
 

@@ -88,6 +88,8 @@ export class VirtualCluster {
   wasRecovered: boolean | null = false;
   sequence = 0;
   certifiedAt = 0n;
+  /** Two days, and the outages in them. */
+  maxListDelay = 172_800n * S;
   hasRecordingUnit = false;
   /** The token lists on record. The proof of one is its position here. */
   readonly lists: TokenListRecord[] = [];
@@ -154,6 +156,7 @@ export class VirtualNode {
   uncertainty = MS;
   site: string;
   certified = true;
+  takesProbedOffset = false;
   /** What it says after Welcome; null: nothing, like a node of an early release. */
   deviceState: Partial<DeviceStateMessage> | null = null;
   /** Changes the record of a list, or gives the reason for refusing it. */
@@ -299,7 +302,7 @@ export class VirtualNode {
       session.send({ ...outcome, reason: change });
       return;
     }
-    const since = clamp(certifiedAt - 900n * S, time - 172_800n * S, time);
+    const since = clamp(certifiedAt - 900n * S, time - this.#cluster.maxListDelay, time);
     const position = lists.push({
       ...list,
       device: 'd1',
@@ -363,7 +366,12 @@ export class VirtualNode {
     const request = asked[15] ?? 0;
     if (session.answers.length < PROBES) this.#probe(session, request);
     else
-      session.send({ kind: 'readingsRequest', request, takesInterlock: this.deviceState?.takesWrongTokens });
+      session.send({
+        kind: 'readingsRequest',
+        request,
+        takesInterlock: this.deviceState?.takesWrongTokens,
+        takesProbedOffset: this.takesProbedOffset,
+      });
   }
 
   #measured(session: Session, message: Extract<SessionRequest, { kind: 'signedReadings' }>): void {
@@ -476,6 +484,7 @@ const SURVEY = 30n * S;
 /** A TSA: the client's state machine with its effects carried out in virtual time. */
 export class VirtualTsa {
   readonly session: ClientSession;
+  readonly expired: TokenEntry[] = [];
   readonly notices: { readonly at: bigint; readonly notice: ClientNotification }[] = [];
   readonly certificates: VerifiedCertificate[] = [];
   /** What is on the TSA's disk. */
@@ -516,7 +525,12 @@ export class VirtualTsa {
       random: (length) => random.bytes(length),
       sign: (statement) => statement.slice(0, 8),
       verify: (receipt, claim) => this.#verify(receipt, claim),
-      interlockReport: () => ({ checks: 'clock', probed: false, records: true }),
+      interlockReport: () => ({
+        checks: 'clock',
+        probed: false,
+        records: true,
+        probedOffset: { low: 5n, high: 7n },
+      }),
       verifyList: (proof) => cluster.lists[Number(new TextDecoder().decode(proof)) - 1] ?? null,
       sites: () => new Map([...cluster.nodes.values()].map(({ name, site }) => [name, site])),
     };
@@ -677,6 +691,9 @@ export class VirtualTsa {
         break;
       case 'appendTokens':
         later(4n * MS, () => this.#append(effect.segment, effect.tokens));
+        break;
+      case 'listExpired':
+        this.expired.push(...effect.tokens);
         break;
       case 'dropTokens':
         this.journal.delete(effect.segment);

@@ -34,8 +34,8 @@ const OTHER_TOKEN = makeToken(recordingKey, { ...SIGNING, genTime: '202612230006
 export class RecordingScene extends Scene {
   readonly hosts: AuditedDevice[] = [];
 
-  constructor() {
-    super(new AuditedDevice(9));
+  constructor(version = 9) {
+    super(new AuditedDevice(version));
     this.#join(this.at(-300));
   }
 

@@ -211,6 +211,7 @@ export function groundsJson({
             sequence: disprovedAccuracy.sequence,
             lowNs: String(disprovedAccuracy.low),
             highNs: String(disprovedAccuracy.high),
+            ...(disprovedAccuracy.byProbes && { byProbes: true }),
           },
     wrongClock: wrongClock === undefined ? null : doubtJson(wrongClock, leapTable),
     stolenUnits: stolenUnits.map((doubt) => doubtJson(doubt, leapTable)),

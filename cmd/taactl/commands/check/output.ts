@@ -182,6 +182,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
       certificateEnds: utcOrNull(row.certificateEnds),
       recordedAt: utcOrNull(row.recordedAt),
       askAgainAt: utcOrNull(row.askAgainAt),
+      wrongClockReportedAt: utcOrNull(row.wrongClockReportedAt),
       reason: row.reason[language],
     })),
     checkedAt: utc(checkedAt),

@@ -49,3 +49,6 @@ export function entryOfFreshToken(
   const error = offset > 0n ? `${offset / NS_PER_MS} ms ahead of` : `${-offset / NS_PER_MS} ms behind`;
   return { code: 'TOKEN_TIME_WRONG', detail: `genTime ${info.genTime} is ${error} distributed time` };
 }
+
+/** The file in the store that lists each token whose record came too late. */
+export const EXPIRED_FILE = 'expired-tokens.csv';

@@ -6,7 +6,7 @@
  *
  * Invariant: a hash leaves the journal only by a verified record, which either counts for its token or shows that none ever will. Neither a
  * node's word nor the time that it tells deletes one. Each certificate moves the window of later lists, so no audit is requested while an
- * old hash that can still count is unrecorded.
+ * old hash that may still count is unrecorded. Its age decides nothing, because only the cluster knows for how long it was out of service.
  */
 
 import { equalBytes } from '../../../base/bytes.js';
@@ -16,7 +16,7 @@ import { formatUtc } from '../../../time/utc-label.js';
 import type { DeviceReport } from '../../../verify/device-reports.js';
 import {
   countsFor,
-  windowStart,
+  LIST_LOOKBACK,
   type TokenListRecord,
   type TokenQuota,
 } from '../../../verify/token-lists.js';
@@ -25,7 +25,7 @@ import type { Effects } from '../effects.js';
 import type { ClientPorts, VerifiedCertificate } from '../events.js';
 import { JournalWriter, type JournalledToken } from './journal-writer.js';
 import { ListQueue, type QueuedList } from './list-queue.js';
-import type { TokenEntry } from './token-entry.js';
+import { EXPIRED_FILE, type TokenEntry } from './token-entry.js';
 
 /** A third of the time that a list reaches back before the last certificate. */
 const HOLD_AUDITS_AFTER = 5n * MINUTE;
@@ -251,6 +251,7 @@ export class TokenLog {
     const expired = list.tokens.filter(({ time }) => time < record.since);
     this.#early.push(...list.tokens.filter(({ time }) => time >= record.since && time > record.until));
     this.#queue.remove(list);
+    if (expired.length > 0) this.#effects.add({ kind: 'listExpired', tokens: expired });
     this.#journal.release([...recorded, ...expired], now);
     this.#counts.recorded += recorded.length;
     this.#counts.expired += expired.length;
@@ -258,7 +259,7 @@ export class TokenLog {
     const from = formatUtc(taiNs(list.earliest), builtinLeapTable);
     this.#effects.error(
       'TOKENS_EXPIRED',
-      `${expired.length} tokens from ${from} on reached the log too late to count`,
+      `${expired.length} tokens from ${from} on reached the log too late to count; ${EXPIRED_FILE} in the store lists them`,
       false,
     );
   }
@@ -273,7 +274,7 @@ export class TokenLog {
     if (this.#isUnitLost) return false;
     if (time === null) return this.#queue.hasLists;
     return this.#queue.hasTokenIn(
-      windowStart(this.#certificate?.measuredAt ?? 0n, time),
+      (this.#certificate?.measuredAt ?? 0n) - LIST_LOOKBACK,
       time - HOLD_AUDITS_AFTER,
     );
   }

@@ -45,7 +45,11 @@ test('the auditor finds a widened window, a hidden recording unit and checks tha
     t.regex(faultWith(type, 'recording'), /which units/);
   t.regex(faultWith('measurement', 'interlock'), /about its checks/);
   t.regex(
-    faultWith('measurement', 'interlock', new Map(Object.entries({ ...GATE, checks: 'clock' }))),
+    faultWith(
+      'measurement',
+      'interlock',
+      new Map(Object.entries({ checks: 'clock', probed: true, records: true })),
+    ),
     /about its checks/,
   );
 });

@@ -182,8 +182,14 @@ test('version 9 refuses outages and standards, and version 10 judges no standard
     sampleCommand('synchronised', 'standard', 9n * HOUR),
   ];
   const stepsAt = (version: number) => commands.map((command) => bornAt(version).propose('n1', command));
-  t.deepEqual(stepsAt(9).map(({ accepted }) => accepted), [false, false, false]);
-  t.deepEqual(stepsAt(10).map(({ accepted }) => accepted), [true, true, true]);
+  t.deepEqual(
+    stepsAt(9).map(({ accepted }) => accepted),
+    [false, false, false],
+  );
+  t.deepEqual(
+    stepsAt(10).map(({ accepted }) => accepted),
+    [true, true, true],
+  );
   t.is(stepsAt(10)[2]?.records[0]?.get('level'), 'ok');
 });
 

@@ -6,10 +6,11 @@ import { interlockOfReadings } from '../../../../src/verify/device-statements.js
 import { scene } from '../../../support/sdk/scene.js';
 import { S, run } from '../../../support/sdk/virtual-cluster.js';
 
-function reportedTo(takesWrongTokens: boolean) {
+function reportedTo(takesWrongTokens: boolean, takesProbedOffset = false) {
   const { cluster, tsa } = scene();
   const [node, at] = [cluster.node('n1'), taiNs(cluster.truth)];
   node.deviceState = { takesWrongTokens };
+  node.takesProbedOffset = takesProbedOffset;
   const fault = { at, from: at, until: at + 9n * HOUR, offset: 9n * HOUR };
   const wrong = { at, from: at - S, until: at, offset: S, count: 106 };
   tsa.handle({ kind: 'tokenFault', fault });
@@ -23,6 +24,10 @@ test('a cluster of version 8 gets neither the checks nor withheld tokens, and no
   const { cluster, fault, interlock } = reportedTo(false);
   t.is(interlock, null);
   t.deepEqual(cluster.reports, [{ report: 'tokenFault', ...fault, until: fault.at + HOUR }]);
+});
+
+test('a cluster of version 10 also gets the error that probes have found', (t) => {
+  t.deepEqual(reportedTo(true, true).interlock?.probedOffset, { low: 5n, high: 7n });
 });
 
 test('a cluster of version 9 gets the checks with the first audit, and each report until it is on record', (t) => {

@@ -223,28 +223,30 @@ test('a node cannot turn the recording off by naming no quota', (t) => {
   t.is(story.tsa.session.tokenLog().refusal, null);
 });
 
-test('after a day without the TAA, the old tokens are recorded before the first audit, even past a node that withholds them', (t) => {
+test('after three days without the TAA, the old tokens are recorded before the first audit, even past a node that withholds them', (t) => {
   const story = new Recording();
   story.issue(10);
   story.run(S);
   story.n1.deviceState = {};
-  story.restart(86_400n * S);
+  story.cluster.maxListDelay = 9n * 86_400n * S;
+  story.restart(3n * 86_400n * S);
   story.run(20n * S);
   t.deepEqual([story.unrecorded, story.tsa.state, story.cluster.measuredBy], [0, 'open', ['n1', 'n2']]);
 });
 
-test('tokens that can no longer count block no audit, and raise an alarm when their record shows it', (t) => {
+test('tokens that can no longer count are listed with an alarm when their record shows it, and the audits then go on', (t) => {
   const story = new Recording();
   story.issue(10);
   story.run(S);
   story.setAll({ onList: () => 'COMMAND_REFUSED' });
   story.restart(3n * 86_400n * S);
   story.run(3n * S);
-  t.deepEqual([story.tsa.state, story.tsa.journal.size], ['open', 1]);
+  t.deepEqual([story.tsa.state === 'open', story.tsa.journal.size, story.tsa.expired], [false, 1, []]);
   story.setAll({ onList: () => ({}) });
   story.run(3n * S);
   t.deepEqual([story.tsa.errors(), story.tsa.journal.size], [['TOKENS_EXPIRED'], 0]);
   t.like(story.tsa.session.tokenLog(), { waiting: 0, recorded: 0, expired: 10 });
+  t.deepEqual([story.tsa.state, story.tsa.expired.length], ['open', 10]);
 });
 
 test('a token dated after the window of its list is listed again after the next certificate', (t) => {

@@ -99,7 +99,11 @@ test('a new token is not shown until it is recorded, and its row says when to as
   const scene = new RecordingScene().unrecorded();
   const before = verdictOfMoment(judge(scene, await scene.files()));
   t.like(before, { answer: 'notShown', askAgainAt: made.earliest + 300n * S });
-  t.regex(before.reason.en, /ask again after 2026-12-23 00:11:26 UTC/);
+  t.regex(before.reason.en, /may still be on its way; ask again after 2026-12-23 00:11:26 UTC/);
+  t.notRegex(
+    JSON.stringify(describeMoment(judge(scene, await scene.files()))),
+    /not on record|outside the TSA/,
+  );
   scene.at(40).recordTokens([scene.token]);
   t.like(verdictOfMoment(judge(scene, await scene.files())), {
     answer: 'provisional',

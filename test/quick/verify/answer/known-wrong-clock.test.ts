@@ -56,6 +56,7 @@ for (const [basis, report] of [
       const pool = new EvidencePool(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now));
       pool.add(file);
       t.regex(pool.judge(scene.read)?.reason.en ?? '', NAMED);
+      t.is(pool.judge(scene.read)?.wrongClockReportedAt, judged.wrongClock?.reported);
     }
   });
 

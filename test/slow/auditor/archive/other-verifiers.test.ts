@@ -35,6 +35,8 @@ import { taactl } from '../../../support/taactl/run.js';
 import { unitKey } from '../../../support/verify/answer-stories.js';
 import { DAY } from '../../../support/verify/audited-device.js';
 import { fixture } from '../../../support/verify/fixtures.js';
+import { outageStories, recordedAfter } from '../../../support/verify/outage-stories.js';
+import { GATE } from '../../../support/verify/recording-stories.js';
 import { hasPython, SecondVerifier, withoutPython } from '../../../support/verify/second-verifier.js';
 import { inBer, makeToken, unitCertificate, type TokenOptions } from '../../../support/verify/token-maker.js';
 import { optIn, publishedEvidence } from '../../../support/verify/coverage.js';
@@ -234,6 +236,23 @@ withPython(`both verifiers read an archive whose names a disc has shortened${wit
   t.like(await exportArchive(path, await log.source()), { removedBodies: 1 });
   t.deepEqual(filesIn(path), filesIn(await log.exported(t)));
 });
+
+withPython(
+  `the Python verifier follows the two days for a list through outages${withoutPython}`,
+  async (t) => {
+    t.timeout(240_000);
+    for (const story of [
+      'after two outages with 50 hours of service around them',
+      'after an outage that preceded the raise to version 10',
+      'after an outage of three days',
+    ] as const) {
+      const { tsa } = recordedAfter(outageStories[story][1]);
+      tsa.interlock = { ...GATE, probedOffset: { low: 1n, high: 2n } };
+      const log = new ArchivedLog(tsa).audit(1);
+      t.like(await python(await log.exported(t)), { code: 0, findings: [] }, story);
+    }
+  },
+);
 
 type Change = (value: CborValue | undefined) => CborValue;
 const flipped: Change = (value) =>

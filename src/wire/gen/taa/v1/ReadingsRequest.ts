@@ -14,6 +14,10 @@ export interface ReadingsRequest {
    * The readings may include `interlock`, the report of what the client checks, as they may from state machine version 9 on.
    */
   'takesInterlock'?: (boolean);
+  /**
+   * That report may include `probedOffset`, as it may from state machine version 10 on.
+   */
+  'takesProbedOffset'?: (boolean);
 }
 
 /**
@@ -28,4 +32,8 @@ export interface ReadingsRequest__Output {
    * The readings may include `interlock`, the report of what the client checks, as they may from state machine version 9 on.
    */
   'takesInterlock': (boolean);
+  /**
+   * That report may include `probedOffset`, as it may from state machine version 10 on.
+   */
+  'takesProbedOffset': (boolean);
 }
