@@ -16,6 +16,7 @@ const worlds: Readonly<Record<string, Traits>> = {
     records: true,
     faults: ['stolenUnitKey'],
   },
+  'the TAA is down for three days': { method: 'agent', interval: S, records: true, hasLongOutage: true },
   'a TSA that is audited by token goes wrong, and is stopped': {
     method: 'byToken',
     interval: 5 * S,

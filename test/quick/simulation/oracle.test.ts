@@ -20,11 +20,24 @@ interface Scene extends Traits {
   readonly obstacle?: readonly [Obstacle['kind'], length: number];
   /** When a thief records the token, just after the device's last certificate. */
   readonly listedAt?: number;
+  /** Another host has got the key before the fault, and this one goes on signing with it. */
+  readonly isKeyMoved?: true;
+  readonly isTimeRight?: true;
   readonly note?: (facts: Facts, token: Token) => unknown;
 }
 
 function exceptionIn(scene: Scene): Exception | null | undefined {
-  const { wrongFor = 30 * S, leaseEnd = DAY, maker = 'tsa', obstacle, listedAt, note, ...traits } = scene;
+  const {
+    wrongFor = 30 * S,
+    leaseEnd = DAY,
+    maker = 'tsa',
+    obstacle,
+    listedAt,
+    note,
+    isKeyMoved,
+    isTimeRight,
+    ...traits
+  } = scene;
   const description = describeSeed(1, {
     ...{ method: 'byToken', hosts: 1, interval: 10 * S, limit: 500 * MS },
     ...{ decimals: 3, records: false, hasProbes: false, lastDay: 3 * DAY },
@@ -45,8 +58,14 @@ function exceptionIn(scene: Scene): Exception | null | undefined {
   } as const;
   const theft = { report: 'none', reportedAt: Infinity } as const;
   const token: Token = {
-    ...respond(time, CLIENT_REQUEST, unit, WRONG_FROM - 30 * S, description),
-    ...{ host, maker, fault, madeAt: WRONG_FROM, theft: maker === 'thief' ? theft : null },
+    ...respond(time, CLIENT_REQUEST, unit, WRONG_FROM - (isTimeRight ? 0 : 30 * S), description),
+    ...{
+      host,
+      maker,
+      fault: isTimeRight ? null : fault,
+      madeAt: WRONG_FROM,
+      theft: maker === 'thief' ? theft : null,
+    },
     ...(listedAt !== undefined && { listed: { at: listedAt, theft } }),
   };
   facts.activity.splice(0, 1, ...[0, description.lastDay].map((from) => ({ from, to: from + 100 * S })));
@@ -58,8 +77,14 @@ function exceptionIn(scene: Scene): Exception | null | undefined {
   facts.clockFaults.push(fault);
   if (obstacle)
     facts.obstacles.push({ kind: obstacle[0], host, from: WRONG_FROM, to: WRONG_FROM + obstacle[1] });
+  const hosts = isKeyMoved ? [host, { ...host, device: 'next' }] : [host];
+  if (isKeyMoved) {
+    facts.add({ kind: 'units', at: 10 * S, device: 'tsa', units: [] });
+    facts.add({ kind: 'units', at: 10 * S, device: 'next', units: [unit] });
+    facts.add({ kind: 'certified', at: 10 * S, device: 'next', node: 'n1', leaseEnd });
+  }
   note?.(facts, token);
-  return new Oracle(facts, description, [host]).objectionToYes(token)?.exception;
+  return new Oracle(facts, description, hosts).objectionToYes(token)?.exception;
 }
 
 const unseen: Scene = { wrongFor: Infinity, obstacle: ['refusal', DAY] };
@@ -100,6 +125,12 @@ const scenes: readonly (readonly [string, Scene, Exception | null])[] = [
   ['a token of a recording unit past the gate', { method: 'agent', maker: 'pastGate', records: true }, null],
   ['a TSA that outlasts its lease', { method: 'gateless', maker: 'pastGate', leaseEnd: 40 * S }, 'pastGate'],
   ['a TSA that is slow to stop', { method: 'gateless', maker: 'pastGate' }, null],
+  [
+    'a right time with a key that has moved away',
+    { method: 'gateless', isKeyMoved: true, isTimeRight: true },
+    'unreportedTheft',
+  ],
+  ['a reported error with a key that has moved away', { method: 'gateless', isKeyMoved: true }, null],
   ['a stolen unit', { method: 'agent', maker: 'thief' }, 'unreportedTheft'],
   ['a stolen unit for a time without a lease', { method: 'agent', maker: 'thief', leaseEnd: S }, null],
   ['a stolen recording unit', { method: 'agent', maker: 'thief', records: true }, null],

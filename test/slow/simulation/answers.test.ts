@@ -100,6 +100,9 @@ for (const [title, seed] of keptSeeds)
   test.serial(`${title} (seed ${seed})`, async (t) => {
     t.timeout(600_000);
     const summary = emptySummary();
-    await checkUnaltered(describeSeed(seed, { clockStep: null, moves: [], stepsAgain: false }), summary);
+    await checkUnaltered(
+      describeSeed(seed, { clockStep: null, moves: [], stepsAgain: false, hasLongOutage: false }),
+      summary,
+    );
     t.deepEqual(failuresOf(summary), []);
   });

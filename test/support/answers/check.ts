@@ -25,6 +25,8 @@ export interface Sample {
   readonly token: Uint8Array;
   readonly files: Files;
   readonly answer: string;
+  /** The doubt that the answer names beside a Yes. */
+  readonly wrongClock?: number | undefined;
 }
 
 export interface Observer {
@@ -44,7 +46,14 @@ export async function checkWorld(
   summary.worlds += 1;
   for (const name of new Set([method, ...changes, ...faults, ...reactions, ...moves]))
     count(summary.variations, name);
-  for (const name of ['hasLeapSecond', 'records', 'isSlow', 'isEndless', 'stepsAgain'] as const)
+  for (const name of [
+    'hasLeapSecond',
+    'records',
+    'isSlow',
+    'isEndless',
+    'stepsAgain',
+    'hasLongOutage',
+  ] as const)
     if (description[name]) count(summary.variations, name);
   if (hosts > 1) count(summary.variations, 'pair');
   if (sites > 2) count(summary.variations, 'thirdSite');
@@ -107,6 +116,7 @@ class WorldCheck {
           token: token.bytes,
           files,
           answer: judged.answer,
+          wrongClock: judged.wrongClock?.id,
         });
       if (isFinalYes(judged)) this.#favourable = files;
       else if (isNew || prng.chance(0.02)) await this.#checkChoices(log, token, device, files, answer);
@@ -153,8 +163,9 @@ class WorldCheck {
         `${describe(token)} gets "${summarise(judged)}", but nothing kept it from being recorded`,
       );
     if (!this.#oracle.isUndisturbed(token)) return;
+    const { faults, moves, hasLongOutage } = this.#world.description;
     const answers =
-      this.#world.description.faults.length + this.#world.description.moves.length === 0
+      faults.length + moves.length === 0 && !hasLongOutage
         ? this.#summary.withoutFaults
         : this.#summary.awayFromFaults;
     const answer = isFinalYes(judged) ? 'yes' : summarise(judged);

@@ -77,6 +77,7 @@ const allMoves = ['joining', 'replacement', 'correction'] as const;
 const faultsBesideMoves: readonly Fault[] = [
   ...(['hostClock', 'tsaClock', 'slowSignatures', 'heldConnection'] as const),
   ...(['stop', 'removedUnit', 'outage', 'refusal', 'partition', 'nodeRestart'] as const),
+  ...(['stolenUnitKey', 'stolenSpareKey', 'stolenHost', 'recovery'] as const),
 ];
 
 const HOUR = 3600 * S;
@@ -119,6 +120,8 @@ export interface Description extends TokenProfile {
   readonly isEndless: boolean;
   /** Whether a clock that has stepped and stays wrong steps again, to several times its error. */
   readonly stepsAgain: boolean;
+  /** Whether the TAA is down for days, from a moment at which the TSA still issues. */
+  readonly hasLongOutage: boolean;
   readonly changes: readonly Change[];
   readonly moves: readonly Move[];
   readonly faults: readonly Fault[];
@@ -144,13 +147,18 @@ export function describeSeed(seed: number, traits: Traits = {}): Description {
   return {
     moves: moves.filter((move) => hasWrongClock || move !== 'correction'),
     stepsAgain: isFree && method === 'byToken' && isEndless && prng.chance(0.4),
+    hasLongOutage:
+      traits.faults === undefined && world.records && !faults.includes('stolenHost') && prng.chance(0.3),
     ...world,
   };
 }
 
 const MOVES_SALT = 0x6b6579;
 
-function describeTsa(seed: number, traits: Traits): Omit<Description, 'moves' | 'stepsAgain'> {
+function describeTsa(
+  seed: number,
+  traits: Traits,
+): Omit<Description, 'moves' | 'stepsAgain' | 'hasLongOutage'> {
   const prng = new Prng(seed ^ 0xa2573e);
   const method = traits.method ?? prng.pick([...methods, 'agent', 'byToken'] as const);
   const draw = <Name extends string>(table: Record<Name, readonly Method[]>, count: number): Name[] => {

@@ -20,7 +20,7 @@ export async function compareWithPython(
     return path;
   };
   try {
-    for (const { genesisFile, token, files, answer } of samples) {
+    for (const { genesisFile, token, files, answer, wrongClock } of samples) {
       const [bracket = '', ...further] = files.map(save);
       const options = ['--token', save(token, 'token'), ...further.flatMap((file) => ['--with', file])];
       const { out, err } = await python.run(
@@ -30,11 +30,12 @@ export async function compareWithPython(
         ...options,
       );
       summary.compared += 1;
-      if (out === '' || (JSON.parse(out) as { answer?: string }).answer !== answer)
+      const printed = JSON.parse(out || '{}') as Partial<Sample>;
+      if (printed.answer !== answer || printed.wrongClock !== wrongClock)
         summary.violations.push({
           seed,
           property: 'Python agrees',
-          detail: `it prints ${(out + err).trim()} for "${answer}"`,
+          detail: `it prints ${(out + err).trim()} for "${answer}" with the wrong clock ${wrongClock ?? 'none'}`,
         });
     }
   } finally {

@@ -9,6 +9,9 @@ import { countOf, doubtCapUsage } from '../../../../src/verify/doubts/caps.js';
 import { lacksClockHistory } from '../../../../src/verify/doubts/causes.js';
 import { verifyDoubts } from '../../../../src/verify/doubts/file.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
+import { judgeMoment } from '../../../../src/verify/moment/index.js';
+import { isFinalYes, omissions } from '../../../support/answers/evidence.js';
+import { Prng } from '../../../support/simulation/prng.js';
 import { MS, S } from '../../../support/authority/cluster.js';
 import { AuditedDevice, LEASE } from '../../../support/verify/audited-device.js';
 import { joinedBehind, KeyStory, replacedWhileAhead } from '../../../support/verify/key-story.js';
@@ -93,6 +96,21 @@ test('a host that gave the key up before the wrong times inherits nothing, until
   t.deepEqual(story.newest.devices, [next.device]);
   t.deepEqual(story.correct({ since: 150 }).newest.devices, idsOf(next, story.tsa));
   t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('a host that gave the key up before the wrong times gives their tokens no final Yes, whatever is left out of its evidence', async (t) => {
+  const story = new KeyStory(10).audits(10).removeUnit();
+  const next = story.addHost('next');
+  story.giveUnit(next).rounds(3, [next, 0]).rounds(1, [next, -10]).settleAll();
+  const since = Number(((story.newest.since ?? 0n) - story.at(0)) / S);
+  t.deepEqual(story.newest.devices, [next.device]);
+  t.is(await story.answerOf(50, story.tsa), 'yesWithoutInterlock');
+  t.is(await story.answerOf(since + 1, next), 'inDoubt');
+  const { token, files } = await story.evidenceOf(since + 1, story.tsa);
+  const earlier = (await story.evidenceOf(85, story.tsa)).files;
+  for (const given of [files, earlier])
+    for (const [what, rest] of [['nothing', given] as const, ...omissions(given, new Prng(1))])
+      t.false(isFinalYes(judgeMoment(rest, { token }, story.source.trust, nodeVerifier)), `without ${what}`);
 });
 
 test('the tokens of a host that ran ahead stay in doubt when a sound host takes over its unit', async (t) => {

@@ -47,6 +47,7 @@ const MAX_INTERVALS_APART = 3;
 const PROPOSAL_REACH = 7 * DAY;
 const LIST_LOOKBACK = 900 * S;
 const MAX_LIST_DELAY = 2 * DAY;
+const CERTIFYING_FOR = 3600 * S;
 
 const excuseOf = (theft: Theft | null): Exception | null =>
   theft && ({ none: 'unreportedTheft', lost: 'unrecordedFailure', recorded: null } as const)[theft.report];
@@ -125,7 +126,18 @@ export class Oracle {
     const before = { from: madeAt - S, to: madeAt };
     if (this.#prohibitions.atSomeTime(before, host.device, token).includes('unregistered')) return false;
     const made = { from: madeAt, to: madeAt + this.#description.signingTime };
-    return (this.#auditor.recordedBy('lists', host, made) ?? Infinity) < madeAt + MAX_LIST_DELAY;
+    const recordedBy = this.#auditor.recordedBy('lists', host, made);
+    return recordedBy !== null && this.#timeInService({ from: madeAt, to: recordedBy }) < MAX_LIST_DELAY;
+  }
+
+  /** How much of the period lies within an hour after a certificate of any device. */
+  #timeInService({ from, to }: Period): number {
+    const times = this.#facts.events.flatMap(({ kind, at, lostAt }) =>
+      kind === 'certified' && lostAt === undefined ? [at] : [],
+    );
+    return times
+      .map((at, i) => Math.min(at + CERTIFYING_FOR, times[i + 1] ?? Infinity, to) - Math.max(at, from))
+      .reduce((sum, length) => sum + Math.max(length, 0), 0);
   }
 
   /** Failed audits of clocks that nothing had disturbed. Each makes a No that blames the TSA for a fault of the product. */
@@ -156,10 +168,13 @@ export class Oracle {
     const certificate = this.#facts.events.findLast(
       ({ kind, device, at }) => kind === 'certified' && device === host.device && at <= listed.at,
     );
-    const earliest = Math.max((certificate?.at ?? Infinity) - LIST_LOOKBACK, listed.at - MAX_LIST_DELAY);
+    const latest = written.to + CERTIFIED_WITHIN;
+    const isTooOld =
+      latest < (certificate?.at ?? Infinity) - LIST_LOOKBACK ||
+      this.#timeInService({ from: latest, to: listed.at }) > MAX_LIST_DELAY;
     return {
       fault: 'a thief made and recorded it',
-      exception: written.to + CERTIFIED_WITHIN < earliest ? null : excuseOf(listed.theft),
+      exception: isTooOld ? null : excuseOf(listed.theft),
     };
   }
 
@@ -220,7 +235,8 @@ export class Oracle {
     const recorded = find(false);
     const ordered = recorded ?? find(true);
     if (ordered === undefined) return null;
-    // A host that goes on signing with a key that has moved to another device is not told from a thief of that key.
+    // A host that goes on signing with a key that has moved to another device is not told from a thief of that key. This excuses no
+    // error of its clock, because `#objectionToTime` decides about those first.
     const hasLostKey =
       !token.unit.records && this.isSeparate(host.device, token) && this.#hasGivenUpKey(token);
     const excuse = maker === 'pastGate' ? 'pastGate' : hasLostKey ? 'unreportedTheft' : excuseOf(theft);

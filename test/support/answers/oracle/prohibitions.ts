@@ -57,7 +57,7 @@ export class Prohibitions {
   #keysAt(instant: number): ReadonlyMap<string, readonly Token['unit']['key'][]> {
     return new Map(
       this.#events.flatMap((fact) =>
-        fact.kind === 'units' && fact.at <= instant
+        fact.kind === 'units' && fact.at <= instant && instant < (fact.lostAt ?? Infinity)
           ? [[fact.device, fact.units.map(({ key }) => key)] as const]
           : [],
       ),

@@ -13,6 +13,8 @@ import type { World } from '../world.js';
 const REQUESTS = 120;
 /** The others follow after it, while the last stories end. */
 const REQUESTS_IN_DURATION = 115;
+/** They last about as long as a lease. */
+const REQUESTS_IN_OUTAGE = 12;
 
 export function* history(world: World): Story<LogCopy> {
   const { time, description, prng, facts } = world;
@@ -50,6 +52,7 @@ export function* history(world: World): Story<LogCopy> {
   );
   yield world.reach + world.intervals(1.2, 1.2) * (description.method === 'byToken' ? description.hosts : 1);
   for (const story of world.laterStories) yield* story;
+  if (description.hasLongOutage) yield* longOutage(world);
   yield* beginLastDay(world);
   for (const story of world.lastDayStories) yield* story;
   world.end();
@@ -70,6 +73,21 @@ function* join(world: World): Story {
 function* request({ prng, hosts, facts }: World): Story {
   const token = yield* prng.pick(hosts).request();
   if (token !== null) facts.tokens.push(token);
+}
+
+/** Every node stops. The TSA serves until its lease ends, and the nodes come back shortly before the last day. */
+function* longOutage(world: World): Story {
+  const { cluster, time, facts, description } = world;
+  for (const node of cluster.nodes) cluster.kill(node);
+  const endObstacle = facts.obstruct('nodeDown', null);
+  for (let left = REQUESTS_IN_OUTAGE; left > 0; left--) {
+    time.start(request(world));
+    yield world.intervals(0, 0.5);
+  }
+  yield* world.pauseUntil(description.lastDay - 60 * S);
+  cluster.restartKilled();
+  yield* time.expect('the nodes are back', () => cluster.hasQuorum, 50 * S);
+  endObstacle();
 }
 
 function* beginLastDay(world: World): Story {

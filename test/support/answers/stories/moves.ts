@@ -81,15 +81,19 @@ function* correction(world: World): Story {
     yield* cluster.order({ command: 'correctDoubt', doubt: id, since, until, reason });
 }
 
+/** People move keys and correct doubts before the backup or after the recovery, because no story repeats an order that was lost. */
+const besideRecovery = (world: World, story: Story): Story =>
+  world.description.faults.includes('recovery') ? world.inTurn('nodes', story) : story;
+
 /** Until the hosts have been audited together, the tokens of all of them may lose their Yes. */
 function* changingHosts(world: World, story: Story): Story {
   const from = world.time.now;
-  yield* world.inTurn('units', story);
+  yield* besideRecovery(world, world.inTurn('units', story));
   world.disturb({ from, to: world.time.now });
 }
 
 export const moves: Readonly<Record<Move, (world: World) => Story>> = {
   joining: (world) => changingHosts(world, joining(world)),
   replacement: (world) => changingHosts(world, replacement(world)),
-  correction,
+  correction: (world) => besideRecovery(world, correction(world)),
 };

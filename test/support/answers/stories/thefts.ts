@@ -2,7 +2,7 @@
 
 import { MS, S } from '../../simulation/units.js';
 import { issuingKeyOf, reason } from '../cluster.js';
-import type { Host } from '../host.js';
+import { Host } from '../host.js';
 import { ALWAYS, type Theft, type Token } from '../oracle/facts.js';
 import { Sdk } from '../sdk.js';
 import { CLIENT_REQUEST, respond, type Unit } from '../tokens.js';
@@ -10,6 +10,8 @@ import type { Story } from '../timeline.js';
 import type { World } from '../world.js';
 import { replaceUnit } from './changes.js';
 import { setClock } from './clocks.js';
+
+const MINUTE = 60 * S;
 
 function newTheft({ facts }: World, unit?: Unit): Theft {
   const theft: Theft = { report: 'none', reportedAt: Infinity, ...(unit && { unit }) };
@@ -132,11 +134,29 @@ export function* stolenNode(world: World): Story {
     });
 }
 
+/** Keeps the TAA in service while the TSA is off: the device of another subscriber is audited once within each hour. */
+function* certifyBystander(world: World, until: number): Story {
+  const { time, facts } = world;
+  const bystander = new Host(world, 'bystander', world.newUnit());
+  world.otherHosts.push(bystander);
+  yield* world.register([bystander], 'bystander');
+  while (time.now + 60 * MINUTE < until) {
+    yield* world.pauseUntil(time.now + 58 * MINUTE);
+    bystander.start();
+    const since = time.now;
+    yield () =>
+      time.now > since + 20 * S || facts.events.some(({ kind, at }) => kind === 'certified' && at > since);
+  }
+}
+
 /** After the TSA's last token, a thief has the keys of both unit and device. He records his own tokens, with or without a new audit. */
 export function* stolenHost(world: World): Story {
   const { prng, time, facts, cluster } = world;
   const host = prng.pick(world.hosts);
-  yield* world.pauseUntil(time.now + prng.pick([10, 17, 45 * 60, 49 * 60]) * 60 * S);
+  const pause = prng.pick([10, 17, 45 * 60, 49 * 60]) * MINUTE;
+  const theftAt = time.now + pause;
+  if (pause > 48 * 60 * MINUTE && prng.chance(0.5)) yield* certifyBystander(world, theftAt);
+  yield* world.pauseUntil(theftAt);
   const [unitTheft, theft, since] = [newTheft(world, host.unit), newTheft(world), time.tai()];
   yield 7 * S;
   const installation = { ...host.installation, disk: structuredClone(host.installation.disk) };
