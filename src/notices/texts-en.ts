@@ -200,7 +200,7 @@ Reported: {at}
 
 The key can never be used again. If it is one of yours, please make a new one and have its certificate registered.
 Certificates that rest on this key are in doubt from the time at which somebody else may have had it.
-If it is the key of a time-stamping unit, all its time-stamps are in doubt, whatever their dates.`,
+If it is the key of a time-stamping unit, all its time-stamps are in doubt, whatever their dates, except those that a recording unit put on record in time.`,
   ),
   rootDistrusted: template(
     'A root CA of the time authority is no longer trusted',

@@ -3,9 +3,10 @@
 import { recordAs } from '../authority/records/index.js';
 import { equalBytes } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
-import type { ClusterAccess } from '../client/connection.js';
+import type { ClusterAccess, Connection } from '../client/connection.js';
 import { usageError } from '../client/errors.js';
 import { LogReader } from '../client/log-reader.js';
+import type { Doubt } from '../verify/doubts/doubt.js';
 import { introducesFeature } from '../verify/features.js';
 import { recordOf } from '../verify/log/audit-records.js';
 import { withoutIssuers, type Units } from '../verify/moment/units.js';
@@ -31,6 +32,31 @@ export function recordingWarning(name: string, client?: Client__Output): string 
   return isReady
     ? rule
     : `${rule}. It has not stated that it can, and cannot issue until it uses the gate of a current taa-agent, or recordToken of the SDK`;
+}
+
+export const notRecordingWarning =
+  'without --record-tokens, this key does not record its tokens, and that choice is for ever. If the key is stolen, all its tokens lose their Yes; only a unit with a new key can record';
+
+/**
+ * Whether the stolen unit of these doubts records its tokens. Only the log says so, because a stolen unit is removed from its devices.
+ * @returns null if the log cannot be searched, or only in part, as by a subscriber
+ */
+export async function isStolenUnitRecording(connection: Connection, doubts: readonly Doubt[]): Promise<boolean | null> {
+  const log = new LogReader(connection);
+  try {
+    for (const { key, devices } of doubts.filter(({ cause }) => cause === 'unitKey')) {
+      const end = await log.size();
+      for (const device of devices) {
+        const changes = await log.find({ filter: { type: 'units', device }, start: 0, end, limit: end, newest: false });
+        const recording = changes.flatMap(({ leaf }) => recordAs('units', recordOf(leaf))?.recording ?? []);
+        if (key !== null && recording.some((one) => one && equalBytes(one, key))) return true;
+      }
+    }
+  } catch (error) {
+    if (error instanceof RpcError) return null;
+    throw error;
+  }
+  return connection.isOfSubscriber ? null : false;
 }
 
 /**

@@ -32,7 +32,7 @@ test('a new key becomes a recording unit with a warning, and its TSA issues only
   const old = unitCertificate(generateKey('ecdsa-p256'));
   writeFileSync(file('old.der'), old);
   writeFileSync(file('new.der'), unitCertificate(key));
-  await client('add-unit', file('old.der'));
+  t.regex((await client('add-unit', file('old.der'))).err, /does not record.*for ever/);
   t.is((await client('remove-unit', hexOf(sha256(old)))).code, 0);
   t.regex((await client('add-unit', file('new.der'), '--record-tokens')).err, /STATE_MACHINE_OLDER/);
   await until('version 9', async () => (await admin('node', 'raise-version', '9')).code === 0);
@@ -68,6 +68,10 @@ test('a new key becomes a recording unit with a warning, and its TSA issues only
     (await client('show')).out,
     /clock was checked.*500 tokens a second, 100,000 at once\ntoken lists +public\n.*, recording\n/s,
   );
+  const report = async (name: string): Promise<string> =>
+    (await admin('key', 'compromise', file(name), '--reason', 'stolen', '--out', directory)).out;
+  t.regex(await report('new.der'), /^tokens +The stolen key records its tokens/m);
+  t.regex(await report('old.der'), /^tokens +Every token of the stolen key is in doubt, whatever/m);
   const verified = await admin('audit', 'verify');
   t.is(verified.code, 0, verified.out + verified.err);
 });

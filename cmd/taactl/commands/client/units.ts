@@ -25,6 +25,7 @@ import { requiredString, requiredStrings, flag } from '../../../shared/options.j
 import { lookUpDevice } from '../../../../src/client/device-lookup.js';
 import {
   isRecordingKey,
+  notRecordingWarning,
   recordingWarning,
   requireNewKeys,
   unitKeysOf,
@@ -33,7 +34,7 @@ import { fetchClients } from '../../../../src/client/answers.js';
 import { expandWildcards } from '../../../../src/files/wildcards.js';
 
 export const recordTokens = flag(
-  'tokens of this new key get a Yes only if the TSA has recorded them; this cannot be undone',
+  'tokens of this new key get a Yes only if the TSA has recorded them; with or without this flag, the choice is for ever',
 );
 
 type PreparedChange = Awaited<ReturnType<typeof prepareUnitsChange>>;
@@ -46,8 +47,8 @@ export const unitCommands: readonly Command[] = [
       details:
         "Each certificate stands for a time-stamping unit. It ties the unit's time-stamps to the device.",
       examples: [
-        'taactl client add-unit tsa-1 unit.crt',
         'taactl client add-unit tsa-1 unit.crt --record-tokens',
+        'taactl client add-unit tsa-1 unit.crt',
       ],
     },
     (sub) =>
@@ -132,7 +133,7 @@ export function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): 
   );
 }
 
-/** The order that adds units. It warns of what recording demands, and of a roll-over that would end it unnoticed. */
+/** The order that adds units. It warns that the choice for or against recording is for ever. */
 export async function prepareAddition(
   flags: { readonly device: string; readonly recordTokens: boolean },
   session: Session,
@@ -150,11 +151,14 @@ export async function prepareAddition(
     return { order: { ...order, recording: keys }, details };
   }
   const all = await fetchClients(connected, '');
-  if (keys.some((key) => all.some((other) => isRecordingKey(other, key))))
-    warn(recordingWarning(flags.device, client));
-  else if (client.tokenRate > 0)
+  const ordinary = keys.filter((key) => !all.some((other) => isRecordingKey(other, key)));
+  if (ordinary.length < keys.length) warn(recordingWarning(flags.device, client));
+  // A TSA that is audited by token has no choice.
+  if (ordinary.length > 0 && client.tokenAudit == null)
     warn(
-      `${flags.device} has recorded its tokens, but without --record-tokens those of a new key never need a record`,
+      client.tokenRate > 0
+        ? `${flags.device} has recorded its tokens, but those of a new key never need a record: ${notRecordingWarning}`
+        : notRecordingWarning,
     );
   return { order, details };
 }

@@ -26,6 +26,7 @@ import {
   historyFields,
   periodText,
 } from '../../../../src/operator/orders/doubt-changes.js';
+import { isStolenUnitRecording } from '../../../../src/operator/recording-units.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { nameOf } from '../../../../src/client/device-lookup.js';
 import {
@@ -138,6 +139,7 @@ const show = command(
       const certificates = found?.devices ?? null;
       const subjectOf = await fetchSubjectNamer(connected);
       const leap = await approvedLeapTable(connected.connection);
+      const isRecording = await isStolenUnitRecording(connection, inForce);
       const { amendment } = doubt;
       const document = {
         ...doubtJson(doubt, leap),
@@ -163,7 +165,7 @@ const show = command(
             ],
             ...(certificates?.length === 0 ? [['in doubt', 'no certificate'] as const] : []),
             ...(inForce.length === doubts.length ? [] : [['meanwhile', WHILE_PROPOSED] as const]),
-            ...scopeFields(inForce, found, leap),
+            ...scopeFields(inForce, found, leap, isRecording),
           ]),
           ...(certificates === null || certificates.length === 0 ? [] : [certificatesTable(certificates)]),
         ].join('\n'),

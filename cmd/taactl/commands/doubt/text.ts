@@ -60,19 +60,26 @@ export const certificatesJson = (found: CertificatesInDoubt | null, leap: LeapTa
   certificatesListedSince: found?.listedSince == null ? null : formatUtc(found.listedSince, leap),
 });
 
-/** What the table of certificates leaves out: tokens, and audits that were not read. */
+function stolenTokensText(isRecording: boolean | null): string {
+  if (isRecording === true)
+    return 'The stolen key records its tokens, so those that are on record keep their answer. Any other token of this key gets no Yes.';
+  return `Every token of the stolen key is in doubt${isRecording === null ? ' unless it is on record' : ''}, whatever its date, because a thief can write any date.`;
+}
+
+/**
+ * What the table of certificates leaves out: tokens, and audits that were not read.
+ * @param isRecording see `isStolenUnitRecording`
+ */
 export function scopeFields(
   doubts: readonly Doubt[],
   found: CertificatesInDoubt | null,
   leap: LeapTable,
+  isRecording: boolean | null,
 ): readonly (readonly [string, string])[] {
   const causes = new Set(doubts.filter((doubt) => !isWithdrawn(doubt)).map(({ cause }) => cause));
   const fields: [string, string][] = [];
   if (causes.has('unitKey'))
-    fields.push([
-      'tokens',
-      'Every token of the stolen key is in doubt, whatever its date, because a thief can write any date.',
-    ]);
+    fields.push(['tokens', stolenTokensText(isRecording)]);
   if (causes.has('wrongTime'))
     fields.push(['tokens', 'Every token of the device that claims a time in the period is in doubt.']);
   if (found?.listedSince != null)

@@ -23,6 +23,7 @@ import { print, withConnection, type GlobalFlags, type Session } from '../../cli
 import { renderFields } from '../../../shared/output/table.js';
 import { fingerprintOf } from '../../../../src/client/answers.js';
 import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
+import { isStolenUnitRecording } from '../../../../src/operator/recording-units.js';
 import {
   type GivenKey,
   type StepResult,
@@ -89,6 +90,7 @@ const compromise = command(
         done,
         late,
         found,
+        isRecording: await isStolenUnitRecording(connected.connection, found?.doubts ?? []),
         untold,
         files: request?.files ?? [],
       });
@@ -109,6 +111,7 @@ interface CompromiseResult {
   readonly done: readonly StepResult[];
   readonly late: readonly string[];
   readonly found: KeyFindings | null;
+  readonly isRecording: boolean | null;
   /** Devices whose unit had the key, and whose subscribers are not notified by a cluster before version 7. */
   readonly untold: readonly string[];
   readonly files: readonly string[];
@@ -117,7 +120,7 @@ interface CompromiseResult {
 function printResult(
   session: Session,
   flags: GlobalFlags,
-  { key, since, leap, done, late, found, untold, files }: CompromiseResult,
+  { key, since, leap, done, late, found, isRecording, untold, files }: CompromiseResult,
 ): void {
   const listed = found?.certificates ?? null;
   const doubtful = listed?.devices ?? null;
@@ -155,7 +158,9 @@ function printResult(
         ...files.map((file) => ['for the authority', file] as const),
         [
           'next',
-          'give whoever used it another key: taactl client add-key, person rotate, node request-issuing; for a root, key distrust-root',
+          found?.doubts.some(({ cause }) => cause === 'unitKey') === true
+            ? 'the TSA makes a unit with a new key, and you register it: taactl client add-unit DEVICE CERTIFICATE --record-tokens'
+            : 'give whoever used it another key: taactl client add-key, person rotate, node request-issuing; for a root, key distrust-root',
         ],
         ...(found?.doubts ?? []).map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
         ...(other === undefined
@@ -182,7 +187,7 @@ function printResult(
               ? 'no certificate'
               : 'the certificates below',
         ],
-        ...scopeFields(found?.doubts ?? [], listed, leap),
+        ...scopeFields(found?.doubts ?? [], listed, leap, isRecording),
       ]),
       ...(doubtful === null || doubtful.length === 0 ? [] : [certificatesTable(doubtful)]),
     ].join('\n'),

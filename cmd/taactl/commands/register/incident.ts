@@ -10,6 +10,7 @@ import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { exitCodes } from '../../../../src/client/errors.js';
 import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
+import { isStolenUnitRecording } from '../../../../src/operator/recording-units.js';
 import { incidentCauses } from '../../../../src/register/kinds.js';
 import { requiredNumber } from '../../../shared/options.js';
 
@@ -54,6 +55,7 @@ export const incidentCommand = command(
           : doubtful.length === 0
             ? 'no certificate'
             : `the certificates below, ${measured}`;
+      const isRecording = await isStolenUnitRecording(connected.connection, doubts);
       print(session, flags, document, () =>
         [
           renderFields([
@@ -67,7 +69,7 @@ export const incidentCommand = command(
             ['stage', entry.closed === null ? entry.stage : `closed ${timeText(entry.closed) ?? ''}`],
             ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
             ['in doubt', inDoubt],
-            ...scopeFields(doubts, listed, leap),
+            ...scopeFields(doubts, listed, leap, isRecording),
             ...(cut.length === 0
               ? []
               : [
