@@ -3,6 +3,7 @@
 import { existsSync, lchownSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { AgentConfig } from '../../src/agent/config.js';
+import { IF_NO_TSA } from '../../src/agent/core/findings.js';
 import { passphraseOf } from '../../src/agent/identity.js';
 import { AgentError } from '../../src/agent/log.js';
 import {
@@ -72,6 +73,13 @@ function copyRequest(request: string, out: string): void {
   process.umask(umask);
 }
 
+function unitsSentence({ plainClock }: AgentConfig, units: readonly Uint8Array[]): string {
+  if (units.length > 0) return `It names these time-stamping units: ${units.map(subjectOf).join('; ')}`;
+  return plainClock
+    ? 'This host is a plain clock, so ask the operator to enrol it with --plain-clock.'
+    : `The request names no time-stamping unit, so no token would get a Yes. Repeat it with --unit FILE, the certificate with which the TSA signs. ${IF_NO_TSA}.`;
+}
+
 export function requestCommand(
   config: AgentConfig,
   name: string,
@@ -90,9 +98,7 @@ export function requestCommand(
     created ? `The new private key is ${key}. It never leaves this host.` : `The private key ${key} is kept.`,
     `Send ${out === STANDARD ? 'the request' : (out ?? request)} to the operator of the TAA, and compare this fingerprint by another channel:`,
     fingerprint,
-    units.length === 0
-      ? 'The request names no time-stamping unit, so no token would get a Yes. Repeat it with --unit FILE, the certificate with which the TSA signs.'
-      : `It names these time-stamping units: ${units.map(subjectOf).join('; ')}`,
+    unitsSentence(config, units),
     'With the answer, run: taa-agent enrol FILE',
   );
 }
@@ -105,7 +111,7 @@ export function enrolCommand(config: AgentConfig, file: string, genesisHash: str
   });
   handOver(config.directory, enrolment.file);
   print(
-    `This TSA is ${enrolment.identity} until ${enrolment.validUntil}.`,
+    `This ${config.plainClock ? 'clock' : 'TSA'} is ${enrolment.identity} until ${enrolment.validUntil}.`,
     `Nodes: ${enrolment.endpoints.map(({ node, address }) => `${node} (${address})`).join(', ')}`,
     `Hash of the genesis${genesisHash === undefined ? ', to compare with the operator' : ', as expected'}: ${enrolment.genesisHash}`,
     ...(enrolment.laboratory ? ['This cluster is a laboratory: its certificates are no evidence.'] : []),

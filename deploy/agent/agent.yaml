@@ -20,6 +20,9 @@
 # Without the gate, also let the agent sample the TSA's tokens:
 #   probe: { tsa: 'http://127.0.0.1:8080/tsa' }
 
+# On a host that runs no TSA and only proves its clock:
+#   plainClock: true
+
 # NTP for programs that monitor the host's clock. chronyd must not follow it.
 #ntp: 127.0.0.1:123
 

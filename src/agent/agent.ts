@@ -15,7 +15,7 @@ import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
 import { DAY_MS, NS_PER_MS, type MonoNs } from '../time/types.js';
 import { noteOutputs } from './closing.js';
 import { canStopTsa, type AgentConfig } from './config.js';
-import { closedBy, nextSnapshot, serviceStatus, statusAt } from './core/status.js';
+import { closedBy, nextSnapshot, serviceStatus, statusAt, statusWords } from './core/status.js';
 import type { AgentStatus, SdkState, Snapshot, Statistics } from './core/status.js';
 import { HostClock } from './host-clock.js';
 import { connectOptionsOf } from './identity.js';
@@ -107,7 +107,7 @@ export class Agent {
       errors: {},
     };
     this.#tokens = new TokenMonitor(
-      { hasGate: config.gate !== null, hasProbes: config.probe !== null },
+      { hasGate: config.gate !== null, hasProbes: config.probe !== null, isPlainClock: config.plainClock },
       {
         timers: hostTimers,
         wallMs: () => Date.now(),
@@ -293,12 +293,13 @@ export class Agent {
     // The outputs first: writing to the log may block.
     this.#outputs?.send('changed');
     this.#gate?.send('changed');
+    const words = statusWords(this.#config.plainClock);
     this.#environment.log({
       severity: isRoutine ? 'info' : 'alarm',
       code,
       message: status.open
-        ? `the TSA may issue, by audit ${status.permission.sequence} of device ${status.permission.device}`
-        : `the TSA must not issue: ${status.reason}; ${status.remedy}`,
+        ? `${words.open}, by audit ${status.permission.sequence} of device ${status.permission.device}`
+        : `${words.closed}: ${status.reason}; ${status.remedy}`,
     });
   }
 
@@ -309,6 +310,11 @@ export class Agent {
       return { open: true, permission: this.client.assertMayIssue() };
     } catch (error) {
       if (!(error instanceof InterlockClosedError)) throw error;
+      // Only the host's own configuration may open the agent without a lease: a node's word must never admit clients to a TSA.
+      if (error.code === 'NO_LEASE' && this.#config.plainClock) {
+        const { interlock } = this.client.state();
+        if (!interlock.open && interlock.certified) return { open: true, permission: interlock.certified };
+      }
       return {
         open: false,
         code: error.code,

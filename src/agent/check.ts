@@ -14,7 +14,7 @@ import { checkOptions } from '../sdk/options.js';
 import { addressText, type HostPort } from '../wire/host-port.js';
 import { hostOf, isLoopback, portOf } from './address.js';
 import { canStopTsa, type AgentConfig, type Command, type GateConfig } from './config.js';
-import { finding } from './core/findings.js';
+import { finding, IF_NO_TSA } from './core/findings.js';
 import type { Finding } from './core/status.js';
 import { connectOptionsOf } from './identity.js';
 import { errorText } from './log.js';
@@ -56,8 +56,11 @@ export function checkOwnFiles(config: AgentConfig): Finding {
   }
 }
 
-/** Whether today's tokens would get a Yes, as the running agent has noted it. */
-export function checkTokens({ directory, gate, probe }: AgentConfig): readonly Finding[] {
+/** Whether today's tokens would get a Yes, or a plain clock is certified, as the running agent has noted it. */
+export function checkTokens({ directory, gate, probe, plainClock }: AgentConfig): readonly Finding[] {
+  const [code, question] = plainClock
+    ? ['CLOCK', 'the clock is certified']
+    : ['TOKENS', 'tokens would get a Yes'];
   try {
     // Listed first: the agent deletes a file here only once its unit is registered.
     const isAnnouncing = listAnnouncedFiles(directory).length > 0;
@@ -66,8 +69,8 @@ export function checkTokens({ directory, gate, probe }: AgentConfig): readonly F
       return [
         finding(
           'note',
-          'TOKENS',
-          'only a running agent knows whether tokens would get a Yes; check again while it runs',
+          code,
+          `only a running agent knows whether ${question}; check again while it runs`,
         ),
       ];
     const findings = [...state.findings];
@@ -80,13 +83,14 @@ export function checkTokens({ directory, gate, probe }: AgentConfig): readonly F
         ),
       );
     if (findings.length > 0) return findings;
+    if (plainClock) return [finding('ok', code, question)];
     const message =
       probe === null
         ? 'the clock is certified and a valid unit is registered; only gate or probe could see whether the TSA uses them'
         : `${gate === null ? 'in its answers to probes, ' : ''}the TSA writes the right time, and signs with a registered unit`;
-    return [finding('ok', 'TOKENS', message)];
+    return [finding('ok', code, message)];
   } catch (error) {
-    return [finding('problem', 'TOKENS', errorText(error))];
+    return [finding('problem', code, errorText(error))];
   }
 }
 
@@ -100,12 +104,12 @@ export function checkHostFiles(config: AgentConfig): readonly Finding[] {
     ...(statusFile === null || existsSync(dirname(statusFile))
       ? []
       : [finding('note', 'STATUS_FILE', `${dirname(statusFile)} must exist while the agent runs`)]),
-    ...(!canStopTsa(config)
+    ...(!canStopTsa(config) && !config.plainClock
       ? [
           finding(
             'problem',
             'NO_OUTPUT',
-            'the clock is audited, but nothing stops the TSA; configure gate, signServer, status, statusFile or onClose',
+            `the clock is audited, but nothing stops the TSA; configure gate, signServer, status, statusFile or onClose. ${IF_NO_TSA}`,
           ),
         ]
       : []),

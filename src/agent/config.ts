@@ -76,6 +76,8 @@ export interface AgentConfig {
   readonly endpoints: readonly Endpoint[];
   readonly discover: boolean;
   readonly clock: 'host' | 'distributed';
+  /** The host runs no TSA. The agent is open while the clock is certified, and needs neither a lease nor a unit. */
+  readonly plainClock: boolean;
   readonly gate: GateConfig | null;
   /** Never null with a gate. */
   readonly probe: ProbeConfig | null;
@@ -103,7 +105,7 @@ export const configKeys = {
   '': [
     ...['directory', 'genesis', 'certificate', 'key', 'passphraseFile', 'endpoints', 'discover', 'clock'],
     ...['gate', 'signServer', 'ntp', 'status', 'statusFile', 'onClose', 'onOpen', 'commandTimeout'],
-    ...['probe', 'inbox', 'keepReceipts', 'chrony'],
+    ...['probe', 'plainClock', 'inbox', 'keepReceipts', 'chrony'],
   ],
   gate: [
     ...['listen', 'tsa', 'certificate', 'key', 'ca'],
@@ -152,6 +154,7 @@ export function parseAgentConfig(file: string, text: string, givenDirectory?: st
     ...credentialsOf(root),
     discover: root.boolean('discover', true),
     clock,
+    plainClock: plainClockOf(root),
     gate,
     probe: probeIn(root),
     signServer,
@@ -168,6 +171,13 @@ export function parseAgentConfig(file: string, text: string, givenDirectory?: st
       commandPort: chrony?.integer('commandPort', 0, 65_535, 323) ?? 323,
     },
   };
+}
+
+function plainClockOf(root: Section): boolean {
+  if (!root.boolean('plainClock', false)) return false;
+  const ofTsa = ['gate', 'probe', 'signServer'].find((key) => root.has(key));
+  if (ofTsa === undefined) return true;
+  throw root.error('plainClock', `says that this host runs no TSA, but ${ofTsa} names one`, 'remove one of the two');
 }
 
 const optionalPath = (section: Section, key: string): string | null =>

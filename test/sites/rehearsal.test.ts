@@ -117,6 +117,7 @@ test.serial('joining.md and agent.md: a TSA joins, and its gate opens', async (t
     sudo tee -a /etc/taa-agent/agent.yaml <<'END'\n${block('tsa/agent.md', 'gate:', 'yaml')}END
     echo ${inlineCommand('tsa/agent.md', 'maxslewrate')} | sudo tee -a /etc/chrony/chrony.conf
     sudo systemctl restart chrony`);
+  t.is(joining.read('enable --now taa-agent'), agent.read('enable --now taa-agent'));
   const [start = '', check = ''] = commandsOf(agent.read('enable --now taa-agent'));
   await tsa.run(start);
   t.notRegex(await untilSuccess(tsa, check, /^ok +TOKENS/m), /^problem/m);
@@ -158,7 +159,7 @@ test.serial('agent.md: the TSA announces its next unit, and the operator approve
 const GOOD_ANSWER = /document\.pdf .*Unchanged since .* (Provisional|Yes) /;
 
 test.serial('the stamped document gets Provisional or Yes', async (t) => {
-  t.regex(await untilSuccess(office, 'taactl check documents'), GOOD_ANSWER);
+  t.regex(await untilSuccess(office, joining.read('taactl check').trim()), GOOD_ANSWER);
 });
 
 test.serial('taactl doctor finds no problem', async (t) => {
@@ -218,6 +219,7 @@ test.serial('every block of the four guides was typed, except those for other si
     '--also-from', // a damaged backup
     'restic forget', // storage that only appends
     '--authority lab-data', // a laboratory
+    'clock-1', // a plain clock, whose blocks test/slow/agent/guide.test.ts runs
   ];
   const omitted = [operator, backup, joining, agent].flatMap((reader) => reader.omitted);
   t.deepEqual(

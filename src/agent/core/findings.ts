@@ -23,6 +23,7 @@ export const finding = (level: Finding['level'], code: string, message: string):
 export interface TokenFacts {
   /** Null until a node has sent it. */
   readonly device: DeviceStateMessage | null;
+  readonly isPlainClock?: boolean;
   /** Null without probes. */
   readonly tsa: TsaCondition | null;
   /** The SHA-256 of each certificate that the TSA wants to have registered, in hexadecimal. */
@@ -33,6 +34,9 @@ export interface TokenFacts {
 
 const EXPIRY_WARNING_S = 30 * DAY_S;
 const ANNOUNCE = 'run taa-agent announce with its certificate, and have the operator of the TAA approve it';
+
+export const IF_NO_TSA =
+  'If this host runs no TSA, set plainClock: true, and have it registered as a plain clock';
 
 const signerFindings: Partial<Record<SignerVerdict, Finding>> = {
   unregistered: finding(
@@ -150,7 +154,14 @@ export function recordingFindings({
   ].filter((found) => found !== false);
 }
 
-function unitFindings({ device, now }: TokenFacts): readonly Finding[] {
+const plainClockWithUnit = finding(
+  'problem',
+  'PLAIN_CLOCK_HAS_UNIT',
+  'the configuration says plainClock, but the TAA has registered a time-stamping unit for this device; remove plainClock if this host runs a TSA, or have the unit removed',
+);
+
+function unitFindings({ device, isPlainClock, now }: TokenFacts): readonly Finding[] {
+  if (isPlainClock === true) return (device?.registered.length ?? 0) > 0 ? [plainClockWithUnit] : [];
   if (device === null)
     return [
       finding(
@@ -165,7 +176,7 @@ function unitFindings({ device, now }: TokenFacts): readonly Finding[] {
       finding(
         'problem',
         'NO_VALID_UNIT',
-        `no valid time-stamping unit is registered, so no token gets a Yes; ${ANNOUNCE}`,
+        `no valid time-stamping unit is registered, so no token gets a Yes; ${ANNOUNCE}${units.length === 0 ? `. ${IF_NO_TSA}` : ''}`,
       ),
     ];
   const end = Math.max(...units.map(({ notAfter }) => notAfter));

@@ -92,6 +92,12 @@ export interface Open {
 
 export type AgentStatus = Open | Closed;
 
+/** What open and closed mean, for the log and for `taa-agent check`. */
+export const statusWords = (isPlainClock: boolean): Readonly<Record<'open' | 'closed', string>> =>
+  isPlainClock
+    ? { open: 'the clock is certified', closed: 'the clock is not certified' }
+    : { open: 'the TSA may issue', closed: 'the TSA must not issue' };
+
 export function closedBy(code: keyof typeof closures): Closed {
   const [reason, remedy] = closures[code];
   return { open: false, code, reason, remedy };

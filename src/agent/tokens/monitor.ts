@@ -22,7 +22,7 @@ import { OtherProgramWatch } from '../core/other-program.js';
 import { confirmsClock, type ProbingState } from '../core/probing.js';
 import { reportsAfter, type WaitingReports } from '../core/reports.js';
 import { signerProblemOf } from '../core/signers.js';
-import { serviceStatus, statusAt, type Finding, type Snapshot, type TokenStatus } from '../core/status.js';
+import { serviceStatus, statusAt, statusWords, type Finding, type Snapshot, type TokenStatus } from '../core/status.js';
 import type { TsaCondition } from '../core/token-check.js';
 import { formatOffset } from '../core/tokens.js';
 import { errorText } from '../log.js';
@@ -36,6 +36,7 @@ export interface MonitorSettings {
   readonly hasGate: boolean;
   /** A gate always has them. */
   readonly hasProbes: boolean;
+  readonly isPlainClock?: boolean;
 }
 
 export class TokenMonitor {
@@ -116,9 +117,10 @@ export class TokenMonitor {
     this.#now = snapshot.sdk.time.state === 'unsynchronised' ? null : snapshot.sdk.time.earliest;
     this.#otherProgram.update(snapshot.statistics);
     const [code, unchecked] = [this.#closure?.code, this.#watch?.state];
+    const words = statusWords(this.#settings.isPlainClock === true);
     this.#closure = status.open
       ? null
-      : finding('problem', status.code, `the TSA must not issue: ${status.reason}; ${status.remedy}`);
+      : finding('problem', status.code, `${words.closed}: ${status.reason}; ${status.remedy}`);
     const fault = this.#watch?.compare(snapshot, reading) ?? null;
     if (fault !== null) this.#addFault(fault, 'the audited clock was');
     const hasChanged = fault !== null || code !== this.#closure?.code || unchecked !== this.#watch?.state;
@@ -156,6 +158,7 @@ export class TokenMonitor {
     this.#doubted = this.#doubted.filter(({ until }) => until >= (this.#now ?? 0n));
     const aboutTokens = tokenFindings({
       device,
+      isPlainClock: this.#settings.isPlainClock === true,
       tsa: hasProbes ? this.#tsa : null,
       awaitedUnits: [...new Set(awaited.map(fingerprintOf))],
       unrecordedFaults: this.#reports.faults.length + (this.#reports.wrongTokens === undefined ? 0 : 1),

@@ -39,7 +39,7 @@ export const asEvidenceGap = (name: string): EvidenceGap | null =>
 export const evidenceGapTexts: Readonly<Record<'en' | 'ja', Readonly<Record<EvidenceGap, string>>>> = {
   en: {
     noUnit:
-      'No time-stamping unit is registered. The owner of the TSA sends the certificate with which it signs, and the TAA registers it.',
+      'No time-stamping unit is registered. The owner of the TSA sends the certificate with which it signs, and the TAA registers it. If the device is no TSA and only proves its clock, the TAA makes it a plain clock instead, with a lease of 0.',
     noValidUnit:
       'Every registered time-stamping unit has expired, is not valid yet, or was reported as stolen. The owner of the TSA sends a valid certificate, and the TAA registers it.',
     unregisteredSigner:
@@ -57,7 +57,7 @@ export const evidenceGapTexts: Readonly<Record<'en' | 'ja', Readonly<Record<Evid
   },
   ja: {
     noUnit:
-      'タイムスタンプユニットが登録されていません。TSA の所有者が署名用の証明書を送り、TAA が登録します。',
+      'タイムスタンプユニットが登録されていません。TSA の所有者が署名用の証明書を送り、TAA が登録します。TSA ではなく、時計の正しさだけを証明する機器であれば、TAA がリースを 0 にして「時計のみの機器」にします。',
     noValidUnit:
       '登録済みのタイムスタンプユニットは、すべて有効期間外か、危殆化が報告されています。TSA の所有者が有効な証明書を送り、TAA が登録します。',
     unregisteredSigner:

@@ -92,7 +92,7 @@ export function assess(
     verdict: 'matters' in known ? ownVerdictOf(concerns, known) : verdictOf(survey, concerns, known),
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
     limits: staff?.limits ?? null,
-    devices: { all: devices.length - byToken, issuing: inState('certified') },
+    devices: { all: devices.length - byToken - inState('audited'), issuing: inState('certified') },
     leases: staff && best.service && { expected: best.service.expected, leased: best.service.leased },
     byToken: { all: byToken, passing: inState('withoutInterlock') },
     records: Number(best.logSize),

@@ -9,7 +9,7 @@ import type { EnrolmentFile } from '../../files/enrolment-file.js';
 import { fileKinds } from '../../files/named-file.js';
 import type { CertificateAuthority } from '../../pki/ca.js';
 import { certificatesOf } from '../../pki/foreign-files.js';
-import { DAY_S } from '../../time/types.js';
+import { DAY_S, durNs } from '../../time/types.js';
 import { verifyGenesis, type VerifiedGenesis } from '../../verify/genesis.js';
 import { formatIdentity, isIdentityName, type Identity } from '../../verify/identity.js';
 import { peerOf } from '../../verify/peer.js';
@@ -23,6 +23,7 @@ import { certificateRequestIn } from './certificate-request.js';
 import type { Connection } from '../../client/connection.js';
 import { readCertificateFile } from '../../client/credentials.js';
 import { CliError, exitCodes, usageError } from '../../client/errors.js';
+import { isPlainClock, plainClockCommand } from '../plain-clock.js';
 import { readFileOf } from '../trust.js';
 import { readRequestedUnits } from '../units.js';
 
@@ -111,6 +112,12 @@ export function requireAccepted(chain: readonly Uint8Array[], roots: readonly Ui
   }
 }
 
+interface EnrolmentChoices {
+  readonly subscriber: string;
+  readonly addKey: boolean;
+  readonly plainClock: boolean;
+}
+
 /**
  * The order that admits this key; null if it is registered already, as it is when its certificate is renewed.
  * @param known the device that has the applicant's identity, if there is one
@@ -119,17 +126,22 @@ export function requireAccepted(chain: readonly Uint8Array[], roots: readonly Ui
 export function orderFor(
   { identity, spki }: Applicant,
   known: Client__Output | undefined,
-  { subscriber, addKey }: { readonly subscriber: string; readonly addKey: boolean },
+  { subscriber, addKey, plainClock }: EnrolmentChoices,
 ): Order | null {
   const uri = formatIdentity(identity);
   if (known === undefined) {
     if (addKey)
       throw usageError(`--add-key: no device is registered as ${uri}; leave the flag out for a new one`);
-    return { command: 'registerClient', subscriber, identity: uri, spki, policy: {}, details: null };
+    const policy = plainClock ? { lease: durNs(0n) } : {};
+    return { command: 'registerClient', subscriber, identity: uri, spki, policy, details: null };
   }
   if (known.subscriber !== subscriber)
     throw usageError(
       `${uri} is a device of the subscriber ${known.subscriber}; give the new TSA another --name`,
+    );
+  if (plainClock && !isPlainClock(known))
+    throw usageError(
+      `--plain-clock: ${uri} is registered as a TSA; to make it a plain clock, remove its units and run: ${plainClockCommand(identity.name)}`,
     );
   const key = known.keys.find((each) => equalBytes(each.spki, spki));
   if (key?.suspended === true)

@@ -24,6 +24,8 @@ export interface RequestedAudit {
   /** The interlock's epoch at the first request. */
   readonly epoch: number;
   readonly requestedAt: MonoNs;
+  /** The policy's time between two audits, at the first request. */
+  readonly interval: DurNs;
   /** All statements that were signed for this request, on any node. */
   readonly statements: Uint8Array[];
   /** True once the outcome was received; a repeated outcome is ignored. */
@@ -100,6 +102,7 @@ export class AuditSchedule {
       request: this.#lastRequest,
       epoch,
       requestedAt: now,
+      interval: policy.interval,
       statements: [],
       settled: false,
     };

@@ -7,11 +7,13 @@
  */
 
 import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../time/types.js';
+import { MAX_INTERVALS_APART } from '../../verify/moment/audits.js';
 
 /** Why the interlock is closed. The names are stable: alarms depend on them. */
 export type ClosedCode =
   | 'NOT_CONFIRMED'
   | 'NOT_YET_AUDITED'
+  | 'NO_LEASE'
   | 'LEASE_EXPIRED'
   | 'CLOCK_JUMPED'
   | 'CLOCK_DISAGREES'
@@ -28,6 +30,8 @@ const remedies: Readonly<Record<ClosedCode, string>> = {
   NOT_CONFIRMED:
     'wait for the first session with a node; if none begins, check the endpoints, the network and the certificate',
   NOT_YET_AUDITED: 'wait for the audit in progress; if none passes, look at the verdict events',
+  NO_LEASE:
+    'a plain clock needs no lease, and tells taa-agent so with plainClock: true; a TSA asks the operator of the TAA for a lease',
   LEASE_EXPIRED: 'check that a node can be reached, and look at the last verdict event',
   CLOCK_JUMPED:
     'find out what suspended this machine or changed its clocks; the next audit that is passed opens the interlock again',
@@ -82,7 +86,14 @@ export interface Permission {
 /** Whether the TSA may issue now: its permission, or the reason for the closed interlock with a remedy. */
 export type InterlockStatus =
   | { readonly open: true; readonly permission: Permission }
-  | { readonly open: false; readonly code: ClosedCode; readonly reason: string; readonly remedy: string };
+  | {
+      readonly open: false;
+      readonly code: ClosedCode;
+      readonly reason: string;
+      readonly remedy: string;
+      /** Only with `NO_LEASE`: the audit that certifies the clock, and when the next one is overdue. It permits no token. */
+      readonly certified?: Permission;
+    };
 
 /**
  * One reading of this machine's clocks: the uptime, and the monotonic clock before and after it was read. The uptime includes the
@@ -115,6 +126,8 @@ export interface VerifiedPass extends Pick<Permission, 'device' | 'sequence'> {
   /** When the audit was requested: the lease begins here. */
   readonly requestedAt: MonoNs;
   readonly lease: DurNs;
+  /** The policy's time between two audits. */
+  readonly interval: DurNs;
   /** The certificate covers the time in a token from this instant on. */
   readonly coversFrom: MonoNs;
 }
@@ -152,6 +165,8 @@ export class Interlock {
   #finished = false;
   /** Leases, oldest first: the one whose certificate covers tokens now, if any, then those that soon will. */
   #leases: readonly Lease[] = [];
+  /** The last pass, if its policy grants no lease, as that of a plain clock does. It opens nothing. */
+  #certified: Permission | null = null;
   /** The last event that closed the interlock. It is shown as the reason unless a more important one applies. */
   #closed: { readonly code: ClosedCode; readonly reason: string } = {
     code: 'NOT_CONFIRMED',
@@ -226,10 +241,13 @@ export class Interlock {
   }
 
   /** @returns whether the permission was granted or extended */
-  passVerified({ epoch, requestedAt, lease, device, sequence, coversFrom }: VerifiedPass): boolean {
+  passVerified({ epoch, requestedAt, lease, interval, device, sequence, coversFrom }: VerifiedPass): boolean {
     this.#unstored = null;
     if (!this.#confirmed || this.#blockingReason() !== null) return false;
-    if (epoch !== this.#epoch || lease <= 0n) return false;
+    if (epoch !== this.#epoch) return false;
+    const overdue = monoNs(requestedAt + MAX_INTERVALS_APART * interval);
+    this.#certified = lease > 0n ? null : { until: overdue, device, sequence };
+    if (this.#certified !== null) return false;
     const until = monoNs(requestedAt + lease);
     if (this.#leases.some(({ permission }) => permission.until >= until)) return false;
     this.#leases = [...this.#leases, { permission: { until, device, sequence }, coversFrom }];
@@ -255,7 +273,7 @@ export class Interlock {
 
   /** The TSA's clock has stopped giving readings. Earlier audits do not apply to its next reading. */
   clockLost(reason: string): void {
-    if (this.#leases.length > 0) this.#close('CLOCK_UNREADABLE', reason);
+    if (this.#leases.length > 0 || this.#certified !== null) this.#close('CLOCK_UNREADABLE', reason);
     // The interlock is already closed and keeps its reason. The new epoch still invalidates audits requested earlier.
     else this.#epoch += 1;
   }
@@ -348,7 +366,7 @@ export class Interlock {
     const newest = this.#leases.findLastIndex(({ coversFrom }) => coversFrom <= clocks.after);
     this.#leases = this.#leases.slice(Math.max(0, newest));
     const [lease] = this.#leases;
-    if (lease === undefined) return this.#closedForNow();
+    if (lease === undefined) return this.#closedForNow(clocks.after);
     const { permission, coversFrom } = lease;
     if (clocks.after < coversFrom) {
       const why = 'an audit was passed; its certificate covers tokens from the next full second on';
@@ -360,13 +378,17 @@ export class Interlock {
       reason: `the lease of audit ${permission.sequence} has expired, and no later audit was passed`,
     };
     this.#leases = this.#leases.slice(1);
-    return this.#closedForNow();
+    return this.#closedForNow(clocks.after);
   }
 
-  #closedForNow(): InterlockStatus {
+  #closedForNow(now: MonoNs): InterlockStatus {
     const unstored = this.#unstored;
     if (unstored?.epoch === this.#epoch) return closed('CERTIFICATE_NOT_STORED', unstored.reason);
-    return closed(this.#closed.code, this.#closed.reason);
+    const certified = this.#certified;
+    if (certified === null) return closed(this.#closed.code, this.#closed.reason);
+    if (now >= certified.until)
+      return closed('LEASE_EXPIRED', `no audit was passed for three intervals after audit ${certified.sequence}`);
+    return { ...closed('NO_LEASE', 'the clock passes its audits, but its policy grants no lease'), certified };
   }
 
   /** @throws InterlockClosedError unless it is open at this reading */
@@ -399,6 +421,7 @@ export class Interlock {
   #close(code: ClosedCode, reason: string): void {
     this.#epoch += 1;
     this.#leases = [];
+    this.#certified = null;
     this.#closed = { code, reason };
   }
 
@@ -424,7 +447,7 @@ export class Interlock {
 
 export const storeInUse = (other: string): string => `${other} uses the same store`;
 
-const closed = (code: ClosedCode, reason: string): InterlockStatus => ({
+const closed = (code: ClosedCode, reason: string): Extract<InterlockStatus, { open: false }> => ({
   open: false,
   code,
   reason,

@@ -60,10 +60,10 @@ export class PassEvidence {
     const pass = this.#certificates.stored();
     this.#effects.notify({ kind: 'certificate', certificate });
     if (pass === null) return;
-    const { epoch, requestedAt } = pass.audit;
+    const { epoch, requestedAt, interval } = pass.audit;
     const { device, sequence } = certificate;
     const coversFrom = this.#coversFrom(certificate, now);
-    this.#interlock.passVerified({ epoch, requestedAt, lease: pass.lease, device, sequence, coversFrom });
+    this.#interlock.passVerified({ epoch, requestedAt, lease: pass.lease, interval, device, sequence, coversFrom });
   }
 
   notStored(cause: unknown, now: MonoNs): void {

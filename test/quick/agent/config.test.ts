@@ -28,6 +28,7 @@ test('the shipped configuration enables nothing, and each commented line enables
 test('a configuration that would defeat the agent is refused, with line and remedy', (t) => {
   const gate = (tsa: string): string => `gate: { listen: 0.0.0.0:8318, tsa: '${tsa}' }`;
   const refused = {
+    [`plainClock: true\n${gate('http://127.0.0.1:8080')}`]: /runs no TSA, but gate names one/,
     'gaet: {}': /:1: gaet: unknown key/,
     'ntp: 0.0.0.0:123': /not a loopback address/,
     'clock: distributed': /only by NTP/,
@@ -107,6 +108,7 @@ test('check finds commands that cannot run, and an agent that stops nothing', (t
     'COMMAND',
   ]);
   t.deepEqual(problems(t, slow, { status: undefined }), ['NO_OUTPUT']);
+  t.deepEqual(problems(t, slow, { status: undefined, plainClock: true }), []);
 });
 
 (existsSync('/proc/net/tcp') ? test : needs('Linux', test.skip))(

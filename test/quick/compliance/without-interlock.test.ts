@@ -54,5 +54,6 @@ test('a clock that is audited without a lease counts as certified in the metric 
     ];
   };
   t.deepEqual(await after(170n), ['green', 1]);
+  t.notRegex(await story.faults('T3'), /no stop acknowledged/, 'a plain clock has nothing to stop');
   t.deepEqual(await after(20n), ['red', 0]);
 });

@@ -1,4 +1,7 @@
-/** A TSA that does only what docs/guides/tsa/agent.md says, with real nodes: it joins, changes its unit, and then makes two mistakes. */
+/**
+ * A TSA that does only what docs/guides/tsa/agent.md says, with real nodes: it joins, changes its unit, and then makes two mistakes.
+ * A plain clock joins beside it, as joining.md says.
+ */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -22,7 +25,9 @@ import { AgentProcess, agentProgram, post } from '../../support/agent/setup.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
 
-const guide = readFileSync(join(findPackageRoot(), 'docs/guides/tsa/agent.md'), 'utf8');
+const readGuide = (name: string): string => readFileSync(join(findPackageRoot(), 'docs/guides/tsa', name), 'utf8');
+const guide = readGuide('agent.md');
+const [, plainClockGuide = ''] = readGuide('joining.md').split('## A plain clock');
 const base = mkdtempSync(join(tmpdir(), 'taa-agent-guide-'));
 const file = (name: string): string => join(base, name);
 const [first, second, third] = [createUnit('Unit 1'), createUnit('Unit 2'), createUnit('Unit 3')];
@@ -33,31 +38,32 @@ let tsa: TimeStampServer;
 let agent: AgentProcess;
 
 /** The arguments of the guide's command line that begins like this. @param value replaces its placeholder */
-function argumentsInGuide(start: string, value = ''): string[] {
-  const [, line = ''] = new RegExp(`^ +(?:sudo .*)?(${start}.*)$`, 'm').exec(guide) ?? [];
+function argumentsInGuide(start: string, value = '', text = guide): string[] {
+  const [, line = ''] = new RegExp(`^ *(?:sudo .*)?(${start}.*)$`, 'm').exec(text) ?? [];
   return line
     .replace(/HASH|SHA256/, value)
     .split(' ')
     .slice(1);
 }
 
-const agentCommand = (word: string, value?: string): Promise<string> =>
+const agentCommand = (word: string, value?: string, text = guide, config = 'agent.yaml'): Promise<string> =>
   new Promise((resolve) => {
-    const args = [agentProgram, ...argumentsInGuide(`taa-agent ${word}`, value), '--config', 'agent.yaml'];
+    const args = [agentProgram, ...argumentsInGuide(`taa-agent ${word}`, value, text), '--config', config];
     execFile(process.execPath, args, { cwd: base }, (_error, out, err) => resolve(out + err));
   });
 
 async function operator(...args: string[]): Promise<string> {
   const { code, out, err } = await commandLine(cluster)(...args);
   if (code !== 0) throw new Error(out + err);
-  return out;
+  return out + err;
 }
 
-const approve = (fingerprint: string): Promise<void> =>
-  until(
-    'the announcement',
-    async () => (await operator(...argumentsInGuide('taactl client approve-unit', fingerprint))) !== '',
-  );
+/** This TSA does not record, so that no test waits a minute for its lists. */
+function approve(fingerprint: string): Promise<void> {
+  const args = argumentsInGuide('taactl client approve-unit', fingerprint).filter((word) => word !== '--record-tokens');
+  return until('the announcement', async () => (await operator(...args)) !== '');
+}
+
 const untilChecked = (line: RegExp): Promise<void> =>
   until(line.source, async () => line.test(await agentCommand('check')));
 const get = async (path: string): Promise<string> =>
@@ -123,10 +129,50 @@ test.serial('a TSA that joins by the guide has its unit registered', async (t) =
     file('tsa-1.enrolment'),
   );
   t.regex(enrolled, /^unit +CN=Unit 1, until/m);
+  t.regex(enrolled, /does not record its tokens, and that choice is for ever/);
   t.regex(await agentCommand('enrol', /^genesis +(\w+)/m.exec(enrolled)?.[1]), /^This TSA is/);
   startAgent();
   await saveToken('first');
   await untilChecked(/^ok +TOKENS/m);
+});
+
+test.serial('a plain clock joins by the guide, is certified, and raises no alarm', async (t) => {
+  const [port = 0] = await freePorts(1);
+  const settings = [
+    /^plainClock: .*/m.exec(plainClockGuide)?.[0],
+    `status: 127.0.0.1:${port}`,
+    'directory: clock',
+    'chrony: { configuration: chrony.conf }',
+  ];
+  writeFileSync(file('clock.yaml'), settings.join('\n'));
+  const onServer = (word: string, value?: string) => agentCommand(word, value, plainClockGuide, 'clock.yaml');
+  const enrol = argumentsInGuide('taactl client enrol', '', plainClockGuide).map((word) =>
+    word === 'lab-data' ? file('cluster') : word.startsWith('clock-1.') ? file(word) : word,
+  );
+  t.regex(await onServer('request'), /enrol it with --plain-clock/);
+  await t.throwsAsync(operator(...enrol.with(2, file('tsa.csr'))), { message: /request of a TSA/ });
+  const enrolled = await operator(...enrol);
+  t.notRegex(enrolled, /^taactl:/m);
+  t.regex(await onServer('enrol', /^genesis +(\w+)/m.exec(enrolled)?.[1]), /^This clock is/);
+
+  const clock = new AgentProcess(file('clock.yaml'));
+  t.teardown(() => clock.kill());
+  await until('a check without findings', async () => /^(ok .*\n)+ok +CLOCK.*\n$/.test(await onServer('check')));
+  await until('health', async () => (await fetch(`http://127.0.0.1:${port}/healthz`)).ok);
+  t.deepEqual(
+    clock.events.filter(({ code }) => /LEASE|UNIT|OUTPUT/.test(code)),
+    [],
+  );
+  t.regex(await operator(...argumentsInGuide('taactl client history', '', plainClockGuide)), / passed +[-+]/);
+  t.notRegex(await operator('client', 'show', 'clock-1'), /would not get a Yes/);
+
+  // Whatever a node says, only the host's own setting opens an agent that has no lease.
+  await clock.kill();
+  writeFileSync(file('clock.yaml'), settings.slice(1).join('\n'));
+  const unaware = new AgentProcess(file('clock.yaml'));
+  t.teardown(() => unaware.kill());
+  await unaware.logged('NO_LEASE');
+  t.is((await fetch(`http://127.0.0.1:${port}/healthz`)).status, 503);
 });
 
 test.serial('a TSA can join through standard input and output', (t) => {

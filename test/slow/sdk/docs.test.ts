@@ -84,6 +84,7 @@ test('the programs of the guides compile as they stand, and the clock tells TAI'
 const closing: Readonly<Record<ClosedCode, true>> = {
   NOT_CONFIRMED: true,
   NOT_YET_AUDITED: true,
+  NO_LEASE: true,
   LEASE_EXPIRED: true,
   STOPPED: true,
   STOP_STORE_DAMAGED: true,

@@ -27,7 +27,8 @@ import {
 import { checkBeforeProposing, printDryRun } from '../../order/submit.js';
 import { noteWaiting } from '../../order/waiting.js';
 import { warnOfKey, prepareAddition, recordTokens } from './units.js';
-import { recordingWarning } from '../../../../src/operator/recording-units.js';
+import { isPlainClock, plainClockCommand } from '../../../../src/operator/plain-clock.js';
+import { notRecordingWarning, recordingWarning } from '../../../../src/operator/recording-units.js';
 
 interface EnrolFlags extends GlobalFlags {
   readonly file: string;
@@ -41,13 +42,17 @@ interface EnrolFlags extends GlobalFlags {
   readonly clientEndpoints?: string | undefined;
   readonly addKey: boolean;
   readonly recordTokens: boolean;
+  readonly plainClock: boolean;
 }
 
 export const enrolCommand = command(
   'enrol <file>',
   {
     summary: 'Certify and register a TSA from its request, and write its enrolment file',
-    examples: ['taactl client enrol tsa.csr --subscriber acme --authority ca --out tsa-1.enrolment'],
+    examples: [
+      'taactl client enrol tsa.csr --subscriber acme --authority ca --record-tokens --out tsa-1.enrolment',
+      'taactl client enrol clock.csr --subscriber acme --authority ca --plain-clock --out clock-1.enrolment',
+    ],
   },
   (sub) =>
     withDryRun(sub)
@@ -74,6 +79,7 @@ export const enrolCommand = command(
         optionalString('name=host:port,… at which this TSA must reach the nodes (as they announce)'),
       )
       .option('record-tokens', recordTokens)
+      .option('plain-clock', flag('the client is no TSA: it has its clock audited, and gets no lease and no unit'))
       .option('add-key', flag('the TSA is registered already, and this is its new key')),
   (flags, session) => withConnection(flags, session, (cluster) => enrol(flags, session, cluster)),
 );
@@ -86,6 +92,7 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
   const { connection } = cluster;
   refuseExisting([flags.out]);
   const applicant = enrolment.readApplicant(flags.file, connection.cluster, flags.name);
+  if (flags.plainClock) checkPlainClock(flags, applicant);
   const identity = formatIdentity(applicant.identity);
   const key = requireFingerprint(applicant, flags);
   const known = (await fetchClients(cluster, '')).find((client) => client.identity === identity);
@@ -94,11 +101,13 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
   const expected = genesisFile === undefined ? null : readGenesisFile(genesisFile);
   const { genesis, hash, file, roots } = await enrolment.fetchGenesis(connection, expected);
   const endpoints = chosenEndpoints(flags) ?? (await enrolment.fetchClientEndpoints(connection));
+  const plainClock = known === undefined ? flags.plainClock : isPlainClock(known);
   // A renewal repeats the first request, whose units people may have removed since.
-  const isJoining = known === undefined || (known.units.length === 0 && Number(known.lastSequence) === 0);
+  const isJoining =
+    !plainClock && (known === undefined || (known.units.length === 0 && Number(known.lastSequence) === 0));
   const units = isJoining ? applicant.units.map(({ der }) => der) : [];
   for (const { spki } of applicant.units) warnOfKey(session, flags.file, spki);
-  if (flags.recordTokens) checkRecording(flags, session, applicant.identity.name, units);
+  checkRecording(flags, session, applicant.identity.name, units);
   if (flags.dryRun === true)
     return printDryRun(
       flags,
@@ -131,6 +140,7 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
     command: order?.command ?? null,
     leaf: committed && String(committed.leaf),
     units: units.map(describeUnit),
+    plainClock,
     ...waiting?.json,
   };
   print(session, flags, document, () =>
@@ -144,26 +154,36 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
       ['record', committed === null ? 'none: this key is registered already' : `leaf ${committed.leaf}`],
       ...(waiting?.fields ?? []),
       ...unitFields,
-      [
-        'next',
-        `send ${flags.out} to the TSA${waiting === null ? '' : ', which connects once the order is approved'}`,
-      ],
+      ...(plainClock ? [['plain clock', 'audited, with no lease and no unit'] as const] : []),
+      ['next', nextStep(flags.out, plainClock, waiting !== null)],
     ]),
   );
 }
 
+const nextStep = (file: string, plainClock: boolean, isWaiting: boolean): string =>
+  `send ${file} to the ${plainClock ? 'client' : 'TSA'}${isWaiting ? ', which connects once the order is approved' : ''}${plainClock ? '; its agent.yaml needs "plainClock: true"' : ''}`;
+
+function checkPlainClock({ file, recordTokens: isRecording }: EnrolFlags, { units }: Applicant): void {
+  if (isRecording) throw usageError('a plain clock signs no tokens; give --plain-clock or --record-tokens');
+  if (units.length > 0)
+    throw usageError(
+      `${file} names a time-stamping unit, so it is the request of a TSA; leave out --plain-clock, or ask for a request without --unit`,
+    );
+}
+
 /** A dry run never prepares the order for the units, which would give the warning. */
 function checkRecording(
-  { file, dryRun }: EnrolFlags,
+  { file, dryRun, recordTokens: isRecording }: EnrolFlags,
   session: Session,
   name: string,
   units: readonly Uint8Array[],
 ): void {
-  if (units.length === 0)
+  if (isRecording && units.length === 0)
     throw usageError(
       `${file} registers no unit; leave out --record-tokens, and give it to taactl client add-unit ${name} CERTIFICATE`,
     );
-  if (dryRun === true) warnerOf(session)(recordingWarning(name));
+  if (dryRun === true && units.length > 0)
+    warnerOf(session)(isRecording ? recordingWarning(name) : notRecordingWarning);
 }
 
 function unitField(der: Uint8Array): readonly [string, string] {
@@ -183,10 +203,12 @@ async function registerUnits(
   }: { readonly name: string; readonly units: readonly Uint8Array[]; readonly isWaiting: boolean },
 ): Promise<readonly (readonly [string, string])[]> {
   const { file, out } = flags;
-  const remedy = `no token gets a Yes until you run: taactl client add-unit ${name} ${units.length === 0 ? 'CERTIFICATE' : file}${flags.recordTokens ? ' --record-tokens' : ''}`;
+  const remedy = `no token gets a Yes until you run: taactl client add-unit ${name} ${units.length === 0 ? 'CERTIFICATE' : file}${flags.recordTokens || units.length === 0 ? ' --record-tokens' : ''}`;
   if (units.length === 0 || isWaiting) {
-    session.stderr.write(
-      `taactl: warning: ${units.length === 0 ? `${file} names no time-stamping unit` : 'units can be registered only after the approval'}, and ${remedy}\n`,
+    warnerOf(session)(
+      units.length === 0
+        ? `warning: ${file} names no time-stamping unit, and ${remedy}. If ${name} is no TSA, make it a plain clock instead: ${plainClockCommand(name)}`
+        : `warning: units can be registered only after the approval, and ${remedy}`,
     );
     return [];
   }

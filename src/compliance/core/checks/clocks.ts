@@ -230,12 +230,15 @@ const ACKNOWLEDGEMENTS = 8_192;
 
 export const devicesStoppable = withDevices((context) => {
   const { devices } = context.facts;
-  const withInterlock = devices.filter(({ byToken }) => !byToken);
+  // A plain clock is never permitted to issue, so a stop would have nothing to stop.
+  const withInterlock = devices.filter(({ byToken, lease }) => !byToken && lease > 0n);
   const without = abbreviatedList(devices.filter(({ byToken }) => byToken).map(({ id }) => id));
   const unstoppable = amber(
     `audited by token, without interlock: ${without}; the subscriber is told of a failure at once, and must stop the TSA itself`,
     `トークンで監査しており、インターロックがない機器：${without}。不合格は直ちに通知しますが、TSA の停止は加入者が行う必要があります`,
   );
+  if (withInterlock.length === 0 && without === '')
+    return [green('no device is permitted to issue, so none needs to be stopped', '発行を許可された機器がないため、停止の対象はありません', {})];
   return [
     ...(withInterlock.length === 0 ? [] : stopsAcknowledged(context, withInterlock)),
     ...(without === '' ? [] : [unstoppable]),

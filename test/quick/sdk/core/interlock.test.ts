@@ -44,12 +44,13 @@ class Story {
     }
   }
 
-  audit(requestedAgo = 0n, epoch = this.interlock.epoch): boolean {
+  audit(requestedAgo = 0n, epoch = this.interlock.epoch, lease = LEASE): boolean {
     this.#sequence += 1;
     return this.interlock.passVerified({
       epoch,
       requestedAt: monoNs(this.machine.mono - requestedAgo),
-      lease: durNs(LEASE),
+      lease: durNs(lease),
+      interval: durNs(NS_PER_S),
       device: 'd-1',
       sequence: this.#sequence,
       coversFrom: monoNs(this.machine.mono),
@@ -253,11 +254,33 @@ test('an answer that comes after its lease ended, or without a lease, opens noth
       epoch: story.interlock.epoch,
       requestedAt: monoNs(story.machine.mono),
       lease: durNs(0n),
+      interval: durNs(NS_PER_S),
       device: 'd-1',
       sequence: 2,
       coversFrom: monoNs(story.machine.mono),
     }),
   );
+});
+
+test('a pass without a lease says so for three intervals, and replaces the reason of an earlier failure', (t) => {
+  const story = new Story();
+  const { interlock } = story;
+  const pass = (epoch = interlock.epoch): boolean => story.audit(0n, epoch, 0n);
+  interlock.confirmNoStop();
+  pass();
+  t.like(interlock.status(story.machine.clocks()), { code: 'NO_LEASE', certified: { sequence: 1 } });
+  const before = interlock.epoch;
+  interlock.auditFailed('ahead');
+  pass(before);
+  t.is(story.state(), 'AUDIT_FAILED');
+  pass();
+  interlock.clockLost('no reading');
+  t.is(story.state(), 'CLOCK_UNREADABLE');
+  pass();
+  story.runs(3n * NS_PER_S - NS_PER_MS);
+  t.is(story.state(), 'NO_LEASE');
+  story.runs(NS_PER_MS);
+  t.is(story.state(), 'LEASE_EXPIRED');
 });
 
 test('a token of the second in which the clock was measured rests on the certificate before, or waits', (t) => {
@@ -267,6 +290,7 @@ test('a token of the second in which the clock was measured rests on the certifi
       epoch: story.interlock.epoch,
       requestedAt: monoNs(story.machine.mono),
       lease: durNs(LEASE),
+      interval: durNs(NS_PER_S),
       device: 'd-1',
       sequence,
       coversFrom: monoNs(story.machine.mono + inNs),
