@@ -67,11 +67,7 @@ export function checkTokens({ directory, gate, probe, plainClock }: AgentConfig)
     const state = readTokenState(directory);
     if (!state?.findings || Math.abs(Date.now() - state.writtenMs) > 1.5 * REWRITE_MS)
       return [
-        finding(
-          'note',
-          code,
-          `only a running agent knows whether ${question}; check again while it runs`,
-        ),
+        finding('note', code, `only a running agent knows whether ${question}; check again while it runs`),
       ];
     const findings = [...state.findings];
     if (isAnnouncing && !findings.some(({ code }) => code === 'UNIT_AWAITS_APPROVAL'))

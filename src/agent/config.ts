@@ -177,7 +177,11 @@ function plainClockOf(root: Section): boolean {
   if (!root.boolean('plainClock', false)) return false;
   const ofTsa = ['gate', 'probe', 'signServer'].find((key) => root.has(key));
   if (ofTsa === undefined) return true;
-  throw root.error('plainClock', `says that this host runs no TSA, but ${ofTsa} names one`, 'remove one of the two');
+  throw root.error(
+    'plainClock',
+    `says that this host runs no TSA, but ${ofTsa} names one`,
+    'remove one of the two',
+  );
 }
 
 const optionalPath = (section: Section, key: string): string | null =>

@@ -41,13 +41,22 @@ export const notRecordingWarning =
  * Whether the stolen unit of these doubts records its tokens. Only the log says so, because a stolen unit is removed from its devices.
  * @returns null if the log cannot be searched, or only in part, as by a subscriber
  */
-export async function isStolenUnitRecording(connection: Connection, doubts: readonly Doubt[]): Promise<boolean | null> {
+export async function isStolenUnitRecording(
+  connection: Connection,
+  doubts: readonly Doubt[],
+): Promise<boolean | null> {
   const log = new LogReader(connection);
   try {
     for (const { key, devices } of doubts.filter(({ cause }) => cause === 'unitKey')) {
       const end = await log.size();
       for (const device of devices) {
-        const changes = await log.find({ filter: { type: 'units', device }, start: 0, end, limit: end, newest: false });
+        const changes = await log.find({
+          filter: { type: 'units', device },
+          start: 0,
+          end,
+          limit: end,
+          newest: false,
+        });
         const recording = changes.flatMap(({ leaf }) => recordAs('units', recordOf(leaf))?.recording ?? []);
         if (key !== null && recording.some((one) => one && equalBytes(one, key))) return true;
       }

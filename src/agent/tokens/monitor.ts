@@ -22,7 +22,14 @@ import { OtherProgramWatch } from '../core/other-program.js';
 import { confirmsClock, type ProbingState } from '../core/probing.js';
 import { reportsAfter, type WaitingReports } from '../core/reports.js';
 import { signerProblemOf } from '../core/signers.js';
-import { serviceStatus, statusAt, statusWords, type Finding, type Snapshot, type TokenStatus } from '../core/status.js';
+import {
+  serviceStatus,
+  statusAt,
+  statusWords,
+  type Finding,
+  type Snapshot,
+  type TokenStatus,
+} from '../core/status.js';
 import type { TsaCondition } from '../core/token-check.js';
 import { formatOffset } from '../core/tokens.js';
 import { errorText } from '../log.js';

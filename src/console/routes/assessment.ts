@@ -174,7 +174,9 @@ function clusterConcerns(
     ),
     ...groupSimilarMessages(
       'warning',
-      seen.flatMap(({ node, status }) => status.warnings.map((says) => ({ node, says }))).filter(({ says }) => !staff.restatedWarnings.includes(says)),
+      seen
+        .flatMap(({ node, status }) => status.warnings.map((says) => ({ node, says })))
+        .filter(({ says }) => !staff.restatedWarnings.includes(says)),
     ),
     ...best.nodes
       .filter(({ node }) => !isAsked(node))
@@ -209,7 +211,11 @@ function clockConcerns(seen: readonly SurveyedNode[], limits: ClockLimits | null
   return [
     ...groupsOf(clocks, ({ state }) => state)
       .filter(([state]) => state !== 'synchronised')
-      .map(([state, group]): Concern => state === 'holdover' ? { kind: 'holdover', clocks: group } : { kind: 'clock', state, nodes: group.map(({ node }) => node) }),
+      .map(([state, group]): Concern =>
+        state === 'holdover'
+          ? { kind: 'holdover', clocks: group }
+          : { kind: 'clock', state, nodes: group.map(({ node }) => node) },
+      ),
     ...(uncertain.length === 0 ? [] : [{ kind: 'uncertain', nodes: uncertain } as const]),
   ];
 }

@@ -387,8 +387,14 @@ export class Interlock {
     const certified = this.#certified;
     if (certified === null) return closed(this.#closed.code, this.#closed.reason);
     if (now >= certified.until)
-      return closed('LEASE_EXPIRED', `no audit was passed for three intervals after audit ${certified.sequence}`);
-    return { ...closed('NO_LEASE', 'the clock passes its audits, but its policy grants no lease'), certified };
+      return closed(
+        'LEASE_EXPIRED',
+        `no audit was passed for three intervals after audit ${certified.sequence}`,
+      );
+    return {
+      ...closed('NO_LEASE', 'the clock passes its audits, but its policy grants no lease'),
+      certified,
+    };
   }
 
   /** @throws InterlockClosedError unless it is open at this reading */

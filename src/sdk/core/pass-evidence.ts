@@ -63,7 +63,15 @@ export class PassEvidence {
     const { epoch, requestedAt, interval } = pass.audit;
     const { device, sequence } = certificate;
     const coversFrom = this.#coversFrom(certificate, now);
-    this.#interlock.passVerified({ epoch, requestedAt, lease: pass.lease, interval, device, sequence, coversFrom });
+    this.#interlock.passVerified({
+      epoch,
+      requestedAt,
+      lease: pass.lease,
+      interval,
+      device,
+      sequence,
+      coversFrom,
+    });
   }
 
   notStored(cause: unknown, now: MonoNs): void {

@@ -25,7 +25,8 @@ import { AgentProcess, agentProgram, post } from '../../support/agent/setup.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
 
-const readGuide = (name: string): string => readFileSync(join(findPackageRoot(), 'docs/guides/tsa', name), 'utf8');
+const readGuide = (name: string): string =>
+  readFileSync(join(findPackageRoot(), 'docs/guides/tsa', name), 'utf8');
 const guide = readGuide('agent.md');
 const [, plainClockGuide = ''] = readGuide('joining.md').split('## A plain clock');
 const base = mkdtempSync(join(tmpdir(), 'taa-agent-guide-'));
@@ -60,7 +61,9 @@ async function operator(...args: string[]): Promise<string> {
 
 /** This TSA does not record, so that no test waits a minute for its lists. */
 function approve(fingerprint: string): Promise<void> {
-  const args = argumentsInGuide('taactl client approve-unit', fingerprint).filter((word) => word !== '--record-tokens');
+  const args = argumentsInGuide('taactl client approve-unit', fingerprint).filter(
+    (word) => word !== '--record-tokens',
+  );
   return until('the announcement', async () => (await operator(...args)) !== '');
 }
 
@@ -157,7 +160,9 @@ test.serial('a plain clock joins by the guide, is certified, and raises no alarm
 
   const clock = new AgentProcess(file('clock.yaml'));
   t.teardown(() => clock.kill());
-  await until('a check without findings', async () => /^(ok .*\n)+ok +CLOCK.*\n$/.test(await onServer('check')));
+  await until('a check without findings', async () =>
+    /^(ok .*\n)+ok +CLOCK.*\n$/.test(await onServer('check')),
+  );
   await until('health', async () => (await fetch(`http://127.0.0.1:${port}/healthz`)).ok);
   t.deepEqual(
     clock.events.filter(({ code }) => /LEASE|UNIT|OUTPUT/.test(code)),

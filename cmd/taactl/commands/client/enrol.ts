@@ -79,7 +79,10 @@ export const enrolCommand = command(
         optionalString('name=host:port,… at which this TSA must reach the nodes (as they announce)'),
       )
       .option('record-tokens', recordTokens)
-      .option('plain-clock', flag('the client is no TSA: it has its clock audited, and gets no lease and no unit'))
+      .option(
+        'plain-clock',
+        flag('the client is no TSA: it has its clock audited, and gets no lease and no unit'),
+      )
       .option('add-key', flag('the TSA is registered already, and this is its new key')),
   (flags, session) => withConnection(flags, session, (cluster) => enrol(flags, session, cluster)),
 );

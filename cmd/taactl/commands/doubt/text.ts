@@ -78,8 +78,7 @@ export function scopeFields(
 ): readonly (readonly [string, string])[] {
   const causes = new Set(doubts.filter((doubt) => !isWithdrawn(doubt)).map(({ cause }) => cause));
   const fields: [string, string][] = [];
-  if (causes.has('unitKey'))
-    fields.push(['tokens', stolenTokensText(isRecording)]);
+  if (causes.has('unitKey')) fields.push(['tokens', stolenTokensText(isRecording)]);
   if (causes.has('wrongTime'))
     fields.push(['tokens', 'Every token of the device that claims a time in the period is in doubt.']);
   if (found?.listedSince != null)

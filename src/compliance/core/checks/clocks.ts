@@ -238,7 +238,13 @@ export const devicesStoppable = withDevices((context) => {
     `トークンで監査しており、インターロックがない機器：${without}。不合格は直ちに通知しますが、TSA の停止は加入者が行う必要があります`,
   );
   if (withInterlock.length === 0 && without === '')
-    return [green('no device is permitted to issue, so none needs to be stopped', '発行を許可された機器がないため、停止の対象はありません', {})];
+    return [
+      green(
+        'no device is permitted to issue, so none needs to be stopped',
+        '発行を許可された機器がないため、停止の対象はありません',
+        {},
+      ),
+    ];
   return [
     ...(withInterlock.length === 0 ? [] : stopsAcknowledged(context, withInterlock)),
     ...(without === '' ? [] : [unstoppable]),
