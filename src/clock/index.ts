@@ -10,6 +10,7 @@ export type { PeerStatus } from './core/peers.js';
 export type { BoundLimits, PolicyLimits } from './core/machine.js';
 export { profiles } from './core/profile.js';
 export type { ProfileName } from './core/profile.js';
+export type { StandardStatus } from './core/standard/standard.js';
 export type { SourceStatus } from './core/sources/source.js';
 export type { AnomalyEvent, ClockEvent, ComparisonEvent, OutageEvent, SourceRole } from './core/events.js';
 export { checkHostClock } from './chronyd/host-check.js';

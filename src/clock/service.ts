@@ -18,6 +18,7 @@ import {
   hostProfile,
   monitorProfile,
   profiles,
+  standardProfile,
   type ClockProfile,
   type ProfileName,
 } from './core/profile.js';
@@ -55,8 +56,10 @@ export interface NtpSourceOptions extends NamedSource {
   readonly host: string | readonly string[];
   /** UDP port, 1 … 65535. */
   readonly port: number;
-  /** References steer the clock; monitors only check the references. */
+  /** References steer the clock; monitors only check the references; a frequency standard carries the clock while they are silent. */
   readonly role: SourceRole;
+  /** For a frequency standard: the largest error of its rate, parts per billion. */
+  readonly ratePpb?: number;
   /** AES-CMAC key; without one answers are not authenticated. */
   readonly key?: NtpKey;
   /** Refid that responses must carry, one to four ASCII letters (for UTC(NICT) those that NICT publishes). Default: any. */
@@ -167,7 +170,22 @@ function checkPort(name: string, what: string, port: number): void {
     fail(`clock source ${name}: ${what} ${port} is not possible`, 'use a number from 1 to 65535');
 }
 
-function checkNtp({ name, port, refid }: NtpSourceOptions): void {
+function checkStandard({ name, role, host, key, ratePpb }: NtpSourceOptions): void {
+  if (role !== 'standard') {
+    if (ratePpb !== undefined) fail(`clock source ${name}: a ${role} has no ratePpb`, 'remove it, or give the source the role standard');
+    return;
+  }
+  if (key === undefined)
+    fail(`clock source ${name}: a frequency standard must be authenticated`, 'give it an AES-CMAC key, as "key: { id: 1, file: standard.key }"');
+  if (ratePpb === undefined)
+    fail(`clock source ${name}: a frequency standard needs ratePpb`, 'state the largest error of its rate, with ageing and temperature: 100 suits a rubidium clock');
+  if ([host].flat().length > 1)
+    fail(`clock source ${name}: a frequency standard is one device`, 'give it one "address"');
+}
+
+function checkNtp(source: NtpSourceOptions): void {
+  const { name, port, refid } = source;
+  checkStandard(source);
   checkPort(name, 'port', port);
   // What an NTP response can carry as the refid of a stratum 1 server.
   if (refid !== undefined && !/^[!-~]{1,4}$/.test(refid))
@@ -181,7 +199,7 @@ function checkNts({ name, role }: NtsSourceOptions): void {
   if (role === 'monitor') return;
   fail(
     `clock source ${name}: NTS is for monitors only, because AES-SIV is on no CRYPTREC list`,
-    'authenticate a reference with an AES-CMAC key, or make this source a monitor',
+    `authenticate a ${role} with an AES-CMAC key, or make this source a monitor`,
   );
 }
 
@@ -209,11 +227,14 @@ export function checkSources(sources: readonly ClockSourceOptions[]): void {
   const names = sources.map(({ name }) => name);
   const twice = names.find((name, at) => names.indexOf(name) !== at);
   if (twice !== undefined) fail(`two clock sources share the name ${twice}`, 'give each its own');
+  const standards = sources.filter((source) => 'role' in source && source.role === 'standard');
+  if (standards.length > 1)
+    fail(`${standards.map(({ name }) => name).join(' and ')} have the role standard, and a node has only one`, "keep the one on this node's site");
   if (!sources.some(canSteer))
     fail('no clock source has the role reference', 'name at least one source of UTC(NICT) with that role');
 }
 
-/** Whether the source may steer the clock. All others are monitors. */
+/** Whether the source may give the time. */
 export const canSteer = (source: ClockSourceOptions): boolean =>
   'chronyd' in source ? source.chronyd.references.length > 0 : source.role === 'reference';
 
@@ -239,12 +260,14 @@ function workerSource(source: ClockSourceOptions, profile: ClockProfile): Worker
     // chronyd counts as a monitor until it has reported which source it has selected.
     return { ...common, references, role: 'monitor', profile: hostProfile(profile), transport };
   }
-  const { host, port, role, key, refid } = source;
+  const { host, port, role, key, refid, ratePpb } = source;
+  const byRole = { reference: profile, monitor: monitorProfile(profile), standard: standardProfile(profile) };
   return {
     ...common,
     refid: refid ?? null,
     role,
-    profile: role === 'monitor' ? monitorProfile(profile) : profile,
+    ...(ratePpb === undefined ? {} : { ratePpb: BigInt(ratePpb) }),
+    profile: byRole[role],
     transport: { kind: 'ntp', hosts: [host].flat(), port, key: key ?? null },
   };
 }

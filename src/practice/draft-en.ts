@@ -16,6 +16,10 @@ Japanese one prevails.
 
 The clocks of the TAA are synchronised to {source}. Other sources serve only to detect anomalies.
 
+A site may have a frequency standard, which is an oscillator of that site's clock and never a source of time. It is measured against
+{source}, and keeps the clock running while {source} cannot be reached. Nothing steers or smears a frequency standard, and no two sites
+share one.
+
 A clock that is used for the service differs from UTC(NICT) by at most ±{greatestDifference}, its uncertainty included. From
 ±{alarmDifference} on, an alarm is raised. A clock that cannot be shown to be within the greatest difference audits nothing.
 

@@ -13,6 +13,21 @@ export function formatNs(ns: bigint, sign = false): string {
   return `${mark}${magnitude / size}${decimals.replace(/0+$/, '')} ${unit}`;
 }
 
+/** `+1.235 ms`: one unit for a whole table. It is rounded away from zero, so that a bound never looks narrower than it is. */
+export function formatMs(ns: bigint, sign = false): string {
+  const us = ((ns < 0n ? -ns : ns) + units.us - 1n) / units.us;
+  const mark = ns < 0n ? '-' : sign && ns > 0n ? '+' : '';
+  return `${mark}${us / 1000n}.${(us % 1000n).toString().padStart(3, '0')} ms`;
+}
+
+/** `104 min`: rounded down to the largest unit that leaves enough digits to act on. */
+export function formatRoughly(ns: bigint): string {
+  const seconds = ns / units.s;
+  if (seconds < 120n) return `${seconds} s`;
+  if (seconds < 3n * 3600n) return `${seconds / 60n} min`;
+  return seconds < 120n * 3600n ? `${seconds / 3600n} h` : `${seconds / 86_400n} days`;
+}
+
 /** Rewrites every nanosecond value in a node's message in the most readable unit. */
 export const formatDurationsInText = (text: string): string =>
   text.replace(/-?\b\d{4,20} ns\b/g, (length) => formatNs(BigInt(length.slice(0, -3))));

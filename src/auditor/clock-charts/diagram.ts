@@ -227,7 +227,7 @@ function sourceBox(source: DiagramSource, placed: Placed | undefined): Svg {
       x + 10,
       y + 52,
       truncateToFit(
-        `${isReference ? 'reference' : 'monitor'}, ${source.authenticated ? 'authenticated' : 'not authenticated'}`,
+        `${source.role === 'standard' ? 'frequency standard' : source.role}, ${source.authenticated ? 'authenticated' : 'not authenticated'}`,
         inner,
         11,
       ),

@@ -13,6 +13,7 @@ import { taiMinusUtcAt, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs, type MonoNs } from '../../time/types.js';
 import { ResponseHandler } from './sources/response-handler.js';
 import { Continuity } from './continuity/continuity.js';
+import type { Bound } from './bound.js';
 import { LEASE_NS } from './high-water.js';
 import type { HostView } from './host-clock/host-sync.js';
 import type { ClockEffect, ClockInput, ClockReleaseOrder, DisciplineConfig, InputTime } from './inputs.js';
@@ -28,6 +29,7 @@ import { SourcePoller } from './sources/poller.js';
 import type { PublishedClockState } from './reading.js';
 import type { SourceStatus } from './sources/source.js';
 import { SourceSet } from './sources/source-set.js';
+import { FrequencyStandard, type StandardStatus } from './standard/standard.js';
 import { Timekeeper } from './timekeeper.js';
 import type { Tracker } from './tracker.js';
 
@@ -55,8 +57,10 @@ export interface DisciplineStatus {
    * because the worker has stalled, has an age too.
    */
   readonly holdoverSinceMono: MonoNs;
-  /** Monotonic instant up to which time is served if no further sample comes; null while no time is served. */
+  /** Monotonic instant up to which time is served if no further sample of a reference comes; null while no time is served. */
   readonly servesUntilMono: MonoNs | null;
+  /** Null if the node has no frequency standard. */
+  readonly standard: StandardStatus | null;
   /** Names of the authenticated monitors that keep contradicting the reference. */
   readonly contradictingMonitors: readonly string[];
   /** Reference − earlier time, while the clock waits because its reference has jumped; otherwise null. */
@@ -71,6 +75,7 @@ export class Discipline {
   readonly #sources: SourceSet;
   readonly #leap: LeapTracker;
   readonly #continuity: Continuity;
+  readonly #standard: FrequencyStandard | null;
   readonly #responses: ResponseHandler;
   readonly #poller: SourcePoller;
   readonly #peers: PeerMonitor | null;
@@ -89,11 +94,17 @@ export class Discipline {
     const leap = mergeEarlierEntries(config.leap, memory.leapEntries);
     this.#leap = new LeapTracker(leap, memory.leapDoubt, taiNs(memory.highWaterTai));
     this.#continuity = new Continuity(this.#time, this.#sources, this.#leap, profile, memory.continuity);
+    const standard = config.sources.find(({ role }) => role === 'standard');
+    this.#standard =
+      standard?.ratePpb === undefined
+        ? null
+        : new FrequencyStandard({ ...standard, ratePpb: standard.ratePpb }, this.#time, this.#leap, profile, memory.standard);
     this.#responses = new ResponseHandler(
       this.#time,
       this.#sources,
       this.#leap,
       this.#continuity,
+      this.#standard,
       profile.rhoColdPpb,
       memory.driftPpb,
     );
@@ -113,6 +124,7 @@ export class Discipline {
     this.#time.advance(input);
     this.#dispatch(input);
     this.#compareWithPeers();
+    this.#standard?.update();
     this.#poller.checkAddresses();
     this.#continuity.assess(this.#peers?.verdict === 'agree');
     this.#recordLeapFindings();
@@ -211,6 +223,7 @@ export class Discipline {
   #epochEnded(): void {
     this.#peers?.reset();
     this.#responses.epochEnded();
+    this.#standard?.epochEnded();
     this.#continuity.epochEnded();
   }
 
@@ -246,9 +259,14 @@ export class Discipline {
     };
   }
 
+  /** The bound that this clock states to its peers. */
+  get #claim(): Bound | null {
+    return this.#continuity.claim ?? this.#standard?.claim ?? null;
+  }
+
   /** This clock's time stamp at `mono`, for a peer. */
   stampAt(mono: MonoNs): PeerStamp {
-    return ownStamp(this.#continuity.claim, mono);
+    return ownStamp(this.#claim, mono);
   }
 
   /** Notes that a peer has queried this clock. @returns whether to tick the clock now, to query the peers in return */
@@ -258,7 +276,7 @@ export class Discipline {
 
   /** State and assumptions of this clock, which are sent to peers with the time stamps. */
   ownClockState(): PeerClockState {
-    return toPeerClockState(this.#time.machine, this.#continuity.claim, this.#rhoColdPpb);
+    return toPeerClockState(this.#time.machine, this.#claim, this.#rhoColdPpb);
   }
 
   sourceStatus(): readonly SourceStatus[] {
@@ -275,11 +293,17 @@ export class Discipline {
       delayOfRestartNs: this.#poller.delayOfRestart(),
       correctionsNs: this.#time.corrections(),
       holdoverSinceMono: this.#time.holdoverSinceMono,
-      servesUntilMono: this.#time.servesUntil(),
+      servesUntilMono: this.#servesUntil(),
+      standard: this.#standard?.status() ?? null,
       contradictingMonitors: this.#responses.contradictingMonitors,
       referenceJumpNs: this.#continuity.jumpNs,
       waitsFor: this.#waitsFor(),
     };
+  }
+
+  #servesUntil(): MonoNs | null {
+    const byOscillator = this.#time.servesUntil();
+    return byOscillator === null ? null : (this.#standard?.servesUntil(byOscillator) ?? byOscillator);
   }
 
   #waitsFor(): DisciplineStatus['waitsFor'] {
@@ -303,6 +327,7 @@ export class Discipline {
     return {
       ...this.#time.memory(stopping),
       ...this.#continuity.memory(),
+      ...this.#standard?.memory(),
       released: this.#released,
       leapDoubt: this.#leap.doubtAt(this.#time.instant),
       leapEntries: this.#leap.entries,
@@ -317,13 +342,14 @@ export class Discipline {
     if (peers === null) return;
     const { now, out } = this.#time;
     const outcome = peers.finishRoundIfOver(now.mono, (at) =>
-      ownView(this.ownClockState(), this.#continuity.claim, at),
+      ownView(this.ownClockState(), this.#claim, at),
     );
     if (outcome !== null) {
       this.#time.inDoubt = outcome.inDoubt;
       if (outcome.verdict === 'agree') this.#peerRounds++;
       for (const { code, peer, detail } of outcome.notes) out.anomaly(code, peer, detail);
       this.#continuity.onRound(outcome.views);
+      this.#standard?.onRound(outcome.views);
       this.#onRound(outcome);
       if (outcome.wanted) out.push({ kind: 'peerRound' });
     }
@@ -342,6 +368,7 @@ export class Discipline {
   #onRound({ verdict, oscillators, deadlocked, detail }: RoundOutcome): void {
     const { isServing, tracker, limits } = this.#time;
     if (verdict === 'outvoted' || verdict === 'disputed') {
+      if (isServing && !oscillators) this.#standard?.onContradicted();
       if (tracker.bound !== null) {
         if (isServing || oscillators) this.#time.disrupt(verdict, detail);
       } else if (verdict === 'outvoted' && oscillators) this.#time.step({ kind: 'moved' }, detail);

@@ -7,7 +7,7 @@ import type { HostTest } from './host-clock/host-report.js';
 import type { PeerNoteCode } from './peers.js';
 import type { PacketTest } from './packet-tests.js';
 
-export type SourceRole = 'reference' | 'monitor';
+export type SourceRole = 'reference' | 'monitor' | 'standard';
 
 /** Why a request gave no sample: a failed test of the packet or host report, an improbable offset, or no response. */
 export type RejectionTest = PacketTest | HostTest | 'innovation' | 'answered';
@@ -31,7 +31,10 @@ export interface TransitionEvent extends EventTime {
   readonly detail: string;
 }
 
-/** TAA − UTC(reference), measured by one accepted sample; monitors are measured in the same way and steer nothing. */
+/**
+ * TAA − UTC(reference), measured by one accepted sample; monitors are measured in the same way and steer nothing. A frequency standard is
+ * compared only while it carries the clock, and its time is then the time that it carries.
+ */
 export interface ComparisonEvent extends EventTime {
   readonly kind: 'comparison';
   readonly source: string;
@@ -45,7 +48,7 @@ export interface ComparisonEvent extends EventTime {
   /** Round-trip time. */
   readonly delay: DurNs;
   readonly state: ClockState;
-  /** Number of the accepted reference sample; 0 for a monitor. */
+  /** Number of the accepted reference sample; 0 for any other source. */
   readonly sample: number;
   /** TAI − UTC that was used to convert the source's time stamp. */
   readonly taiMinusUtc: number;

@@ -66,6 +66,8 @@ export interface Assessment {
   readonly aboveHighWater: boolean;
   /** This clock's bound and the bound that a peer serves contradict each other. */
   readonly inDoubt: boolean;
+  /** A frequency standard has narrowed the bound since the last reference sample. That bound needs no samples of this epoch. */
+  readonly isCarried?: boolean;
 }
 
 export interface BoundLimits {
@@ -78,6 +80,8 @@ export interface BoundLimits {
 /** The limits of one version of the cluster's policy. */
 export interface PolicyLimits extends BoundLimits {
   readonly policyVersion: number;
+  /** The cluster's state machine version lets a frequency standard carry the clock. */
+  readonly mayCarry?: boolean;
 }
 
 export interface MachineLimits extends BoundLimits {
@@ -86,6 +90,7 @@ export interface MachineLimits extends BoundLimits {
   readonly staleAfterNs: bigint;
   /** Version of the policy that the limits were last taken from; absent while the clock has those of its start. */
   readonly policyVersion?: number;
+  readonly mayCarry?: boolean;
 }
 
 export type MachineEvent =
@@ -137,33 +142,32 @@ function onSample(machine: ClockMachine): MachineStep {
   }
 }
 
-/** The state of a serving clock by age and bound alone. Readers apply it to every reading, even if the worker is dead. */
+/** The state of a serving clock by its bound, and by whether it has fresh samples. Readers apply it to every reading, even if the worker is dead. */
 export function servingState(
-  ageNs: bigint,
+  isFresh: boolean,
   halfWidthNs: bigint,
   limits: MachineLimits,
 ): { state: 'synchronised' | 'holdover' | 'outOfTolerance'; reason: TransitionReason } {
   if (halfWidthNs > limits.holdNs) return { state: 'outOfTolerance', reason: 'boundAboveHoldLimit' };
   if (halfWidthNs > limits.syncNs) return { state: 'holdover', reason: 'boundAboveSyncLimit' };
-  if (ageNs > limits.staleAfterNs) return { state: 'holdover', reason: 'noSamples' };
+  if (!isFresh) return { state: 'holdover', reason: 'noSamples' };
   return { state: 'synchronised', reason: 'recovered' };
 }
 
 function onAssess(machine: ClockMachine, facts: Assessment, limits: MachineLimits): MachineStep {
+  const { isCarried = false } = facts;
+  const enough = facts.samples >= limits.samplesNeeded && facts.addresses >= limits.addressesNeeded;
+  // A clock that its standard has started stays in holdover until it has as many samples as any start needs.
+  const isFresh = enough && !isCarried && facts.ageNs <= limits.staleAfterNs;
+  const { state, reason } = servingState(isFresh, facts.halfWidthNs, limits);
   switch (machine.state) {
-    case 'acquiring': {
-      const enough = facts.samples >= limits.samplesNeeded && facts.addresses >= limits.addressesNeeded;
-      if (!enough || !facts.aboveHighWater || facts.inDoubt || facts.ageNs > limits.staleAfterNs)
-        return stay(machine);
+    case 'acquiring':
+      if (!(isFresh || isCarried) || !facts.aboveHighWater || facts.inDoubt) return stay(machine);
       // With a long path to the reference the bound is never narrow. Such a clock serves in holdover, with its true width.
-      const { state } = servingState(facts.ageNs, facts.halfWidthNs, limits);
       return state === 'outOfTolerance' ? stay(machine) : go(machine, state, 'acquired');
-    }
     case 'synchronised':
-    case 'holdover': {
-      const { state, reason } = servingState(facts.ageNs, facts.halfWidthNs, limits);
+    case 'holdover':
       return state === machine.state ? stay(machine) : go(machine, state, reason);
-    }
     case 'unsynchronised':
     case 'outOfTolerance':
     case 'disrupted':

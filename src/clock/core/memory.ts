@@ -14,6 +14,8 @@ import type { BackOff, Budget } from './budget.js';
 import type { LeapDoubt } from './leap/leap-tracker.js';
 import { isFirstOfMonth, type OperatorLeap } from './leap/leap-policy.js';
 import type { PolicyLimits } from './machine.js';
+import type { Link, Measurement } from './standard/link.js';
+import type { StandardMemory } from './standard/standard.js';
 import { leapDoubtReasons, operatorVotes } from '../../time/leap-votes.js';
 
 export interface SourceMemory {
@@ -49,6 +51,8 @@ export interface ClockMemory {
   readonly awaitsChronyd?: boolean;
   /** The last served bound, an outage in progress, and a jump of the reference. Absent until time has been served. */
   readonly continuity?: ContinuityMemory;
+  /** What is known of the frequency standard. Absent until it has been measured against the reference. */
+  readonly standard?: StandardMemory;
 }
 
 export const freshMemory: ClockMemory = {
@@ -153,7 +157,8 @@ function limits(value: unknown): PolicyLimits {
   const fields = object(value);
   const [syncNs, holdNs] = [bigint(fields['syncNs']), bigint(fields['holdNs'])];
   if (syncNs <= 0n || holdNs < syncNs) throw new Malformed();
-  return { policyVersion: count(fields['policyVersion']), syncNs, holdNs };
+  const mayCarry = fields['mayCarry'] === undefined ? {} : { mayCarry: flag(fields['mayCarry']) };
+  return { policyVersion: count(fields['policyVersion']), syncNs, holdNs, ...mayCarry };
 }
 
 function bound(value: unknown): Bound {
@@ -181,6 +186,35 @@ function continuity(value: unknown): ContinuityMemory {
   };
 }
 
+function measurement(value: unknown): Measurement {
+  const fields = object(value);
+  const [lo, hi] = [bigint(fields['lo']), bigint(fields['hi'])];
+  if (lo > hi) throw new Malformed();
+  return { at: bigint(fields['at']), lo, hi };
+}
+
+function link(value: unknown): Link {
+  const fields = object(value);
+  return {
+    known: measurement(fields['known']),
+    declared: measurement(fields['declared']),
+    baselines: list(fields['baselines']).map(measurement),
+    provenPpb: bigint(fields['provenPpb']),
+    contradictions: count(fields['contradictions']),
+  };
+}
+
+function standard(value: unknown): StandardMemory {
+  const fields = object(value);
+  return {
+    name: String(fields['name']),
+    link: link(fields['link']),
+    lastCount: bigint(fields['lastCount']),
+    lastSample: taiNs(bigint(fields['lastSample'])),
+    taiMinusUtc: count(fields['taiMinusUtc']),
+  };
+}
+
 export function decodeMemory(text: string): ClockMemory | null {
   try {
     const fields = object(JSON.parse(text));
@@ -204,6 +238,7 @@ export function decodeMemory(text: string): ClockMemory | null {
       ...(fields['limits'] === undefined ? {} : { limits: limits(fields['limits']) }),
       ...(fields['awaitsChronyd'] === undefined ? {} : { awaitsChronyd: flag(fields['awaitsChronyd']) }),
       ...(fields['continuity'] === undefined ? {} : { continuity: continuity(fields['continuity']) }),
+      ...(fields['standard'] === undefined ? {} : { standard: standard(fields['standard']) }),
     };
   } catch {
     return null;

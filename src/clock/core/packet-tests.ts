@@ -124,7 +124,20 @@ function runPacketTests(
   };
 }
 
+/** A frequency standard follows nothing, so what it says of its synchronisation means nothing. Its answers must be authenticated. */
+const standardVerdict = ({ authentication }: Exchange, packet: NtpPacket): Partial<PacketVerdict> => ({
+  authentic: authentication === 'good',
+  synchronised: true,
+  followsReference: true,
+  stratumAllowed: true,
+  timestampsSet: packet.receive !== 0n && packet.transmit !== 0n,
+  rootDistanceSmall: true,
+  referenceTimeOrdered: true,
+  referenceTimeFresh: true,
+});
+
 export interface ResponseLimits {
+  readonly isStandard?: boolean;
   readonly profile: ClockProfile;
   /** Expected refid letters of the source, or null if any will do. */
   readonly refid: string | null;
@@ -138,7 +151,8 @@ export function validateResponse(exchange: Exchange, limits: ResponseLimits): Re
   const t2 = posixNsFromNtp(decoded.packet.receive);
   const t3 = posixNsFromNtp(decoded.packet.transmit);
   const times = { t2, t3, delay: exchange.m4 - exchange.m1 - (t3 - t2) };
-  const verdict = runPacketTests(exchange, decoded, times, limits);
+  const tested = runPacketTests(exchange, decoded, times, limits);
+  const verdict = limits.isStandard === true ? { ...tested, ...standardVerdict(exchange, decoded.packet) } : tested;
   const failed = packetTests.find((name) => !verdict[name]);
   if (failed === undefined) return { kind: 'accepted', verdict, decoded, times };
   if (failed === 'notKissOfDeath') {

@@ -86,9 +86,12 @@ export function peerViewAt(name: string, exchange: PeerExchange, at: MonoNs): No
 export const excludes = (a: Range, b: Range): boolean => a.lo > b.hi || b.lo > a.hi;
 
 /** The intersection; null if it is empty. */
-function intersect(a: Range, b: Range): Range | null {
+export function intersect(a: Range, b: Range): Range | null {
   return excludes(a, b) ? null : { lo: a.lo > b.lo ? a.lo : b.lo, hi: a.hi < b.hi ? a.hi : b.hi };
 }
+
+/** The smallest range that contains both. */
+export const hull = (a: Range, b: Range): Range => ({ lo: a.lo < b.lo ? a.lo : b.lo, hi: a.hi > b.hi ? a.hi : b.hi });
 
 /** The claims of the two nodes cannot both be true. */
 export function claimsExclude(a: NodeView, b: NodeView): boolean {

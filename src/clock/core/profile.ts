@@ -121,6 +121,11 @@ export function monitorProfile(profile: ClockProfile): ClockProfile {
   return { ...far, pollNs, startPollNs, budgetPerHour, budgetBurst, budgetStartShare, staleAfterNs };
 }
 
+/** A frequency standard is the site's own, on its network. The bound grows by a quarter of a millisecond between two readings. */
+export function standardProfile(profile: ClockProfile): ClockProfile {
+  return profile.name === 'lab' ? profile : { ...leased, budgetPerHour: 4000 };
+}
+
 /** The host's own chronyd is not a network service. It can be polled often, and the budget is practically unlimited. */
 export function hostProfile(profile: ClockProfile): ClockProfile {
   const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);

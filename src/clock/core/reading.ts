@@ -144,7 +144,7 @@ export function readingAt(
   const ageNs = durNs(mono - known.lastSampleMono);
   const stalled = mono - heartbeat > WORKER_STALL_NS;
   if (state === 'synchronised' || state === 'holdover') {
-    const serving = servingState(ageNs, halfWidthOf(instants), limits).state;
+    const serving = servingState(ageNs <= limits.staleAfterNs, halfWidthOf(instants), limits).state;
     // A reader only lowers the state. Only the worker raises it, with a record.
     if (serving === 'outOfTolerance' || state === 'synchronised') state = serving;
     if (state === 'synchronised' && stalled) state = 'holdover';

@@ -50,11 +50,18 @@ export function makeSample(
   times: ExchangeTimes,
   table: LeapTable,
 ): Sample {
-  const { m1, m4 } = exchange;
-  const t2 = taiFromPosixNs(times.t2, table);
-  const t3 = taiFromPosixNs(times.t3, table);
+  const [t2, t3] = [taiFromPosixNs(times.t2, table), taiFromPosixNs(times.t3, table)];
+  return sampleOf(exchange, decoded, { ...times, t2, t3 }, serverError(decoded));
+}
+
+/** A sample of a frequency standard's own count, in place of TAI. The error that it states concerns its time, which is not used. */
+export const makeStandardSample = (exchange: Exchange, decoded: DecodedNtp, times: ExchangeTimes): Sample =>
+  sampleOf(exchange, decoded, times, nsFromLog2(decoded.packet.precision) + tuning.minSampleErrorNs);
+
+function sampleOf({ m1, m4 }: Exchange, decoded: DecodedNtp, times: ExchangeTimes, serverErrorNs: bigint): Sample {
+  const { t2, t3 } = times;
   // One nanosecond more, because the time stamps were rounded down to a nanosecond.
-  const error = serverError(decoded) + 1n;
+  const error = serverErrorNs + 1n;
   const delay = times.delay > 0n ? times.delay : 0n;
   return {
     m1,

@@ -24,7 +24,7 @@ import {
 import type { ClockMemory } from './memory.js';
 import { EffectQueue } from './effect-queue.js';
 import { overlayAt } from './overlay.js';
-import { isServing } from './peer-relation.js';
+import { isServing, type Range } from './peer-relation.js';
 import type { ClockProfile } from './profile.js';
 import { halfWidthOf, knownAt, lastWithin } from './reading.js';
 import type { Sample } from './sample.js';
@@ -170,7 +170,8 @@ export class Timekeeper {
   /** @param stopping true if no more time will be served after this call */
   memory(stopping: boolean): TimeMemory {
     const { state, epoch, rateHeld, disputed, disruptions } = this.#machine;
-    const { policyVersion, syncNs, holdNs } = this.#limits;
+    const { policyVersion, syncNs, holdNs, mayCarry } = this.#limits;
+    const limits = { syncNs, holdNs, ...(mayCarry === true ? { mayCarry } : {}) };
     return {
       driftPpb: this.#driftPpb,
       highWaterTai: this.#highWater.memory(!stopping && this.isServing),
@@ -179,7 +180,7 @@ export class Timekeeper {
       rateHeld,
       disputed,
       disruptions,
-      ...(policyVersion === undefined ? {} : { limits: { policyVersion, syncNs, holdNs } }),
+      ...(policyVersion === undefined ? {} : { limits: { policyVersion, ...limits } }),
       ...(this.firstStart.isWaiting ? { awaitsChronyd: true } : {}),
     };
   }
@@ -200,6 +201,17 @@ export class Timekeeper {
     const piece = this.#tracker.overlay;
     if (piece !== null && this.isServing) this.#corrections.slewed(piece, this.#now.mono);
     this.#tracker.serve(this.#now.mono, this.isServing);
+  }
+
+  /**
+   * Narrows the bound to the present range of TAI − mono that a frequency standard has carried, which must overlap it.
+   * @param lastSampleMono the last sample of the reference, in case that was taken before this epoch
+   */
+  carry(range: Range, standardPpb: number, lastSampleMono: MonoNs): void {
+    this.step({ kind: 'sample' }, 'from the frequency standard');
+    const piece = this.#tracker.overlay;
+    if (piece !== null && this.isServing) this.#corrections.slewed(piece, this.#now.mono);
+    this.#tracker.carry({ ...range, mono: this.#now.mono, standardPpb, lastSampleMono }, this.isServing);
   }
 
   /** Forgets the measured rate, because the oscillator may now be a different one. */
@@ -258,6 +270,7 @@ export class Timekeeper {
       addresses,
       ageNs: this.#now.mono - known.lastSampleMono,
       halfWidthNs: halfWidthOf(instants),
+      isCarried: known.standardPpb !== undefined,
       aboveHighWater: this.#highWater.allows(instants.best),
       inDoubt: this.inDoubt || isJumping,
     };

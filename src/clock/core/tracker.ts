@@ -11,8 +11,10 @@ import { boundAt, boundFromSample, intersectSample, rhoFor, scaleUp, withRate, t
 import { delaysExplain, innovation, isSuspicious, isTooSlow, leastDelay, newestResidual } from './gate.js';
 import { overlayAt, seedOverlay, steer, type Overlay } from './overlay.js';
 import { tuning, type ClockProfile } from './profile.js';
+import { intersect, type Range } from './peer-relation.js';
 import { RateProof } from './rate-proof.js';
 import { RateMonitor } from './rate-monitor.js';
+import type { PublishedClockState } from './reading.js';
 import { estimate, predict, type Estimate } from './regression.js';
 import type { Sample } from './sample.js';
 
@@ -39,6 +41,13 @@ export interface Comparison {
   readonly offset: bigint;
   /** The true difference lies within offset ± uncertainty. */
   readonly uncertainty: bigint;
+}
+
+/** The range of TAI − mono at `mono` that a frequency standard has carried on from a sample of the reference. */
+interface CarriedRange extends Range {
+  readonly mono: MonoNs;
+  readonly standardPpb: number;
+  readonly lastSampleMono: MonoNs;
 }
 
 /**
@@ -73,6 +82,7 @@ export class Tracker {
   #samples = 0;
   #firstMono: MonoNs | null = null;
   #lastMono: MonoNs | null = null;
+  #standardPpb: number | null = null;
 
   constructor(profile: ClockProfile, driftPpb: number | null) {
     this.#profile = profile;
@@ -116,9 +126,17 @@ export class Tracker {
   }
 
   /** Everything a reading needs, or null before the first sample. */
-  get known(): { readonly bound: Bound; readonly overlay: Overlay; readonly lastSampleMono: MonoNs } | null {
+  get known(): PublishedClockState['known'] {
     if (this.#bound === null || this.#overlay === null || this.#lastMono === null) return null;
-    return { bound: this.#bound, overlay: this.#overlay, lastSampleMono: this.#lastMono };
+    const known = { bound: this.#bound, overlay: this.#overlay, lastSampleMono: this.#lastMono };
+    return this.#standardPpb === null ? known : { ...known, standardPpb: this.#standardPpb };
+  }
+
+  /** How fast the longer side of the interval grows while nothing narrows it, ppb. */
+  get growthPpb(): bigint {
+    if (this.#bound === null) return this.#profile.rhoColdPpb;
+    const apart = this.#servedRate(this.#bound) - this.#bound.ratePpb;
+    return this.#bound.rhoPpb + (apart < 0n ? -apart : apart);
   }
 
   judgeSample(sample: Sample, address: string, innovationFloorNs: bigint): SampleVerdict {
@@ -175,6 +193,21 @@ export class Tracker {
     this.#addresses.add(address);
     this.#firstMono ??= sample.mid;
     this.#lastMono = sample.m4;
+    this.#standardPpb = null;
+  }
+
+  /**
+   * Narrows the bound to a range that overlaps it, and steers the served time to its middle. The line through the old samples would leave
+   * the bound within hours.
+   */
+  carry({ mono, standardPpb, lastSampleMono, ...carried }: CarriedRange, serving: boolean): void {
+    const before = this.#bound ?? { ...carried, mono, ratePpb: 0n, rhoPpb: this.#profile.rhoColdPpb };
+    const range = intersect(boundAt(before, mono), carried);
+    if (range === null) throw new RangeError('the carried range contradicts the bound');
+    this.#bound = { ...before, ...range, mono };
+    this.#lastMono ??= lastSampleMono;
+    this.#standardPpb = standardPpb;
+    this.#serveTowards(mono, (range.lo + range.hi) / 2n, this.#bound, serving);
   }
 
   /** Refits the line and, from it, the assumptions about the oscillator's rate. */
@@ -212,10 +245,16 @@ export class Tracker {
   /** Slews the served time towards the estimate, limited to the bound. While no time is served it is set directly. */
   serve(now: MonoNs, serving: boolean): void {
     const { mono, expected } = this.#expectedAt(now);
-    if (expected === null || this.#estimate === null || this.#bound === null) return;
-    // With a rate outside f ± ρ the served time would leave the bound while no sample comes.
-    const { ratePpb, rhoPpb } = this.#bound;
-    const rate = clamp(BigInt(Math.round(this.#estimate.ratePpb)), ratePpb - rhoPpb, ratePpb + rhoPpb);
+    if (expected !== null && this.#bound !== null) this.#serveTowards(mono, expected, this.#bound, serving);
+  }
+
+  /** With a rate outside f ± ρ the served time would leave the bound while no sample comes. */
+  #servedRate({ ratePpb, rhoPpb }: Bound): bigint {
+    return clamp(BigInt(Math.round(this.#estimate?.ratePpb ?? this.#driftPpb)), ratePpb - rhoPpb, ratePpb + rhoPpb);
+  }
+
+  #serveTowards(mono: MonoNs, expected: bigint, bound: Bound, serving: boolean): void {
+    const rate = this.#servedRate(bound);
     this.#overlay =
       this.#overlay !== null && serving
         ? steer(this.#overlay, mono, mono + expected, rate)

@@ -4,6 +4,8 @@
  */
 
 import { isIPv6, SocketAddress } from 'node:net';
+import type { ClusterPolicy } from '../../authority/model.js';
+import { policyOfGenesis } from '../../authority/policy.js';
 import { chooseEngine, openForInspection, recordedEngine, StoreError } from '../../store/index.js';
 import type { Genesis } from '../../verify/genesis.js';
 import {
@@ -20,6 +22,7 @@ import { checkTokenKeys } from '../keys/token-check.js';
 import { openCredentials } from '../keys/credentials.js';
 import { unusableFiles } from '../delivery/secrets.js';
 import { operatorMessage } from '../../daemon/failure.js';
+import { standardAdvice } from './clock.js';
 import { readGenesis, requireConfigFitsGenesis } from './genesis-file.js';
 import { readLeapList } from '../timekeeping/leap-list.js';
 import { noticeConfigWarnings } from './notices.js';
@@ -36,7 +39,7 @@ export async function checkConfiguration(file: string): Promise<string> {
   const ends = certificateExpiries(config.node, tls.chain, null, Math.floor(Date.now() / 1000));
   const notice = await engineNotice(config);
   const list = readLeapList(config.clock.leapSeconds);
-  const { membership, source } = await membersOf(config, genesis.genesis);
+  const { membership, policy, source } = await membersOf(config, genesis.genesis);
   const voters = votersOf(membership).length;
   const lines = [
     `${file}: node ${config.node} of cluster ${genesis.genesis.clusterId}, ${voters} ${voters === 1 ? 'voter' : 'voters'} ${source}`,
@@ -49,6 +52,7 @@ export async function checkConfiguration(file: string): Promise<string> {
     ...noticeConfigWarnings(config.notices),
     ...unusableFiles(config.notices),
     ...tsaAccessWarnings(config.tsaAccess),
+    ...standardAdvice(config.clock, policy),
     describeSiteLoss(membership),
     `leap-second table ${list.hash.slice(0, 8)}… (${list.source}), TAI − UTC = ${list.entries.at(-1)?.taiMinusUtc ?? 0} s`,
   ];
@@ -99,21 +103,22 @@ async function engineNotice({ dataDirectory, storeEngine }: NodeConfig): Promise
 
 interface KnownMembers {
   readonly membership: Membership;
+  readonly policy: ClusterPolicy;
   /** Where the membership was read from, as a phrase for the output. */
   readonly source: string;
 }
 
 async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis): Promise<KnownMembers> {
-  const initial = membershipOfGenesis(genesis);
+  const initial = { membership: membershipOfGenesis(genesis), policy: policyOfGenesis(genesis.policy, genesis.lab) };
   const elsewhere = 'members that were added or removed since the genesis: taactl node list';
   try {
     if ((await recordedEngine(dataDirectory)) === null)
-      return { membership: initial, source: `by the genesis${join ? `; ${elsewhere}` : ''}` };
+      return { ...initial, source: `by the genesis${join ? `; ${elsewhere}` : ''}` };
     // Opened without a copy, because the ledger may be larger than everything else on this host.
     const store = await openForInspection(dataDirectory, 'beside');
     try {
       const { authority } = await replayStoredLog(store, genesis);
-      return { membership: authority.membership().current, source: 'by the log in the data directory' };
+      return { membership: authority.membership().current, policy: authority.policy(), source: 'by the log in the data directory' };
     } finally {
       await store.close();
     }
@@ -121,7 +126,7 @@ async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis):
     // The node is running, or its directory is damaged (a start would give the remedy). Fall back to the genesis.
     if (!(error instanceof StoreError) && !(error instanceof RecoveryError)) throw error;
     return {
-      membership: initial,
+      ...initial,
       source: `by the genesis; the data directory cannot be read (${operatorMessage(error)}); ${elsewhere}`,
     };
   }

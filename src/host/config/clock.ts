@@ -1,8 +1,9 @@
-/** The `clock` section of the configuration: reference and monitor sources, and the host's clock. */
+/** The `clock` section of the configuration: the time sources, and the host's clock. */
 
 import type { Stats } from 'node:fs';
 import { isIP } from 'node:net';
 import { MAX_LISTED } from '../../authority/members/node-report.js';
+import type { ClusterPolicy } from '../../authority/model.js';
 import {
   canSteer,
   checkSources,
@@ -42,7 +43,9 @@ export interface ClockConfig {
 const NTS_PORT = 4460;
 const DEFAULT_CHRONYD: HostPort = { host: '127.0.0.1', port: 323 };
 const DEFAULT_CHRONY_CONF = '/etc/chrony/chrony.conf';
-const roles = ['reference', 'monitor'] as const;
+const roles = ['reference', 'monitor', 'standard'] as const;
+/** A standard that is worse than this is no better than the host's own crystal. */
+const MAX_STANDARD_PPB = 10_000;
 
 export function readClock(clock: Section, lab: boolean): ClockConfig {
   clock.allow(['profile', 'sources', 'rhoFloorPpb', 'leapSeconds', 'hostClock', 'otherServers']);
@@ -66,6 +69,18 @@ export function readClock(clock: Section, lab: boolean): ClockConfig {
     hostClock: readHostClock(clock, lab),
     otherServers: clock.has('otherServers') ? readOtherServers(clock) : [],
   };
+}
+
+/** What `taad --check-config` says about a frequency standard; nothing if there is none. */
+export function standardAdvice({ sources }: ClockConfig, { confirmBy }: Pick<ClusterPolicy, 'confirmBy'>): readonly string[] {
+  const standard = sources.find((source) => 'role' in source && source.role === 'standard');
+  if (standard === undefined) return [];
+  const rules = `frequency standard ${standard.name}: nothing may steer or smear it, no other site may use it, and a majority of the voters needs one`;
+  if (confirmBy !== 'reference') return [rules];
+  return [
+    rules,
+    'warning: the policy has confirmBy: reference, so no certificate is issued while the reference is silent, although the standard carries the clock; set confirmBy: peers with taactl policy change',
+  ];
 }
 
 /** Runs the clock's own validation of sources, which would otherwise fail at its start. */
@@ -148,12 +163,14 @@ function readSource(source: Section): ClockSourceOptions {
     'role',
     'refid',
     'key',
+    'ratePpb',
   ]);
   const { host, port } = source.has('addresses') ? readAddresses(source) : source.hostPort('address');
   const options: NtpSourceOptions = { ...readName(source), host, port, role: readRole(source) };
   const refid = source.optionalText('refid');
   const key = source.has('key') ? readKey(source.section('key')) : null;
-  return { ...options, ...(refid === null ? {} : { refid }), ...(key === null ? {} : { key }) };
+  const rate = source.has('ratePpb') ? { ratePpb: source.integer('ratePpb', 1, MAX_STANDARD_PPB) } : {};
+  return { ...options, ...rate, ...(refid === null ? {} : { refid }), ...(key === null ? {} : { key }) };
 }
 
 /** Several servers that form one source: they are polled in turn and share its budget. */

@@ -10,7 +10,7 @@ import {
 import { halfWidthOf } from '../../clock/core/reading.js';
 import type { ClockStatus, PeerStatus, SourceStatus } from '../../clock/index.js';
 import { flag, perItem, seconds, type PulledMetrics, type Sample } from '../../daemon/pulled-metric.js';
-import { holdoverLeft } from '../timekeeping/holdover.js';
+import { carrierOf, carriers, holdoverLeft, referenceAge } from '../timekeeping/holdover.js';
 
 /** Event counts since the start of the process. The keys come from fixed lists. */
 export interface ClockCounts {
@@ -77,8 +77,20 @@ export const clockMetrics: PulledMetrics<WithClock> = {
     ['limit'],
   ],
   taa_clock_holdover_left_seconds: [
-    'For how long the clock goes on serving time if no further sample of the reference comes; 0 while it serves none.',
+    'For how long the clock goes on serving time if no further sample of the reference comes, counting its frequency standard; 0 while it serves none.',
     ({ clock }) => seconds(holdoverLeft(clock.status, clock.reading)),
+  ],
+  taa_clock_carried_by: [
+    '1 for what keeps the clock right (reference, or in an outage standard or oscillator), 0 for the others.',
+    ({ clock }) => carriers.map((by) => [{ by }, flag(by === carrierOf(clock.status, clock.reading))] as const),
+    ['by'],
+  ],
+  taa_clock_standard_rate_error_ratio: [
+    "Assumed bound of the frequency standard's rate error; no value until the standard is measured.",
+    ({ clock }) => {
+      const ppb = clock.status?.standard?.assumedPpb ?? null;
+      return ppb === null ? [] : [[{}, Number(ppb) / 1e9]];
+    },
   ],
   taa_clock_rate_error_ratio: [
     "Assumed bound of the oscillator's rate error.",
@@ -163,10 +175,8 @@ export const clockMetrics: PulledMetrics<WithClock> = {
   taa_clock_reference_age_seconds: [
     'Time since the last accepted sample of any reference.',
     ({ clock }) => {
-      const heard = sourcesOf(clock).flatMap(({ role, lastMono }) =>
-        role === 'reference' && lastMono !== null ? [seconds(clock.reading.mono - lastMono)] : [],
-      );
-      return heard.length === 0 ? [] : [[{}, Math.min(...heard)]];
+      const age = referenceAge(clock.status, clock.reading);
+      return age === null ? [] : [[{}, seconds(age)]];
     },
   ],
   taa_clock_monitor_spread_seconds: [

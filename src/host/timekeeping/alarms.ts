@@ -3,10 +3,12 @@
 import type { ClockStatus, SourceStatus } from '../../clock/index.js';
 import type { Logger } from '../../node/environment.js';
 import { StandingAlarm } from '../../node/health/standing-alarm.js';
-import { formatNs } from '../../time/duration-text.js';
-import { HOUR, type MonoNs } from '../../time/types.js';
+import { formatDurationsInText, formatNs } from '../../time/duration-text.js';
+import { HOUR, MINUTE, type MonoNs } from '../../time/types.js';
 
 const MAX_MONITOR_SILENCE_NS = HOUR;
+/** An outage of the reference may begin at any time, so this is only as long as a restart of the standard's server takes. */
+const MAX_STANDARD_SILENCE_NS = 5n * MINUTE;
 
 const waits: Readonly<Record<NonNullable<ClockStatus['waitsFor']>, string>> = {
   chronyd:
@@ -26,6 +28,7 @@ export class ClockAlarms {
   readonly #contradicted: StandingAlarm;
   readonly #jumped: StandingAlarm;
   readonly #silent: StandingAlarm;
+  readonly #standard: StandingAlarm;
   readonly #denied: StandingAlarm;
   readonly #waiting: StandingAlarm;
 
@@ -34,6 +37,7 @@ export class ClockAlarms {
     this.#contradicted = new StandingAlarm('CLOCK_CONTRADICTED', logger);
     this.#jumped = new StandingAlarm('CLOCK_REFERENCE_JUMPED', logger);
     this.#silent = new StandingAlarm('CLOCK_MONITOR_SILENT', logger, 'warning');
+    this.#standard = new StandingAlarm('CLOCK_STANDARD', logger);
     this.#denied = new StandingAlarm('CLOCK_DENIED', logger, 'warning');
     this.#waiting = new StandingAlarm('CLOCK_WAITS', logger, 'warning');
   }
@@ -62,8 +66,22 @@ export class ClockAlarms {
           : null,
       ),
     );
+    this.#standard.update(this.#standardProblem(status, mono));
     this.#denied.updateAll(bySource((source) => denialOf(source, wallNs)));
     this.#waiting.update(waitsFor === null ? null : waits[waitsFor]);
+  }
+
+  #standardProblem({ standard, sources }: ClockStatus, mono: MonoNs): string | null {
+    if (standard === null) return null;
+    const { name, dropped } = standard;
+    const heard = sources.find((source) => source.name === name)?.lastMono ?? this.#startedMono;
+    if (mono - heard >= MAX_STANDARD_SILENCE_NS)
+      return `the frequency standard ${name} has not answered for five minutes, and so would not carry the clock through an outage; taactl clock sources says why`;
+    if (dropped === null) return null;
+    return (
+      `the measurement of the frequency standard ${name} was dropped, because ${formatDurationsInText(dropped)}; check that nothing sets ` +
+      'or steers the standard. The node measures it anew while the reference answers'
+    );
   }
 }
 

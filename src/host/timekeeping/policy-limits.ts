@@ -1,12 +1,16 @@
-/** Gives the clock the limits of the cluster's policy: `taaAlarm` for holdover, and `taaStop` for the end of its service. */
+/**
+ * Gives the clock the limits of the cluster's policy: `taaAlarm` for holdover, and `taaStop` for the end of its service. With them comes
+ * whether a frequency standard may carry the clock.
+ */
 
 import type { ClusterPolicy } from '../../authority/model.js';
 import type { BoundLimits, ClockService } from '../../clock/index.js';
+import { hasFeature } from '../../verify/features.js';
 
 type Policy = Pick<ClusterPolicy, 'version' | 'taaAlarm' | 'taaStop'>;
 
 export interface PolicyHolder {
-  readonly authority: { policy(): Policy };
+  readonly authority: { policy(): Policy; stateMachineVersion(): number };
   impairments(): readonly string[];
   onGrowth(listener: () => void): () => void;
 }
@@ -20,8 +24,8 @@ export const limitsOf = ({ taaAlarm, taaStop }: Policy): BoundLimits => ({
 const BEHIND: ReadonlySet<string> = new Set(['NO_QUORUM', 'CATCHING_UP', 'LOG_SUSPECT', 'SHUTTING_DOWN']);
 
 /**
- * A node that replays its log passes through old policies, whose limits could stop the clock. So an older version counts only once the
- * node has caught up, which happens when a recovery has lost the newer one.
+ * A node that replays its log passes through old policies, whose limits could stop the clock. So an older version, of the policy or of the
+ * state machine, counts only once the node has caught up, which happens when a recovery has lost the newer one.
  *
  * @returns a function that ends the subscription
  */
@@ -31,10 +35,13 @@ export function followPolicy(
 ): () => void {
   const follow = (): void => {
     const policy = node.authority.policy();
-    const { policyVersion = 0, syncNs, holdNs } = clock.limits;
-    if (policy.version === policyVersion && policy.taaAlarm === syncNs && policy.taaStop === holdNs) return;
-    if (policy.version > policyVersion || !node.impairments().some((reason) => BEHIND.has(reason)))
-      clock.setLimits({ policyVersion: policy.version, ...limitsOf(policy) });
+    const { policyVersion = 0, syncNs, holdNs, mayCarry = false } = clock.limits;
+    const isEnabled = hasFeature(node.authority.stateMachineVersion(), 'frequencyStandards');
+    const isSame = policy.version === policyVersion && policy.taaAlarm === syncNs && policy.taaStop === holdNs;
+    if (isSame && isEnabled === mayCarry) return;
+    const limits = { policyVersion: policy.version, ...limitsOf(policy) };
+    if (!node.impairments().some((reason) => BEHIND.has(reason))) clock.setLimits({ ...limits, mayCarry: isEnabled });
+    else if (policy.version > policyVersion) clock.setLimits({ ...limits, mayCarry: isEnabled || mayCarry });
   };
   follow();
   return node.onGrowth(follow);

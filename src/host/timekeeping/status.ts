@@ -1,12 +1,12 @@
 /** Builds the answer to AdminService.GetClock: the node's clock, its sources, the peers' clocks and leap seconds. */
 
 import type { ApprovedLeap } from '../../authority/model.js';
-import type { ClockService, ClockStatus, PeerStatus, SourceStatus } from '../../clock/index.js';
+import type { ClockService, ClockStatus, PeerStatus, SourceStatus, StandardStatus } from '../../clock/index.js';
 import type { ClockMessage } from '../../rpc/backend.js';
 import { builtinLeapTable, leapTableDaysLeft, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, type ClockReading, type MonoNs } from '../../time/types.js';
 import { clockStates, instantToProto, leapStates } from '../../wire/common-mapping.js';
-import { holdoverAge, holdoverLeft } from './holdover.js';
+import { carrierOf, holdoverAge, holdoverLeft, referenceAge } from './holdover.js';
 
 export interface ClockKnowledge {
   readonly clock: Pick<ClockService, 'limits' | 'reading'>;
@@ -43,9 +43,21 @@ export function clockStatus(
     correctionsNs: String(status?.correctionsNs ?? 0),
     holdoverAgeNs: String(holdoverAge(status, reading)),
     holdoverLeftNs: String(holdoverLeft(status, reading)),
+    referenceAgeNs: String(referenceAge(status, reading) ?? 0),
+    carriedBy: carrierOf(status, reading) ?? '',
+    standard: status?.standard ? standardMessage(status.standard) : null,
     leapStatus: leapMessage(leapList, approvedLeap, status?.leap ?? null, reading),
   };
 }
+
+const standardMessage = (standard: StandardStatus): ClockMessage['standard'] => ({
+  name: standard.name,
+  state: standard.state,
+  declaredPpb: String(standard.declaredPpb),
+  assumedPpb: String(standard.assumedPpb ?? 0),
+  observedNs: String(standard.observedNs),
+  dropped: standard.dropped ?? '',
+});
 
 const age = (last: MonoNs | null, now: MonoNs): string => String(last === null ? -1 : now - last);
 
@@ -65,7 +77,7 @@ const sourceMessage = (source: SourceStatus, now: MonoNs): ClockMessage['sources
   rejections: Object.entries(source.rejectedBy).map(([test, count]) => ({ test, count: String(count) })),
   questionsLeft: String(source.questionsLeft),
   reach: source.reach,
-  gives: 'phase and label',
+  gives: source.role === 'standard' ? 'frequency' : 'phase and label',
   pollFactor: source.pollFactor,
   refusals: source.refusals
     .map(({ address, untilWallNs, denied }) => ({ address, denied, until: untilWallNs / NS_PER_S }))

@@ -2,10 +2,12 @@
 
 import { enumLabel } from '../../client/answers.js';
 import { boundOf } from '../../client/clocks.js';
+import { formatRoughly } from '../../time/duration-text.js';
 import { noticedErrors } from '../../time/monitor-votes.js';
 import { MINUTE, NS_PER_MS } from '../../time/types.js';
 import type { GetClockResponse__Output } from '../../wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
+import { describeStandard } from '../standard-text.js';
 import { notChecked, problem, type Finding, type Note } from './finding.js';
 
 type Status = GetStatusResponse__Output;
@@ -16,6 +18,12 @@ export const HOLDOVER_DELAY = 10n * MINUTE;
 /** A node of an earlier release states no age, and so gets no delay. */
 const isInBriefHoldover = ({ holdoverAgeNs }: GetClockResponse__Output): boolean =>
   holdoverAgeNs !== '0' && BigInt(holdoverAgeNs) < HOLDOVER_DELAY;
+
+function describeOutage({ carriedBy, referenceAgeNs, holdoverLeftNs }: GetClockResponse__Output): string {
+  if (carriedBy !== 'standard' && carriedBy !== 'oscillator') return '';
+  const carrier = carriedBy === 'standard' ? 'the frequency standard' : "the host's oscillator";
+  return `: the reference has been silent for ${formatRoughly(BigInt(referenceAgeNs))}, and ${carrier} carries the clock for another ${formatRoughly(BigInt(holdoverLeftNs))}`;
+}
 
 export function clockFindings(
   { node, nodes }: Pick<Status, 'node' | 'nodes'>,
@@ -30,7 +38,7 @@ export function clockFindings(
   if (state !== 'synchronised' && !isInBriefHoldover(clock) && kind !== 'witness' && kind !== 'standby')
     add(
       'clockState',
-      `its clock is in the state ${state}; taactl clock status and taactl clock sources say why`,
+      `its clock is in the state ${state}${describeOutage(clock)}; taactl clock status and taactl clock sources say why`,
     );
   for (const { name, verdict } of clock.clockPeers)
     if (verdict === 'disagree')
@@ -67,7 +75,36 @@ export function clockNotes(
   const holdover: readonly Note[] = isInBriefHoldover(clock)
     ? [{ area: 'clocks', node, code: 'holdover', message }]
     : [];
-  return [...holdover, { area: 'clocks', node, ...monitorsNote(clock) }];
+  const standard: readonly Note[] =
+    clock.standard === null ? [] : [{ area: 'clocks', node, code: 'standard', message: describeStandard(clock.standard) + describeReserve(clock) }];
+  return [...holdover, ...standard, { area: 'clocks', node, ...monitorsNote(clock) }];
+}
+
+const describeReserve = ({ carriedBy, holdoverLeftNs }: GetClockResponse__Output): string =>
+  carriedBy === 'reference' ? `; without the reference its clock would last ${formatRoughly(BigInt(holdoverLeftNs))}` : '';
+
+const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
+
+/**
+ * What the standards of the cluster lack as a whole. Two sites may use one private address for two devices, so that is only a note.
+ * @param clocks of the nodes that answer
+ */
+export function standardsNotes(members: Status['nodes'], clocks: readonly GetClockResponse__Output[]): readonly Note[] {
+  const note = (code: string, message: string): Note => ({ area: 'clocks', node: null, code, message });
+  const used = clocks.flatMap(({ node, site, sources }) =>
+    sources.flatMap(({ role, address }) => (role === 'standard' ? [{ node, site, address }] : [])),
+  );
+  const shared = [...new Set(used.map(({ address }) => address))].flatMap((address) => {
+    const sites = new Set(used.filter((use) => use.address === address).map(({ site }) => site));
+    if (sites.size < 2 || address === '' || isLoopback(address)) return [];
+    const message = `the sites ${[...sites].join(' and ')} read a frequency standard at ${address}; if that is one device, give each site its own, because clocks that drift alike confirm each other`;
+    return [note('sharedStandard', message)];
+  });
+  const voters = members.filter(({ kind }) => kind !== 'standby').map(({ node }) => node);
+  const without = clocks.filter(({ node, standard }) => standard === null && voters.includes(node));
+  if (used.length === 0 || 2 * without.length < voters.length) return shared;
+  const message = `only a minority of the voters has a frequency standard, so no audit would be confirmed in a long outage of the reference; add one to ${without.map(({ node }) => node).join(' or ')}`;
+  return [...shared, note('fewStandards', message)];
 }
 
 /** What the monitors that answer would notice of a false reference. */

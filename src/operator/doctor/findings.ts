@@ -16,7 +16,7 @@ import {
   type NodeAnswer,
   type StatusAnswer,
 } from '../../client/answers.js';
-import { clockFindings, clockNotes } from './clocks.js';
+import { clockFindings, clockNotes, standardsNotes } from './clocks.js';
 import { areas, notChecked, problem, type Area, type Finding, type Note } from './finding.js';
 import { tsaFindings, tsaNotes } from './tsas.js';
 
@@ -78,6 +78,7 @@ export function notesOn({ statuses, clocks }: Observations): readonly Note[] {
     ...clocks.flatMap((answer) =>
       'value' in answer ? clockNotes(answer.node, kindOf(answer.node), answer.value) : [],
     ),
+    ...standardsNotes(members, clocks.flatMap((answer) => ('value' in answer ? [answer.value] : []))),
     ...(laboratory ? missingBackup(views, statuses.length) : []).map(({ area, node, code }) => ({
       area,
       node,

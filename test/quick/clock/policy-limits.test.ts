@@ -75,7 +75,7 @@ test('the clock takes a newer policy at once, and an older one only when the nod
   let [policy, impairments] = [{ version: 1, taaAlarm: durNs(1n), taaStop: durNs(1n) }, ['NO_QUORUM']];
   let grown = (): void => undefined;
   const onGrowth = (listener: () => void) => ((grown = listener), () => undefined);
-  followPolicy({ authority: { policy: () => policy }, impairments: () => impairments, onGrowth }, clock);
+  followPolicy({ authority: { policy: () => policy, stateMachineVersion: () => 10 }, impairments: () => impairments, onGrowth }, clock);
   const stopAfter = (version: number, stopMs: bigint, ...now: string[]): bigint => {
     [policy, impairments] = [{ ...policy, version, taaStop: durNs(stopMs * NS_PER_MS) }, now];
     grown();
@@ -85,4 +85,22 @@ test('the clock takes a newer policy at once, and an older one only when the nod
   t.is(stopAfter(4, 80n, 'CATCHING_UP'), 80n);
   t.is(stopAfter(4, 70n, 'CLOCK_OUT_OF_TOLERANCE'), 70n, 'a recovery has given the number again');
   t.is(stopAfter(2, 60n), 60n, 'a recovery has lost the newer versions');
+});
+
+test('a frequency standard may carry the clock from version 10 on, and a replay of earlier versions does not take that back', (t) => {
+  const clock = {
+    limits: { samplesNeeded: 8, addressesNeeded: 1, staleAfterNs: 1n, ...limitsOf(1, 30n, 100n) },
+    setLimits: (limits: PolicyLimits) => void Object.assign(clock.limits, limits),
+  };
+  const mayCarryAt = (stateMachine: number, version: number, ...impairments: string[]): boolean => {
+    const policy = { version, taaAlarm: durNs(30n * NS_PER_MS), taaStop: durNs(100n * NS_PER_MS) };
+    const authority = { policy: () => policy, stateMachineVersion: () => stateMachine };
+    followPolicy({ authority, impairments: () => impairments, onGrowth: () => () => undefined }, clock);
+    return clock.limits.mayCarry === true;
+  };
+  t.false(mayCarryAt(9, 1));
+  t.true(mayCarryAt(10, 1));
+  t.true(mayCarryAt(9, 1, 'CATCHING_UP'));
+  t.true(mayCarryAt(9, 2, 'CATCHING_UP'));
+  t.false(mayCarryAt(9, 2), 'a recovery has lost the upgrade');
 });

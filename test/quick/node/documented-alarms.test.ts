@@ -36,6 +36,7 @@ const complete = [
   ...['FAILURE_NOT_RECORDED', 'COVERAGE_DIFFERS', 'COVERAGE_FAILED'],
   ...['ANCHOR_FAILED', 'COMPLIANCE_FAILED', 'FINDINGS_LOST', 'STAFF_MAIL_FAILED'],
   ...['CLOCK_CONTRADICTED', 'CLOCK_DENIED', 'CLOCK_MONITOR_SILENT', 'CLOCK_REFERENCE_JUMPED', 'CLOCK_WAITS'],
+  'CLOCK_STANDARD',
 ];
 
 for (const guide of ['guides/troubleshooting.md', 'ja/troubleshooting.md']) {

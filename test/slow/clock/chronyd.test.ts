@@ -2,6 +2,7 @@
  * Against a real chronyd on loopback. It serves this host's CLOCK_REALTIME as it is (`-x`: it never touches the clock), so
  * the truth is known here to a few hundred nanoseconds, by other means than NTP.
  */
+import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { startClock, measureWallOffsetRange } from '../../../src/clock/index.js';
 import type { ClockEvent, ClockOptions, ClockService } from '../../../src/clock/index.js';
@@ -247,4 +248,36 @@ chronyTest('the smoothed time of a chronyd is refused', async (t) => {
     return refused() - refusedBefore >= 5;
   };
   await t.notThrowsAsync(until('five smoothed answers in a row', fiveRefusedWithoutSample));
+});
+
+chronyTest('a free-running chronyd carries the clock beyond the reach of its oscillator', async (t) => {
+  const [reference, port] = [await chronydServer(t), await freePort()];
+  // It has no source and no `local` line, so it says that it is not synchronised.
+  await chronydWith(t, `port ${port}`, 'bindaddress 127.0.0.1', 'allow 127.0.0.1', `keyfile ${join(reference.directory, 'keys')}`);
+  const { clock, events } = await started(t, {
+    sources: [
+      { name: 'reference', host: '127.0.0.1', port: reference.port, role: 'reference' },
+      { name: 'standard', host: '127.0.0.1', port, role: 'standard', key: KEY, ratePpb: 100 },
+    ],
+    profile: 'lab',
+    // A very bad oscillator would otherwise take minutes to show.
+    rho: { floorPpb: 5_000_000n },
+  });
+  const holdNs = 40_000_000n;
+  clock.setLimits({ policyVersion: 1, syncNs: holdNs, holdNs, mayCarry: true });
+  await until('a measurement of the standard', () => clock.reading().samples >= 20);
+  await reference.stop();
+  // At 5,000 ppm the oscillator alone reaches the limit after 8 s.
+  await until('10 s of outage, and time is served', () => {
+    const { outage, state } = clock.reading();
+    return state === 'holdover' && (outage?.ageNs ?? 0n) > 10_000_000_000n;
+  });
+  const [reading, truth] = [clock.reading(), truthRange()];
+  t.true(reading.earliest <= reading.mono + truth.hi && reading.latest >= reading.mono + truth.lo);
+  t.is(typeof reading.outage?.standardPpb, 'number');
+  t.like((await clock.status()).sources[1], { role: 'standard', authenticated: true });
+  await reference.start();
+  await until('the return of the reference', inState(clock, 'synchronised'));
+  const codes = events.flatMap((event) => (event.kind === 'anomaly' && event.code.startsWith('standard') ? [event.code] : []));
+  t.deepEqual([...new Set(codes)], ['standardCarries']);
 });

@@ -5,7 +5,7 @@
  */
 
 import { Discipline } from '../../../src/clock/core/discipline.js';
-import type { ClockEffect, ClockInput, DisciplineConfig, InputTime } from '../../../src/clock/core/inputs.js';
+import type { ClockEffect, ClockInput, DisciplineConfig, InputTime, WithoutInputTime } from '../../../src/clock/core/inputs.js';
 import type { OperatorLeap } from '../../../src/clock/core/leap/leap-policy.js';
 import type { SourceConfig } from '../../../src/clock/core/sources/source.js';
 import type { ClockEvent } from '../../../src/clock/core/events.js';
@@ -18,7 +18,7 @@ import {
   refidFromText,
 } from '../../../src/clock/core/packets/ntp-packet.js';
 import type { NtpPacket } from '../../../src/clock/core/packets/ntp-packet.js';
-import { profiles } from '../../../src/clock/core/profile.js';
+import { profiles, standardProfile } from '../../../src/clock/core/profile.js';
 import type { ClockProfile } from '../../../src/clock/core/profile.js';
 import { readingAt } from '../../../src/clock/core/reading.js';
 import { scaleDown } from '../../../src/clock/core/bound.js';
@@ -44,6 +44,8 @@ export interface SimulatedServer {
   authenticated: boolean;
   /** How much further off it is at some of its addresses. */
   readonly errorAt: Map<string, bigint>;
+  /** For a frequency standard: what it counts at a true time, in place of UTC. */
+  count?: (tai: TaiNs) => bigint;
   /** Delay there and back, drawn for each exchange. */
   path: (random: Random) => { there: bigint; back: bigint };
 }
@@ -70,6 +72,12 @@ export interface WorldOptions {
   readonly operators?: Readonly<Record<string, string>>;
   readonly peers?: DisciplineConfig['peers'];
   readonly hasChronyd?: boolean;
+  /** The rate error that is declared for a frequency standard named `standard`. Default: there is none. */
+  readonly standardPpb?: bigint;
+  /** The standard is read this many times less often than in production, which makes long runs cheaper and bounds wider. */
+  readonly standardSlowdown?: bigint;
+  /** The oscillator's count at the beginning. */
+  readonly mono?: MonoNs;
 }
 
 export function symmetricPath(least: bigint, jitter: bigint): SimulatedServer['path'] {
@@ -111,15 +119,17 @@ export class SimulatedWorld {
     this.profile = { ...profiles.lab, ...options.profile };
     this.#dead = options.dead ?? [];
     this.#tai = options.start ?? NOVEMBER_2026;
+    this.#mono = options.mono ?? this.#mono;
     this.#wallOffset = -37_000_000_000n;
     const reference = this.#addServer('nict', 'reference');
     const monitors = (options.monitors ?? []).map((name) => {
       const operator = options.operators?.[name];
       return { ...this.#addServer(name, 'monitor'), ...(operator === undefined ? {} : { operator }) };
     });
+    const standards = options.standardPpb === undefined ? [] : [this.#addStandard(options.standardPpb, options.standardSlowdown)];
     this.discipline = new Discipline(
       {
-        sources: [reference, ...monitors],
+        sources: [reference, ...monitors, ...standards],
         profile: this.profile,
         limits: options.limits ?? { syncNs: 10_000_000n, holdNs: 50_000_000n },
         leap: { list: this.table, entries: options.entries ?? [] },
@@ -130,8 +140,10 @@ export class SimulatedWorld {
       options.memory ?? freshMemory,
       this.#moment(),
     );
-    for (const name of this.servers.keys())
-      this.input({ kind: 'addresses', source: name, addresses: options.addresses ?? ['192.0.2.1'] });
+    for (const name of this.servers.keys()) {
+      const addresses = name === 'standard' ? ['198.51.100.1'] : (options.addresses ?? ['192.0.2.1']);
+      this.input({ kind: 'addresses', source: name, addresses });
+    }
   }
 
   get mono(): MonoNs {
@@ -168,10 +180,8 @@ export class SimulatedWorld {
     const end = this.#mono + ns;
     let nextLook = looks > 0 ? this.#mono + this.#lookGap(looks) : end;
     while (this.#mono < end) {
-      const nextAnswer = this.#answers.reduce((least, { at }) => (at < least ? at : least), end);
-      const poll = this.discipline.nextPollMono();
-      const nextPoll = poll > this.#mono ? poll : this.#mono + 1_000_000n;
-      let next = nextAnswer < nextPoll ? nextAnswer : nextPoll;
+      const nextPoll = this.#nextPoll();
+      let next = this.nextEventMono(nextPoll);
       if (nextLook < next) next = nextLook;
       if (end < next) next = end;
       this.#elapse(next - this.#mono);
@@ -182,6 +192,21 @@ export class SimulatedWorld {
       this.#deliverAnswers();
       if (this.#mono >= nextPoll) this.input({ kind: 'tick' });
     }
+  }
+
+  /** When the clock next polls or gets an answer. */
+  nextEventMono(nextPoll = this.#nextPoll()): bigint {
+    return this.#answers.reduce((least, { at }) => (at < least ? at : least), nextPoll);
+  }
+
+  #nextPoll(): bigint {
+    const poll = this.discipline.nextPollMono();
+    return poll > this.#mono ? poll : this.#mono + 1_000_000n;
+  }
+
+  /** Gives the clock an input when its oscillator counts `at`. */
+  inputAt(at: bigint, input: WithoutInputTime<ClockInput>): void {
+    this.#answers.push({ at, input: (moment) => ({ ...input, ...moment }) });
   }
 
   /** The oscillator stands still for `ns` of true time: a pause of the whole machine that nothing notices. */
@@ -221,6 +246,16 @@ export class SimulatedWorld {
       path: symmetricPath(4_000_000n, 400_000n),
     });
     return source;
+  }
+
+  /** On the site's network. It says that it is not synchronised, as a free-running server does. */
+  #addStandard(ratePpb: bigint, slowdown = 1n): SourceConfig {
+    const source = this.#addServer('standard', 'standard');
+    const path = symmetricPath(100_000n, 100_000n);
+    Object.assign(this.server('standard'), { authenticated: true, leap: 3, stratum: 16, refid: 'LOCL', rootDispersion: 1 << 20, path });
+    const usual = standardProfile(this.profile);
+    const profile = { ...usual, pollNs: usual.pollNs * slowdown, staleAfterNs: usual.staleAfterNs * slowdown };
+    return { ...source, profile, ratePpb };
   }
 
   #moment(): InputTime {
@@ -284,7 +319,7 @@ export class SimulatedWorld {
 
   #packet(server: SimulatedServer, address: string, nonce: bigint, t2: TaiNs, t3: TaiNs): NtpPacket {
     const error = server.error + (server.errorAt.get(address) ?? 0n);
-    const stamp = (tai: TaiNs): bigint => ntpFromPosixNs(posixNsFromTai(taiNs(tai + error), this.labels));
+    const stamp = (tai: TaiNs): bigint => ntpFromPosixNs(server.count?.(tai) ?? posixNsFromTai(taiNs(tai + error), this.labels));
     return {
       leap: server.leap,
       version: 4,

@@ -205,7 +205,7 @@ function delayText({ delayed, committed, time }: ClockHistoryFact): string {
 function factLabel(fact: ClockHistoryFact): string {
   switch (fact.kind) {
     case 'comparison':
-      return fact.role === 'reference' ? 'TAA - reference' : 'TAA - monitor';
+      return `TAA - ${fact.role}`;
     case 'leap':
       return `leap ${fact.phase}`;
     case 'correction':

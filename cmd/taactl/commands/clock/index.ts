@@ -1,7 +1,7 @@
 /** `taactl clock …`: the nodes' clocks, their sources, what the log says of them, and leap seconds. */
 
 import { writeFileSync } from 'node:fs';
-import { taiNs } from '../../../../src/time/types.js';
+import { NS_PER_S, taiNs } from '../../../../src/time/types.js';
 import { formatUtcOf } from '../../../../src/time/utc-label.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import type { Instant__Output } from '../../../../src/wire/gen/taa/v1/Instant.js';
@@ -18,7 +18,8 @@ import { answerJson, answerCell } from '../status/index.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command, group } from '../../cli/options.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';
-import { formatNs } from '../../../../src/time/duration-text.js';
+import { formatMs, formatRoughly } from '../../../../src/time/duration-text.js';
+import { describeStandard } from '../../../../src/operator/standard-text.js';
 import { fetchAllStatuses, enumLabel } from '../../../../src/client/answers.js';
 import { boundOf, type ClockAnswer } from '../../../../src/client/clocks.js';
 import { requiredString } from '../../../shared/options.js';
@@ -36,7 +37,9 @@ const status = command(
   'status',
   {
     summary: 'Show the state, error bound and sources of every clock',
-    details: 'LASTS is the time for which a clock goes on serving if its reference gives no further sample.',
+    details:
+      'LASTS is the least time for which a clock goes on serving if its reference gives no further sample. ' +
+      'CARRIED BY names what keeps the clock right: the reference, or during an outage the frequency standard or the oscillator of the host.',
     examples: ['taactl clock status'],
   },
   (sub) => sub,
@@ -88,7 +91,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
         title: 'bound',
         value: answerCell((clock) => {
           const bound = boundOf(clock);
-          return bound === null ? 'unknown' : `±${formatNs(bound)}`;
+          return bound === null ? 'unknown' : `±${formatMs(bound)}`;
         }),
         right: true,
       },
@@ -109,12 +112,16 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       },
       { title: 'anomaly', value: answerCell(({ anomaly }) => anomalies[anomaly] ?? anomaly) },
       { title: 'peers', value: answerCell(({ peers }) => peers) },
-      { title: 'serves in', value: answerCell(servesIn) },
-      { title: 'lasts', value: answerCell(lastsFor), right: true },
+      ...(answers.some((answer) => 'value' in answer && !isServing(answer.value))
+        ? [{ title: 'serves in', value: answerCell(servesIn) }]
+        : []),
+      { title: 'carried by', value: answerCell(({ carriedBy }) => carriedBy || '-') },
+      { title: 'last reference', value: answerCell(({ referenceAgeNs }) => spanOf(referenceAgeNs, ' ago')), right: true },
+      { title: 'lasts', value: answerCell(({ holdoverLeftNs }) => spanOf(holdoverLeftNs)), right: true },
       {
         title: 'corrected in 24 h',
         detail: true,
-        value: answerCell(({ correctionsNs }) => formatNs(BigInt(correctionsNs))),
+        value: answerCell(({ correctionsNs }) => formatMs(BigInt(correctionsNs))),
       },
       { title: 'source', detail: true, value: answerCell(({ sourceName }) => sourceName) },
     ],
@@ -148,35 +155,41 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       { title: 'rejected', value: ({ rejected }) => rejected, right: true },
       { title: 'node - source', value: offsetOf },
       { title: 'age', value: ageOf, right: true },
-      { title: 'questions left', detail: true, value: ({ questionsLeft }) => questionsLeft, right: true },
     ],
     all,
   );
-  return [clocks, sourceTable, ...(peers.length === 0 ? [] : [peerTable])].join('\n');
+  const standards = answers.flatMap((answer) =>
+    'value' in answer && answer.value.standard !== null ? [[answer.node, describeStandard(answer.value.standard)] as const] : [],
+  );
+  return [
+    clocks,
+    ...(standards.length === 0 ? [] : [renderFields(standards)]),
+    sourceTable,
+    ...(peers.length === 0 ? [] : [peerTable]),
+  ].join('\n');
 }
+
+const isServing = ({ state }: GetClockResponse__Output): boolean =>
+  ['synchronised', 'holdover'].includes(enumLabel(state) ?? '');
 
 /** The time until the clock serves, from polling interval and budget; 'not by itself' if it has no source to ask, or a latch is set. */
-const servesIn = ({ state, toSynchronisationNs }: GetClockResponse__Output): string => {
-  if (toSynchronisationNs === '-1') return 'not by itself';
-  if (['synchronised', 'holdover'].includes(enumLabel(state) ?? '')) return 'now';
-  const seconds = BigInt(toSynchronisationNs) / 1_000_000_000n;
-  return seconds === 0n ? 'at the next answer' : formatNs(seconds * 1_000_000_000n);
-};
-
-/** How long the clock would serve without its reference, rounded down. */
-function lastsFor({ holdoverLeftNs }: GetClockResponse__Output): string {
-  const seconds = BigInt(holdoverLeftNs) / 1_000_000_000n;
-  if (holdoverLeftNs === '0') return '-';
-  return seconds < 120n ? `${seconds} s` : `${seconds / 60n} min`;
+function servesIn(clock: GetClockResponse__Output): string {
+  if (isServing(clock)) return '-';
+  if (clock.toSynchronisationNs === '-1') return 'not by itself';
+  const ns = BigInt(clock.toSynchronisationNs);
+  return ns < NS_PER_S ? 'at the next answer' : formatRoughly(ns);
 }
 
-const lengthOf = (ns: string): string => (ns === '-1' ? '-' : formatNs(BigInt(ns)));
+/** A node states 0 for a length of time that it does not know. */
+const spanOf = (ns: string, suffix = ''): string => (ns === '0' ? '-' : formatRoughly(BigInt(ns)) + suffix);
+
+const lengthOf = (ns: string): string => (ns === '-1' ? '-' : formatMs(BigInt(ns)));
 
 /** Middle and half-width of the interval that contains the difference. */
 function differenceOf(peer: GetClockResponse__Output['clockPeers'][number]): string {
   if (!peer.compared) return '-';
   const [low, high] = [BigInt(peer.differenceLowNs), BigInt(peer.differenceHighNs)];
-  return `${formatNs((low + high) / 2n, true)} ±${formatNs((high - low + 1n) / 2n)}`;
+  return `${formatMs((low + high) / 2n, true)} ±${formatMs((high - low + 1n) / 2n)}`;
 }
 
 interface LastMeasurement {
@@ -191,10 +204,10 @@ const offsetOf = ({ lastOffsetNs, lastUncertaintyNs, lastAgeNs }: LastMeasuremen
     : // A clock that does not know the time cannot be compared.
       lastUncertaintyNs === '0'
       ? '-'
-      : `${formatNs(BigInt(lastOffsetNs), true)} ±${formatNs(BigInt(lastUncertaintyNs))}`;
+      : `${formatMs(BigInt(lastOffsetNs), true)} ±${formatMs(BigInt(lastUncertaintyNs))}`;
 
 const ageOf = ({ lastAgeNs }: LastMeasurement): string =>
-  lastAgeNs === '-1' ? '-' : formatNs((BigInt(lastAgeNs) / 1_000_000n) * 1_000_000n);
+  lastAgeNs === '-1' ? '-' : formatRoughly(BigInt(lastAgeNs));
 
 const knowsTime = (now: Instant__Output | null): now is Instant__Output =>
   now !== null && now.bestTaiNs !== '0';
@@ -224,6 +237,7 @@ const sources = command(
                 reachable: true,
                 clockState: enumLabel(answer.value.state),
                 sources: answer.value.sources.map(sourceJson),
+                standard: answer.value.standard && { ...answer.value.standard },
               }
             : answerJson(answer),
         ),
@@ -260,6 +274,12 @@ const reachOf = (reach: number): string => reach.toString(2).padStart(8, '0');
 const NO_ADDRESS =
   'none: its name was not resolved, or no NTS keys were agreed; taactl clock history --kind anomaly says why';
 
+const roles: Readonly<Record<string, string>> = {
+  reference: 'reference: steers',
+  monitor: 'monitor: only watches, never steers',
+  standard: 'frequency standard: carries the clock while the reference is silent',
+};
+
 export function sourceFields(
   node: string,
   clock: GetClockResponse__Output,
@@ -269,16 +289,17 @@ export function sourceFields(
     ['node', `${node} (clock ${enumLabel(clock.state) ?? ''})`],
     ['source', source.name],
     ['address', source.address || NO_ADDRESS],
-    ['role', source.role === 'reference' ? 'reference: steers' : 'monitor: only watches, never steers'],
+    ['role', roles[source.role] ?? source.role],
+    ...(clock.standard?.name === source.name ? [['state', describeStandard(clock.standard)] as const] : []),
     ['gives', source.gives],
     ['authenticated', yesNo(source.authenticated)],
     ['reach', `${reachOf(source.reach)} (newest on the right)`],
     ['samples used', source.accepted],
     ['not used', rejectionText(source.rejections) || 'none'],
     ['node - source', offsetOf(source)],
-    ['round trip', source.lastAgeNs === '-1' ? '-' : formatNs(BigInt(source.lastDelayNs))],
+    ['round trip', source.lastAgeNs === '-1' ? '-' : formatMs(BigInt(source.lastDelayNs))],
     ['age', ageOf(source)],
-    ['questions left', source.questionsLeft],
+    ['request budget', `${source.questionsLeft} more requests are allowed now`],
     ...(source.pollFactor > 1
       ? [['asked', `${source.pollFactor} times less often than usual: it demanded that (RATE)`] as const]
       : []),

@@ -103,14 +103,15 @@ export class SourcePoller {
    */
   #isStartingUp(): boolean {
     const { takesSamples, isServing, tracker, limits } = this.#time;
-    if (!takesSamples || isServing) return false;
+    // A clock that its frequency standard has started serves without samples. It hurries once the reference is back.
+    if (!takesSamples || (isServing && tracker.samples === 0)) return false;
     return tracker.samples < limits.samplesNeeded;
   }
 
   /** Number of addresses that must answer before silent ones are skipped. */
   #addressesWanted(): number {
     const { isServing, limits, tracker } = this.#time;
-    if (isServing) return 1;
+    if (isServing && tracker.addresses >= limits.addressesNeeded) return 1;
     // With fewer, all addresses but two would be skipped after an outage. If one of the two is wrong, it would disrupt the clock at every
     // second poll.
     if (this.#lacksOthers()) return OTHERS_NEEDED + 1;

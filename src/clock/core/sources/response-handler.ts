@@ -1,6 +1,7 @@
 /**
  * Processes the responses of the sources. A reference's sample narrows the bound and steers the served time; one that contradicts the bound
- * disrupts the clock. A monitor's sample only checks whether the reference can be right.
+ * disrupts the clock. A monitor's sample only checks whether the reference can be right. A frequency standard's sample goes to
+ * ../standard/standard.ts, and never counts as a sample of the reference.
  *
  * Invariant: a monitor's sample never affects the bound, the estimate or the served time.
  */
@@ -17,9 +18,11 @@ import { OutlierMonitor } from './outlier-monitor.js';
 import { refusalText } from './refusal-reasons.js';
 import type { Sample } from '../sample.js';
 import { SmearMonitor } from '../leap/smear-monitor.js';
+import type { FrequencyStandard } from '../standard/standard.js';
 import type { TimeSource } from './source.js';
 import type { SourceSet } from './source-set.js';
 import type { Timekeeper } from '../timekeeper.js';
+import type { Comparison } from '../tracker.js';
 import type { Exchange } from '../packet-tests.js';
 
 export class ResponseHandler {
@@ -27,6 +30,7 @@ export class ResponseHandler {
   readonly #sources: SourceSet;
   readonly #leap: LeapTracker;
   readonly #continuity: Continuity;
+  readonly #standard: FrequencyStandard | null;
   readonly #rhoColdPpb: bigint;
   readonly #smear: SmearMonitor;
   readonly #outliers: OutlierMonitor;
@@ -41,6 +45,7 @@ export class ResponseHandler {
     sources: SourceSet,
     leap: LeapTracker,
     continuity: Continuity,
+    standard: FrequencyStandard | null,
     rhoColdPpb: bigint,
     driftPpb: number | null,
   ) {
@@ -48,6 +53,7 @@ export class ResponseHandler {
     this.#sources = sources;
     this.#leap = leap;
     this.#continuity = continuity;
+    this.#standard = standard;
     this.#rhoColdPpb = rhoColdPpb;
     this.#smear = new SmearMonitor(driftPpb);
     this.#outliers = new OutlierMonitor(rhoColdPpb);
@@ -121,7 +127,7 @@ export class ResponseHandler {
     const { mono, wallNs } = this.#time.now;
     source.polling.unanswered(address);
     // Otherwise every lost packet, and every retry of an address without a route, would let the bound grow for a second interval.
-    if (source.role === 'reference') source.polling.scheduleFollowUp('unanswered', mono, wallNs);
+    if (source.role !== 'monitor') source.polling.scheduleFollowUp('unanswered', mono, wallNs);
     this.#reject(source, address, 'answered');
   }
 
@@ -165,6 +171,7 @@ export class ResponseHandler {
   #onSample(source: TimeSource, address: string, sample: Sample, authenticated: boolean): void {
     if (sample.m1 < this.#time.disruptedMono) this.#reject(source, address, 'answered');
     else if (source.role === 'monitor') this.#onMonitorSample(source, address, sample, authenticated);
+    else if (source.role === 'standard') this.#onStandardSample(source, address, sample);
     else this.#onReferenceSample(source, address, sample, authenticated);
   }
 
@@ -177,14 +184,24 @@ export class ResponseHandler {
     );
   }
 
+  #countAccepted(source: TimeSource, address: string, sample: Sample, comparison: Comparison | null, authenticated: boolean): void {
+    source.countAccepted(sample, comparison, authenticated);
+    if (source.refusals.accepted())
+      this.#time.out.anomaly('sourceUsable', source.config.name, `${address} gives usable time again`);
+  }
+
+  #onStandardSample(source: TimeSource, address: string, sample: Sample): void {
+    const carried = this.#standard?.onSample(sample) ?? null;
+    if (carried === null) this.#countAccepted(source, address, sample, null, true);
+    else this.#compare(source, address, carried, true);
+  }
+
   #compare(source: TimeSource, address: string, sample: Sample, authenticated: boolean): void {
     const { tracker, machine, accepted, instant, out } = this.#time;
     const comparison = tracker.compare(sample);
-    source.countAccepted(sample, comparison, authenticated);
-    if (source.refusals.accepted())
-      out.anomaly('sourceUsable', source.config.name, `${address} gives usable time again`);
-    if (comparison === null) return;
+    this.#countAccepted(source, address, sample, comparison, authenticated);
     const { role } = source;
+    if (comparison === null || (role === 'standard' && this.#standard?.isCarrying !== true)) return;
     out.emit({
       kind: 'comparison',
       ...this.#time.eventTime(),
@@ -206,6 +223,7 @@ export class ResponseHandler {
   #onReferenceSample(source: TimeSource, address: string, sample: Sample, authenticated: boolean): void {
     const { name, profile } = source.config;
     this.#continuity.onAnswer({ source: name, address, sample, isReceiver: source.isReceiver });
+    this.#standard?.onReferenceHeard();
     const { takesSamples, tracker, out } = this.#time;
     if (!takesSamples) return;
     this.#recordLeapIndicator(source, sample, true);
@@ -226,6 +244,7 @@ export class ResponseHandler {
       case 'fits':
         this.#time.accept(sample, address, verdict.bound);
         this.#continuity.onAccepted(sample);
+        this.#standard?.onReferenceSample(sample);
         if (source.isReceiver) this.#time.tracker.heardReceiver();
         if (this.#time.firstStart.isWaiting) this.#forgetRate();
         this.#smear.recordAgreement(address, this.#time.instant);

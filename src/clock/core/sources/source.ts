@@ -11,7 +11,7 @@ import type { MonitorView } from './monitors.js';
 import { SourcePolling } from './polling.js';
 import { RefusalMonitor } from './refusal-monitor.js';
 import type { ClockProfile } from '../profile.js';
-import { makeSample, type Sample } from '../sample.js';
+import { makeSample, makeStandardSample, type Sample } from '../sample.js';
 import type { Comparison } from '../tracker.js';
 import { validateResponse, type Exchange, type PacketTest } from '../packet-tests.js';
 
@@ -28,6 +28,8 @@ export interface SourceConfig {
    * For the host's chronyd only: addresses and refids. While chronyd follows one of them, it is a reference.
    */
   readonly references?: readonly string[];
+  /** For a frequency standard only: the largest rate error that the operator declares, parts per billion. */
+  readonly ratePpb?: bigint;
 }
 
 export interface SourceStatus {
@@ -96,7 +98,9 @@ export class TimeSource {
 
   judge(exchange: Exchange, table: LeapTable): SourceResponse {
     const { profile, refid } = this.config;
+    const isStandard = this.#role === 'standard';
     const judgement = validateResponse(exchange, {
+      isStandard,
       profile,
       refid,
       nearLeap: (posixNs) => nearLeap(table, posixNs),
@@ -107,7 +111,8 @@ export class TimeSource {
       case 'kiss':
         return judgement;
       case 'accepted': {
-        const sample = makeSample(exchange, judgement.decoded, judgement.times, table);
+        const { decoded, times } = judgement;
+        const sample = isStandard ? makeStandardSample(exchange, decoded, times) : makeSample(exchange, decoded, times, table);
         return { kind: 'sample', sample, authenticated: exchange.authentication === 'good' };
       }
     }

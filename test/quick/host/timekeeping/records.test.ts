@@ -26,7 +26,7 @@ function told(events: readonly ClockEvent[]) {
   new ClockRecorder(
     {
       nodeCommands: { clockAnomaly: (code: string) => records.push(code) },
-      authority: { policy: () => ({ version: 1 }) },
+      authority: { stateMachineVersion: () => 9, policy: () => ({ version: 1 }) },
       onGrowth: silent,
       fail: (error: Error) => fatal.push(error),
     } as unknown as NodeCore,

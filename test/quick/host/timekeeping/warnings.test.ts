@@ -52,7 +52,7 @@ test('waiting for the polling budget is logged once, and a refused source is a w
   const journal: string[] = [];
   let [state, wait]: [ClockState, bigint] = ['acquiring', 564n * NS_PER_S];
   const sources = [{ name: 'nict', role: 'reference', questionsLeft: 0, refusals: [], lastMono: 0n }];
-  const quiet = { sources, contradictingMonitors: [], waitsFor: null, referenceJumpNs: null };
+  const quiet = { sources, contradictingMonitors: [], waitsFor: null, referenceJumpNs: null, standard: null };
   const clock = {
     status: () => Promise.resolve({ ...quiet, toSynchronisationNs: wait, delayOfRestartNs: wait }),
     reading: () => ({ state }),

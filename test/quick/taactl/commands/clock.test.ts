@@ -41,6 +41,9 @@ const answer: GetClockResponse__Output = {
   correctionsNs: '0',
   holdoverAgeNs: '0',
   holdoverLeftNs: '0',
+  referenceAgeNs: '0',
+  carriedBy: '',
+  standard: null,
   clockPeers: [],
 };
 
@@ -91,7 +94,7 @@ test('a clock without a time has an unknown bound, and no difference to its sour
   };
   const table = shown({ now, state: 'CLOCK_STATE_ACQUIRING', sources: [source] });
   t.regex(table, /^tokyo +acquiring +- +unknown /m);
-  t.regex(table, /^tokyo +ntp\.example +192\.0\.2\.1 +reference +1 +3 +- +5 ms/m);
+  t.regex(table, /^tokyo +ntp\.example +192\.0\.2\.1 +reference +1 +3 +- +0 s/m);
   t.notRegex(table, /±/);
 });
 
@@ -106,9 +109,26 @@ test('a source is described in words: why answers were not used, and why it has 
   );
 });
 
+test('clock status and clock sources say what carries a clock through an outage, and for how long', (t) => {
+  const hours = (count: bigint): string => String(count * 3_600_000_000_000n);
+  const standard = { name: 'rb', state: 'carrying', declaredPpb: '100', assumedPpb: '127', observedNs: hours(48n), dropped: '' };
+  const outage = { standard, carriedBy: 'standard', referenceAgeNs: hours(30n), holdoverLeftNs: hours(170n) };
+  const said = /the frequency standard rb carries the clock; 48 h of observation prove 127 ppb \(100 declared\)/;
+  t.regex(shown(outage), /CARRIED BY +LAST REFERENCE +LASTS[^]* standard +30 h ago +7 days/);
+  t.regex(shown(outage), said);
+  const fields = sourceFields('tokyo', { ...answer, ...outage }, { ...source, name: 'rb', role: 'standard' });
+  t.regex(fields, said);
+  t.regex(fields, /^role +frequency standard/m);
+});
+
+test('clock status gives all differences in milliseconds, and never rounds an uncertainty down', (t) => {
+  const table = shown({ sources: [{ ...source, lastOffsetNs: '-1234567', lastUncertaintyNs: '4001' }] });
+  t.regex(table, / ±1\.000 ms [^]* -1\.235 ms ±0\.005 ms /);
+});
+
 test('a clock that does not serve is never 0 ns from serving', (t) => {
   const held = { state: 'CLOCK_STATE_ACQUIRING' } as const;
-  t.regex(shown({}), / now /);
+  t.notRegex(shown({}), /SERVES IN/);
   for (const toSynchronisationNs of ['0', '999999999'])
     t.regex(shown({ ...held, toSynchronisationNs }), / at the next answer /);
   t.regex(shown({ ...held, toSynchronisationNs: '2500000000' }), / 2 s /);

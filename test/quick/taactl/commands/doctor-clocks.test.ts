@@ -4,9 +4,10 @@ import test from 'ava';
 import type { ApprovedLeap } from '../../../../src/authority/model.js';
 import { profiles } from '../../../../src/clock/core/profile.js';
 import { clockStatus } from '../../../../src/host/timekeeping/status.js';
-import { clockFindings, clockNotes, HOLDOVER_DELAY } from '../../../../src/operator/doctor/clocks.js';
+import { clockFindings, clockNotes, HOLDOVER_DELAY, standardsNotes } from '../../../../src/operator/doctor/clocks.js';
 import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '../../../../src/time/types.js';
 import type { GetClockResponse__Output } from '../../../../src/wire/gen/taa/v1/GetClockResponse.js';
+import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
 import { alertDelay, distantSite } from '../../../support/clock/distant-site.js';
 import { SimulatedWorld, symmetricPath } from '../../../support/clock/simulated-world.js';
 
@@ -81,4 +82,35 @@ test('doctor states the errors that the monitors which answer would report, and 
   );
   world.server('near').up = false;
   t.regex(noteAfter(10n), /from about 62 ms, but a false reference would not stop its clock: .* it hears 1;/);
+});
+
+test('doctor says how long a standard would carry the clock, and in an outage how long it still does', (t) => {
+  const world = distantSite({ seed: 1, roundTripMs: 3, standardPpb: 100n });
+  world.input({ kind: 'limits', limits: { ...world.discipline.limits, policyVersion: 1, mayCarry: true } });
+  world.run(12n * HOUR);
+  const [note] = clockNotes('n1', 'full', answerOf(world));
+  t.regex(note?.message ?? '', /is ready; 11 h of observation prove the declared 100 ppb; .* would last 11 days$/);
+  world.server().up = false;
+  world.run(4n * HOUR);
+  const [finding] = clockFindings({ node: 'n1', nodes: [] }, answerOf(world));
+  t.regex(finding?.message ?? '', /silent for 4 h, and the frequency standard carries the clock for another 1[01] days/);
+});
+
+test('doctor notes a standard that two sites may share, and standards at only a minority of the voters', (t) => {
+  const [plain, equipped] = [{}, { standardPpb: 100n }].map((more) => answerOf(new SimulatedWorld({ seed: 1, ...more })));
+  /** @param addresses of the standards of three voters at three sites; null for none */
+  const codesOf = (...addresses: readonly (string | null)[]): readonly string[] => {
+    const clocks = addresses.map((address, i) => {
+      const clock = (address === null ? plain : equipped) as GetClockResponse__Output;
+      const sources = clock.sources.map((source) => ({ ...source, address: address ?? '' }));
+      return { ...clock, node: `n${i}`, site: `site${i}`, sources };
+    });
+    const members = clocks.map(({ node }) => ({ node, kind: 'full' }) as NodeStatus__Output);
+    return standardsNotes(members, clocks).map(({ code }) => code);
+  };
+  t.deepEqual(codesOf(null, null, null), []);
+  t.deepEqual(codesOf('10.1.0.5', '10.2.0.5', null), []);
+  t.deepEqual(codesOf('127.0.0.1', '127.0.0.1', '127.0.0.1'), []);
+  t.deepEqual(codesOf('10.1.0.5', null, null), ['fewStandards']);
+  t.deepEqual(codesOf('10.1.0.5', '10.1.0.5', '10.3.0.5'), ['sharedStandard']);
 });

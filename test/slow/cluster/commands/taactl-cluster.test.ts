@@ -96,7 +96,7 @@ test.serial('status, node list and clock status each print one table, or one JSO
   for (const { now } of clocks) t.true(BigInt(now.earliestTaiNs) <= BigInt(now.latestTaiNs));
   t.regex(
     (await asAdmin('clock', 'status')).out,
-    /serves in[^]*questions left[^]*laboratory reference[^]*peer - node/i,
+    /carried by[^]*node - source[^]*laboratory reference[^]*peer - node/i,
   );
 });
 

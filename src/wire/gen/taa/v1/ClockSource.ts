@@ -14,7 +14,7 @@ export interface ClockSource {
    */
   'address'?: (string);
   /**
-   * `reference`: disciplines the clock; `monitor`: only checks the references.
+   * `reference`: disciplines the clock; `monitor`: only checks the references; `standard`: a frequency standard.
    */
   'role'?: (string);
   /**
@@ -62,7 +62,7 @@ export interface ClockSource {
    */
   'reach'?: (number);
   /**
-   * What the source provides: phase, or phase and label (which second it is).
+   * What the source provides: frequency, phase, or phase and label (which second it is).
    */
   'gives'?: (string);
   /**
@@ -89,7 +89,7 @@ export interface ClockSource__Output {
    */
   'address': (string);
   /**
-   * `reference`: disciplines the clock; `monitor`: only checks the references.
+   * `reference`: disciplines the clock; `monitor`: only checks the references; `standard`: a frequency standard.
    */
   'role': (string);
   /**
@@ -137,7 +137,7 @@ export interface ClockSource__Output {
    */
   'reach': (number);
   /**
-   * What the source provides: phase, or phase and label (which second it is).
+   * What the source provides: frequency, phase, or phase and label (which second it is).
    */
   'gives': (string);
   /**

@@ -6,6 +6,7 @@ import type { LeapState as _taa_v1_LeapState, LeapState__Output as _taa_v1_LeapS
 import type { ClockSource as _taa_v1_ClockSource, ClockSource__Output as _taa_v1_ClockSource__Output } from '../../taa/v1/ClockSource.js';
 import type { LeapStatus as _taa_v1_LeapStatus, LeapStatus__Output as _taa_v1_LeapStatus__Output } from '../../taa/v1/LeapStatus.js';
 import type { ClockPeer as _taa_v1_ClockPeer, ClockPeer__Output as _taa_v1_ClockPeer__Output } from '../../taa/v1/ClockPeer.js';
+import type { FrequencyStandard as _taa_v1_FrequencyStandard, FrequencyStandard__Output as _taa_v1_FrequencyStandard__Output } from '../../taa/v1/FrequencyStandard.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetClockResponse {
@@ -95,10 +96,23 @@ export interface GetClockResponse {
    */
   'holdoverAgeNs'?: (number | string | Long);
   /**
-   * For how long the clock goes on serving time if no further sample of the reference comes. Unit: ns; 0 while no time is served, and
-   * from a node that does not say.
+   * For how long the clock goes on serving time if no further sample of the reference comes, with its frequency standard if that
+   * keeps answering. Unit: ns; 0 while no time is served, and from a node that does not say.
    */
   'holdoverLeftNs'?: (number | string | Long);
+  /**
+   * Time since the last accepted sample of a reference. Unit: ns; 0 if there was none, and from a node that does not say.
+   */
+  'referenceAgeNs'?: (number | string | Long);
+  /**
+   * What keeps the clock right: `reference`, or during an outage of the reference `standard` or `oscillator`. Empty while no time is
+   * served, and from a node that does not say.
+   */
+  'carriedBy'?: (string);
+  /**
+   * The node's frequency standard; absent if it has none.
+   */
+  'standard'?: (_taa_v1_FrequencyStandard | null);
   /**
    * By how much the reference has jumped against the time that this clock served before, while the clock waits for that reason. Unit: ns;
    * otherwise 0.
@@ -193,10 +207,23 @@ export interface GetClockResponse__Output {
    */
   'holdoverAgeNs': (string);
   /**
-   * For how long the clock goes on serving time if no further sample of the reference comes. Unit: ns; 0 while no time is served, and
-   * from a node that does not say.
+   * For how long the clock goes on serving time if no further sample of the reference comes, with its frequency standard if that
+   * keeps answering. Unit: ns; 0 while no time is served, and from a node that does not say.
    */
   'holdoverLeftNs': (string);
+  /**
+   * Time since the last accepted sample of a reference. Unit: ns; 0 if there was none, and from a node that does not say.
+   */
+  'referenceAgeNs': (string);
+  /**
+   * What keeps the clock right: `reference`, or during an outage of the reference `standard` or `oscillator`. Empty while no time is
+   * served, and from a node that does not say.
+   */
+  'carriedBy': (string);
+  /**
+   * The node's frequency standard; absent if it has none.
+   */
+  'standard': (_taa_v1_FrequencyStandard__Output | null);
   /**
    * By how much the reference has jumped against the time that this clock served before, while the clock waits for that reason. Unit: ns;
    * otherwise 0.
