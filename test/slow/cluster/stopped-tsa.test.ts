@@ -3,7 +3,6 @@
  * Meanwhile another TSA limits its requests.
  */
 
-import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -13,7 +12,6 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import test from 'ava';
 import { createConsoleTerminal } from '../../../cmd/shared/console-terminal.js';
 import { sha256 } from '../../../src/base/crypto.js';
@@ -28,7 +26,7 @@ import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
 import { taactl } from '../../support/taactl/run.js';
-import { makeUnit } from '../../support/tsa/real-tsas.js';
+import { makeUnit, replyWithClock } from '../../support/tsa/real-tsas.js';
 import { libfaketime } from '../../support/years/production-cluster.js';
 
 const step =
@@ -38,16 +36,10 @@ const base = mkdtempSync(join(tmpdir(), 'taa-stopped-tsa-'));
 const options = { directory: join(base, 'cluster'), policy: new Map() };
 const stamps: { file: string; at: string; answer: string }[] = [];
 let cluster: LabCluster;
-let [behindS, requests, refusals] = [0, 0, 0];
+let [behindS, refusals] = [0, 0];
 
-/** @param clock as libfaketime takes it */
-async function reply(query: Uint8Array, clock = `-${behindS}`): Promise<Buffer> {
-  const [cwd, file] = [join(base, 'behind'), `${requests++}.tsq`];
-  writeFileSync(join(cwd, file), query);
-  const env = { ...process.env, LD_PRELOAD: libfaketime, FAKETIME: clock, TZ: 'UTC' };
-  const args = `ts -reply -config unit.cnf -signer unit.pem -inkey unit.key -queryfile ${file}`.split(' ');
-  return (await promisify(execFile)('openssl', args, { cwd, env, encoding: 'buffer' })).stdout;
-}
+const reply = (query: Uint8Array, clock = `-${behindS}`): Promise<Buffer> =>
+  replyWithClock({ directory: join(base, 'behind') }, query, libfaketime, clock);
 
 const server = createServer((request, response) => {
   if (request.url === '/limited') response.writeHead(429, { 'Retry-After': '3000' }).end(String(++refusals));

@@ -1,9 +1,10 @@
 /** RFC 3161 servers that contain none of this project's code: `openssl ts` and BouncyCastle, each in a process on loopback. */
 
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 
 const JARS = ['bcpkix', 'bcprov', 'bcutil'].map((name) => `/usr/share/java/${name}.jar`);
@@ -34,6 +35,26 @@ export function makeUnit(directory: string, commonName: string, key: 'rsa:2048' 
   const request = `req -x509 -newkey ${key}${curve} -nodes -keyout unit.key -out unit.pem -days 30 -config unit.cnf -extensions unit`;
   execFileSync('openssl', request.split(' '), { cwd: directory, stdio: 'pipe' });
   return { directory, key: join(directory, 'unit.key'), certificate: join(directory, 'unit.pem') };
+}
+
+let queries = 0;
+
+/**
+ * One response of `openssl ts` with a wrong clock.
+ * @param library the path of libfaketime
+ * @param clock as libfaketime takes it: `-60`, `+90`, or a time of UTC
+ */
+export async function replyWithClock(
+  { directory: cwd }: Pick<Unit, 'directory'>,
+  query: Uint8Array,
+  library: string | undefined,
+  clock: string,
+): Promise<Buffer> {
+  const file = `${queries++}.tsq`;
+  writeFileSync(join(cwd, file), query);
+  const env = { ...process.env, LD_PRELOAD: library, FAKETIME: clock, TZ: 'UTC' };
+  const args = `ts -reply -config unit.cnf -signer unit.pem -inkey unit.key -queryfile ${file}`.split(' ');
+  return (await promisify(execFile)('openssl', args, { cwd, env, encoding: 'buffer' })).stdout;
 }
 
 export interface RealTsa {
