@@ -101,4 +101,6 @@ function* beginLastDay(world: World): Story {
   for (const host of world.hosts) yield* world.expectService(host);
   // What was found about a clock gets the time to reach the log.
   yield Math.max(2 * S, world.facts.clockFaults.length > 0 ? since + 11 * S - time.now : 0);
+  // So do the tokens of a long outage. The oracle demands no record for which the world leaves no time.
+  if (description.hasLongOutage) yield Math.max(0, since + 11 * S + description.interval - time.now);
 }
