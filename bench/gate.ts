@@ -18,7 +18,7 @@ import { commandLine } from '../test/support/cluster/command-line.js';
 import { load } from './gate/load.js';
 import { BenchError } from './support/errors.js';
 import { whenInterrupted } from './support/interrupt.js';
-import { schedulerCounts, workDirectory } from './support/machine.js';
+import { processorMs, workDirectory } from './support/machine.js';
 import { optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
 import { median, rounded } from './support/statistics.js';
@@ -236,8 +236,6 @@ const compared = (unit: string, agent: number, bare: number): object => ({
 
 const residentMiB = (pid: number): number =>
   Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]) / 1024;
-
-const processorMs = (pid: number): number => schedulerCounts([pid]).cpuMs;
 
 /** Runs a program of ./gate/. @returns its process id, once it is ready */
 async function startPeer(name: string, ...args: readonly string[]): Promise<number> {

@@ -12,19 +12,19 @@ import { freePorts } from '../src/lab/ports.js';
 import type * as Enrolment from '../src/operator/enrolment/node-configuration.js';
 import { buildsOf, compared, type Build, type Figures } from './support/builds.js';
 import { whenInterrupted } from './support/interrupt.js';
-import { schedulerCounts, workDirectory } from './support/machine.js';
+import { cpuSeconds, watchWakeUps, workDirectory } from './support/machine.js';
 import { optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
 import { rounded } from './support/statistics.js';
 
-const USAGE = '--beside CHECKOUT, --settle 30, --seconds 10, --rounds 3, --dir /var/tmp';
+const USAGE = '--beside CHECKOUT, --settle 75, --seconds 10, --rounds 3, --dir /var/tmp';
 
 interface Configuration {
   readonly clock: object;
 }
 
 export async function idle(args: readonly string[]): Promise<void> {
-  const defaults = { beside: '', settle: '30', seconds: '10', rounds: '3', dir: '/var/tmp' };
+  const defaults = { beside: '', settle: '75', seconds: '10', rounds: '3', dir: '/var/tmp' };
   const values = optionsOf(args, defaults, USAGE);
   const builds = buildsOf(values.beside);
   const settleMs = 1000 * positive('settle', values.settle, 0, USAGE);
@@ -39,6 +39,7 @@ export async function idle(args: readonly string[]): Promise<void> {
       const options = { directory: join(directory, build.name), policy: new Map() };
       clusters.push(await build.startCluster(options, (cluster) => configureAsInProduction(cluster, build)));
     }
+    // In its first minute a node also hashes its installed files.
     await sleep(settleMs);
     const results: Figures[][] = [];
     for (let round = 0; round < rounds; round++) {
@@ -79,12 +80,11 @@ async function configureAsInProduction(cluster: LabCluster, build: Build): Promi
 /** The mean of the leader and its followers. */
 async function costOfOneNode(cluster: LabCluster, runMs: number): Promise<Figures> {
   const pids = cluster.names.map((name) => cluster.process(name).pid);
-  const [before, begun] = [schedulerCounts(pids), performance.now()];
+  const [cpuBefore, wakeUps, begun] = [cpuSeconds(pids), watchWakeUps(pids), performance.now()];
   await sleep(runMs);
-  const after = schedulerCounts(pids);
   const nodeSeconds = (pids.length * (performance.now() - begun)) / 1000;
   return {
-    cpuMsPerSecond: rounded((after.cpuMs - before.cpuMs) / nodeSeconds),
-    wakeUpsPerSecond: rounded((after.wakeUps - before.wakeUps) / nodeSeconds),
+    cpuMsPerSecond: rounded((1000 * (cpuSeconds(pids) - cpuBefore)) / nodeSeconds),
+    wakeUpsPerSecond: rounded(wakeUps() / nodeSeconds),
   };
 }

@@ -94,16 +94,32 @@ function cpuOf(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
 }
 
-/** Of all threads of these processes so far. `cpuSeconds` counts in steps of 10 ms, which is what an idle process uses in seconds. */
-export function schedulerCounts(pids: readonly number[]): { cpuMs: number; wakeUps: number } {
-  const counts = { cpuMs: 0, wakeUps: 0 };
+/** A file of /proc about each thread of these processes, by thread id. A thread that has just ended is left out. */
+function ofThreads(pids: readonly number[], file: string): ReadonlyMap<string, string> {
+  const texts = new Map<string, string>();
   for (const pid of pids)
-    for (const thread of readdirSync(`/proc/${pid}/task`)) {
-      const read = (file: string): string => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1');
-      counts.cpuMs += parseInt(read('schedstat')) / 1e6;
-      counts.wakeUps += Number(/^voluntary_ctxt_switches:\s*(\d+)/m.exec(read('status'))?.[1]);
-    }
-  return counts;
+    for (const thread of readdirSync(`/proc/${pid}/task`))
+      try {
+        texts.set(thread, readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1'));
+      } catch {
+        continue;
+      }
+  return texts;
+}
+
+/** Of the threads that still run. `cpuSeconds` counts in steps of 10 ms, which is what an idle agent uses in seconds. */
+export const processorMs = (pid: number): number =>
+  [...ofThreads([pid], 'schedstat').values()].reduce((sum, text) => sum + parseInt(text) / 1e6, 0);
+
+/** Starts counting. @returns a function that tells how often the threads that still run have slept and woken since */
+export function watchWakeUps(pids: readonly number[]): () => number {
+  const sleeps = (status = ''): number => Number(/^voluntary_ctxt_switches:\s*(\d+)/m.exec(status)?.[1] ?? 0);
+  const before = ofThreads(pids, 'status');
+  return () =>
+    [...ofThreads(pids, 'status')].reduce(
+      (sum, [thread, status]) => sum + sleeps(status) - sleeps(before.get(thread)),
+      0,
+    );
 }
 
 /** Starts watching. @returns a function that tells which share of all processors other processes have used since. 0 … 1 */
