@@ -107,7 +107,7 @@ export class NodeCore {
       condition: new NodeCondition(env.logger),
       signer,
       clusterTime,
-      clockGossip: new ClockGossip(env, clusterTime),
+      clockGossip: new ClockGossip(env, clusterTime, this.options.timing.heartbeat),
       leapMonitor: new LeapTableMonitor(env.logger),
       lastKnown,
       spool: new Spool({
@@ -224,6 +224,11 @@ export class NodeCore {
   /** The numbers of clients that are being admitted, are queued, or were told to come back later. */
   get arrivals(): AdmissionCounts {
     return this.#sessions.arrivals;
+  }
+
+  /** Whether many TSAs are being admitted. */
+  get isCrowded(): boolean {
+    return this.#sessions.isCrowded;
   }
 
   /** Cluster time of the last applied entry; 0n before the first stamp. */

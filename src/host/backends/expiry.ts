@@ -26,6 +26,8 @@ import type { CredentialsRenewal } from '../keys/credentials-renewal.js';
 import { operatorMessage } from '../../daemon/failure.js';
 
 const REFRESH_MS = 30_000;
+/** While a crowd of TSAs is admitted, so many refreshes in a row leave their certificates for later: five minutes. */
+const MAX_DEFERRALS = 10;
 /** More than all devices and people that can be registered. */
 const MAX_CALLERS = 16_384;
 
@@ -47,6 +49,7 @@ export class NodeExpiryBackend implements ExpiryBackend {
   readonly #unrecorded = new Map<string, Uint8Array>();
   #refreshing: Promise<void> | null = null;
   readonly #alarm: StandingAlarm;
+  #deferrals = 0;
   #isClosed = false;
 
   constructor(options: NodeExpiryOptions) {
@@ -122,11 +125,17 @@ export class NodeExpiryBackend implements ExpiryBackend {
     if (core.impairments().some((reason) => obstacles.includes(reason))) return;
     await this.#record({ certificate: this.#ownCertificate, presented: true });
     for (const [identity, certificate] of this.#unrecorded) {
+      // Each costs an entry, and every node a verification, for which a TSA in the queue would have to wait.
+      if (core.isCrowded && this.#deferrals < MAX_DEFERRALS) {
+        this.#deferrals += 1;
+        return;
+      }
       await this.#record({ certificate, presented: true });
       if (this.#unrecorded.get(identity) === certificate) this.#unrecorded.delete(identity);
       // After a start, thousands are found to be on record already. Heartbeats must pass meanwhile.
       await new Promise(setImmediate);
     }
+    this.#deferrals = 0;
   }
 
   async #fetchOwn(): Promise<void> {

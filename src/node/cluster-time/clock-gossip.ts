@@ -3,20 +3,22 @@
  * readings (./cluster-time.ts).
  */
 
-import { durNs, NS_PER_MS, type ClockReading } from '../../time/types.js';
+import type { ClockReading, DurNs } from '../../time/types.js';
 import type { Environment } from '../environment.js';
 import { type ClusterTime, decodeClockGossip, encodeClockGossip } from './cluster-time.js';
 
-/** The reading is sent this often; peers keep it for five seconds. A change of state is sent at once. */
-const INTERVAL = durNs(500n * NS_PER_MS);
+/** The reading is sent once in so many heartbeats; peers keep it for five seconds. A change of state is sent at once. */
+const HEARTBEATS = 5n;
 
 export class ClockGossip {
   readonly #env: Pick<Environment, 'mono' | 'transport'>;
   readonly #clusterTime: ClusterTime;
+  readonly #interval: bigint;
   /** The state and time of the last reading that was sent. */
   #lastSent: Pick<ClockReading, 'state' | 'mono'> | null = null;
 
-  constructor(env: Pick<Environment, 'mono' | 'transport'>, clusterTime: ClusterTime) {
+  constructor(env: Pick<Environment, 'mono' | 'transport'>, clusterTime: ClusterTime, heartbeat: DurNs) {
+    this.#interval = HEARTBEATS * heartbeat;
     this.#env = env;
     this.#clusterTime = clusterTime;
   }
@@ -24,7 +26,7 @@ export class ClockGossip {
   /** @param peers names, without this node */
   send(reading: ClockReading, peers: readonly string[]): void {
     const { state, mono } = reading;
-    if (state === this.#lastSent?.state && mono - this.#lastSent.mono < INTERVAL) return;
+    if (state === this.#lastSent?.state && mono - this.#lastSent.mono < this.#interval) return;
     this.#lastSent = { state, mono };
     const gossip = encodeClockGossip(reading);
     for (const peer of peers) this.#env.transport.send(peer, 'control', 'clock', gossip);

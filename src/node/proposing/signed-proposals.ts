@@ -21,6 +21,10 @@ import type { AwaitedCommand, CommandResult, Proposals } from './proposals.js';
 /** A node sends at most two batches within this window, which is as many as one audit needs. */
 const WINDOW = durNs(60n * NS_PER_MS);
 
+/** The window while a crowd of TSAs is admitted. Larger batches then serve the last one sooner, although each audit takes longer. */
+const CROWD_WINDOW = durNs(200n * NS_PER_MS);
+const CROWD_LASTS = durNs(1_000n * NS_PER_MS);
+
 /** The pause before commands are signed again that the log key has failed to sign. */
 const SIGN_AGAIN = durNs(250n * NS_PER_MS);
 
@@ -41,6 +45,7 @@ export class SignedProposals {
   /** Signatures that a token is still making. Commands collect meanwhile, so that a slow token signs few, large batches. */
   #signing = 0;
   #isSendScheduled = false;
+  #crowdUntil: bigint | null = null;
   /** When the last two batches were sent. */
   #sentAt: readonly [MonoNs | null, MonoNs | null] = [null, null];
 
@@ -89,12 +94,18 @@ export class SignedProposals {
     this.#scheduleSend();
   }
 
+  /** Commands collect for longer during the next second. */
+  expectCrowd(): void {
+    this.#crowdUntil = this.#proposals.now() + CROWD_LASTS;
+  }
+
   #scheduleSend(): void {
     if (this.#isSendScheduled || this.#signing > 0 || this.#waiting.length === 0) return;
     this.#isSendScheduled = true;
     const now = this.#proposals.now();
     const [beforeLast] = this.#sentAt;
-    const free = beforeLast === null ? now : beforeLast + WINDOW;
+    const window = now < (this.#crowdUntil ?? now) ? CROWD_WINDOW : WINDOW;
+    const free = beforeLast === null ? now : beforeLast + window;
     // Even without a delay, commands from the same turn of the event loop share a batch.
     this.#proposals.after(durNs(free > now ? free - now : 0n), () => this.#send());
   }

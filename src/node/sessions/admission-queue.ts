@@ -24,6 +24,8 @@ export interface AdmissionLimits {
   readonly maxWait: DurNs;
   /** The longest pause that is asked of a client. */
   readonly longestPause: DurNs;
+  /** The assumed time from one free place to the next, until it has been measured. */
+  readonly firstInterval: DurNs;
 }
 
 /** Released SDKs leave a node that has not answered Hello within three seconds, handshakes included. */
@@ -31,6 +33,7 @@ export const ADMISSION_LIMITS: AdmissionLimits = {
   places: 16,
   maxWait: durNs(2n * NS_PER_S),
   longestPause: durNs(60n * NS_PER_S),
+  firstInterval: durNs(60n * NS_PER_MS),
 };
 
 /** A client that stated in its Hello how long it is willing to wait. */
@@ -45,8 +48,6 @@ export interface PatientClient {
  * guide to the rest.
  */
 const TIMES_EXPECTED = 4n;
-/** The assumed time from one free place to the next, until it has been measured. */
-const FIRST_INTERVAL: DurNs = durNs(60n * NS_PER_MS);
 /** Caps each measured interval: an idle place or a slow client says nothing about the rate of admission. */
 const LONGEST_INTERVAL: DurNs = durNs(500n * NS_PER_MS);
 const SHORTEST_PAUSE: DurNs = durNs(250n * NS_PER_MS);
@@ -71,7 +72,7 @@ export class AdmissionQueue {
   readonly #waiting = new Set<Waiting>();
   #entering = 0;
   #turnedAway = 0;
-  #interval: DurNs = FIRST_INTERVAL;
+  #interval: DurNs;
   /** When a place last became free while a client was queued. */
   #lastFree: MonoNs | null = null;
   /** The retry time that was given to the last client that was turned away. */
@@ -81,10 +82,16 @@ export class AdmissionQueue {
     this.#timers = timers;
     this.#mono = mono;
     this.#limits = limits;
+    this.#interval = limits.firstInterval;
   }
 
   get counts(): AdmissionCounts {
     return { entering: this.#entering, waiting: this.#waiting.size, turnedAway: this.#turnedAway };
+  }
+
+  /** Whether many clients are arriving. Work that can wait or be batched then should be. */
+  get isCrowded(): boolean {
+    return 2 * this.#entering >= this.#limits.places;
   }
 
   /**

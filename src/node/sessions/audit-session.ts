@@ -30,6 +30,7 @@ import type { Issuance } from './issuance.js';
 import { ClientMeasurement, type MeasuringNode } from './client-measurement.js';
 import { ClusterUpdates } from './cluster-updates.js';
 import type { Environment } from '../environment.js';
+import { isBetweenAudits } from './moves.js';
 import type { SessionNotices } from './session-notices.js';
 import type { SessionReports } from './session-reports.js';
 import { faultOfStop } from './statement-faults.js';
@@ -61,12 +62,14 @@ export interface SessionNode extends MeasuringNode {
   readonly env: MeasuringNode['env'] & Pick<Environment, 'mono' | 'requestPeerRounds'>;
   readonly authority: Pick<
     Authority,
-    'auditOfRequest' | 'device' | 'member' | 'policy' | 'policyFor' | 'stateMachineVersion'
+    'audit' | 'auditOfRequest' | 'device' | 'member' | 'policy' | 'policyFor' | 'stateMachineVersion'
   >;
   readonly nodeCommands: Pick<NodeCommands, 'measure' | 'sessionOpen' | 'stopAcknowledged'>;
   readonly issuance: Pick<Issuance, 'foresee'>;
   readonly outcomes: Pick<Outcomes, 'tell'>;
   readonly arrivals: Pick<AdmissionQueue, 'enter' | 'dismiss'>;
+  /** The queue for clients that only change their node. */
+  readonly moves: Pick<AdmissionQueue, 'enter' | 'dismiss'>;
   readonly recovery: Pick<RecoveryGate, 'judge'>;
   /** When the last audit of each device began at this node, or was due if it began early. */
   readonly lastAudits: Map<string, MonoNs>;
@@ -103,6 +106,7 @@ export class AuditSession {
   #measuring: ClientMeasurement | null = null;
   #lastAudit: MonoNs | null = null;
   #acknowledging = false;
+  #isMoving = false;
   /** Releases this client's place in the admission queue. */
   #releasePlace: () => void = () => undefined;
   #cancelAdmissionCheck: () => void = () => undefined;
@@ -298,16 +302,23 @@ export class AuditSession {
     });
   }
 
+  get #queue(): SessionNode['arrivals'] {
+    return this.#isMoving ? this.#node.moves : this.#node.arrivals;
+  }
+
   #enter({ session, software, patience }: Hello): void {
-    this.#releasePlace = this.#node.arrivals.enter(
+    const { authority, env } = this.#node;
+    const device = authority.device(this.#deviceId);
+    this.#isMoving = device !== undefined && isBetweenAudits(authority, device, session, env.clockReading());
+    this.#releasePlace = this.#queue.enter(
       () => this.#openSession(session, software),
       (pause) => this.#fail(busy(pause)),
       patience === undefined
         ? null
         : { maxWait: patience, inLine: (expected) => this.#write({ kind: 'inLine', expected }) },
     );
-    // The session may have ended before it had a place to release.
-    if (this.#closed) this.#finishAdmission();
+    // The session may have ended, or the move, before it had a place to release.
+    if (this.#closed || (this.#isMoving && this.#live)) this.#finishAdmission();
   }
 
   #openSession(session: Uint8Array, software: string): void {
@@ -329,7 +340,7 @@ export class AuditSession {
     this.#releasePlace();
   }
 
-  /** Releases the place in time: a client whose lease still runs asks for no audit, and a stuck audit must not keep others out. */
+  /** Releases the place in time: a client may ask for no audit, and a stuck audit must not keep others out. */
   #scheduleAdmissionCheck(checks: number): void {
     this.#cancelAdmissionCheck = this.#node.env.timers.after(ADMISSION_CHECK_INTERVAL, () => {
       const isAudited = this.#lastRequest > 0;
@@ -345,7 +356,7 @@ export class AuditSession {
     if (result.status !== 'accepted' || device === undefined) {
       const detail =
         result.status === 'refused' ? result.detail : 'the opening of the session could not be committed';
-      if (result.status === 'unknown') this.#node.arrivals.dismiss();
+      if (result.status === 'unknown') this.#queue.dismiss();
       this.#fail(refusal(result.status === 'refused' ? 'COMMAND_REFUSED' : 'NO_QUORUM', detail));
       return;
     }
@@ -364,7 +375,8 @@ export class AuditSession {
     }
     this.#live = true;
     this.#liveSince = this.#node.env.clockReading().latest;
-    this.#scheduleAdmissionCheck(1);
+    if (this.#isMoving) this.#finishAdmission();
+    else this.#scheduleAdmissionCheck(1);
     const obeyed = this.#stopReport?.stop ?? null;
     const policy = authority.policyFor(device);
     this.#write({

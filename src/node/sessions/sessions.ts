@@ -12,6 +12,7 @@ import { admissionRefusal } from './admission.js';
 import { AdmissionQueue, type AdmissionCounts } from './admission-queue.js';
 import { AuditSession, type SessionNode } from './audit-session.js';
 import { DistrustProofs, MembersAnnouncement } from './cluster-updates.js';
+import { MOVE_LIMITS } from './moves.js';
 import type { NoticeRenderer } from './notice-renderer.js';
 import { measuringRefusal } from '../health/impairments.js';
 import type { Progress } from '../health/stall-timer.js';
@@ -38,6 +39,7 @@ export class Sessions {
   readonly #open = new Set<AuditSession>();
   readonly #lastAudits = new Map<string, MonoNs>();
   readonly #admissionQueue: AdmissionQueue;
+  readonly #moveQueue: AdmissionQueue;
   readonly #reported: ReportedStops;
   readonly #members: MembersAnnouncement;
   readonly #distrustProofs = new DistrustProofs();
@@ -51,6 +53,7 @@ export class Sessions {
     this.#certified = certified;
     this.#noticeRenderer = noticeRenderer;
     this.#admissionQueue = new AdmissionQueue(node.env.timers, node.env.mono);
+    this.#moveQueue = new AdmissionQueue(node.env.timers, node.env.mono, MOVE_LIMITS);
     this.#reported = new ReportedStops(node.env.logger);
     // A client knows the address of the node that it has reached.
     this.#members = new MembersAnnouncement((id) =>
@@ -59,7 +62,16 @@ export class Sessions {
   }
 
   get arrivals(): AdmissionCounts {
-    return this.#admissionQueue.counts;
+    const [audited, moving] = [this.#admissionQueue.counts, this.#moveQueue.counts];
+    return {
+      entering: audited.entering,
+      waiting: audited.waiting + moving.waiting,
+      turnedAway: audited.turnedAway + moving.turnedAway,
+    };
+  }
+
+  get isCrowded(): boolean {
+    return this.#admissionQueue.isCrowded;
   }
 
   get count(): number {
@@ -111,6 +123,7 @@ export class Sessions {
     };
     const write = (message: SessionResponse): boolean => {
       if (message.kind === 'outcome' && message.sequence > 0 && !message.voided) this.#verdictsSent += 1;
+      if (message.kind === 'welcome' && this.isCrowded) components().signedProposals.expectCrowd();
       return send(message);
     };
     const session: AuditSession = new AuditSession(this.#sessionNode(), device, caller, write, (reason) => {
@@ -183,6 +196,7 @@ export class Sessions {
         ),
       recovery: new RecoveryGate({ authority, holds, ledger, caughtUp, reported: this.#reported }),
       arrivals: this.#admissionQueue,
+      moves: this.#moveQueue,
       lastAudits: this.#lastAudits,
       observer: options.observer,
       mayMeasure: (reading) => measuringRefusal(this.#node, reading),

@@ -50,6 +50,10 @@ class Desk {
     this.#sealed.submitBatched(group.map((number) => this.#said(number)));
   }
 
+  expectCrowd(): void {
+    this.#sealed.expectCrowd();
+  }
+
   run(ms: number): void {
     const until = this.scheduler.now + ms * MS;
     this.scheduler.after(ms * MS, () => undefined);
@@ -110,6 +114,26 @@ test('a node that has sent two entries within 60 ms batches further commands unt
   t.is(desk.entries.length, 3);
   desk.run(2);
   t.deepEqual(desk.contents.slice(3), [[6]], '60 ms after the second');
+});
+
+test('commands collect for 200 ms while a crowd is admitted, and for 60 ms again a second later', (t) => {
+  const desk = new Desk();
+  const sayEvery10Ms = (numbers: readonly number[]): void => {
+    for (const number of numbers) {
+      desk.say(number);
+      desk.run(10);
+    }
+  };
+  desk.expectCrowd();
+  sayEvery10Ms([1, 2, 3, 4]);
+  desk.run(159);
+  t.deepEqual(desk.contents, [[1], [2]]);
+  desk.run(2);
+  t.deepEqual(desk.contents.slice(2), [[3, 4]]);
+  desk.run(800);
+  sayEvery10Ms([5, 6, 7, 8]);
+  desk.run(21);
+  t.deepEqual(desk.contents.slice(3), [[5], [6], [7, 8]]);
 });
 
 test('a long queue is divided between groups, never within one', (t) => {

@@ -9,6 +9,7 @@ const LIMITS: AdmissionLimits = {
   places: 2,
   maxWait: durNs(200n * NS_PER_MS),
   longestPause: durNs(5n * NS_PER_S),
+  firstInterval: durNs(60n * NS_PER_MS),
 };
 
 const LIMITS_MS = { maxWait: Number(LIMITS.maxWait / NS_PER_MS) };

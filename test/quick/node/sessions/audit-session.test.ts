@@ -24,7 +24,7 @@ const device: Device = {
 
 /** Parts of a node that stand in for those that a session has anyway. */
 type Replaced = {
-  readonly [part in 'env' | 'authority' | 'nodeCommands' | 'outcomes' | 'arrivals']?: Partial<
+  readonly [part in 'env' | 'authority' | 'nodeCommands' | 'outcomes' | 'arrivals' | 'moves']?: Partial<
     SessionNode[part]
   >;
 };
@@ -73,6 +73,7 @@ function liveSession(
     authority: {
       device: () => device,
       member: () => undefined,
+      audit: () => undefined,
       auditOfRequest: () => undefined,
       policy: () => ({ confirmBy: 'reference' }) as never,
       stateMachineVersion: () => 9,
@@ -96,6 +97,7 @@ function liveSession(
       dismiss: unused,
       ...replaced.arrivals,
     },
+    moves: { enter: unused, dismiss: unused, ...replaced.moves },
     lastAudits,
     mayMeasure: () => null,
     certified: () => true,
@@ -460,3 +462,53 @@ for (const follows of [true, false])
       follows ? ['welcome', 'members', 10n, 5n] : ['welcome'],
     );
   });
+
+/** Certified to the session of these stories, 100 ns before the reading of their clock. */
+const certified = {
+  outcome: { kind: 'certified' },
+  facts: { session: new Uint8Array(16) },
+  deadline: 902n,
+  policy: { voidAfter: 1_000n },
+};
+
+for (const [who, last, interval, state, queue] of [
+  ['is between two audits', certified, 101n, 'synchronised', 'moves'],
+  ['is due for its next audit', certified, 100n, 'synchronised', 'arrivals'],
+  ['was never audited', undefined, 101n, 'synchronised', 'arrivals'],
+  [
+    'has restarted',
+    { ...certified, facts: { session: new Uint8Array(16).fill(1) } },
+    101n,
+    'synchronised',
+    'arrivals',
+  ],
+  ['still awaits a certificate', { ...certified, outcome: null }, 101n, 'synchronised', 'arrivals'],
+  ['comes to a node that has no time', certified, 101n, 'acquiring', 'arrivals'],
+] as const) {
+  test(`a client that ${who} ${queue === 'moves' ? 'holds a place only until Welcome' : 'waits its turn with those that need an audit'}`, (t) => {
+    const steps: string[] = [];
+    const entrance = (name: string): Replaced['moves'] & {} => ({
+      enter: (begin) => {
+        steps.push(`enters ${name}`);
+        begin();
+        return () => steps.push('leaves');
+      },
+    });
+    let commit = (): void => undefined;
+    const clock = { taiMinusUtc: 37, epoch: 1, state };
+    const { said } = liveSession(clock, {
+      arrivals: entrance('arrivals'),
+      moves: entrance('moves'),
+      authority: { audit: () => last as never, policyFor: () => ({ interval }) as never },
+      nodeCommands: {
+        sessionOpen: (_device, _session, _software, _address, done) => {
+          commit = () => done({ status: 'accepted', leaf: 1, raftIndex: 1 });
+        },
+      },
+    });
+    t.deepEqual(steps, [`enters ${queue}`]);
+    commit();
+    t.is(said[0]?.kind, 'welcome');
+    t.is(steps.includes('leaves'), queue === 'moves');
+  });
+}
