@@ -1,6 +1,8 @@
 /** Sorts certificates into a chain. Authorities send them in any order, but TLS needs the leaf first. */
 
 import { equalBytes } from '../base/bytes.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { isIssuedUnder } from '../verify/roots.js';
 import { parseCertificate, type Certificate } from '../base/x509.js';
 import { X509Certificate } from 'node:crypto';
 import { textOf } from './named-file.js';
@@ -34,6 +36,28 @@ export function ownChain(
   }
   const others = all.filter((each) => !path.includes(each) && each.certificate?.authority !== null);
   return [...path, ...others].map(({ der }) => der);
+}
+
+/**
+ * The certificates to give the TLS library as one's own. Given a lone certificate, OpenSSL looks for its root and verifies that chain in
+ * every handshake, which is a third of the handshake's cost. With the root appended, it sends the same two certificates without that work.
+ */
+export function chainToPresent(
+  chain: readonly Uint8Array[],
+  roots: readonly Uint8Array[],
+): readonly Uint8Array[] {
+  const own = chain.length === 1 ? tryParseCertificate(chain[0] as Uint8Array) : null;
+  if (own === null) return chain;
+  const named = roots.filter((root) => {
+    const subject = tryParseCertificate(root)?.subject;
+    return subject !== undefined && equalBytes(subject, own.issuer);
+  });
+  // A new root may have the name of the one that it replaces.
+  const issuers =
+    named.length > 1
+      ? named.filter((root) => isIssuedUnder(chain, [root], Date.now() / 1000, nodeVerifier))
+      : named;
+  return [...chain, ...issuers.slice(0, 1)];
 }
 
 /** Selects the end-entity certificates (people, nodes, TSAs), leaving out authorities. */

@@ -6,6 +6,7 @@
 import { constants } from 'node:crypto';
 import { createSecureContext, type PeerCertificate, type SecureContextOptions } from 'node:tls';
 import { ServerCredentials, credentials, type ChannelCredentials } from '@grpc/grpc-js';
+import { chainToPresent } from '../files/certificate-chain.js';
 import type { Identity } from '../verify/identity.js';
 import {
   PeerRefusedError,
@@ -35,7 +36,7 @@ export function secureContextOptions(material: TlsMaterial): SecureContextOption
     ...tlsContextProfile,
     honorCipherOrder: true,
     secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
-    cert: chain.map(pem).join(''),
+    cert: chainToPresent(chain, trustAnchors).map(pem).join(''),
     key,
     ca: trustAnchors.map(pem),
   };

@@ -7,7 +7,7 @@ import { constants, createPrivateKey, createPublicKey, sign, type KeyObject } fr
 import { createSecureContext, type DetailedPeerCertificate, type SecureContext } from 'node:tls';
 import { credentials, type ChannelCredentials, type ClientOptions } from '@grpc/grpc-js';
 import { messageOf } from '../base/thrown.js';
-import { ownChain } from '../files/certificate-chain.js';
+import { chainToPresent, ownChain } from '../files/certificate-chain.js';
 import { nodeVerifier, type SignatureAlgorithm } from '../base/crypto.js';
 import { equalBytes } from '../base/bytes.js';
 import { posixLabel } from '../base/calendar.js';
@@ -98,7 +98,9 @@ function open(
     createSecureContext({
       ...tlsContextProfile,
       secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
-      cert: presented.map((der) => pemOf(der)).join(''),
+      cert: chainToPresent(presented, roots)
+        .map((der) => pemOf(der))
+        .join(''),
       // An unencrypted key is passed as given, which saves encoding it again.
       key: passphrase === undefined ? key : privateKey.export({ type: 'pkcs8', format: 'pem' }),
       ca: roots.map((der) => pemOf(der)),

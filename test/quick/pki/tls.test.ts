@@ -21,6 +21,7 @@ import {
   secureContextOptions,
   type TlsMaterial,
 } from '../../../src/pki/tls.js';
+import { pemContents } from '../../../src/pki/pem.js';
 import { peerOf, PeerRefusedError } from '../../../src/verify/peer.js';
 import { clusterId, nowSeconds, testCluster } from '../../support/pki/material.js';
 
@@ -87,6 +88,21 @@ test('two ends that follow the profile meet in TLS 1.3 with AES-GCM', async (t) 
   const { error, session } = await handshake(ours(node), ours(client));
   t.is(error, null);
   t.deepEqual(session, { version: 'TLSv1.3', cipherSuite: 'TLS_AES_256_GCM_SHA384' });
+});
+
+test('a lone certificate is presented with its own root, also while two roots have the same name', async (t) => {
+  const presented = (material: TlsMaterial) => pemContents(ours(material).cert as string, 'CERTIFICATE');
+  t.deepEqual(presented(node), [...node.chain, cluster.rootDer]);
+  const trustAnchors = [cluster.rootDer, foreign.rootDer];
+  const renewed = { ...foreign.material('client', 'tsa-1'), trustAnchors };
+  t.deepEqual(presented(renewed), [...renewed.chain, foreign.rootDer]);
+  t.deepEqual(presented({ ...node, trustAnchors }), [...node.chain, cluster.rootDer]);
+  t.is((await handshake(ours({ ...node, trustAnchors }), ours(renewed))).error, null);
+  t.not(
+    (await handshake(ours(node), ours(renewed))).error,
+    null,
+    'a root is not trusted for being presented',
+  );
 });
 
 test('P-384 and AES-128 are allowed too', async (t) => {
