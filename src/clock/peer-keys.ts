@@ -86,10 +86,14 @@ export function decodeOffer(bytes: Uint8Array): KeyOffer | null {
 const fingerprintOf = (key: Uint8Array): Uint8Array =>
   new Uint8Array(createHash('sha256').update(key).digest().subarray(0, HAVE_BYTES));
 
+const nextOfferAt = ({ keys, offeredAt }: Pair): number =>
+  offeredAt + (keys[0]?.shared === true ? REMIND_MS : REPEAT_MS);
+
 export class PeerKeyAgreement {
   readonly #options: PeerKeyOptions;
   readonly #pairs = new Map<string, Pair>();
-  readonly #timer: NodeJS.Timeout;
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
   #own: ECDH;
   #public: Uint8Array;
   #madeAt = 0;
@@ -99,11 +103,9 @@ export class PeerKeyAgreement {
     requireAllowed('hmac-sha-256', 'key-agreement');
     requireAllowed('aes-128-cmac', 'mac');
     this.#options = options;
-    this.setPeers(options.peers);
     [this.#own, this.#public] = newKey();
     this.#madeAt = performance.now();
-    this.#timer = setInterval(() => this.#tick(), REPEAT_MS);
-    this.#timer.unref();
+    this.setPeers(options.peers);
   }
 
   /** Sets the peers to agree on keys with. Peers that stay keep their keys. */
@@ -114,6 +116,7 @@ export class PeerKeyAgreement {
       const unknown = { theirs: null, theyHave: new Uint8Array(0), keys: [] };
       this.#pairs.set(peer, { peer, ...unknown, offeredAt: Number.NEGATIVE_INFINITY });
     }
+    this.#schedule();
   }
 
   receive(from: string, bytes: Uint8Array): void {
@@ -127,27 +130,37 @@ export class PeerKeyAgreement {
     // Reply at once if the peer lacks our key or cannot know yet that we hold its key. `offeredRecently` prevents endless replies.
     const offeredRecently = performance.now() - pair.offeredAt < ANSWER_MS;
     if (!known || !equalBytes(offer.have, fingerprintOf(this.#public)) || !offeredRecently) this.#offer(pair);
+    this.#schedule();
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  get #rotationAt(): number {
+    return this.#madeAt + (this.#options.rotateEveryMs ?? ROTATE_MS);
+  }
+
+  #schedule(): void {
+    clearTimeout(this.#timer);
+    if (this.#isClosed) return;
+    const due = Math.min(this.#rotationAt, ...[...this.#pairs.values()].map(nextOfferAt));
+    this.#timer = setTimeout(() => this.#tick(), Math.max(1, Math.ceil(due - performance.now()))).unref();
   }
 
   #tick(): void {
     const now = performance.now();
-    if (now - this.#madeAt >= (this.#options.rotateEveryMs ?? ROTATE_MS)) {
+    const rotates = now >= this.#rotationAt;
+    if (rotates) {
       [this.#own, this.#public] = newKey();
       this.#madeAt = now;
-      for (const pair of this.#pairs.values()) {
-        this.#updateKeys(pair);
-        this.#offer(pair);
-      }
-      return;
     }
     for (const pair of this.#pairs.values()) {
-      const agreed = pair.keys[0]?.shared === true;
-      if (now - pair.offeredAt >= (agreed ? REMIND_MS : REPEAT_MS)) this.#offer(pair);
+      if (rotates) this.#updateKeys(pair);
+      if (rotates || now >= nextOfferAt(pair)) this.#offer(pair);
     }
+    this.#schedule();
   }
 
   #offer(pair: Pair): void {

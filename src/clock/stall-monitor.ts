@@ -1,14 +1,17 @@
 /**
  * Detects from another thread that the clock's worker is stalled, within a second of its last heartbeat. The worker sends a
- * heartbeat at least every 100 ms. 700 ms without one are a stall. The check runs every 200 ms, so a stall is found after 900
- * ms at most, unless this thread was itself delayed.
+ * heartbeat at least every 100 ms. 700 ms without one are a stall. Each check is timed for the moment at which the last
+ * heartbeat would become that old, so a stall is found after 800 ms, unless this thread was itself delayed.
  */
 
-import type { MonoNs } from '../time/types.js';
+import { NS_PER_MS, type MonoNs } from '../time/types.js';
 import { WORKER_STALL_NS } from './core/reading.js';
 import { readMono } from './monotonic.js';
 
-const CHECK_INTERVAL_MS = 200;
+/** The time between two checks during a stall. */
+const RECHECK_MS = 200;
+/** Keeps checks apart while a heartbeat is about to become too old. */
+const MARGIN_MS = 100;
 
 /**
  * @param onStall called once for each stall, with the time since the last heartbeat
@@ -19,12 +22,16 @@ export function startStallMonitor(
   onStall: (silentForNs: bigint) => void,
 ): () => void {
   let stalled = false;
-  const timer = setInterval(() => {
-    const silentFor = readMono() - heartbeat();
-    const isStalled = silentFor > WORKER_STALL_NS;
-    if (isStalled && !stalled) onStall(silentFor);
-    stalled = isStalled;
-  }, CHECK_INTERVAL_MS);
-  timer.unref();
-  return () => clearInterval(timer);
+  let timer: NodeJS.Timeout;
+  const checkAfter = (ms: number): void => {
+    timer = setTimeout(() => {
+      const silentFor = readMono() - heartbeat();
+      const isStalled = silentFor > WORKER_STALL_NS;
+      checkAfter(isStalled ? RECHECK_MS : Number((WORKER_STALL_NS - silentFor) / NS_PER_MS) + MARGIN_MS);
+      if (isStalled && !stalled) onStall(silentFor);
+      stalled = isStalled;
+    }, ms).unref();
+  };
+  checkAfter(RECHECK_MS);
+  return () => clearTimeout(timer);
 }

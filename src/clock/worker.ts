@@ -3,7 +3,7 @@
  * main thread does not delay time stamps. A new state is published to shared memory before any message about it is sent.
  */
 
-import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { createHistogram } from 'node:perf_hooks';
 import { parentPort, workerData } from 'node:worker_threads';
 import { Discipline } from './core/discipline.js';
 import type { ClockEffect, ClockInput, WithoutInputTime } from './core/inputs.js';
@@ -22,8 +22,6 @@ import type { FromWorker, ToWorker, WorkerPeers, WorkerSource, WorkerStart } fro
 /** Longest time between two heartbeats. */
 const HEARTBEAT_MS = 100;
 const PROBE_EVERY_NS = 1_000_000_000n;
-/** Sampling interval of the event-loop delay. The measured values include it. */
-const DELAY_RESOLUTION_MS = 100;
 /** If two ticks are further apart than this, the process or the machine was paused. */
 const PAUSED_NS = 500_000_000n;
 /** How often the host's chronyd is asked during a first start, and how long it may take to answer. */
@@ -52,7 +50,8 @@ class ClockWorker {
   #peers: PeerSocket | null = null;
   #probedMono = readMono();
   #tickedMono = readMono();
-  readonly #delay = monitorEventLoopDelay({ resolution: DELAY_RESOLUTION_MS });
+  /** How late the ticks came, in nanoseconds. */
+  readonly #delay = createHistogram();
   #nextTick: NodeJS.Timeout | null = null;
   #nextTickMono = 0n;
   #stopped = false;
@@ -87,7 +86,6 @@ class ClockWorker {
    * interval.
    */
   begin(): void {
-    this.#delay.enable();
     this.#send({ kind: 'begun', memory: this.#discipline.memory() });
   }
 
@@ -133,7 +131,7 @@ class ClockWorker {
           request: message.request,
           status: {
             ...this.#discipline.status(),
-            workerDelayMs: Math.max(0, this.#delay.percentile(99) / 1e6 - DELAY_RESOLUTION_MS),
+            workerDelayMs: this.#delay.percentile(99) / 1e6,
           },
         });
         return;
@@ -151,7 +149,6 @@ class ClockWorker {
     // Readers were served time since the last tick. The high-water mark in the memory must not be before it.
     this.#handle({ kind: 'tick' });
     this.#stopped = true;
-    this.#delay.disable();
     this.#peers?.close();
     if (this.#nextTick !== null) clearTimeout(this.#nextTick);
     for (const link of this.#links.values()) link.close();
@@ -223,7 +220,12 @@ class ClockWorker {
     if (this.#nextTick !== null) clearTimeout(this.#nextTick);
     this.#nextTickMono = next;
     const ms = next > now ? Number((next - now) / 1_000_000n) + 1 : 1;
-    this.#nextTick = setTimeout(() => this.#tick(), ms);
+    const due = now + BigInt(ms) * 1_000_000n;
+    this.#nextTick = setTimeout(() => {
+      // A histogram takes no value below 1.
+      this.#delay.record(Math.max(1, Number(readMono() - due)));
+      this.#tick();
+    }, ms);
   }
 
   #probe(mono: bigint, now: boolean): void {

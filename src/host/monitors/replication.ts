@@ -11,6 +11,11 @@ import type { BrokenLink } from '../../verify/members/membership.js';
 import type { LinkMonitor } from './links.js';
 
 const CHECK_MS = 1_000;
+/**
+ * A probe costs the cluster six messages, so this many checks go without one while all seems well. A failure then counts from the first
+ * of these checks, and is reported no later for it.
+ */
+const SKIPPED_CHECKS = 2;
 /** The limit while the leader does not hear this node; long enough for a change of leader. */
 const UNHEARD_MS = 5_000;
 /** The limit while the connections are up; longer, because the machines may only be busy. */
@@ -42,6 +47,10 @@ export class ReplicationMonitor {
   readonly #timer: NodeJS.Timeout;
   #isProbing = false;
   #failingSince: number | null = null;
+  /** Checks without a probe since the last one. */
+  #skipped = 0;
+  /** The leader that answered the last probe; null after a failure. */
+  #answeredBy: string | null = null;
   #loggedReason: string | null = null;
 
   constructor(options: ReplicationMonitorOptions) {
@@ -62,9 +71,7 @@ export class ReplicationMonitor {
         detail: `NO_QUORUM: records of this node cannot commit: ${links.describe(fault)}`,
       };
     if (this.#failingSince === null) return null;
-    const isHeard = this.#options
-      .peers()
-      .some(({ peer, lane, sending }) => peer === leader && lane === 'control' && sending);
+    const isHeard = this.#isHeardBy(leader);
     if (this.#now() - this.#failingSince < (isHeard ? LATE_MS : UNHEARD_MS)) return null;
     if (isHeard && this.#options.isCatchingUp()) return null;
     return isHeard
@@ -83,20 +90,36 @@ export class ReplicationMonitor {
     const { leader, role } = raft?.status() ?? { leader: null, role: 'follower' };
     // A leader needs no probe: it steps down by itself if nobody hears it.
     if (raft === null || leader === null || role === 'leader') this.#failingSince = null;
-    else if (!this.#isProbing) {
-      this.#isProbing = true;
-      raft.readIndex(({ status }) => {
-        this.#isProbing = false;
-        if (status === 'ready') this.#failingSince = null;
-        else this.#failingSince ??= this.#now();
-      });
-    }
+    else if (!this.#isProbing) this.#probeIfDue(raft, leader);
     // Without a leader nothing arrives either, so the alarm must not be cleared then.
     if (leader !== null) this.#logChange(this.impairment);
   }
 
   close(): void {
     clearInterval(this.#timer);
+  }
+
+  #probeIfDue(raft: Pick<Raft, 'readIndex'>, leader: string): void {
+    const hasAnswered = this.#answeredBy === leader;
+    if (hasAnswered && this.#skipped < SKIPPED_CHECKS && this.#isHeardBy(leader)) {
+      this.#skipped += 1;
+      return;
+    }
+    const skippedMs = hasAnswered ? this.#skipped * CHECK_MS : 0;
+    this.#skipped = 0;
+    this.#isProbing = true;
+    raft.readIndex(({ status }) => {
+      this.#isProbing = false;
+      this.#answeredBy = status === 'ready' ? leader : null;
+      if (status === 'ready') this.#failingSince = null;
+      else this.#failingSince ??= this.#now() - skippedMs;
+    });
+  }
+
+  #isHeardBy(leader: string): boolean {
+    return this.#options
+      .peers()
+      .some(({ peer, lane, sending }) => peer === leader && lane === 'control' && sending);
   }
 
   /**

@@ -121,7 +121,8 @@ function pair(t: ExecutionContext, options: { loss?: () => boolean; cluster?: st
 const agreed = ({ a, b }: { a: Party; b: Party }): boolean =>
   a.keys[0]?.shared === true && b.keys[0]?.shared === true && a.keys[0].id === b.keys[0].id;
 
-test('two nodes agree on one key a direction, although half of the offers are lost; nothing secret is sent', async (t) => {
+// Serial, because other tests of this file keep the thread for seconds, which would count against its wait.
+test.serial('two nodes agree on one key a direction, although half of the offers are lost; nothing secret is sent', async (t) => {
   const random = new Random(9);
   const both = pair(t, { loss: () => random.below(2) === 0 });
   await until(() => agreed(both));
@@ -137,7 +138,7 @@ test('two nodes agree on one key a direction, although half of the offers are lo
 function inVirtualTime(act: (advance: (ms: number) => void) => void): void {
   let now = performance.now();
   const clock = mock.method(performance, 'now', () => now);
-  mock.timers.enable({ apis: ['setInterval'] });
+  mock.timers.enable({ apis: ['setTimeout'] });
   try {
     act((ms) => {
       now += ms;

@@ -89,3 +89,36 @@ test('a link that fails in one direction is found by asking the leader for the e
   cluster.network.mend(lines);
   t.is(after(3), undefined);
 });
+
+test('a healthy follower probes every third second, and reports a failure as soon as if it probed every second', (t) => {
+  let [now, probes] = [0, 0];
+  let answer: ReadResult = { status: 'ready', index: logIndex(7) };
+  const raft = {
+    status: () => ({ leader: nodeId('tokyo') }),
+    readIndex: (done: (result: ReadResult) => void) => {
+      probes += 1;
+      done(answer);
+    },
+  } as unknown as Raft;
+  const watch = new ReplicationMonitor({
+    raft: () => raft,
+    isCatchingUp: () => false,
+    peers: () => [{ peer: 'tokyo', lane: 'control', sending: true }],
+    port: 7401,
+    logger: { notify: () => undefined },
+    now: () => now,
+  });
+  t.teardown(() => watch.close());
+  const after = (seconds: number): string | undefined => {
+    for (let i = 0; i < seconds; i++) {
+      now += 1000;
+      watch.check();
+    }
+    return watch.impairment?.reason;
+  };
+  after(10);
+  t.is(probes, 4, 'in the seconds 1, 4, 7 and 10');
+  answer = { status: 'unknown' };
+  t.is(after(15), undefined);
+  t.is(after(1), 'CATCHING_UP', '15 s after the first check that followed the failure');
+});
