@@ -102,7 +102,7 @@ test('a subscriber is told that its TSA has no unit only after five minutes', (t
     policy: {},
   });
   t.is(noticesAfter(tsa, 5), '');
-  t.regex(noticesAfter(tsa), /^evidenceMissing: .*No time-stamping unit is registered/s);
+  t.regex(noticesAfter(tsa), /^evidenceMissing: .*No time-stamping unit is registered.*plain clock/s);
 });
 
 for (const version of [7, 8])

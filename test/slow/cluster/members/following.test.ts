@@ -79,6 +79,7 @@ test.serial('a TSA joins with a request, one command of the operator, and the fi
   const answered = await answer(request, 'tsa-1.enrolment', ...authority, '--fingerprint', fingerprint);
   t.is(answered.code, 0, answered.err);
   t.like(answered.json(), { command: 'registerClient', key: fingerprint });
+  t.regex(answered.err, /names no time-stamping unit.*plain clock instead/);
   t.deepEqual(answered.json()['endpoints'], cluster.clientEndpoints());
   const genesisHash = String(answered.json()['genesisHash']);
   enrol({ directory: file('tsa-1'), file: file('tsa-1.enrolment'), genesisHash });
