@@ -25,6 +25,10 @@ export interface ComplianceSource {
   readonly evidence: () => Promise<ExportSource>;
 }
 
+/** For findings and remedies that staff read. Commands take a device's name as well as its id. */
+export const withDeviceNames = (text: string, names: ComplianceSource['deviceNames']): string =>
+  text.replaceAll(/\bd-[\da-f]{16}\b/g, (id) => names.get(id) ?? id);
+
 export async function clusterComplianceSource(connection: Connection): Promise<ComplianceSource> {
   await connection.askNewest();
   const log = new LogReader(connection);

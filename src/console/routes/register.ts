@@ -29,7 +29,7 @@ import {
   inspectOrder,
   withoutExpiry,
 } from '../../operator/orders/votes.js';
-import { clusterComplianceSource } from '../../auditor/compliance-source.js';
+import { clusterComplianceSource, withDeviceNames } from '../../auditor/compliance-source.js';
 import { isBeforeFirstTime, missingSignatures } from '../../operator/orders/waiting.js';
 import type { ClusterAccess } from '../../client/connection.js';
 
@@ -102,14 +102,15 @@ async function fetchOpenIncidents(
 }
 
 async function fetchCriteria({ connection }: ClusterAccess): Promise<api.Criteria> {
-  const { facts, find } = await clusterComplianceSource(connection);
+  const { facts, find, deviceNames: names } = await clusterComplianceSource(connection);
+  const named = (text: string): string => withDeviceNames(text, names);
   const table = await gatherTable(schemes['japan-taa'], facts, find);
   const shown = ({ colour, says, remedy, records, entries, basis, signers }: Finding): api.Finding => ({
     basis,
     signers,
     colour,
-    says,
-    remedy,
+    says: { en: named(says.en), ja: named(says.ja) },
+    remedy: remedy.map(named),
     records,
     entries,
   });

@@ -44,10 +44,6 @@ function firstEvidence({ findings }: JudgedRow): string {
 
 const isPaper = ({ finding }: Task): boolean => finding.paper !== undefined;
 
-/** The commands among the remedies take a name as well as an id. */
-export const withDeviceNames = (text: string, names: ReadonlyMap<string, string>): string =>
-  text.replaceAll(/\bd-[\da-f]{16}\b/g, (id) => printable(names.get(id) ?? id));
-
 const legend: Readonly<Record<Language, string>> = {
   en: 'Each row is a criterion for accreditation: green is met, amber is weak or due soon, RED lacks evidence. What to do follows the table.',
   ja: '各行は認定基準の項目です。green は適合、amber は証拠が弱いか期限が近いもの、RED は証拠がないものです。対処は表の後に示します。',

@@ -100,7 +100,7 @@ function nodeTable(nodes: Clocks['nodes'], language: Language): Tag {
   return table<Clocks['nodes'][number]>(
     say.now,
     [
-      { title: say.node, cell: ({ name }) => h('strong', {}, untrustedText(name)) },
+      { title: say.node, cell: ({ name }) => h('strong', { class: 'time' }, untrustedText(name)) },
       {
         title: say.state,
         cell: ({ clock }) => (clock === null ? badge('bad', say.silent) : stateBadge(clock.state, language)),
