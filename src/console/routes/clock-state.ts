@@ -14,6 +14,7 @@ export function clockNowOf(clock: Clock): ClockNow {
   return {
     lastsS: isServed && clock.holdoverLeftNs !== '0' ? Number(clock.holdoverLeftNs) / 1e9 : null,
     sampleAgeS: ages.length === 0 ? null : Math.min(...ages),
+    isCarriedByStandard: clock.carriedBy === 'standard',
     state: clockStates.ours('state', clock.state),
     bound: isServed ? Number(BigInt(now.latestTaiNs) - BigInt(now.earliestTaiNs)) / 2 : null,
   };

@@ -14,6 +14,8 @@ export interface ClockNow {
   readonly lastsS: number | null;
   /** The age of the newest sample of its reference; null if there was none. */
   readonly sampleAgeS: number | null;
+  /** Its frequency standard, and not only its host's oscillator, keeps it right during an outage of its reference. */
+  readonly isCarriedByStandard: boolean;
 }
 
 /** The limits on the uncertainty of a node's clock. Unit: ns. */
@@ -56,21 +58,22 @@ const holdover = bilingual({
     wouldLast: (left: string) => `Would last ${left} without its reference`,
     left: (left: string) => `Stops in ${left} without a new sample of its reference`,
     sampled: (age: string) => ` (the last was ${age} ago)`,
+    carried: '. Its frequency standard carries it',
   },
   ja: {
     wouldLast: (left) => `基準時刻源が途絶えても ${left}継続できます`,
     left: (left) => `基準時刻源の新しい測定がなければ、あと ${left}で停止します`,
     sampled: (age) => `（最後の測定は ${age}前）`,
+    carried: '。周波数標準器で時刻を維持しています',
   },
 });
 
 /** How long a synchronised clock would last without its reference, or how long a clock in holdover has left. Empty if that is unknown. */
-export function holdoverText({ state, lastsS, sampleAgeS }: ClockNow, language: Language): string {
+export function holdoverText(clock: ClockNow, language: Language): string {
+  const { state, lastsS, sampleAgeS, isCarriedByStandard } = clock;
   if (lastsS === null) return '';
   const say = holdover[language];
   if (state !== 'holdover') return say.wouldLast(timeLeft(lastsS, language));
-  return (
-    say.left(timeLeft(lastsS, language)) +
-    (sampleAgeS === null ? '' : say.sampled(span(sampleAgeS, language)))
-  );
+  const sampled = sampleAgeS === null ? '' : say.sampled(span(sampleAgeS, language));
+  return say.left(timeLeft(lastsS, language)) + sampled + (isCarriedByStandard ? say.carried : '');
 }

@@ -376,6 +376,13 @@ test('an outage of the reference is one entry, with the time that each clock has
   t.regex(overviewText([...nodes.slice(0, 2), tokyo]), /something needs attention/);
 });
 
+test('an outage names the clocks that a frequency standard carries', (t) => {
+  const carried = (node: string, carriedBy: string): SurveyedNode =>
+    seen(node, {}, { state: 'CLOCK_STATE_HOLDOVER', holdoverLeftNs: String(DAY), carriedBy });
+  const said = overviewText([carried('fukuoka', 'oscillator'), carried('osaka', 'standard'), tokyo]);
+  t.regex(said, /fukuoka: Stops in 1 d [^.]*osaka: Stops in 1 d [^.]*\. Its frequency standard carries it/);
+});
+
 test('the page of the clocks gives the holdover of each clock that serves time', (t) => {
   const stopped = seen('tokyo', {}, { state: 'CLOCK_STATE_OUT_OF_TOLERANCE', holdoverLeftNs: '1' });
   const nodes = [lasting('fukuoka', 49n), inOutage('osaka', 37n), stopped].map(({ node, clock }) => ({
