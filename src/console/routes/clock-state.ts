@@ -8,12 +8,9 @@ import { servesTime, type Clock } from '../../client/survey.js';
 export function clockNowOf(clock: Clock): ClockNow {
   const { now } = clock;
   const isServed = now !== null && servesTime(clock);
-  const ages = clock.sources.flatMap(({ role, lastAgeNs }) =>
-    role === 'reference' && lastAgeNs !== '-1' ? Number(lastAgeNs) / 1e9 : [],
-  );
   return {
     lastsS: isServed && clock.holdoverLeftNs !== '0' ? Number(clock.holdoverLeftNs) / 1e9 : null,
-    sampleAgeS: ages.length === 0 ? null : Math.min(...ages),
+    sampleAgeS: clock.referenceAgeNs === '0' ? null : Number(clock.referenceAgeNs) / 1e9,
     isCarriedByStandard: clock.carriedBy === 'standard',
     state: clockStates.ours('state', clock.state),
     bound: isServed ? Number(BigInt(now.latestTaiNs) - BigInt(now.earliestTaiNs)) / 2 : null,

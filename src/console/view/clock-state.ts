@@ -12,7 +12,7 @@ export interface ClockNow {
   readonly bound: number | null;
   /** How long it serves time if its reference gives no further sample. Null while it serves none, and for a subscriber. */
   readonly lastsS: number | null;
-  /** The age of the newest sample of its reference; null if there was none. */
+  /** The age of the newest sample of its reference; null if it is unknown. */
   readonly sampleAgeS: number | null;
   /** Its frequency standard, and not only its host's oscillator, keeps it right during an outage of its reference. */
   readonly isCarriedByStandard: boolean;

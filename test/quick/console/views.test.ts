@@ -341,7 +341,7 @@ const overviewText = (nodes: readonly SurveyedNode[], devices: readonly Device[]
 const lasting = (node: string, minutes: bigint): SurveyedNode =>
   seen(node, {}, { holdoverLeftNs: String(minutes * MINUTE) });
 
-/** Its newest sample of the reference is three hours old, while a monitor still answers. */
+/** Its newest sample of the reference is three hours old. */
 const inOutage = (node: string, minutes: bigint): SurveyedNode =>
   seen(
     node,
@@ -349,11 +349,7 @@ const inOutage = (node: string, minutes: bigint): SurveyedNode =>
     {
       state: 'CLOCK_STATE_HOLDOVER',
       holdoverLeftNs: String(minutes * MINUTE),
-      sources: [
-        { role: 'reference', lastAgeNs: '-1' },
-        { role: 'reference', lastAgeNs: String(180n * MINUTE) },
-        { role: 'monitor', lastAgeNs: String(MINUTE) },
-      ],
+      referenceAgeNs: String(180n * MINUTE),
     },
   );
 
