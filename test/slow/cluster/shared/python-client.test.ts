@@ -47,7 +47,10 @@ function startClient(t: ExecutionContext, { files }: RegisteredClient, ...first:
       until(String(words), () => words.test(said)).catch((cause: unknown) =>
         Promise.reject(new Error(said, { cause })),
       ),
-    kill: () => Promise.all([exited, child.kill('SIGKILL')]),
+    kill: () => {
+      child.kill('SIGKILL');
+      return exited;
+    },
   };
 }
 
