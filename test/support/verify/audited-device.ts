@@ -64,6 +64,8 @@ export class AuditedDevice {
   taiMinusUtc = 37;
   /** What it states in its audits. That needs state machine version 9. */
   interlock: InterlockReport | undefined;
+  /** What its auditor states about an outage of the reference. That needs state machine version 10. */
+  outage: MeasurementFacts['outage'];
 
   /** @param keyed the cluster of another device, to register this one beside it */
   constructor(version = 6, lease = LEASE, keyed = keyedCluster(version), name = 'tsa1', subscriber = 's-1') {
@@ -325,9 +327,10 @@ export class AuditedDevice {
     const samples = [
       { t1: at(t1), t2: at(t1 + MS + offset), t3: at(t1 + MS + offset), t4: at(t1 + 2n * MS) },
     ];
-    const { taiMinusUtc, interlock, key } = this;
+    const { taiMinusUtc, interlock, key, outage } = this;
+    const holdover = outage && ({ outage, clockState: 'holdover', anomaly: 'none' } as const);
     const signed = signedFacts(
-      { ...facts, taiMinusUtc, session: sessionId(this.#session), samples },
+      { ...facts, ...holdover, taiMinusUtc, session: sessionId(this.#session), samples },
       (message) => key.signNow(message),
     );
     if (interlock === undefined) return signed;

@@ -1,8 +1,11 @@
 /** The verifier of the release that brought doubts reads the doubts files of later versions, and says yes to no new kind of doubt. */
 
 import test from 'ava';
-import { DAY, HOUR, MINUTE, taiNs } from '../../../../src/time/types.js';
+import { DAY, durNs, HOUR, MINUTE, taiNs } from '../../../../src/time/types.js';
 import type { Asked } from '../../../../src/verify/index.js';
+import { MS } from '../../../support/authority/cluster.js';
+import { clockChange } from '../../../support/authority/doubt-stories.js';
+import { holdoverCommand, outageCommand, sampleCommand } from '../../../support/authority/outage-story.js';
 import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
 import { audited, bracketOf, made, thefts, token } from '../../../support/verify/answer-stories.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
@@ -12,7 +15,7 @@ async function releasedAnswer(
   tsa: AuditedDevice,
   asked: Asked,
   evidence?: readonly Uint8Array[],
-  version: 7 | 8 = 7,
+  version: 7 | 8 | 9 = 7,
 ): Promise<string> {
   const { verify } = await releasedProgram(RELEASES[version]);
   const trust = verify.trustOfGenesis(verify.verifyGenesis(tsa.genesisFile, verify.nodeVerifier).genesis);
@@ -75,5 +78,25 @@ for (const version of [7, 8] as const)
         const evidence = await story.evidence(second);
         t.is(await releasedAnswer(story.source, { token: evidence.token }, evidence.files, version), answer);
       }
+    },
+  );
+
+for (const [ending, offset, answer] of [
+  ['a comparison that agrees', 7n * MS, 'yes'],
+  ['a contradiction', 300n * MS, 'inDoubt'],
+] as const)
+  test.serial(
+    `the verifier of 0.5.0 gives a final Yes during an outage of the reference, and ${answer} after ${ending}`,
+    async (t) => {
+      t.timeout(900_000);
+      const tsa = new AuditedDevice(10);
+      const [{ cluster }, lastSample] = [tsa, tsa.cluster.now];
+      cluster.propose('n1', sampleCommand());
+      tsa.outage = { age: durNs(HOUR), standardPpb: 100 };
+      audited(tsa, () => cluster.propose('n1', holdoverCommand(lastSample, cluster.now, cluster.now + 9n * DAY)));
+      t.is(await releasedAnswer(tsa, { token }, undefined, 9), 'yes');
+      cluster.propose('n1', clockChange(cluster.now, 'holdover', 'disrupted', 'emptyIntersection'));
+      cluster.propose('n1', outageCommand(lastSample, cluster.now, offset));
+      t.is(await releasedAnswer(tsa, { token }, undefined, 9), answer);
     },
   );

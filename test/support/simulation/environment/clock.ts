@@ -8,14 +8,15 @@
 import { boundAt } from '../../../../src/clock/core/bound.js';
 import type { Bound } from '../../../../src/clock/core/bound.js';
 import { Discipline } from '../../../../src/clock/core/discipline.js';
-import type { TransitionEvent } from '../../../../src/clock/core/events.js';
+import type { ClockEvent, TransitionEvent } from '../../../../src/clock/core/events.js';
 import type { ClockEffect, ClockInput, InputTime } from '../../../../src/clock/core/inputs.js';
+import type { MachineLimits, PolicyLimits } from '../../../../src/clock/core/machine.js';
 import type { ClockMemory } from '../../../../src/clock/core/memory.js';
 import { freshMemory } from '../../../../src/clock/core/memory.js';
 import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../../../src/clock/core/packets/ntp-packet.js';
 import type { PeerExchange } from '../../../../src/clock/core/peer-relation.js';
 import type { PeersConfig, PeerStatus } from '../../../../src/clock/core/peers.js';
-import { profiles } from '../../../../src/clock/core/profile.js';
+import { profiles, standardProfile } from '../../../../src/clock/core/profile.js';
 import type { ClockProfile } from '../../../../src/clock/core/profile.js';
 import { readingAt, type PublishedClockState } from '../../../../src/clock/core/reading.js';
 import { builtinLeapTable, posixNsFromTai } from '../../../../src/time/leap-table.js';
@@ -25,6 +26,7 @@ import type { Prng } from '../prng.js';
 import { PromiseOracle } from '../promise.js';
 import type { Life, Scheduler } from '../scheduler.js';
 import type { PeerClock, PeerDatagrams } from './peer-datagrams.js';
+import { STANDARD, type SimulatedStandard } from './standard.js';
 import { MS, S, US, WORLD_START_TAI } from '../units.js';
 import { Violation } from '../violation.js';
 
@@ -72,6 +74,9 @@ export class Host {
   reachable = true;
   /** A witness has no clock of its own: it hears no reference. */
   hasReference = true;
+  standard: SimulatedStandard | null = null;
+  /** Hears every event of the clock, for a world that records more than its changes of state. */
+  onClockEvent: (event: ClockEvent) => void = () => undefined;
   /** Releases that an operator has given so far. */
   releases = 0;
   /** Share of the exchanges that get lost; one-way delays, ns. */
@@ -188,7 +193,7 @@ export class SimulatedClock implements PeerClock {
     const source = { name: SOURCE, role: 'reference', profile: host.profile, refid: null } as const;
     this.#discipline = new Discipline(
       {
-        sources: [source],
+        sources: host.standard === null ? [source] : [source, standardSource(host.profile)],
         profile: host.profile,
         limits: LIMITS,
         leap: { list: builtinLeapTable, entries: [] },
@@ -207,6 +212,8 @@ export class SimulatedClock implements PeerClock {
     if (host.memory.continuity?.jump) this.#releaseSoon();
     asked?.datagrams.attach(asked.node, life, this);
     this.#input({ kind: 'addresses', source: SOURCE, addresses: [ADDRESS] });
+    if (host.standard !== null)
+      this.#input({ kind: 'addresses', source: STANDARD.name, addresses: [STANDARD.address] });
     this.#armTick();
   }
 
@@ -220,6 +227,18 @@ export class SimulatedClock implements PeerClock {
 
   get peers(): readonly PeerStatus[] {
     return this.#discipline.status().peers;
+  }
+
+  get servesUntil(): MonoNs | null {
+    return this.#discipline.status().servesUntilMono;
+  }
+
+  get limits(): MachineLimits {
+    return this.#discipline.limits;
+  }
+
+  setLimits(limits: PolicyLimits): void {
+    this.#input({ kind: 'limits', limits });
   }
 
   /** The host slept. The clock is told before anybody can read it. */
@@ -294,7 +313,7 @@ export class SimulatedClock implements PeerClock {
       }
       this.#floor = reading.best;
     }
-    this.#judge(reading, published.known?.bound ?? null);
+    if (this.#host.standard?.walks !== true) this.#judge(reading, published.known?.bound ?? null);
     return reading;
   }
 
@@ -331,7 +350,7 @@ export class SimulatedClock implements PeerClock {
     for (const effect of effects) this.#perform(effect);
     const { samples, known } = this.#published;
     const taken = samples !== this.#samples;
-    if (input.kind === 'answer' && input.exchange.m4 - input.exchange.m1 < this.#host.profile.maxDelayNs) {
+    if (input.kind === 'answer' && input.source === SOURCE && input.exchange.m4 - input.exchange.m1 < this.#host.profile.maxDelayNs) {
       const { m1, m4 } = input.exchange;
       this.#promise.answered(
         { m1, m4, taken, knew, knows: known !== null },
@@ -340,6 +359,7 @@ export class SimulatedClock implements PeerClock {
     }
     for (const effect of effects)
       if (effect.kind === 'event' && effect.event.kind === 'transition') this.#listener.changed(effect.event);
+    for (const effect of effects) if (effect.kind === 'event') this.#host.onClockEvent(effect.event);
     if (!taken) return;
     this.#samples = samples;
     this.#listener.looked();
@@ -348,7 +368,8 @@ export class SimulatedClock implements PeerClock {
   #perform(effect: ClockEffect): void {
     switch (effect.kind) {
       case 'ask':
-        this.#ask();
+        if (effect.source === SOURCE) this.#ask();
+        else this.#askStandard();
         break;
       case 'askPeers':
         this.#asked?.datagrams.ask(this.#asked.node, effect.peers, effect.round);
@@ -382,6 +403,20 @@ export class SimulatedClock implements PeerClock {
     });
   }
 
+  /** The standard stands next to the host. */
+  #askStandard(): void {
+    const { scheduler, prng, standard } = this.#host;
+    if (standard === null) return;
+    const [m1, nonce] = [this.mono(), BigInt(prng.uint32()) + 1n];
+    scheduler.after(10 * US, () => {
+      const bytes = answer(nonce, standard.now(), standard.now());
+      scheduler.inLife(this.#life, 10 * US, () => {
+        const exchange = { m1, m4: this.mono(), nonce, bytes, authentication: 'good' } as const;
+        this.#input({ kind: 'answer', source: STANDARD.name, address: STANDARD.address, exchange });
+      });
+    });
+  }
+
   #ask(): void {
     const { scheduler, prng, path, reference, reachable, hasReference } = this.#host;
     const m1 = this.mono();
@@ -412,6 +447,15 @@ export class SimulatedClock implements PeerClock {
     });
   }
 }
+
+const standardSource = (profile: ClockProfile) =>
+  ({
+    name: STANDARD.name,
+    role: 'standard',
+    profile: standardProfile(profile),
+    refid: null,
+    ratePpb: STANDARD.declaredPpb,
+  }) as const;
 
 const configOf = (names: readonly string[]): PeersConfig => ({
   peers: names.map((name) => ({ name, votes: true })),
