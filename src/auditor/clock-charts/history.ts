@@ -5,6 +5,7 @@
 
 import { posixLabel } from '../../base/calendar.js';
 import { firstAt, timeAt } from '../evidence/receipt.js';
+import { formatNs } from '../../time/duration-text.js';
 import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '../../time/leap-votes.js';
 import type { LogReader } from '../../client/log-reader.js';
 import { viewRecord, type RecordJson, type RecordView } from '../record-view.js';
@@ -136,6 +137,8 @@ function factsIn(leaf: number, view: RecordView): readonly ClockHistoryFact[] {
           detail: textOf(view['detail']),
         },
       ];
+    case 'clockOutage':
+      return [outageFact(base, view)];
     case 'nodeStarted':
       return [{ ...base, kind: 'run', phase: 'started', ended: textOf(view['ended']) }];
     case 'nodeStopping':
@@ -187,6 +190,18 @@ function comparison(base: ClockFact, view: RecordView): ComparisonFact {
     state: textOf(view['state']),
     level: textOf(view['level']),
   };
+}
+
+function outageFact(base: ClockFact, view: RecordView): AnomalyFact {
+  const seconds = (integer(view['ended']) - integer(view['lastSample'])) / NS_PER_S;
+  const { offset, uncertainty } = map(view['comparison']);
+  const verdict = view['contradicted'] === true ? 'which contradicts the clock' : 'no contradiction';
+  const compared =
+    offset === undefined
+      ? 'no time was carried'
+      : `carried time - reference = ${formatNs(integer(offset), true)} ±${formatNs(integer(uncertainty))}, ${verdict}`;
+  const detail = `the reference answers again after ${seconds} s; ${compared}`;
+  return { ...base, kind: 'anomaly', code: 'outageEnded', source: textOf(view['source']), detail };
 }
 
 function leapFact(base: ClockFact, view: RecordView): LeapFact {

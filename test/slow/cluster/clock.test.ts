@@ -150,6 +150,9 @@ test.serial(
     await allClocksAre(/_SYNCHRONISED/);
     await client.permitted(TIMEOUT_MS);
     t.is(interlockOf(client), 'open');
+    await leafOf('clockHoldover', (record) => Number(record.get('halfWidth')) <= ms(TAA_STOP_MS));
+    for (const name of cluster.names)
+      t.false((await leafOf('clockOutage', (record) => record.get('node') === name)).get('contradicted'));
   },
 );
 

@@ -1,6 +1,8 @@
 /** Which faults put a whole outage of the reference in doubt, and which keep the ten minutes. */
 
 import test from 'ava';
+import { confirmationFields } from '../../../../cmd/taactl/commands/cert/confirmation-text.js';
+import { clockFactsOf } from '../../../../src/auditor/clock-charts/history.js';
 import type { Command } from '../../../../src/authority/commands/commands.js';
 import { decode, type CborMap } from '../../../../src/base/cbor.js';
 import { durNs, HOUR, MINUTE, type ClockState } from '../../../../src/time/types.js';
@@ -90,7 +92,7 @@ test('a standard that is disproved proposes a doubt, and one that is only droppe
 test('a clock that holds over until it stops, and then agrees with the reference, causes no doubt', (t) => {
   const outage = inOutage();
   outage.changes(4_320, 'holdover', 'outOfTolerance', 'boundAboveHoldLimit');
-  t.deepEqual(typesOf(outage.ends(5_000, 7n * MS)).includes('clockOutage'), true);
+  t.true(typesOf(outage.ends(5_000, 7n * MS)).includes('clockOutage'));
   t.deepEqual([outage.inForce, outage.proposed], [[], []]);
 });
 
@@ -202,6 +204,8 @@ test('a certificate of version 10 states the outage in its last extension, and v
     cluster.restart();
     const content = cluster.authority.toBeSigned(cluster.audit(facts.device, 1)) ?? new Uint8Array(0);
     t.deepEqual(decodeStatement(content).outage, outage);
+    const carrier = outage.standardPpb === undefined ? 'the oscillator' : 'a frequency standard within 100 ppb';
+    t.regex(confirmationFields(decodeStatement(content)).join(), new RegExp(`reference,silent for 1 h; ${carrier}`));
     const value = outage.standardPpb === undefined ? '30080206034630b8a000' : '300b0206034630b8a000020164';
     t.true(Buffer.from(content).toString('hex').endsWith(value));
     t.false(older.measure('n1', { ...factsOf(older.device('a'), 'a', 0, 0n), outage }).accepted);
@@ -230,4 +234,16 @@ test('subscribers are told again if the end of a holdover comes nearer, but at m
     noticesIn(outage.at(minute, holdoverCommand(START, timeOf(minute), timeOf(until)))).length;
   t.deepEqual([lasts(2_160, 4_320), lasts(2_170, 2_260), lasts(2_220, 2_260), lasts(2_230, 2_259)], [1, 0, 1, 0]);
   t.deepEqual(noticesIn(outage.ends(2_240, 300n * MS)), ['doubtProposed']);
+});
+
+test('the history of a clock shows the comparison at the end of an outage', (t) => {
+  const detailOf = (offset: bigint | null) =>
+    clockFactsOf(0, inOutage().ends(3_000, offset).leaves[0] ?? new Uint8Array(0)).map(
+      (fact) => fact.kind === 'anomaly' && fact.detail,
+    );
+  t.deepEqual([7n * MS, -300n * MS, null].flatMap(detailOf), [
+    'the reference answers again after 180000 s; carried time - reference = +7 ms ±2 ms, no contradiction',
+    'the reference answers again after 180000 s; carried time - reference = -300 ms ±2 ms, which contradicts the clock',
+    'the reference answers again after 180000 s; no time was carried',
+  ]);
 });
