@@ -241,7 +241,7 @@ export function describeConfiguration(
 
 function roleOf(source: ClockSourceOptions): RecordedRole {
   if (canSteer(source)) return 'reference';
-  return 'role' in source && (source.role as RecordedRole) === 'standard' ? 'standard' : 'monitor';
+  return 'role' in source && source.role === 'standard' ? 'standard' : 'monitor';
 }
 
 function describeSource(source: ClockSourceOptions): Pick<ReportedSource, 'address' | 'authentication'> {
