@@ -1,6 +1,12 @@
 /** Encodes and decodes the facts of a measurement for commands, records and snapshots. */
 
-import { clockStates, leapStates, peerVerdicts, referenceAnomalies, type ClockReading } from '../../time/types.js';
+import {
+  clockStates,
+  leapStates,
+  peerVerdicts,
+  referenceAnomalies,
+  type ClockReading,
+} from '../../time/types.js';
 import { CborError, type CborValue } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
 import type { StatedOutage } from '../../verify/certificate/outage.js';

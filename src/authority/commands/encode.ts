@@ -18,7 +18,11 @@ export function nodeCommandBody(command: NodeCommand): CborObject {
     case 'clockTransition':
       return clipTexts({ ...command, kind: undefined, clock: { ...command.clock } });
     case 'clockOutage':
-      return clipTexts({ ...command, kind: undefined, comparison: command.comparison && { ...command.comparison } });
+      return clipTexts({
+        ...command,
+        kind: undefined,
+        comparison: command.comparison && { ...command.comparison },
+      });
     case 'leapCheck':
       return { ...command, kind: undefined, clock: { ...command.clock } };
     case 'nodeReport':

@@ -124,7 +124,7 @@ export function clockOutage(context: ApplyContext, command: Of<'clockOutage'>): 
   // The end of an earlier outage may have been lost in a crash.
   const outage = last !== undefined && command.lastSample <= last.noticed ? last : undefined;
   context.state.clocks.set(context.node, clock);
-  const offset = -(command.comparison?.offset ?? 0n);
+  const offset = 0n - (command.comparison?.offset ?? 0n);
   if (command.contradicted) proposeDoubt(context, leaf, outage?.since ?? clock.sampled, offset);
   else if (outage?.announced !== undefined)
     tellSubscribers(context, 'referenceBack', leaf, command.lastSample, command.ended);
@@ -142,7 +142,10 @@ export function outageAfterTransition(
   if (clock === undefined) return;
   // Certificates are dated by the clock itself, which may be ahead.
   const now = taiNs(clamp<bigint>(reading.best, time, time + CLOCK_FAULT_PERIOD));
-  state.clocks.set(node, { ...clock, stopped: clockReason(to) === null ? undefined : (clock.stopped ?? now) });
+  state.clocks.set(node, {
+    ...clock,
+    stopped: clockReason(to) === null ? undefined : (clock.stopped ?? now),
+  });
   // A clock that does not serve has dropped the carried time, and may hold nothing but a forged answer.
   if (provenFaults.has(reason) && clockReason(from) === null) doubtRunningOutage(context, leaf);
 }
@@ -158,7 +161,10 @@ export function doubtRunningOutage(context: ApplyContext, leaf: LeafIndex): void
 function proposeDoubt(context: ApplyContext, view: LeafIndex, since: TaiNs, offset: bigint): void {
   const until = context.state.clocks.get(context.node)?.stopped ?? context.time;
   if (since <= until)
-    updateDoubts(context, context.record('wrongReference', { faulty: context.node, view, since, until, offset }));
+    updateDoubts(
+      context,
+      context.record('wrongReference', { faulty: context.node, view, since, until, offset }),
+    );
 }
 
 // ---- in a snapshot of the state ------------------------------------------------------------------------------------
@@ -168,7 +174,10 @@ export const clocksBody = (clocks: ReadonlyMap<string, ClockOnRecord>): Map<stri
   clocks.size === 0
     ? undefined
     : new Map(
-        [...clocks].map(([node, { outage, ...clock }]) => [node, { ...clock, outage: outage && { ...outage } }]),
+        [...clocks].map(([node, { outage, ...clock }]) => [
+          node,
+          { ...clock, outage: outage && { ...outage } },
+        ]),
       );
 
 /** @throws CborError */

@@ -31,7 +31,9 @@ export const sourceRole = oneOf(
   'Whether the clock follows the source, is only checked by it, or, from version 10, takes only its rate during an outage.',
 );
 export const standardPpb = optional(
-  uint('The assumed bound on the rate error of the frequency standard, in parts per billion, if one carried the clock.'),
+  uint(
+    'The assumed bound on the rate error of the frequency standard, in parts per billion, if one carried the clock.',
+  ),
 );
 
 const lastSample = int64('The last sample of the reference before the outage, in TAI ns.');
@@ -76,21 +78,25 @@ export const clockRecords = {
     halfWidth: int64('The largest bound on the error of the served time in this outage so far, in ns.'),
     standardPpb,
   }),
-  clockOutage: evidence(10, 'The reference answers again, and was compared with the time that the clock had carried.', {
-    lastSample,
-    source,
-    address: text('The network address of the source.'),
-    ended: int64('When the reference answered again, by its own time, in TAI ns.'),
-    comparison: optional(
-      map('Absent if the clock carried no time, as after a reboot without a frequency standard.', {
-        offset: int64('The middle of the carried interval − the reference, in ns.'),
-        uncertainty: int64('The true difference lies within `offset` ± this value, in ns.'),
-        bound: int64('Half the width of the carried interval, in ns.'),
-      }),
-    ),
-    contradicted: bool('True if several answers agree that the reference lies outside the carried bound.'),
-    ...delayFields,
-  }),
+  clockOutage: evidence(
+    10,
+    'The reference answers again, and was compared with the time that the clock had carried.',
+    {
+      lastSample,
+      source,
+      address: text('The network address of the source.'),
+      ended: int64('When the reference answered again, by its own time, in TAI ns.'),
+      comparison: optional(
+        map('Absent if the clock carried no time, as after a reboot without a frequency standard.', {
+          offset: int64('The middle of the carried interval − the reference, in ns.'),
+          uncertainty: int64('The true difference lies within `offset` ± this value, in ns.'),
+          bound: int64('Half the width of the carried interval, in ns.'),
+        }),
+      ),
+      contradicted: bool('True if several answers agree that the reference lies outside the carried bound.'),
+      ...delayFields,
+    },
+  ),
   clockTransition: operation(5, 'A node’s clock changed its state.', {
     from: oneOf(clockStates, 'The previous state.'),
     to: oneOf(clockStates, 'The new state.'),

@@ -86,13 +86,21 @@ export const keyRecords = {
     units: optional(bytes('At version 9, the salted hash of the certificates that are registered.')),
     session: optional(bytes('When the version is raised: the `session` of the failed audits.')),
   }),
-  wrongReference: evidence(9, 'The time of a node may have been wrong: a common view, or a fault during an outage of its reference, has shown it.', {
-    faulty: text('The node.'),
-    view: uint('The leaf of the `commonView` record; from version 10 also of a `clockTransition`, `clockAnomaly` or `clockOutage`.'),
-    since: int64('From when it may have been wrong, in TAI ns.'),
-    until: int64('Until when, in TAI ns.'),
-    offset: int64('The largest proven error, in ns; positive if the reference was ahead. After an outage, the reference − the carried time, or 0 if that was not measured.'),
-  }),
+  wrongReference: evidence(
+    9,
+    'The time of a node may have been wrong: a common view, or a fault during an outage of its reference, has shown it.',
+    {
+      faulty: text('The node.'),
+      view: uint(
+        'The leaf of the `commonView` record; from version 10 also of a `clockTransition`, `clockAnomaly` or `clockOutage`.',
+      ),
+      since: int64('From when it may have been wrong, in TAI ns.'),
+      until: int64('Until when, in TAI ns.'),
+      offset: int64(
+        'The largest proven error, in ns; positive if the reference was ahead. After an outage, the reference − the carried time, or 0 if that was not measured.',
+      ),
+    },
+  ),
   wrongTime: evidence(8, 'The times that a TSA’s clock may have written during a run of failed audits.', {
     device,
     doubt: uint('The id of the doubt, which is the leaf of the first failed audit of the run.'),

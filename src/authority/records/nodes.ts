@@ -112,7 +112,9 @@ export const nodeRecords = {
         ),
       ),
       holdover: optional(
-        int64('For how long the clock would serve without a further sample of the reference, in ns; absent if it serves no time.'),
+        int64(
+          'For how long the clock would serve without a further sample of the reference, in ns; absent if it serves no time.',
+        ),
         10,
       ),
       safeguards: optional(

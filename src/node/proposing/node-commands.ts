@@ -235,8 +235,7 @@ export class NodeCommands {
 
   /** Records nothing before state machine version 10. */
   clockOutage(outage: EndedOutage): void {
-    if (hasFeature(this.#version(), 'holdoverDoubts'))
-      this.#spool.record({ kind: 'clockOutage', ...outage });
+    if (hasFeature(this.#version(), 'holdoverDoubts')) this.#spool.record({ kind: 'clockOutage', ...outage });
   }
 
   leapCheck(check: LeapCheck, reading: ClockReading): void {

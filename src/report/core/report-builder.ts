@@ -173,7 +173,10 @@ export class MonthlyReportBuilder {
 }
 
 /** A report takes version 3 or 4 only if it needs the fields of that version. */
-function leastVersionFor({ devices, outages, referenceOutages }: ReportContent, rules: ReportVersion): ReportVersion {
+function leastVersionFor(
+  { devices, outages, referenceOutages }: ReportContent,
+  rules: ReportVersion,
+): ReportVersion {
   if (outages.length + referenceOutages.length > 0) return 4;
   if (devices.some(({ availability }) => availability.totals.length > 0)) return 4;
   if (devices.some(({ recordedTokens, withheldTokens }) => recordedTokens + withheldTokens > 0)) return 3;

@@ -148,7 +148,13 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
     ]),
     ...outages.map((outage) => row('outage', '', '', outage, causeAndLength(outage))),
     ...referenceOutages.map(({ node, site, since, until, bound, standardPpb, comparison, contradicted }) => ({
-      ...row('reference-outage', node, site, { from: since, to: until ?? since }, range(extentOf(comparison))),
+      ...row(
+        'reference-outage',
+        node,
+        site,
+        { from: since, to: until ?? since },
+        range(extentOf(comparison)),
+      ),
       ...(until === null ? { to: '' } : { seconds: secondsText(until - since) }),
       kind: standardPpb === null ? 'oscillator' : 'standard',
       reason: contradicted ? 'contradicted' : '',

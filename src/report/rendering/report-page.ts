@@ -11,7 +11,8 @@ import { deviceBlocks, hasIncident, recordedTokensRows, standardRows } from './d
 import {
   countText,
   lengthText,
-  msText, plusMinus,
+  msText,
+  plusMinus,
   nsOfPs,
   periodText,
   posixText,

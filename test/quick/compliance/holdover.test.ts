@@ -12,7 +12,12 @@ const sentencesOf = async (story: Story, row: string): Promise<string> =>
 
 test('T2 names a frequency standard as an oscillator', async (t) => {
   const story = new Story(10);
-  const standard = { name: 'rb', role: 'standard', address: '192.0.2.9', authentication: 'aes-cmac' } as const;
+  const standard = {
+    name: 'rb',
+    role: 'standard',
+    address: '192.0.2.9',
+    authentication: 'aes-cmac',
+  } as const;
   story.report(({ sources }) => ({ sources: [...sources, standard] }));
   t.regex(await sentencesOf(story, 'T2'), /the frequency standard rb \(192\.0\.2\.9\) is an oscillator/);
 });
@@ -25,7 +30,10 @@ test('O3.6 and S4 state the available holdover, and the last outage with its com
   for (const row of ['O3.6', 'S4']) {
     const sentences = await sentencesOf(story, row);
     t.regex(sentences, /n1: .*served for 81 minutes without.*n2: .*served for 72 hours without/s);
-    t.regex(sentences, /n2: its last outage .* from 2026-11-16 to 2026-11-18; carried time − reference = 7 ms ± 2 ms/);
+    t.regex(
+      sentences,
+      /n2: its last outage .* from 2026-11-16 to 2026-11-18; carried time − reference = 7 ms ± 2 ms/,
+    );
   }
   story.passDays(3);
   t.notRegex(await sentencesOf(story, 'O3.6'), /would have served/);
@@ -44,7 +52,10 @@ test('traceability is amber while a standard carries the clock, and red without 
   holdsOver({});
   t.regex(await findingOfN1(), /^red/);
   holdsOver({ standardPpb: 100 });
-  t.regex(await findingOfN1(), /^amber: .*silent for 5 hours; a frequency standard .* ±20 ms, for another 67 hours/);
+  t.regex(
+    await findingOfN1(),
+    /^amber: .*silent for 5 hours; a frequency standard .* ±20 ms, for another 67 hours/,
+  );
   cluster.propose('n1', clockChange(cluster.now, 'holdover', 'disrupted', 'outvoted'));
   t.regex(await findingOfN1(), /^red/, 'stopped');
   cluster.now += MINUTE;

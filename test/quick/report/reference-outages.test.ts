@@ -17,7 +17,10 @@ const minuteOf = (instant: bigint | null): number | null =>
   instant === null ? null : Math.round(Number(instant - time(0)) / 60e9);
 
 const holds = (last: number, now: number, ms: bigint, standardPpb?: number): Command =>
-  holdoverCommand(time(last), time(now), time(9_000), { halfWidth: ms * MS, ...(standardPpb && { standardPpb }) });
+  holdoverCommand(time(last), time(now), time(9_000), {
+    halfWidth: ms * MS,
+    ...(standardPpb && { standardPpb }),
+  });
 const ends = (last: number, now: number, ms: bigint | null): Command =>
   outageCommand(time(last), time(now), ms && ms * MS);
 
@@ -76,10 +79,16 @@ test('the pages and the table show the outages of the reference, in both languag
     /osaka \/ n2\n2026-11-30 20:10:00\n2026-11-30 20:40:00\nfrequency standard, ±100 ppb\n±17\.000\n\+7\.000 ±2\.000\nno contradiction/,
   );
   t.regex(english, /oscillator of the host\n±21\.000\n-300\.000 ±2\.000\ncontradiction.*not ended yet/s);
-  t.regex(textOf(reportPage(report, hash, names, 'ja')), /基準時刻源の途絶.*周波数標準器 ±100 ppb.*矛盾あり.*継続中/s);
+  t.regex(
+    textOf(reportPage(report, hash, names, 'ja')),
+    /基準時刻源の途絶.*周波数標準器 ±100 ppb.*矛盾あり.*継続中/s,
+  );
   const rows = csvOf(report, hash, names, 'en').split('\r\n');
   const [first, second] = rows.filter((row) => row.startsWith('reference-outage,n2,osaka,'));
-  t.regex(first ?? '', /20:10:00,2026-11-30 20:40:00,.*\+5\.000,\+7\.000,\+9\.000,.*,standard,.*,1800\.000,,\+17\.000$/);
+  t.regex(
+    first ?? '',
+    /20:10:00,2026-11-30 20:40:00,.*\+5\.000,\+7\.000,\+9\.000,.*,standard,.*,1800\.000,,\+17\.000$/,
+  );
   t.regex(second ?? '', /,contradicted,.*,oscillator,/);
 });
 

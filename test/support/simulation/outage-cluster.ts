@@ -41,7 +41,8 @@ export interface Certified {
 }
 
 /** Seconds since the world began. */
-export const secondOf = (tai: CborValue | undefined): number => Number(BigInt(tai as bigint) - WORLD_START_TAI) / S;
+export const secondOf = (tai: CborValue | undefined): number =>
+  Number(BigInt(tai as bigint) - WORLD_START_TAI) / S;
 
 export class OutageCluster {
   readonly nodes: SimulatedNode[] = [];
@@ -77,7 +78,10 @@ export class OutageCluster {
     };
     for (const { id, logKey, issuingKey } of genesis.members) {
       // The oscillators stay cold, so a bound grows by 50 ppm.
-      const host = new Host(scheduler, prng.fork(), this.#reference, { ratePpb: 5_000, coldNs: BigInt(9_000 * S) });
+      const host = new Host(scheduler, prng.fork(), this.#reference, {
+        ratePpb: 5_000,
+        coldNs: BigInt(9_000 * S),
+      });
       host.path = { ...host.path, jitter: 0.02 * MS };
       if (hasStandards) host.standard = new SimulatedStandard(scheduler);
       const keys = { logKey: ed25519Spki(logKey), issuingKey };
@@ -117,7 +121,8 @@ export class OutageCluster {
     let comparedAt = -Infinity;
     const record = (event: ClockEvent): void => {
       if (event.kind === 'outageEnded') holdover.ended(event);
-      if (event.kind === 'anomaly') core.nodeCommands.clockAnomaly(event.code, event.source ?? '', event.detail);
+      if (event.kind === 'anomaly')
+        core.nodeCommands.clockAnomaly(event.code, event.source ?? '', event.detail);
       if (event.kind !== 'comparison' || event.role !== 'reference' || this.now - comparedAt < 10) return;
       comparedAt = this.now;
       core.nodeCommands.clockComparison(event, clock.reading());

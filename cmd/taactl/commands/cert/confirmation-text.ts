@@ -40,6 +40,8 @@ export function confirmationFields({
 
 function outageText({ age, standardPpb }: StatedOutage): string {
   const carrier =
-    standardPpb === undefined ? 'the oscillator of the host' : `a frequency standard within ${standardPpb} ppb`;
+    standardPpb === undefined
+      ? 'the oscillator of the host'
+      : `a frequency standard within ${standardPpb} ppb`;
   return `silent for ${formatSpan(age - (age % (age < MINUTE ? NS_PER_S : MINUTE)))}; ${carrier} carried the clock, and the interval allows for that`;
 }

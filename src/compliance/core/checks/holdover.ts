@@ -31,9 +31,14 @@ export function carriedByStandard(
   const { lastSample, at, servesUntil, halfWidth, standardPpb } = record.fields('clockHoldover');
   const changed = past.newest({ type: 'clockTransition', node });
   const { to = 'holdover', time = 0n } = changed?.fields('clockTransition') ?? {};
-  const isOver = (compared !== undefined && compared.time >= secondsOf(at)) || (to !== 'holdover' && time >= at);
+  const isOver =
+    (compared !== undefined && compared.time >= secondsOf(at)) || (to !== 'holdover' && time >= at);
   if (standardPpb === undefined || isOver) return null;
-  const [age, left, bound] = [lengthOf(at - lastSample), lengthOf(servesUntil - at), millisecondsOf(halfWidth)];
+  const [age, left, bound] = [
+    lengthOf(at - lastSample),
+    lengthOf(servesUntil - at),
+    millisecondsOf(halfWidth),
+  ];
   return amber(
     `its reference has been silent for ${age[0]}; a frequency standard carries the clock within ±${bound}, for another ${left[0]}`,
     `基準時刻源が ${age[1]}応答していません。周波数標準器が時計を ±${bound} 以内に保っています（残り ${left[1]}）`,
@@ -68,7 +73,8 @@ function lastOutage({ past, now }: CheckContext, node: string): readonly Finding
   if (record === undefined || now - record.time > YEAR) return [];
   const { lastSample, comparison, contradicted } = record.fields('clockOutage');
   const days = [dateOf(secondsOf(lastSample)), dateOf(record.time)];
-  const difference = comparison && `${millisecondsOf(comparison.offset)} ± ${millisecondsOf(comparison.uncertainty)}`;
+  const difference =
+    comparison && `${millisecondsOf(comparison.offset)} ± ${millisecondsOf(comparison.uncertainty)}`;
   const [en, ja] =
     difference === undefined
       ? ['the clock had carried no time to compare', '比較できる時刻は保持されていませんでした']

@@ -204,8 +204,12 @@ test('a certificate of version 10 states the outage in its last extension, and v
     cluster.restart();
     const content = cluster.authority.toBeSigned(cluster.audit(facts.device, 1)) ?? new Uint8Array(0);
     t.deepEqual(decodeStatement(content).outage, outage);
-    const carrier = outage.standardPpb === undefined ? 'the oscillator' : 'a frequency standard within 100 ppb';
-    t.regex(confirmationFields(decodeStatement(content)).join(), new RegExp(`reference,silent for 1 h; ${carrier}`));
+    const carrier =
+      outage.standardPpb === undefined ? 'the oscillator' : 'a frequency standard within 100 ppb';
+    t.regex(
+      confirmationFields(decodeStatement(content)).join(),
+      new RegExp(`reference,silent for 1 h; ${carrier}`),
+    );
     const value = outage.standardPpb === undefined ? '30080206034630b8a000' : '300b0206034630b8a000020164';
     t.true(Buffer.from(content).toString('hex').endsWith(value));
     t.false(older.measure('n1', { ...factsOf(older.device('a'), 'a', 0, 0n), outage }).accepted);
@@ -232,15 +236,19 @@ test('subscribers are told again if the end of a holdover comes nearer, but at m
   const outage = inOutage();
   const lasts = (minute: number, until: number) =>
     noticesIn(outage.at(minute, holdoverCommand(START, timeOf(minute), timeOf(until)))).length;
-  t.deepEqual([lasts(2_160, 4_320), lasts(2_170, 2_260), lasts(2_220, 2_260), lasts(2_230, 2_259)], [1, 0, 1, 0]);
+  t.deepEqual(
+    [lasts(2_160, 4_320), lasts(2_170, 2_260), lasts(2_220, 2_260), lasts(2_230, 2_259)],
+    [1, 0, 1, 0],
+  );
   t.deepEqual(noticesIn(outage.ends(2_240, 300n * MS)), ['doubtProposed']);
 });
 
 test('the history of a clock shows the comparison at the end of an outage', (t) => {
   const detailOf = (offset: bigint | null) =>
-    clockFactsOf(0, inOutage().ends(3_000, offset).leaves[0] ?? new Uint8Array(0)).map(
-      (fact) => fact.kind === 'anomaly' && fact.detail,
-    );
+    inOutage()
+      .ends(3_000, offset)
+      .leaves.flatMap((leaf) => clockFactsOf(0, leaf))
+      .map((fact) => fact.kind === 'anomaly' && fact.detail);
   t.deepEqual([7n * MS, -300n * MS, null].flatMap(detailOf), [
     'the reference answers again after 180000 s; carried time - reference = +7 ms ±2 ms, no contradiction',
     'the reference answers again after 180000 s; carried time - reference = -300 ms ±2 ms, which contradicts the clock',

@@ -93,7 +93,9 @@ for (const [ending, offset, answer] of [
       const [{ cluster }, lastSample] = [tsa, tsa.cluster.now];
       cluster.propose('n1', sampleCommand());
       tsa.outage = { age: durNs(HOUR), standardPpb: 100 };
-      audited(tsa, () => cluster.propose('n1', holdoverCommand(lastSample, cluster.now, cluster.now + 9n * DAY)));
+      audited(tsa, () =>
+        cluster.propose('n1', holdoverCommand(lastSample, cluster.now, cluster.now + 9n * DAY)),
+      );
       t.is(await releasedAnswer(tsa, { token }, undefined, 9), 'yes');
       cluster.propose('n1', clockChange(cluster.now, 'holdover', 'disrupted', 'emptyIntersection'));
       cluster.propose('n1', outageCommand(lastSample, cluster.now, offset));

@@ -350,7 +350,11 @@ export class SimulatedClock implements PeerClock {
     for (const effect of effects) this.#perform(effect);
     const { samples, known } = this.#published;
     const taken = samples !== this.#samples;
-    if (input.kind === 'answer' && input.source === SOURCE && input.exchange.m4 - input.exchange.m1 < this.#host.profile.maxDelayNs) {
+    if (
+      input.kind === 'answer' &&
+      input.source === SOURCE &&
+      input.exchange.m4 - input.exchange.m1 < this.#host.profile.maxDelayNs
+    ) {
       const { m1, m4 } = input.exchange;
       this.#promise.answered(
         { m1, m4, taken, knew, knows: known !== null },
