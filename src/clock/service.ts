@@ -172,13 +172,23 @@ function checkPort(name: string, what: string, port: number): void {
 
 function checkStandard({ name, role, host, key, ratePpb }: NtpSourceOptions): void {
   if (role !== 'standard') {
-    if (ratePpb !== undefined) fail(`clock source ${name}: a ${role} has no ratePpb`, 'remove it, or give the source the role standard');
+    if (ratePpb !== undefined)
+      fail(
+        `clock source ${name}: a ${role} has no ratePpb`,
+        'remove it, or give the source the role standard',
+      );
     return;
   }
   if (key === undefined)
-    fail(`clock source ${name}: a frequency standard must be authenticated`, 'give it an AES-CMAC key, as "key: { id: 1, file: standard.key }"');
+    fail(
+      `clock source ${name}: a frequency standard must be authenticated`,
+      'give it an AES-CMAC key, as "key: { id: 1, file: standard.key }"',
+    );
   if (ratePpb === undefined)
-    fail(`clock source ${name}: a frequency standard needs ratePpb`, 'state the largest error of its rate, with ageing and temperature: 100 suits a rubidium clock');
+    fail(
+      `clock source ${name}: a frequency standard needs ratePpb`,
+      'state the largest error of its rate, with ageing and temperature: 100 suits a rubidium clock',
+    );
   if ([host].flat().length > 1)
     fail(`clock source ${name}: a frequency standard is one device`, 'give it one "address"');
 }
@@ -229,7 +239,10 @@ export function checkSources(sources: readonly ClockSourceOptions[]): void {
   if (twice !== undefined) fail(`two clock sources share the name ${twice}`, 'give each its own');
   const standards = sources.filter((source) => 'role' in source && source.role === 'standard');
   if (standards.length > 1)
-    fail(`${standards.map(({ name }) => name).join(' and ')} have the role standard, and a node has only one`, "keep the one on this node's site");
+    fail(
+      `${standards.map(({ name }) => name).join(' and ')} have the role standard, and a node has only one`,
+      "keep the one on this node's site",
+    );
   if (!sources.some(canSteer))
     fail('no clock source has the role reference', 'name at least one source of UTC(NICT) with that role');
 }

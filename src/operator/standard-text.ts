@@ -12,9 +12,18 @@ const states: Readonly<Record<string, string>> = {
   notEnabled: 'carries nothing until the cluster is upgraded to state machine version 10',
 };
 
-export function describeStandard({ name, state, declaredPpb, assumedPpb, observedNs }: FrequencyStandard__Output): string {
+export function describeStandard({
+  name,
+  state,
+  declaredPpb,
+  assumedPpb,
+  observedNs,
+}: FrequencyStandard__Output): string {
   const said = `the frequency standard ${name} ${states[state] ?? state}`;
   if (assumedPpb === '0') return said;
-  const rate = assumedPpb === declaredPpb ? `the declared ${declaredPpb} ppb` : `${assumedPpb} ppb (${declaredPpb} declared)`;
+  const rate =
+    assumedPpb === declaredPpb
+      ? `the declared ${declaredPpb} ppb`
+      : `${assumedPpb} ppb (${declaredPpb} declared)`;
   return `${said}; ${formatRoughly(BigInt(observedNs))} of observation prove ${rate}`;
 }

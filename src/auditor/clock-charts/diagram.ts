@@ -89,6 +89,7 @@ export function clockDiagram(input: ClockDiagramInput): string {
     ...legend(
       bottom + 50,
       input.clients.every(({ connectedTo }) => connectedTo !== null),
+      hasStandard(sources),
     ),
   ];
   return document(WIDTH, bottom + 104, `Configuration of ${input.cluster}`, [], content);
@@ -102,6 +103,9 @@ function distinctSources(nodes: readonly DiagramNode[]): readonly DiagramSource[
   const rank = ({ role }: DiagramSource): number => (role === 'reference' ? 0 : 1);
   return [...all.values()].sort((a, b) => rank(a) - rank(b) || (keyOf(a) < keyOf(b) ? -1 : 1));
 }
+
+const hasStandard = (sources: readonly DiagramSource[]): boolean =>
+  sources.some(({ role }) => role === 'standard');
 
 function placeSources(sources: readonly DiagramSource[]): ReadonlyMap<string, Placed> {
   const placed = new Map<string, Placed>();
@@ -164,6 +168,9 @@ function origin(
   const first = placed.get(sources[0] === undefined ? '' : keyOf(sources[0]));
   const monitors = sources.find(({ role }) => role !== 'reference');
   const at = monitors === undefined ? undefined : placed.get(keyOf(monitors));
+  const others = hasStandard(sources)
+    ? 'other sources: never give the time'
+    : 'other time sources: only to notice anomalies';
   const y = TOP + 30;
   return [
     element('ellipse', {
@@ -204,11 +211,7 @@ function origin(
         line(x, to, SOURCE.x, to, { width: 2, arrow: true }),
       ];
     }),
-    ...(at === undefined
-      ? []
-      : [
-          text(SOURCE.x, at.y - 10, 'other time sources: only to notice anomalies', { size: 11, grey: true }),
-        ]),
+    ...(at === undefined ? [] : [text(SOURCE.x, at.y - 10, others, { size: 11, grey: true })]),
   ];
 }
 
@@ -319,12 +322,14 @@ function auditing(
   );
 }
 
-function legend(y: number, showsSessions: boolean): readonly Svg[] {
+function legend(y: number, showsSessions: boolean, showsStandard: boolean): readonly Svg[] {
   const rows: readonly (readonly [Svg, string])[] = [
     [line(0, -4, 46, -4, { width: 1.8, arrow: true }), 'reference: steers the clock; nothing else does'],
     [
       line(0, -4, 46, -4, { dash: '5 3', arrow: true }),
-      'monitor: never steers; a disagreement is recorded as an anomaly',
+      showsStandard
+        ? 'monitor: never steers; standard: keeps the rate in an outage'
+        : 'monitor: never steers; a disagreement is recorded as an anomaly',
     ],
     [
       line(0, -4, 46, -4, { dash: '1 3', width: 2.5 }),

@@ -112,7 +112,12 @@ function diagramOf({ cluster, laboratory, reports, scene: { facts } }: Table): C
       const reported = reports.find(({ member }) => member.id === id);
       const sources = (reported?.report.sources ?? []).map(({ name, address, role, authentication }) => ({
         ...{ name, address, role, authenticated: authentication !== 'none' },
-        gives: role === 'reference' ? `${facts.policy.sourceName}, as configured` : role === 'standard' ? 'frequency' : 'time for comparison',
+        gives:
+          role === 'reference'
+            ? `${facts.policy.sourceName}, as configured`
+            : role === 'standard'
+              ? 'frequency'
+              : 'time for comparison',
       }));
       const state = reported === undefined ? null : `as reported on ${dateOf(reported.record.time)}`;
       return { node: id, site, kind, state, unmonitored: false, sources };

@@ -98,7 +98,13 @@ export class Discipline {
     this.#standard =
       standard?.ratePpb === undefined
         ? null
-        : new FrequencyStandard({ ...standard, ratePpb: standard.ratePpb }, this.#time, this.#leap, profile, memory.standard);
+        : new FrequencyStandard(
+            { ...standard, ratePpb: standard.ratePpb },
+            this.#time,
+            this.#leap,
+            profile,
+            memory.standard,
+          );
     this.#responses = new ResponseHandler(
       this.#time,
       this.#sources,
@@ -341,9 +347,7 @@ export class Discipline {
     const peers = this.#peers;
     if (peers === null) return;
     const { now, out } = this.#time;
-    const outcome = peers.finishRoundIfOver(now.mono, (at) =>
-      ownView(this.ownClockState(), this.#claim, at),
-    );
+    const outcome = peers.finishRoundIfOver(now.mono, (at) => ownView(this.ownClockState(), this.#claim, at));
     if (outcome !== null) {
       this.#time.inDoubt = outcome.inDoubt;
       if (outcome.verdict === 'agree') this.#peerRounds++;

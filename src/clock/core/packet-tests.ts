@@ -152,7 +152,8 @@ export function validateResponse(exchange: Exchange, limits: ResponseLimits): Re
   const t3 = posixNsFromNtp(decoded.packet.transmit);
   const times = { t2, t3, delay: exchange.m4 - exchange.m1 - (t3 - t2) };
   const tested = runPacketTests(exchange, decoded, times, limits);
-  const verdict = limits.isStandard === true ? { ...tested, ...standardVerdict(exchange, decoded.packet) } : tested;
+  const verdict =
+    limits.isStandard === true ? { ...tested, ...standardVerdict(exchange, decoded.packet) } : tested;
   const failed = packetTests.find((name) => !verdict[name]);
   if (failed === undefined) return { kind: 'accepted', verdict, decoded, times };
   if (failed === 'notKissOfDeath') {

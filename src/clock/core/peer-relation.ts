@@ -91,7 +91,10 @@ export function intersect(a: Range, b: Range): Range | null {
 }
 
 /** The smallest range that contains both. */
-export const hull = (a: Range, b: Range): Range => ({ lo: a.lo < b.lo ? a.lo : b.lo, hi: a.hi > b.hi ? a.hi : b.hi });
+export const hull = (a: Range, b: Range): Range => ({
+  lo: a.lo < b.lo ? a.lo : b.lo,
+  hi: a.hi > b.hi ? a.hi : b.hi,
+});
 
 /** The claims of the two nodes cannot both be true. */
 export function claimsExclude(a: NodeView, b: NodeView): boolean {

@@ -58,7 +58,12 @@ export function makeSample(
 export const makeStandardSample = (exchange: Exchange, decoded: DecodedNtp, times: ExchangeTimes): Sample =>
   sampleOf(exchange, decoded, times, nsFromLog2(decoded.packet.precision) + tuning.minSampleErrorNs);
 
-function sampleOf({ m1, m4 }: Exchange, decoded: DecodedNtp, times: ExchangeTimes, serverErrorNs: bigint): Sample {
+function sampleOf(
+  { m1, m4 }: Exchange,
+  decoded: DecodedNtp,
+  times: ExchangeTimes,
+  serverErrorNs: bigint,
+): Sample {
   const { t2, t3 } = times;
   // One nanosecond more, because the time stamps were rounded down to a nanosecond.
   const error = serverErrorNs + 1n;

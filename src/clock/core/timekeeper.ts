@@ -122,7 +122,13 @@ export class Timekeeper {
   /** True if no time will be served until an operator releases the clock. */
   get waitsForOperator(): boolean {
     const { state, rateHeld, disputed } = this.#machine;
-    return state === 'quarantined' || rateHeld || disputed || this.waitsAfterJump || this.#highWater.waitsForRelease;
+    return (
+      state === 'quarantined' ||
+      rateHeld ||
+      disputed ||
+      this.waitsAfterJump ||
+      this.#highWater.waitsForRelease
+    );
   }
 
   /** False while the oscillator is in such doubt that samples of the reference prove nothing. */

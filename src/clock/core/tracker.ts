@@ -250,7 +250,11 @@ export class Tracker {
 
   /** With a rate outside f ± ρ the served time would leave the bound while no sample comes. */
   #servedRate({ ratePpb, rhoPpb }: Bound): bigint {
-    return clamp(BigInt(Math.round(this.#estimate?.ratePpb ?? this.#driftPpb)), ratePpb - rhoPpb, ratePpb + rhoPpb);
+    return clamp(
+      BigInt(Math.round(this.#estimate?.ratePpb ?? this.#driftPpb)),
+      ratePpb - rhoPpb,
+      ratePpb + rhoPpb,
+    );
   }
 
   #serveTowards(mono: MonoNs, expected: bigint, bound: Bound, serving: boolean): void {

@@ -109,7 +109,10 @@ interface KnownMembers {
 }
 
 async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis): Promise<KnownMembers> {
-  const initial = { membership: membershipOfGenesis(genesis), policy: policyOfGenesis(genesis.policy, genesis.lab) };
+  const initial = {
+    membership: membershipOfGenesis(genesis),
+    policy: policyOfGenesis(genesis.policy, genesis.lab),
+  };
   const elsewhere = 'members that were added or removed since the genesis: taactl node list';
   try {
     if ((await recordedEngine(dataDirectory)) === null)
@@ -118,7 +121,11 @@ async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis):
     const store = await openForInspection(dataDirectory, 'beside');
     try {
       const { authority } = await replayStoredLog(store, genesis);
-      return { membership: authority.membership().current, policy: authority.policy(), source: 'by the log in the data directory' };
+      return {
+        membership: authority.membership().current,
+        policy: authority.policy(),
+        source: 'by the log in the data directory',
+      };
     } finally {
       await store.close();
     }

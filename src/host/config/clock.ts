@@ -72,7 +72,10 @@ export function readClock(clock: Section, lab: boolean): ClockConfig {
 }
 
 /** What `taad --check-config` says about a frequency standard; nothing if there is none. */
-export function standardAdvice({ sources }: ClockConfig, { confirmBy }: Pick<ClusterPolicy, 'confirmBy'>): readonly string[] {
+export function standardAdvice(
+  { sources }: ClockConfig,
+  { confirmBy }: Pick<ClusterPolicy, 'confirmBy'>,
+): readonly string[] {
   const standard = sources.find((source) => 'role' in source && source.role === 'standard');
   if (standard === undefined) return [];
   const rules = `frequency standard ${standard.name}: nothing may steer or smear it, no other site may use it, and a majority of the voters needs one`;

@@ -82,7 +82,8 @@ export const clockMetrics: PulledMetrics<WithClock> = {
   ],
   taa_clock_carried_by: [
     '1 for what keeps the clock right (reference, or in an outage standard or oscillator), 0 for the others.',
-    ({ clock }) => carriers.map((by) => [{ by }, flag(by === carrierOf(clock.status, clock.reading))] as const),
+    ({ clock }) =>
+      carriers.map((by) => [{ by }, flag(by === carrierOf(clock.status, clock.reading))] as const),
     ['by'],
   ],
   taa_clock_standard_rate_error_ratio: [

@@ -22,7 +22,10 @@ export function referenceAge(status: ClockStatus | null, { mono, outage }: Clock
 export const carriers = ['reference', 'standard', 'oscillator'] as const;
 
 /** What keeps the clock right at present; null while it serves no time. */
-export function carrierOf(status: ClockStatus | null, { state, outage }: ClockReading): (typeof carriers)[number] | null {
+export function carrierOf(
+  status: ClockStatus | null,
+  { state, outage }: ClockReading,
+): (typeof carriers)[number] | null {
   if (state !== 'synchronised' && state !== 'holdover') return null;
   if (outage === undefined) return 'reference';
   return status?.standard?.state === 'carrying' ? 'standard' : 'oscillator';

@@ -37,10 +37,12 @@ export function followPolicy(
     const policy = node.authority.policy();
     const { policyVersion = 0, syncNs, holdNs, mayCarry = false } = clock.limits;
     const isEnabled = hasFeature(node.authority.stateMachineVersion(), 'frequencyStandards');
-    const isSame = policy.version === policyVersion && policy.taaAlarm === syncNs && policy.taaStop === holdNs;
+    const isSame =
+      policy.version === policyVersion && policy.taaAlarm === syncNs && policy.taaStop === holdNs;
     if (isSame && isEnabled === mayCarry) return;
     const limits = { policyVersion: policy.version, ...limitsOf(policy) };
-    if (!node.impairments().some((reason) => BEHIND.has(reason))) clock.setLimits({ ...limits, mayCarry: isEnabled });
+    if (!node.impairments().some((reason) => BEHIND.has(reason)))
+      clock.setLimits({ ...limits, mayCarry: isEnabled });
     else if (policy.version > policyVersion) clock.setLimits({ ...limits, mayCarry: isEnabled || mayCarry });
   };
   follow();

@@ -1,7 +1,13 @@
 /** Builds the answer to AdminService.GetClock: the node's clock, its sources, the peers' clocks and leap seconds. */
 
 import type { ApprovedLeap } from '../../authority/model.js';
-import type { ClockService, ClockStatus, PeerStatus, SourceStatus, StandardStatus } from '../../clock/index.js';
+import type {
+  ClockService,
+  ClockStatus,
+  PeerStatus,
+  SourceStatus,
+  StandardStatus,
+} from '../../clock/index.js';
 import type { ClockMessage } from '../../rpc/backend.js';
 import { builtinLeapTable, leapTableDaysLeft, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, type ClockReading, type MonoNs } from '../../time/types.js';

@@ -76,12 +76,23 @@ export function clockNotes(
     ? [{ area: 'clocks', node, code: 'holdover', message }]
     : [];
   const standard: readonly Note[] =
-    clock.standard === null ? [] : [{ area: 'clocks', node, code: 'standard', message: describeStandard(clock.standard) + describeReserve(clock) }];
+    clock.standard === null
+      ? []
+      : [
+          {
+            area: 'clocks',
+            node,
+            code: 'standard',
+            message: describeStandard(clock.standard) + describeReserve(clock),
+          },
+        ];
   return [...holdover, ...standard, { area: 'clocks', node, ...monitorsNote(clock) }];
 }
 
 const describeReserve = ({ carriedBy, holdoverLeftNs }: GetClockResponse__Output): string =>
-  carriedBy === 'reference' ? `; without the reference its clock would last ${formatRoughly(BigInt(holdoverLeftNs))}` : '';
+  carriedBy === 'reference'
+    ? `; without the reference its clock would last ${formatRoughly(BigInt(holdoverLeftNs))}`
+    : '';
 
 const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
 
@@ -89,7 +100,10 @@ const isLoopback = (address: string): boolean => address.startsWith('127.') || a
  * What the standards of the cluster lack as a whole. Two sites may use one private address for two devices, so that is only a note.
  * @param clocks of the nodes that answer
  */
-export function standardsNotes(members: Status['nodes'], clocks: readonly GetClockResponse__Output[]): readonly Note[] {
+export function standardsNotes(
+  members: Status['nodes'],
+  clocks: readonly GetClockResponse__Output[],
+): readonly Note[] {
   const note = (code: string, message: string): Note => ({ area: 'clocks', node: null, code, message });
   const used = clocks.flatMap(({ node, site, sources }) =>
     sources.flatMap(({ role, address }) => (role === 'standard' ? [{ node, site, address }] : [])),

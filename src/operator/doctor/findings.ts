@@ -78,7 +78,10 @@ export function notesOn({ statuses, clocks }: Observations): readonly Note[] {
     ...clocks.flatMap((answer) =>
       'value' in answer ? clockNotes(answer.node, kindOf(answer.node), answer.value) : [],
     ),
-    ...standardsNotes(members, clocks.flatMap((answer) => ('value' in answer ? [answer.value] : []))),
+    ...standardsNotes(
+      members,
+      clocks.flatMap((answer) => ('value' in answer ? [answer.value] : [])),
+    ),
     ...(laboratory ? missingBackup(views, statuses.length) : []).map(({ area, node, code }) => ({
       area,
       node,

@@ -243,6 +243,18 @@ test('the configuration diagram matches its golden file, and marks what does not
   }
 });
 
+test('a diagram does not present a frequency standard as a monitor', (t) => {
+  const nodes = configuration.nodes.map((node) => ({
+    ...node,
+    sources: node.sources.map((source) =>
+      source.role === 'monitor' ? { ...source, role: 'standard' } : source,
+    ),
+  }));
+  const drawing = clockDiagram({ ...configuration, nodes });
+  t.regex(drawing, /frequency standard, [^]*standard: keeps the rate in an outage/);
+  t.notRegex(drawing, /only to notice anomalies/);
+});
+
 test('a diagram can be empty, and escapes names for XML', (t) => {
   wellFormed(t, clockDiagram({ ...configuration, nodes: [], clients: [] }));
   const evil = `<&"'>\u0000\ud800 日本標準時`;

@@ -75,7 +75,14 @@ test('the clock takes a newer policy at once, and an older one only when the nod
   let [policy, impairments] = [{ version: 1, taaAlarm: durNs(1n), taaStop: durNs(1n) }, ['NO_QUORUM']];
   let grown = (): void => undefined;
   const onGrowth = (listener: () => void) => ((grown = listener), () => undefined);
-  followPolicy({ authority: { policy: () => policy, stateMachineVersion: () => 10 }, impairments: () => impairments, onGrowth }, clock);
+  followPolicy(
+    {
+      authority: { policy: () => policy, stateMachineVersion: () => 10 },
+      impairments: () => impairments,
+      onGrowth,
+    },
+    clock,
+  );
   const stopAfter = (version: number, stopMs: bigint, ...now: string[]): bigint => {
     [policy, impairments] = [{ ...policy, version, taaStop: durNs(stopMs * NS_PER_MS) }, now];
     grown();

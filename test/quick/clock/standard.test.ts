@@ -18,8 +18,14 @@ class Node {
     this.world = distantSite({ seed: 1, roundTripMs: 3, standardPpb: 100n, ...more });
     this.standard = new SimulatedStandard(this.world.truth, 3n * HOUR, 20n);
     this.world.server('standard').count = this.standard.count;
-    this.world.input({ kind: 'limits', limits: { ...this.world.discipline.limits, policyVersion: 1, mayCarry } });
-    this.#alarms = new ClockAlarms({ notify: ({ severity, message }) => this.journal.push(`${severity}: ${message}`) }, this.world.mono);
+    this.world.input({
+      kind: 'limits',
+      limits: { ...this.world.discipline.limits, policyVersion: 1, mayCarry },
+    });
+    this.#alarms = new ClockAlarms(
+      { notify: ({ severity, message }) => this.journal.push(`${severity}: ${message}`) },
+      this.world.mono,
+    );
   }
 
   get status() {
@@ -35,7 +41,8 @@ class Node {
       this.world.run(MINUTE);
       this.#alarms.update(this.status, this.world.mono, this.world.truth);
       const { state, earliest, latest } = this.world.reading();
-      if (state === 'holdover' && (this.world.truth < earliest || this.world.truth > latest)) this.journal.push('a wrong time');
+      if (state === 'holdover' && (this.world.truth < earliest || this.world.truth > latest))
+        this.journal.push('a wrong time');
     }
     return this;
   }
@@ -131,7 +138,10 @@ test('a restart keeps the proof of the rate, unless the standard has another nam
   const { world, standard } = new Node().run(12n * HOUR);
   const memory = decodeMemory(encodeMemory(world.discipline.memory(true))) ?? freshMemory;
   const promisedAfter = (name: string): bigint => {
-    const next = new Node({ start: world.truth, memory: { ...memory, ...(memory.standard && { standard: { ...memory.standard, name } }) } });
+    const next = new Node({
+      start: world.truth,
+      memory: { ...memory, ...(memory.standard && { standard: { ...memory.standard, name } }) },
+    });
     next.world.server('standard').count = standard.count;
     return next.run(10n * MINUTE).promised;
   };

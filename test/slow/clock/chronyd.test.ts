@@ -253,7 +253,13 @@ chronyTest('the smoothed time of a chronyd is refused', async (t) => {
 chronyTest('a free-running chronyd carries the clock beyond the reach of its oscillator', async (t) => {
   const [reference, port] = [await chronydServer(t), await freePort()];
   // It has no source and no `local` line, so it says that it is not synchronised.
-  await chronydWith(t, `port ${port}`, 'bindaddress 127.0.0.1', 'allow 127.0.0.1', `keyfile ${join(reference.directory, 'keys')}`);
+  await chronydWith(
+    t,
+    `port ${port}`,
+    'bindaddress 127.0.0.1',
+    'allow 127.0.0.1',
+    `keyfile ${join(reference.directory, 'keys')}`,
+  );
   const { clock, events } = await started(t, {
     sources: [
       { name: 'reference', host: '127.0.0.1', port: reference.port, role: 'reference' },
@@ -278,6 +284,8 @@ chronyTest('a free-running chronyd carries the clock beyond the reach of its osc
   t.like((await clock.status()).sources[1], { role: 'standard', authenticated: true });
   await reference.start();
   await until('the return of the reference', inState(clock, 'synchronised'));
-  const codes = events.flatMap((event) => (event.kind === 'anomaly' && event.code.startsWith('standard') ? [event.code] : []));
+  const codes = events.flatMap((event) =>
+    event.kind === 'anomaly' && event.code.startsWith('standard') ? [event.code] : [],
+  );
   t.deepEqual([...new Set(codes)], ['standardCarries']);
 });

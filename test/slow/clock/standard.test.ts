@@ -21,7 +21,10 @@ function outageTest(
       const cluster = prepare(seed);
       cluster.setNict({ up: false });
       story(t, cluster, `seed ${seed}`);
-      t.false(cluster.all.some(({ wentBack }) => wentBack), `seed ${seed}`);
+      t.false(
+        cluster.all.some(({ wentBack }) => wentBack),
+        `seed ${seed}`,
+      );
     }
   });
 }
@@ -29,8 +32,10 @@ function outageTest(
 /** Enough to carry the sites for a day, and cheaper. */
 const halfADay = (seed: number): SitesWithStandards => new SitesWithStandards(seed).observe(12n * HOUR);
 
-const states = ({ all }: SitesWithStandards): readonly string[] => all.map(({ world }) => world.reading().state);
-const wrongMinutes = ({ all }: SitesWithStandards): readonly number[] => all.map(({ minutes }) => minutes.wrong);
+const states = ({ all }: SitesWithStandards): readonly string[] =>
+  all.map(({ world }) => world.reading().state);
+const wrongMinutes = ({ all }: SitesWithStandards): readonly number[] =>
+  all.map(({ minutes }) => minutes.wrong);
 const findings = ({ all }: SitesWithStandards): readonly string[] => all.map((site) => site.findings.join());
 const FLAWLESS = { stopped: 0, wrong: 0, unconfirmed: 0 };
 
@@ -41,7 +46,12 @@ const MIDNIGHT = 1_814_400_000n;
 const inserted = withLeap(builtinLeapTable, MIDNIGHT, 38, MIDNIGHT + 200n * 86_400n, 'test');
 
 /** Tokyo's standard counts on. The others show UTC, and so step back at their own midnights, which are hours off. */
-function beforeLeapSecond(seed: number, observed: bigint, lead: bigint, more: Partial<WorldOptions> = {}): SitesWithStandards {
+function beforeLeapSecond(
+  seed: number,
+  observed: bigint,
+  lead: bigint,
+  more: Partial<WorldOptions> = {},
+): SitesWithStandards {
   const start = taiNs((MIDNIGHT + 37n) * NS_PER_S - lead - observed);
   const cluster = new SitesWithStandards(seed, { start, table: inserted, ...more });
   cluster.sites.osaka.standard.follows = inserted;
@@ -49,51 +59,57 @@ function beforeLeapSecond(seed: number, observed: bigint, lead: bigint, more: Pa
   return cluster.observe(observed);
 }
 
-outageTest('after two days of observation the sites serve for 72 hours, through a leap second, and return smoothly', (t, cluster, seed) => {
-  t.log(seed, cluster.all.map(({ promised }) => `${promised / HOUR} h`).join());
-  for (const { promised } of cluster.all) t.true(promised > 72n * HOUR, seed);
-  cluster.run(72n * HOUR);
-  t.deepEqual(states(cluster), ['holdover', 'holdover', 'holdover'], seed);
-  for (const { world } of cluster.all) {
-    const { outage, earliest, latest } = world.reading();
-    t.log(`±${(latest - earliest) / 2n / NS_PER_MS} ms`);
-    t.is((outage?.ageNs ?? 0n) / HOUR, 72n, seed);
-    t.true((outage?.standardPpb ?? 0) >= 100, seed);
-  }
-  cluster.setNict({ up: true });
-  cluster.run(HOUR);
-  t.deepEqual(states(cluster), ['synchronised', 'synchronised', 'synchronised'], seed);
-  for (const site of cluster.all) {
-    t.deepEqual([site.minutes, site.findings, outageEnds(site)], [FLAWLESS, [], [false]], seed);
-    t.like(site.world.reading(), { outage: undefined, taiMinusUtc: 38 }, seed);
-  }
-},
-// The first seed reads the standards as often as production does.
-(seed) => beforeLeapSecond(seed, 2n * DAY, 36n * HOUR, seed === 0 ? { standardSlowdown: 1n } : {}));
-
-outageTest('the sites serve for 72 hours across restarts and reboots of one node and of all', (t, cluster, seed) => {
-  const { osaka, fukuoka } = cluster.sites;
-  for (const [sites, how] of [
-    [[osaka], 'restart'],
-    [cluster.all, 'reboot'],
-    [[fukuoka], 'reboot'],
-    [cluster.all, 'restart'],
-  ] as const) {
-    cluster.run(15n * HOUR);
-    cluster.restart(sites, how);
-    cluster.run(3n * MINUTE);
+outageTest(
+  'after two days of observation the sites serve for 72 hours, through a leap second, and return smoothly',
+  (t, cluster, seed) => {
+    t.log(seed, cluster.all.map(({ promised }) => `${promised / HOUR} h`).join());
+    for (const { promised } of cluster.all) t.true(promised > 72n * HOUR, seed);
+    cluster.run(72n * HOUR);
     t.deepEqual(states(cluster), ['holdover', 'holdover', 'holdover'], seed);
-  }
-  cluster.run(12n * HOUR);
-  for (const { world } of cluster.all) t.is((world.reading().outage?.ageNs ?? 0n) / HOUR, 72n, seed);
-  cluster.setNict({ up: true });
-  cluster.run(HOUR);
-  t.deepEqual(states(cluster), ['synchronised', 'synchronised', 'synchronised'], seed);
-  for (const site of cluster.all) {
-    t.deepEqual([site.minutes.wrong, site.findings, outageEnds(site)], [0, [], [false]], seed);
-    t.true(site.minutes.stopped <= 9, seed);
-  }
-});
+    for (const { world } of cluster.all) {
+      const { outage, earliest, latest } = world.reading();
+      t.log(`±${(latest - earliest) / 2n / NS_PER_MS} ms`);
+      t.is((outage?.ageNs ?? 0n) / HOUR, 72n, seed);
+      t.true((outage?.standardPpb ?? 0) >= 100, seed);
+    }
+    cluster.setNict({ up: true });
+    cluster.run(HOUR);
+    t.deepEqual(states(cluster), ['synchronised', 'synchronised', 'synchronised'], seed);
+    for (const site of cluster.all) {
+      t.deepEqual([site.minutes, site.findings, outageEnds(site)], [FLAWLESS, [], [false]], seed);
+      t.like(site.world.reading(), { outage: undefined, taiMinusUtc: 38 }, seed);
+    }
+  },
+  // The first seed reads the standards as often as production does.
+  (seed) => beforeLeapSecond(seed, 2n * DAY, 36n * HOUR, seed === 0 ? { standardSlowdown: 1n } : {}),
+);
+
+outageTest(
+  'the sites serve for 72 hours across restarts and reboots of one node and of all',
+  (t, cluster, seed) => {
+    const { osaka, fukuoka } = cluster.sites;
+    for (const [sites, how] of [
+      [[osaka], 'restart'],
+      [cluster.all, 'reboot'],
+      [[fukuoka], 'reboot'],
+      [cluster.all, 'restart'],
+    ] as const) {
+      cluster.run(15n * HOUR);
+      cluster.restart(sites, how);
+      cluster.run(3n * MINUTE);
+      t.deepEqual(states(cluster), ['holdover', 'holdover', 'holdover'], seed);
+    }
+    cluster.run(12n * HOUR);
+    for (const { world } of cluster.all) t.is((world.reading().outage?.ageNs ?? 0n) / HOUR, 72n, seed);
+    cluster.setNict({ up: true });
+    cluster.run(HOUR);
+    t.deepEqual(states(cluster), ['synchronised', 'synchronised', 'synchronised'], seed);
+    for (const site of cluster.all) {
+      t.deepEqual([site.minutes.wrong, site.findings, outageEnds(site)], [0, [], [false]], seed);
+      t.true(site.minutes.stopped <= 9, seed);
+    }
+  },
+);
 
 outageTest(
   'after a short observation each site stops early, but no earlier than it ever promised, and is never wrong',
@@ -123,7 +139,14 @@ outageTest(
     const { osaka } = cluster.sites;
     cluster.restart([osaka], 'reboot', () => cluster.run(12n * HOUR));
     cluster.run(5n * MINUTE);
-    t.deepEqual([states(cluster), wrongMinutes(cluster)], [['holdover', 'holdover', 'holdover'], [0, 0, 0]], seed);
+    t.deepEqual(
+      [states(cluster), wrongMinutes(cluster)],
+      [
+        ['holdover', 'holdover', 'holdover'],
+        [0, 0, 0],
+      ],
+      seed,
+    );
   },
   (seed) => beforeLeapSecond(seed, 12n * HOUR, 6n * HOUR),
 );
@@ -136,7 +159,14 @@ outageTest(
     t.deepEqual(states(cluster), ['unsynchronised', 'unsynchronised', 'unsynchronised'], seed);
     cluster.setNict({ up: true });
     cluster.run(HOUR);
-    t.deepEqual([findings(cluster), wrongMinutes(cluster)], [['', '', ''], [0, 0, 0]], seed);
+    t.deepEqual(
+      [findings(cluster), wrongMinutes(cluster)],
+      [
+        ['', '', ''],
+        [0, 0, 0],
+      ],
+      seed,
+    );
     for (const { promised } of cluster.all) t.true(promised > DAY, seed);
   },
   (seed) => beforeLeapSecond(seed, 12n * HOUR, 6n * HOUR),
@@ -151,7 +181,14 @@ outageTest(
     t.deepEqual(findings(cluster), ['', 'standardDropped', ''], seed);
     t.true(cluster.sites.osaka.promised < 2n * HOUR, seed);
     cluster.run(2n * HOUR);
-    t.deepEqual([states(cluster), wrongMinutes(cluster)], [['holdover', 'outOfTolerance', 'holdover'], [0, 0, 0]], seed);
+    t.deepEqual(
+      [states(cluster), wrongMinutes(cluster)],
+      [
+        ['holdover', 'outOfTolerance', 'holdover'],
+        [0, 0, 0],
+      ],
+      seed,
+    );
   },
   halfADay,
 );
@@ -186,7 +223,14 @@ outageTest(
     t.is(tokyo.world.reading().state, 'outOfTolerance', seed);
     tokyo.world.server('standard').up = true;
     cluster.run(2n * HOUR);
-    t.deepEqual([states(cluster), wrongMinutes(cluster)], [['holdover', 'holdover', 'holdover'], [0, 0, 0]], seed);
+    t.deepEqual(
+      [states(cluster), wrongMinutes(cluster)],
+      [
+        ['holdover', 'holdover', 'holdover'],
+        [0, 0, 0],
+      ],
+      seed,
+    );
   },
   halfADay,
 );
@@ -212,7 +256,8 @@ outageTest(
     cluster.run(12n * HOUR);
     cluster.setNict({ up: true });
     cluster.run(HOUR);
-    for (const site of cluster.all) t.deepEqual([site.minutes.wrong > 0, outageEnds(site)], [true, [true]], seed);
+    for (const site of cluster.all)
+      t.deepEqual([site.minutes.wrong > 0, outageEnds(site)], [true, [true]], seed);
   },
   halfADay,
 );
@@ -223,8 +268,18 @@ outageTest(
     cluster.run(6n * HOUR);
     cluster.setNict({ up: true, error: NS_PER_S });
     cluster.run(3n * HOUR);
-    t.false(states(cluster).some((state) => state === 'synchronised' || state === 'holdover'), seed);
-    t.deepEqual([findings(cluster), wrongMinutes(cluster)], [['', '', ''], [0, 0, 0]], seed);
+    t.false(
+      states(cluster).some((state) => state === 'synchronised' || state === 'holdover'),
+      seed,
+    );
+    t.deepEqual(
+      [findings(cluster), wrongMinutes(cluster)],
+      [
+        ['', '', ''],
+        [0, 0, 0],
+      ],
+      seed,
+    );
   },
   halfADay,
 );

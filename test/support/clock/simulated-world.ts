@@ -5,7 +5,13 @@
  */
 
 import { Discipline } from '../../../src/clock/core/discipline.js';
-import type { ClockEffect, ClockInput, DisciplineConfig, InputTime, WithoutInputTime } from '../../../src/clock/core/inputs.js';
+import type {
+  ClockEffect,
+  ClockInput,
+  DisciplineConfig,
+  InputTime,
+  WithoutInputTime,
+} from '../../../src/clock/core/inputs.js';
 import type { OperatorLeap } from '../../../src/clock/core/leap/leap-policy.js';
 import type { SourceConfig } from '../../../src/clock/core/sources/source.js';
 import type { ClockEvent } from '../../../src/clock/core/events.js';
@@ -126,7 +132,10 @@ export class SimulatedWorld {
       const operator = options.operators?.[name];
       return { ...this.#addServer(name, 'monitor'), ...(operator === undefined ? {} : { operator }) };
     });
-    const standards = options.standardPpb === undefined ? [] : [this.#addStandard(options.standardPpb, options.standardSlowdown)];
+    const standards =
+      options.standardPpb === undefined
+        ? []
+        : [this.#addStandard(options.standardPpb, options.standardSlowdown)];
     this.discipline = new Discipline(
       {
         sources: [reference, ...monitors, ...standards],
@@ -252,9 +261,20 @@ export class SimulatedWorld {
   #addStandard(ratePpb: bigint, slowdown = 1n): SourceConfig {
     const source = this.#addServer('standard', 'standard');
     const path = symmetricPath(100_000n, 100_000n);
-    Object.assign(this.server('standard'), { authenticated: true, leap: 3, stratum: 16, refid: 'LOCL', rootDispersion: 1 << 20, path });
+    Object.assign(this.server('standard'), {
+      authenticated: true,
+      leap: 3,
+      stratum: 16,
+      refid: 'LOCL',
+      rootDispersion: 1 << 20,
+      path,
+    });
     const usual = standardProfile(this.profile);
-    const profile = { ...usual, pollNs: usual.pollNs * slowdown, staleAfterNs: usual.staleAfterNs * slowdown };
+    const profile = {
+      ...usual,
+      pollNs: usual.pollNs * slowdown,
+      staleAfterNs: usual.staleAfterNs * slowdown,
+    };
     return { ...source, profile, ratePpb };
   }
 
@@ -319,7 +339,8 @@ export class SimulatedWorld {
 
   #packet(server: SimulatedServer, address: string, nonce: bigint, t2: TaiNs, t3: TaiNs): NtpPacket {
     const error = server.error + (server.errorAt.get(address) ?? 0n);
-    const stamp = (tai: TaiNs): bigint => ntpFromPosixNs(server.count?.(tai) ?? posixNsFromTai(taiNs(tai + error), this.labels));
+    const stamp = (tai: TaiNs): bigint =>
+      ntpFromPosixNs(server.count?.(tai) ?? posixNsFromTai(taiNs(tai + error), this.labels));
     return {
       leap: server.leap,
       version: 4,

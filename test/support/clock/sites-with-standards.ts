@@ -36,7 +36,8 @@ export class SimulatedStandard {
     return this.#offset + ((tai - this.#since) * this.#ratePpb) / NS_PER_S;
   }
 
-  readonly count = (tai: TaiNs): bigint => posixNsFromTai(taiNs(tai + this.#errorAt(tai)), this.follows ?? builtinLeapTable);
+  readonly count = (tai: TaiNs): bigint =>
+    posixNsFromTai(taiNs(tai + this.#errorAt(tai)), this.follows ?? builtinLeapTable);
 
   step(ns: bigint): void {
     this.#offset += ns;
@@ -65,7 +66,10 @@ export class Site {
     this.#boot = boot;
     this.world = this.#start({ start });
     // A restarted clock gets no such input, and so has to remember it.
-    this.world.input({ kind: 'limits', limits: { ...this.world.discipline.limits, policyVersion: 1, mayCarry: true } });
+    this.world.input({
+      kind: 'limits',
+      limits: { ...this.world.discipline.limits, policyVersion: 1, mayCarry: true },
+    });
   }
 
   #start(more: Partial<WorldOptions>): SimulatedWorld {
@@ -94,7 +98,9 @@ export class Site {
 
   /** The anomalies that concern the standard. */
   get findings(): readonly string[] {
-    return this.events.flatMap((event) => (event.kind === 'anomaly' && /^standardD/.test(event.code) ? [event.code] : []));
+    return this.events.flatMap((event) =>
+      event.kind === 'anomaly' && /^standardD/.test(event.code) ? [event.code] : [],
+    );
   }
 
   /** How long the clock says that it would go on serving. */

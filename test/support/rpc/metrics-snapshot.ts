@@ -143,7 +143,14 @@ export const snapshot: MetricsSnapshot = {
       servesUntilMono: null,
       contradictingMonitors: [],
       referenceJumpNs: null,
-      standard: { name: 'rubidium', state: 'ready', declaredPpb: 100n, assumedPpb: 127n, observedNs: 1n, dropped: null },
+      standard: {
+        name: 'rubidium',
+        state: 'ready',
+        declaredPpb: 100n,
+        assumedPpb: 127n,
+        observedNs: 1n,
+        dropped: null,
+      },
       waitsFor: null,
     },
     counts: {

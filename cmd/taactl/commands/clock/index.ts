@@ -116,7 +116,11 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
         ? [{ title: 'serves in', value: answerCell(servesIn) }]
         : []),
       { title: 'carried by', value: answerCell(({ carriedBy }) => carriedBy || '-') },
-      { title: 'last reference', value: answerCell(({ referenceAgeNs }) => spanOf(referenceAgeNs, ' ago')), right: true },
+      {
+        title: 'last reference',
+        value: answerCell(({ referenceAgeNs }) => spanOf(referenceAgeNs, ' ago')),
+        right: true,
+      },
       { title: 'lasts', value: answerCell(({ holdoverLeftNs }) => spanOf(holdoverLeftNs)), right: true },
       {
         title: 'corrected in 24 h',
@@ -159,7 +163,9 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
     all,
   );
   const standards = answers.flatMap((answer) =>
-    'value' in answer && answer.value.standard !== null ? [[answer.node, describeStandard(answer.value.standard)] as const] : [],
+    'value' in answer && answer.value.standard !== null
+      ? [[answer.node, describeStandard(answer.value.standard)] as const]
+      : [],
   );
   return [
     clocks,

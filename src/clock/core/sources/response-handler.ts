@@ -184,7 +184,13 @@ export class ResponseHandler {
     );
   }
 
-  #countAccepted(source: TimeSource, address: string, sample: Sample, comparison: Comparison | null, authenticated: boolean): void {
+  #countAccepted(
+    source: TimeSource,
+    address: string,
+    sample: Sample,
+    comparison: Comparison | null,
+    authenticated: boolean,
+  ): void {
     source.countAccepted(sample, comparison, authenticated);
     if (source.refusals.accepted())
       this.#time.out.anomaly('sourceUsable', source.config.name, `${address} gives usable time again`);

@@ -112,7 +112,9 @@ export class TimeSource {
         return judgement;
       case 'accepted': {
         const { decoded, times } = judgement;
-        const sample = isStandard ? makeStandardSample(exchange, decoded, times) : makeSample(exchange, decoded, times, table);
+        const sample = isStandard
+          ? makeStandardSample(exchange, decoded, times)
+          : makeSample(exchange, decoded, times, table);
         return { kind: 'sample', sample, authenticated: exchange.authentication === 'good' };
       }
     }

@@ -27,7 +27,8 @@ const isWithin = (instant: bigint, { lo, hi }: Range, marginNs: bigint): boolean
 
 /** The step that a listed leap second explains at `tai`; null if there is none. The standard's own midnight may be hours off. */
 export const leapStepNear = (table: LeapTable, tai: bigint): bigint | null =>
-  leapsOf(table).find((leap) => isWithin(leap.tai, { lo: tai, hi: tai }, tuning.smearWindowNs))?.stepNs ?? null;
+  leapsOf(table).find((leap) => isWithin(leap.tai, { lo: tai, hi: tai }, tuning.smearWindowNs))?.stepNs ??
+  null;
 
 /**
  * The step that the standard may have made while nobody observed it, at the true midnight or at its own; null if there is none.
@@ -36,5 +37,6 @@ export const leapStepNear = (table: LeapTable, tai: bigint): bigint | null =>
  */
 export const leapStepBetween = (table: LeapTable, counts: Range, linkNs: bigint): bigint | null =>
   leapsOf(table).find(
-    ({ tai, posixNs }) => isWithin(tai - linkNs, counts, STEP_WITHIN_NS) || isWithin(posixNs, counts, STEP_WITHIN_NS),
+    ({ tai, posixNs }) =>
+      isWithin(tai - linkNs, counts, STEP_WITHIN_NS) || isWithin(posixNs, counts, STEP_WITHIN_NS),
   )?.stepNs ?? null;

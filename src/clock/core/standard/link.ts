@@ -40,7 +40,8 @@ const magnitude = (value: bigint): bigint => (value < 0n ? -value : value);
 const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 export const widthOf = ({ lo, hi }: Range): bigint => hi - lo;
 
-export const assumedPpb = ({ provenPpb }: Link, declaredPpb: bigint): bigint => larger(provenPpb, declaredPpb);
+export const assumedPpb = ({ provenPpb }: Link, declaredPpb: bigint): bigint =>
+  larger(provenPpb, declaredPpb);
 
 export const observedNs = ({ known, baselines }: Link): bigint => known.at - (baselines[0] ?? known).at;
 
@@ -89,7 +90,9 @@ function withBaseline(baselines: readonly Measurement[], measured: Measurement):
   const living = baselines.filter(({ at }) => measured.at - at < BASELINE_LIFE_NS);
   const last = living.at(-1);
   const isDue =
-    last === undefined || measured.at - last.at >= BASELINE_EVERY_NS || 8n * widthOf(measured) < 7n * widthOf(last);
+    last === undefined ||
+    measured.at - last.at >= BASELINE_EVERY_NS ||
+    8n * widthOf(measured) < 7n * widthOf(last);
   return isDue ? [...living, measured] : living;
 }
 
@@ -109,6 +112,15 @@ export const rebased = (link: Link, known: Measurement): Link => ({ ...link, kno
 
 /** The link of a standard whose count has been stepped by exactly `stepNs`. */
 export function stepped(link: Link, stepNs: bigint): Link {
-  const step = ({ at, lo, hi }: Measurement): Measurement => ({ at: at + stepNs, lo: lo - stepNs, hi: hi - stepNs });
-  return { ...link, known: step(link.known), declared: step(link.declared), baselines: link.baselines.map(step) };
+  const step = ({ at, lo, hi }: Measurement): Measurement => ({
+    at: at + stepNs,
+    lo: lo - stepNs,
+    hi: hi - stepNs,
+  });
+  return {
+    ...link,
+    known: step(link.known),
+    declared: step(link.declared),
+    baselines: link.baselines.map(step),
+  };
 }

@@ -109,7 +109,8 @@ export class FrequencyStandard {
     this.#measured = memory?.name === config.name ? memory : null;
     // At a start the reference has as long to answer as a whole acquisition takes.
     const { startPollNs, samplesNeeded, addressesNeeded } = reference;
-    this.#referenceSilentMono = time.now.mono + (startPollNs * BigInt(samplesNeeded)) / BigInt(addressesNeeded);
+    this.#referenceSilentMono =
+      time.now.mono + (startPollNs * BigInt(samplesNeeded)) / BigInt(addressesNeeded);
   }
 
   // ── inputs ─────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -138,13 +139,23 @@ export class FrequencyStandard {
     if (this.#count === null || !isServing || (this.#measured !== null && !this.#isConfirmed)) return;
     const { name, ratePpb } = this.#config;
     const measured = this.#measurementOf(boundFromSample(sample, now.mono, 0n, 0n), this.#count);
-    const link = this.#measured === null ? firstLink(measured) : withMeasurement(this.#measured.link, measured, ratePpb);
+    const link =
+      this.#measured === null ? firstLink(measured) : withMeasurement(this.#measured.link, measured, ratePpb);
     if (link === null) {
-      this.#drop('standardDropped', `the reference shows that its rate is off by more than the declared ${ratePpb.toString()} ppb`);
+      this.#drop(
+        'standardDropped',
+        `the reference shows that its rate is off by more than the declared ${ratePpb.toString()} ppb`,
+      );
       return;
     }
     const lastSample = taiNs(sample.mid + sample.theta);
-    this.#measured = { name, link, lastCount: measured.at, lastSample, taiMinusUtc: this.#taiMinusUtcOf(lastSample) };
+    this.#measured = {
+      name,
+      link,
+      lastCount: measured.at,
+      lastSample,
+      taiMinusUtc: this.#taiMinusUtcOf(lastSample),
+    };
     this.#isConfirmed = true;
   }
 
@@ -186,7 +197,12 @@ export class FrequencyStandard {
     // Standards that have all stepped for a leap second would confirm each other's wrong second.
     const [link, other] = this.#possibleLinks(measured, count);
     if (link === undefined || other !== undefined) return null;
-    return { ...this.#carriedRange(link, count), mono: this.#time.now.mono, ratePpb: 0n, rhoPpb: this.#rhoColdPpb };
+    return {
+      ...this.#carriedRange(link, count),
+      mono: this.#time.now.mono,
+      ratePpb: 0n,
+      rhoPpb: this.#rhoColdPpb,
+    };
   }
 
   get isCarrying(): boolean {
@@ -248,7 +264,8 @@ export class FrequencyStandard {
   }
 
   #forgetOldCount(): void {
-    if (this.#count === null || this.#time.now.mono - this.#count.mono <= this.#config.profile.staleAfterNs) return;
+    if (this.#count === null || this.#time.now.mono - this.#count.mono <= this.#config.profile.staleAfterNs)
+      return;
     this.#count = null;
     this.#isConfirmed = false;
   }
@@ -265,7 +282,10 @@ export class FrequencyStandard {
     const afterLeap = stepNs === null ? null : joinedAfter(stepNs);
     if (stepNs === null || afterLeap === null) {
       const { lo, hi } = claimAt(before, sample.m4);
-      this.#drop('standardDropped', `it has stepped by about ${(sample.theta - (lo + hi) / 2n).toString()} ns`);
+      this.#drop(
+        'standardDropped',
+        `it has stepped by about ${(sample.theta - (lo + hi) / 2n).toString()} ns`,
+      );
       return null;
     }
     this.#measured = { ...measured, link: stepped(measured.link, stepNs) };
@@ -294,10 +314,17 @@ export class FrequencyStandard {
   }
 
   /** Two links if a leap second passed unobserved; none if the link was measured without knowing of an earlier leap second. */
-  #possibleLinks({ link, lastCount, lastSample, taiMinusUtc }: StandardMemory, count: Bound): readonly Link[] {
+  #possibleLinks(
+    { link, lastCount, lastSample, taiMinusUtc }: StandardMemory,
+    count: Bound,
+  ): readonly Link[] {
     if (this.#isConfirmed) return [link];
     if (this.#taiMinusUtcOf(lastSample) !== taiMinusUtc) return [];
-    const stepNs = leapStepBetween(this.#leap.table, { lo: lastCount, hi: count.mono + count.hi }, link.known.lo);
+    const stepNs = leapStepBetween(
+      this.#leap.table,
+      { lo: lastCount, hi: count.mono + count.hi },
+      link.known.lo,
+    );
     return stepNs === null ? [link] : [link, stepped(link, stepNs)];
   }
 
@@ -307,15 +334,22 @@ export class FrequencyStandard {
     const round = this.#round;
     if (round === null || mono - round.mono > NS_PER_S) return [];
     const since = { mono: round.mono, ratePpb: 0n, rhoPpb: BigInt(tuning.maxRatePpb) };
-    return round.views.voters.flatMap(({ claim }) => (claim === null ? [] : [claimAt({ ...claim, ...since }, mono)]));
+    return round.views.voters.flatMap(({ claim }) =>
+      claim === null ? [] : [claimAt({ ...claim, ...since }, mono)],
+    );
   }
 
   #confirm(measured: StandardMemory, count: Bound): void {
     const { isServing, tracker, now } = this.#time;
     if (!isServing && !this.#mayCarry) return;
-    const links = this.#possibleLinks(measured, count).map((link) => ({ link, range: this.#carriedRange(link, count) }));
+    const links = this.#possibleLinks(measured, count).map((link) => ({
+      link,
+      range: this.#carriedRange(link, count),
+    }));
     const hullsWith = (other: Range): typeof links =>
-      links.filter(({ range }) => !excludes(range, other)).map(({ link, range }) => ({ link, range: hull(range, other) }));
+      links
+        .filter(({ range }) => !excludes(range, other))
+        .map(({ link, range }) => ({ link, range: hull(range, other) }));
     const own = isServing && tracker.bound !== null ? hullsWith(claimAt(tracker.bound, now.mono)) : null;
     if (own?.length === 0) {
       this.#drop('standardDropped', 'it has stepped or drifted while it was not observed');
@@ -337,7 +371,11 @@ export class FrequencyStandard {
     this.#measured = null;
     this.#isConfirmed = false;
     this.#dropped = { why, mono: now.mono };
-    out.anomaly(code, this.#config.name, `${why}; it carries nothing until it is measured against the reference again`);
+    out.anomaly(
+      code,
+      this.#config.name,
+      `${why}; it carries nothing until it is measured against the reference again`,
+    );
     out.requestPersist();
   }
 
@@ -378,6 +416,10 @@ export class FrequencyStandard {
     const standardPpb = assumedPpb(measured.link, ratePpb);
     this.#time.carry(range, Number(standardPpb), monoNs(measured.lastSample - range.hi));
     if (begins)
-      out.anomaly('standardCarries', name, `the reference is silent; the bound grows by ${standardPpb.toString()} ppb`);
+      out.anomaly(
+        'standardCarries',
+        name,
+        `the reference is silent; the bound grows by ${standardPpb.toString()} ppb`,
+      );
   }
 }

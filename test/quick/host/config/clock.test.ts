@@ -165,7 +165,10 @@ test('a frequency standard needs a key and a declared rate, and a node has only 
   const [at, key] = ['address: 192.0.2.50:123', 'key: { id: 1, file: rb.key }'];
   const withSources = (...sources: readonly string[]): ClockConfig => {
     const more = sources.map((source, i) => `, { name: s${i}, ${source} }`).join('');
-    return clockOf(folder, `profile: leased\nsources: [{ name: nict, role: reference, address: 192.0.2.1:123 }${more}]`);
+    return clockOf(
+      folder,
+      `profile: leased\nsources: [{ name: nict, role: reference, address: 192.0.2.1:123 }${more}]`,
+    );
   };
   const sound = `role: standard, ${at}, ${key}, ratePpb: 100`;
   t.like(withSources(sound).sources[1], { role: 'standard', ratePpb: 100 });
@@ -175,13 +178,22 @@ test('a frequency standard needs a key and a declared rate, and a node has only 
     [/ratePpb.*from 1 to 10000/, sound.replace('100', '0')],
     [/s0 and s1 have the role standard/, sound, sound],
     [/is one device/, sound.replace(at, 'addresses: [192.0.2.50:123, 192.0.2.51:123]')],
-    [/NTS is for monitors only.*authenticate a standard with an AES-CMAC key/, 'role: standard, nts: { server: rb.example }'],
+    [
+      /NTS is for monitors only.*authenticate a standard with an AES-CMAC key/,
+      'role: standard, nts: { server: rb.example }',
+    ],
     [/a monitor has no ratePpb/, sound.replace('standard', 'monitor')],
   ];
-  for (const [message, ...sources] of refused) t.throws(() => withSources(...sources), { instanceOf: ConfigError, message });
-  t.throws(() => clockOf(folder, `profile: leased\nsources: [{ name: rb, ${sound} }]`), { message: /no clock source has the role reference/ });
+  for (const [message, ...sources] of refused)
+    t.throws(() => withSources(...sources), { instanceOf: ConfigError, message });
+  t.throws(() => clockOf(folder, `profile: leased\nsources: [{ name: rb, ${sound} }]`), {
+    message: /no clock source has the role reference/,
+  });
 
   t.deepEqual(standardAdvice(withSources(), { confirmBy: 'reference' }), []);
   t.notRegex(standardAdvice(withSources(sound), { confirmBy: 'peers' }).join(), /confirmBy/);
-  t.regex(standardAdvice(withSources(sound), { confirmBy: 'reference' }).join(), /no certificate is issued while/);
+  t.regex(
+    standardAdvice(withSources(sound), { confirmBy: 'reference' }).join(),
+    /no certificate is issued while/,
+  );
 });

@@ -111,9 +111,17 @@ test('a source is described in words: why answers were not used, and why it has 
 
 test('clock status and clock sources say what carries a clock through an outage, and for how long', (t) => {
   const hours = (count: bigint): string => String(count * 3_600_000_000_000n);
-  const standard = { name: 'rb', state: 'carrying', declaredPpb: '100', assumedPpb: '127', observedNs: hours(48n), dropped: '' };
+  const standard = {
+    name: 'rb',
+    state: 'carrying',
+    declaredPpb: '100',
+    assumedPpb: '127',
+    observedNs: hours(48n),
+    dropped: '',
+  };
   const outage = { standard, carriedBy: 'standard', referenceAgeNs: hours(30n), holdoverLeftNs: hours(170n) };
-  const said = /the frequency standard rb carries the clock; 48 h of observation prove 127 ppb \(100 declared\)/;
+  const said =
+    /the frequency standard rb carries the clock; 48 h of observation prove 127 ppb \(100 declared\)/;
   t.regex(shown(outage), /CARRIED BY +LAST REFERENCE +LASTS[^]* standard +30 h ago +7 days/);
   t.regex(shown(outage), said);
   const fields = sourceFields('tokyo', { ...answer, ...outage }, { ...source, name: 'rb', role: 'standard' });

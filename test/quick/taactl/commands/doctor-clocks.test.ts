@@ -4,7 +4,12 @@ import test from 'ava';
 import type { ApprovedLeap } from '../../../../src/authority/model.js';
 import { profiles } from '../../../../src/clock/core/profile.js';
 import { clockStatus } from '../../../../src/host/timekeeping/status.js';
-import { clockFindings, clockNotes, HOLDOVER_DELAY, standardsNotes } from '../../../../src/operator/doctor/clocks.js';
+import {
+  clockFindings,
+  clockNotes,
+  HOLDOVER_DELAY,
+  standardsNotes,
+} from '../../../../src/operator/doctor/clocks.js';
 import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '../../../../src/time/types.js';
 import type { GetClockResponse__Output } from '../../../../src/wire/gen/taa/v1/GetClockResponse.js';
 import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
@@ -89,15 +94,23 @@ test('doctor says how long a standard would carry the clock, and in an outage ho
   world.input({ kind: 'limits', limits: { ...world.discipline.limits, policyVersion: 1, mayCarry: true } });
   world.run(12n * HOUR);
   const [note] = clockNotes('n1', 'full', answerOf(world));
-  t.regex(note?.message ?? '', /is ready; 11 h of observation prove the declared 100 ppb; .* would last 11 days$/);
+  t.regex(
+    note?.message ?? '',
+    /is ready; 11 h of observation prove the declared 100 ppb; .* would last 11 days$/,
+  );
   world.server().up = false;
   world.run(4n * HOUR);
   const [finding] = clockFindings({ node: 'n1', nodes: [] }, answerOf(world));
-  t.regex(finding?.message ?? '', /silent for 4 h, and the frequency standard carries the clock for another 1[01] days/);
+  t.regex(
+    finding?.message ?? '',
+    /silent for 4 h, and the frequency standard carries the clock for another 1[01] days/,
+  );
 });
 
 test('doctor notes a standard that two sites may share, and standards at only a minority of the voters', (t) => {
-  const [plain, equipped] = [{}, { standardPpb: 100n }].map((more) => answerOf(new SimulatedWorld({ seed: 1, ...more })));
+  const [plain, equipped] = [{}, { standardPpb: 100n }].map((more) =>
+    answerOf(new SimulatedWorld({ seed: 1, ...more })),
+  );
   /** @param addresses of the standards of three voters at three sites; null for none */
   const codesOf = (...addresses: readonly (string | null)[]): readonly string[] => {
     const clocks = addresses.map((address, i) => {
