@@ -1,7 +1,7 @@
 // Bundles the compiled modules of taactl and taad, with the packages that they nearly always need, into a few files. Resolving and linking
 // hundreds of modules takes longer than a status call, and would be half of a node's start-up time. The separate modules remain for rare
 // commands and workers, libraries and tests.
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
@@ -149,6 +149,15 @@ const verifiers = [
 ];
 const verifierFolder = join(root, 'dist', 'cmd', 'verifier-joined');
 
+/** esbuild escapes non-ASCII characters except in regular expressions and comments. A single one would double a script's size in memory. */
+function writeInAscii(outputFiles) {
+  const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  for (const { path, text } of outputFiles) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text.replaceAll(/[\u0080-\uffff]/g, escaped));
+  }
+}
+
 /** Builds a single script, because cmd/taactl/code-cache.ts caches only one. A command still runs only the modules that it imports. */
 async function joinTaactl(outfile) {
   const { outputFiles } = await build({
@@ -164,9 +173,7 @@ async function joinTaactl(outfile) {
     banner: { js: `'use strict';const joinedUrl = require('node:url').pathToFileURL(__filename).href;` },
     plugins: [parsedDefinitions, layoutOnDemand, ownPlaces(dirname(outfile), verifiers, verifierFolder)],
   });
-  // esbuild escapes non-ASCII characters except in regular expressions. A single one would double the script's size in memory.
-  const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  writeFileSync(outfile, outputFiles[0].text.replaceAll(/[\u0080-\uffff]/g, escaped));
+  writeInAscii(outputFiles);
 }
 
 /** These workers are bundled too, because every node start waits for them. */
@@ -176,18 +183,21 @@ const workers = [
 ];
 
 /** These are not minified, because people read their stack traces in the system log. */
-const joinModules = (outdir, joinedWorkers, options) =>
-  build({
+async function joinModules(outdir, joinedWorkers, options) {
+  const { outputFiles } = await build({
     ...common,
     ...options,
     outdir,
     entryNames: '[name]',
     format: 'esm',
+    write: false,
     banner: {
       js: `import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);`,
     },
     plugins: [parsedDefinitions, builtinsOnDemand, ownPlaces(outdir, joinedWorkers)],
   });
+  writeInAscii(outputFiles);
+}
 
 /** For tests that alter a copy of the node. */
 const isOnlyTaad = process.argv.includes('--only-taad');

@@ -2,7 +2,7 @@
 
 import { closeSync, openSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
-import { messageGcFlags, threadGcFlags } from '../../src/host/process/gc-flags.js';
+import { threadGcFlags, usualGcFlags } from '../../src/host/process/gc-flags.js';
 import { readConfig } from '../../src/host/config/index.js';
 import type { Daemon } from '../../src/host/daemon.js';
 import { operatorMessage, stackOf, startFailure } from '../../src/daemon/failure.js';
@@ -108,7 +108,7 @@ async function run(file: string, version: string): Promise<void> {
     },
   };
   daemon = await startDaemon(options);
-  for (const flag of messageGcFlags(process.versions.node)) setFlagsFromString(flag);
+  for (const flag of usualGcFlags(process.versions.node)) setFlagsFromString(flag);
   process.on('SIGTERM', () => stop('SIGTERM'));
   process.on('SIGINT', () => stop('SIGINT'));
   log({ severity: 'info', code: 'STARTED', message: `${config.node} runs`, version, pid: process.pid });

@@ -21,7 +21,7 @@ import {
   type Components,
   type RunningNode,
 } from './components.js';
-import { isNode24, TransferCollection } from './process/gc-flags.js';
+import { GcPhaseWatch, heavyLoad, isNode24, ledgerTransfer } from './process/gc-flags.js';
 import { Closers } from './process/closers.js';
 
 /** How long open calls may take to finish at a clean stop. */
@@ -130,7 +130,9 @@ function startJobs(
           lane === 'bulk' ? sum + sentBytes + receivedBytes : sum,
         0,
       );
-  if (isNode24(process.versions.node)) closers.add(new TransferCollection(bulkBytes, setFlagsFromString));
+  const gcPhases = [heavyLoad(() => core.ledger.size)];
+  if (isNode24(process.versions.node)) gcPhases.push(ledgerTransfer(bulkBytes));
+  for (const phase of gcPhases) closers.add(new GcPhaseWatch(phase, setFlagsFromString));
   const practice = closers.add(
     new PracticeMonitor({
       authority: () => core.authority,
