@@ -34,9 +34,16 @@ export interface AppliedPosition {
   readonly term: number;
 }
 
+export interface FullBundle {
+  readonly index: number;
+  /** 256 leaves. */
+  readonly leaves: readonly Uint8Array[];
+  /** Bytes that `BundleCompression.decompress` has turned into exactly these leaves, so that the store need not compress them again. */
+  readonly compressed?: Uint8Array | undefined;
+}
+
 export interface LedgerWrites {
-  /** Full entry bundles: `leaves.length === 256`. */
-  readonly bundles: readonly { readonly index: number; readonly leaves: readonly Uint8Array[] }[];
+  readonly bundles: readonly FullBundle[];
   /** Full tiles: 256 × 32 bytes. */
   readonly tiles: readonly { readonly level: number; readonly index: number; readonly hashes: Uint8Array }[];
   readonly bodies: readonly DetachedBody[];
@@ -98,7 +105,17 @@ export interface FormerLedger {
   remove(done: (error: Error | null) => void): void;
 }
 
+/** Lets bundles travel from one ledger to another as they are stored. */
+export interface BundleCompression {
+  /** Yields null if the bundle is missing, damaged or stored uncompressed. */
+  readBundle(index: number, done: (error: Error | null, compressed?: Uint8Array | null) => void): void;
+  /** The encoded bundle. The bytes may be anybody's: null unless they are one whole stream that expands to at most a bundle's size. */
+  decompress(compressed: Uint8Array): Uint8Array | null;
+}
+
 export interface LedgerStore {
+  /** Absent if the store knows no compression. */
+  readonly compression?: BundleCompression | undefined;
   /** Absent or null if there is no former ledger. */
   readonly former?: FormerLedger | null;
   /** Whether the ledger is a copy of a damaged one. The host then fetches exactly what it lacks, also after a snapshot. */

@@ -13,6 +13,7 @@ export const TILE_WIDTH = 256;
 export const TILE_HEIGHT = 8;
 /** An entry bundle stores the length of each leaf in 16 bits. */
 export const MAX_LEAF_BYTES = 0xffff;
+export const MAX_BUNDLE_BYTES = TILE_WIDTH * (2 + MAX_LEAF_BYTES);
 /** Levels that trees below 2^53 leaves need. */
 export const MAX_TILE_LEVEL = 6;
 

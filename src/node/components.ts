@@ -354,6 +354,7 @@ export class Components {
       pace: digestPace(options.limits ?? DEFAULT_LIMITS),
       rate: options.pullRate,
       peers: () => this.members.peers(),
+      supportedBy: (peer) => this.authority.programOf(peer)?.supports ?? 0,
       policyAfter: (steps) => policyAfter(genesis, steps, env.verifier),
       members: (size) => this.authority.membershipSteps(size),
       newest: () => this.publication.newest(),

@@ -4,7 +4,7 @@
  * storage is shut: nothing more is written, and no completion arrives that could be acknowledged.
  */
 
-import type { FormerLedger } from '../audit/storage.js';
+import type { BundleCompression, FormerLedger } from '../audit/storage.js';
 import type { NodeStorage } from './environment.js';
 import type { Progress } from './health/stall-timer.js';
 
@@ -67,6 +67,10 @@ export function trackStorage({ log, ledger, witness, spool }: NodeStorage): Trac
     },
     remove: (done) => former.remove(done),
   });
+  const trackCompression = (compression: BundleCompression): BundleCompression => ({
+    readBundle: (index, done) => track(done, (callback) => compression.readBundle(index, callback)),
+    decompress: (compressed) => compression.decompress(compressed),
+  });
   return {
     log: {
       load: (done) => track(done, (callback) => log.load(callback)),
@@ -80,6 +84,7 @@ export function trackStorage({ log, ledger, witness, spool }: NodeStorage): Trac
         const { former = null } = ledger;
         return former === null ? null : trackFormer(former);
       },
+      compression: ledger.compression && trackCompression(ledger.compression),
       isSalvaged: () => ledger.isSalvaged?.() ?? false,
       loadImage: (done) => track(done, (callback) => ledger.loadImage(callback)),
       loadOrigin: (done) => track(done, (callback) => ledger.loadOrigin(callback)),

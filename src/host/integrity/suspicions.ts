@@ -72,6 +72,7 @@ export function watchReads(store: LedgerStore, suspicions: Suspicions): LedgerSt
     };
   return {
     former: store.former ?? null,
+    compression: store.compression,
     isSalvaged: () => suspicions.isSalvaged,
     loadImage: (done) => store.loadImage(done),
     loadOrigin: (done) => store.loadOrigin(done),

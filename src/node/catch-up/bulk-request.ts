@@ -1,9 +1,10 @@
 /**
  * Drives a bulk transfer: one request at a time, on the bulk lane. If a peer gives no usable answer, the next peer is asked. The rate is
- * limited, so that traffic for clients is not crowded out.
+ * limited, so that traffic for clients is not crowded out. A transfer that knows its later requests sends them early (./read-ahead.ts).
  */
 
 import { clamp, durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '../../time/types.js';
+import type { ReadAhead } from './read-ahead.js';
 import { encodeSnapshotMessage, type SnapshotMessage } from './snapshot-messages.js';
 
 /** After this timeout another peer is asked as well. */
@@ -35,7 +36,8 @@ export interface BulkPeers {
 
 export class BulkRequest {
   readonly #net: BulkPeers;
-  readonly #next: () => SnapshotMessage | null;
+  readonly #next: (to: string) => SnapshotMessage | null;
+  readonly #ahead: ReadAhead | null;
   #asked = 0;
   #failures = 0;
   #peer: string | null = null;
@@ -46,7 +48,7 @@ export class BulkRequest {
   /** When the first of them was asked, or the last useless answer came. */
   #since = 0n;
   #timeout = MIN_TIMEOUT;
-  #deadline = 0n;
+  #askedAt = 0n;
   /** The earliest time at which the rate limit allows the next request. */
   #notBefore = 0n;
   #cancelTimer: (() => void) | null = null;
@@ -55,9 +57,10 @@ export class BulkRequest {
   readonly #silent = new Set<string>();
 
   /** @param next returns the request to send now, or null if there is none */
-  constructor(net: BulkPeers, next: () => SnapshotMessage | null) {
+  constructor(net: BulkPeers, next: (to: string) => SnapshotMessage | null, ahead: ReadAhead | null = null) {
     this.#net = net;
     this.#next = next;
+    this.#ahead = ahead;
   }
 
   /** Notes that a peer answered. @returns whether this peer was sent the current request */
@@ -80,8 +83,9 @@ export class BulkRequest {
     this.#failures = 0;
     this.#adaptTimeout();
     this.#awaited.clear();
-    const now = this.#net.mono();
-    const from = this.#notBefore > now ? this.#notBefore : now;
+    // Reading ahead is of no use if the pause begins only when the answer is stored. So the time for that counts as part of the pause.
+    const begun = this.#ahead === null ? this.#net.mono() : this.#askedAt;
+    const from = this.#notBefore > begun ? this.#notBefore : begun;
     this.#notBefore = from + (BigInt(bytes) * NS_PER_S) / BigInt(this.#net.rate);
     this.sendNext();
   }
@@ -94,6 +98,7 @@ export class BulkRequest {
 
   #askAnother(): void {
     this.#peer = null;
+    this.#ahead?.reset();
     this.#asked += 1;
     this.#failures += 1;
     if (this.#failures % FAILURES_UNTIL_RESET === 0) this.#silent.clear();
@@ -110,7 +115,7 @@ export class BulkRequest {
 
   tick(): void {
     if (this.#peer === null) this.sendNext();
-    else if (this.#isLost || this.#net.mono() >= this.#deadline) {
+    else if (this.#isLost || this.#net.mono() >= this.#askedAt + this.#timeout) {
       this.#silent.add(this.#peer);
       if (!this.#isLost) this.#adaptTimeout();
       this.#askAnother();
@@ -130,6 +135,7 @@ export class BulkRequest {
   stop(): void {
     this.#stopped = true;
     this.#peer = null;
+    this.#ahead?.reset();
     this.#cancelTimer?.();
     this.#cancelTimer = null;
   }
@@ -144,10 +150,11 @@ export class BulkRequest {
   #ask(): void {
     const peers = this.answering;
     const to = peers[this.#asked % Math.max(1, peers.length)];
-    const request = to === undefined ? null : this.#next();
+    const request = to === undefined ? null : this.#next(to);
     if (to === undefined || request === null) return;
+    const isSent = this.#ahead?.send(to, request) ?? this.#net.send(to, encodeSnapshotMessage(request));
     // An unreachable peer says nothing about the speed of the link.
-    if (!this.#net.send(to, encodeSnapshotMessage(request))) {
+    if (!isSent) {
       this.#silent.add(to);
       this.#askAnother();
       return;
@@ -157,6 +164,7 @@ export class BulkRequest {
     this.#awaited.add(to);
     this.#peer = to;
     this.#isLost = false;
-    this.#deadline = now + this.#timeout;
+    this.#askedAt = now;
+    this.#ahead?.deliverNext();
   }
 }

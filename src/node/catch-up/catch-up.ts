@@ -11,6 +11,7 @@ import type { RaftLimits } from '../../raft/driver-api.js';
 import type { RaftLogStore } from '../../raft/storage.js';
 import { DEFAULT_LIMITS } from '../../raft/timing.js';
 import { durNs, NS_PER_S, type DurNs } from '../../time/types.js';
+import { hasFeature } from '../../verify/features.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import type { MembershipStep } from '../../verify/members/membership-chain.js';
 import type { Environment } from '../environment.js';
@@ -62,6 +63,8 @@ export interface CatchUpDeps {
   /** Bytes a second to pull; `PULL_RATE` by default. */
   readonly rate?: number | undefined;
   readonly peers: () => readonly string[];
+  /** The newest version of the state machine that a peer's program supports; 0 if that is not known. */
+  readonly supportedBy: (peer: string) => number;
   /** The checkpoint policy after these membership changes, or that of the genesis if they do not verify. */
   readonly policyAfter: (members: readonly MembershipStep[]) => CheckpointPolicy;
   /** The membership changes up to a checkpoint of this size. */
@@ -152,6 +155,7 @@ export class CatchUp {
         ...bulk,
         ledger,
         store,
+        servesCompressed: (peer) => hasFeature(deps.supportedBy(peer), 'compressedCatchUp'),
         done: () => {
           this.#fill = null;
           deps.completed();

@@ -8,13 +8,17 @@
 import { checkBody, checkBundle, checkTile, fillAfter, fillRun } from '../../audit/fill.js';
 import type { Ledger } from '../../audit/ledger.js';
 import type { FillPosition, LedgerOrigin, LedgerStore, LedgerWrites } from '../../audit/storage.js';
+import { fullTiles } from '../../audit/tiles.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { BulkRequest, type BulkPeers } from './bulk-request.js';
-import { MAX_BUNDLES, MAX_TILES, type SnapshotMessage } from './snapshot-messages.js';
+import { ReadAhead } from './read-ahead.js';
+import { MAX_TILES, type SnapshotMessage } from './snapshot-messages.js';
 
 export interface LedgerFillDeps extends BulkPeers {
   readonly ledger: Ledger;
-  readonly store: Pick<LedgerStore, 'write' | 'sync'>;
+  readonly store: Pick<LedgerStore, 'write' | 'sync' | 'compression'>;
+  /** Whether the peer's program answers `askCompressedBundle`. */
+  readonly servesCompressed: (peer: string) => boolean;
   /** Called when every record is stored, verified and durable. */
   readonly done: () => void;
   readonly fatal: (error: Error) => void;
@@ -27,6 +31,7 @@ const NOTHING: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints:
 
 export class LedgerFill {
   readonly #deps: LedgerFillDeps;
+  readonly #ahead: ReadAhead;
   readonly #request: BulkRequest;
   readonly #origin: LedgerOrigin;
   #position: FillPosition;
@@ -42,7 +47,12 @@ export class LedgerFill {
     this.#deps = deps;
     this.#origin = origin;
     this.#position = origin.next;
-    this.#request = new BulkRequest(deps, () => this.#next());
+    this.#ahead = new ReadAhead(
+      deps,
+      (request) => this.#following(request),
+      (from, answer) => this.#take(from, answer),
+    );
+    this.#request = new BulkRequest(deps, (to) => this.#next(to), this.#ahead);
   }
 
   start(): void {
@@ -63,6 +73,11 @@ export class LedgerFill {
   }
 
   receive(from: string, message: SnapshotMessage): void {
+    // The late answer of a peer that was given up is as good as any.
+    if (!this.#ahead.receive(from, message)) this.#take(from, message);
+  }
+
+  #take(from: string, message: SnapshotMessage): void {
     if (this.#stopped || this.#busy || !this.#request.heard(from)) return;
     const position = this.#position;
     switch (message.kind) {
@@ -71,15 +86,16 @@ export class LedgerFill {
         if (position.index === message.index) this.#checkTiles(position, message.tiles);
         return;
       case 'bundles':
-        if (position.kind !== 'bundle') return;
-        if (position.index === message.index) this.#checkBundles(position, message.bundles);
+      case 'compressedBundle':
+        if (position.kind === 'bundle' && position.index === message.index)
+          this.#checkBundle(position, message);
         return;
       case 'bodies':
         if (position.kind !== 'body' || !equalBytes(position.after, message.after)) return;
         this.#takeBodies(from, message);
         return;
       case 'none':
-        if (message.to !== this.#next()?.kind) return;
+        if (message.to !== this.#next(from)?.kind) return;
         if (position.kind === 'body') this.#noMore(from, false);
         else this.#request.tryNextPeer();
         return;
@@ -88,21 +104,33 @@ export class LedgerFill {
     }
   }
 
-  #next(): SnapshotMessage | null {
+  #next(to: string): SnapshotMessage | null {
     const position = this.#position;
     if (this.#stopped || this.#busy) return null;
     switch (position.kind) {
-      case 'tile': {
-        const { level, index } = position;
-        return { kind: 'askTiles', level, index, count: Math.min(MAX_TILES, this.#run(position)) };
-      }
-      case 'bundle': {
-        const count = Math.min(MAX_BUNDLES, this.#run(position));
-        return { kind: 'askBundles', index: position.index, count };
-      }
+      case 'tile':
+        return this.#askTiles(position.level, position.index);
+      case 'bundle':
+        // One bundle at a time: a peer may send fewer than were requested, and then the following requests would leave a gap.
+        return this.#deps.store.compression !== undefined && this.#deps.servesCompressed(to)
+          ? { kind: 'askCompressedBundle', index: position.index }
+          : { kind: 'askBundles', index: position.index, count: 1 };
       case 'body':
         return { kind: 'askBodies', after: position.after, size: this.#origin.size };
     }
+  }
+
+  #askTiles(level: number, index: number): SnapshotMessage | null {
+    const count = Math.min(MAX_TILES, this.#run({ kind: 'tile', level, index }));
+    return count > 0 ? { kind: 'askTiles', level, index, count } : null;
+  }
+
+  /** Null at the end of a level of tiles or of the bundles, and for bodies, whose next request depends on the answer. */
+  #following(request: SnapshotMessage): SnapshotMessage | null {
+    if (request.kind === 'askTiles') return this.#askTiles(request.level, request.index + request.count);
+    if (request.kind !== 'askBundles' && request.kind !== 'askCompressedBundle') return null;
+    const index = request.index + 1;
+    return index < fullTiles(this.#origin.size, 0) ? { ...request, index } : null;
   }
 
   #run(position: Exclude<FillPosition, { kind: 'body' }>): number {
@@ -126,23 +154,30 @@ export class LedgerFill {
     );
   }
 
-  #checkBundles(position: Extract<FillPosition, { kind: 'bundle' }>, bundles: readonly Uint8Array[]): void {
-    const right: { readonly index: number; readonly leaves: readonly Uint8Array[] }[] = [];
-    const wanted = bundles.slice(0, this.#run(position));
-    this.#inOrder(
-      wanted,
-      (bundle, done) => {
-        const index = position.index + right.length;
-        checkBundle(this.#deps.ledger, index, bundle, (leaves) => {
-          if (leaves !== null) right.push({ index, leaves });
-          done(leaves !== null);
-        });
-      },
-      () => {
-        const bytes = wanted.reduce((sum, bundle) => sum + bundle.length, 0);
-        this.#store({ ...NOTHING, bundles: right }, this.#after(position, right.length), bytes);
-      },
-    );
+  /** A compressed bundle is proved by what it decompresses to, and then stored as it came. Compressing it again would take twice as long. */
+  #checkBundle(
+    position: Extract<FillPosition, { kind: 'bundle' }>,
+    answer: Extract<SnapshotMessage, { kind: 'bundles' | 'compressedBundle' }>,
+  ): void {
+    const { ledger, store } = this.#deps;
+    const { index } = position;
+    const compressed = answer.kind === 'compressedBundle' ? answer.bytes : undefined;
+    const bundle =
+      answer.kind === 'bundles' ? answer.bundles[0] : store.compression?.decompress(answer.bytes);
+    if (bundle === null || bundle === undefined) {
+      this.#request.tryNextPeer();
+      return;
+    }
+    this.#busy = true;
+    checkBundle(ledger, index, bundle, (leaves) => {
+      this.#busy = false;
+      if (this.#stopped) return;
+      if (leaves === null) this.#request.tryNextPeer();
+      else {
+        const bundles = [{ index, leaves, compressed }];
+        this.#store({ ...NOTHING, bundles }, this.#after(position, 1), (compressed ?? bundle).length);
+      }
+    });
   }
 
   #takeBodies(from: string, { after, bodies }: Extract<SnapshotMessage, { kind: 'bodies' }>): void {

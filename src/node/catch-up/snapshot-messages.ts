@@ -14,7 +14,7 @@ import type { DetachedBody } from '../../audit/types.js';
 import { orNull, asBytes, decodeMap, type CborReader } from '../../base/cbor-reader.js';
 import { encode, type CborLimits, type CborObject } from '../../base/cbor.js';
 import type { DocumentPiece } from '../environment.js';
-import { MAX_LEAF_BYTES, TILE_WIDTH } from '../../audit/tiles.js';
+import { MAX_BUNDLE_BYTES, MAX_LEAF_BYTES, TILE_WIDTH } from '../../audit/tiles.js';
 import { HASH_BYTES } from '../../verify/log/merkle.js';
 
 /** The proof of a snapshot: the record of its state's digest is in a published log that continues its tree. */
@@ -86,6 +86,9 @@ export type SnapshotMessage =
     }
   | { readonly kind: 'askBundles'; readonly index: number; readonly count: number }
   | { readonly kind: 'bundles'; readonly index: number; readonly bundles: readonly Uint8Array[] }
+  /** Requests a bundle as the peer stores it. The answer is `bundles` if that is uncompressed. Programs before version 10 do not answer. */
+  | { readonly kind: 'askCompressedBundle'; readonly index: number }
+  | { readonly kind: 'compressedBundle'; readonly index: number; readonly bytes: Uint8Array }
   /** Requests bodies of the first `size` records. A peer with fewer records cannot know whether there are more bodies. */
   | { readonly kind: 'askBodies'; readonly after: Uint8Array; readonly size: number }
   /** An empty list means that there are no more bodies. */
@@ -115,6 +118,8 @@ const kinds = [
   'tiles',
   'askBundles',
   'bundles',
+  'askCompressedBundle',
+  'compressedBundle',
   'askBodies',
   'bodies',
   'askEntries',
@@ -196,11 +201,11 @@ function read(reader: CborReader): SnapshotMessage {
     case 'askBundles':
       return { kind, index: reader.uint('index'), count: reader.uint('count', MAX_BUNDLES) };
     case 'bundles':
-      return {
-        kind,
-        index: reader.uint('index'),
-        bundles: blobs(reader, 'bundles', TILE_WIDTH * (MAX_LEAF_BYTES + 2)),
-      };
+      return { kind, index: reader.uint('index'), bundles: blobs(reader, 'bundles', MAX_BUNDLE_BYTES) };
+    case 'askCompressedBundle':
+      return { kind, index: reader.uint('index') };
+    case 'compressedBundle':
+      return { kind, index: reader.uint('index'), bytes: reader.bytes('bytes', { max: MAX_BUNDLE_BYTES }) };
     case 'askBodies':
       return { kind, after: hash(reader, 'after'), size: reader.uint('size') };
     case 'bodies':

@@ -41,7 +41,10 @@ interface Pulled {
 
 export interface SnapshotServerDeps {
   readonly ledger: Ledger;
-  readonly store: Pick<LedgerStore, 'readTile' | 'readBundle' | 'readBodies' | 'readCheckpoint'>;
+  readonly store: Pick<
+    LedgerStore,
+    'compression' | 'readTile' | 'readBundle' | 'readBodies' | 'readCheckpoint'
+  >;
   readonly newest: () => { readonly size: number; readonly note: Uint8Array } | null;
   /** The membership changes up to a checkpoint of this size. */
   readonly members: (size: number) => readonly MembershipStep[];
@@ -106,6 +109,9 @@ export class SnapshotServer {
         return;
       case 'askBundles':
         this.#bundles(message.index, Math.min(message.count, MAX_BUNDLES), answer);
+        return;
+      case 'askCompressedBundle':
+        this.#compressedBundle(message.index, answer);
         return;
       case 'askBodies':
         this.#bodies(message, answer);
@@ -232,6 +238,19 @@ export class SnapshotServer {
     };
     if (count === 0 || !this.#deps.complete()) answer(null);
     else read();
+  }
+
+  #compressedBundle(index: number, answer: (reply: SnapshotMessage | null) => void): void {
+    const { compression } = this.#deps.store;
+    if (compression === undefined || !this.#deps.complete()) {
+      this.#bundles(index, 1, answer);
+      return;
+    }
+    compression.readBundle(index, (_error, bytes) => {
+      // After an error too, because it is the ordinary read that has a damaged bundle repaired.
+      if (bytes === null || bytes === undefined) this.#bundles(index, 1, answer);
+      else answer({ kind: 'compressedBundle', index, bytes });
+    });
   }
 
   #entries(from: number, answer: (reply: SnapshotMessage | null) => void): void {

@@ -5,13 +5,19 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { NO_WRITES, type LedgerSnapshot, type LedgerStore, type LedgerWrites } from '../../audit/storage.js';
+import {
+  NO_WRITES,
+  type BundleCompression,
+  type LedgerSnapshot,
+  type LedgerStore,
+  type LedgerWrites,
+} from '../../audit/storage.js';
 import { TILE_WIDTH } from '../../audit/tiles.js';
 import type { DetachedBody } from '../../audit/types.js';
 import type { LiveDatabases } from '../damage/diagnosis.js';
 import { LedgerDamagedError } from '../errors.js';
 import { Compression, stateFormatOf } from './compression.js';
-import { unsealBundle } from './full-bundle.js';
+import { compressedBundleOf, decompressBundle, unsealBundle } from './full-bundle.js';
 import type { KeyValueStore, Operation } from '../engines/kv.js';
 import { imageDespite, usableImage, verifyLedger, type LedgerDatabases } from './check.js';
 import {
@@ -46,6 +52,7 @@ import { mergeSmallTables } from './table-merge.js';
 import { WriteNumbers } from './write-numbers.js';
 
 export interface OpenLedger extends LedgerStore {
+  readonly compression: BundleCompression;
   /** For the diagnosis and repair of damage. */
   readonly databases: LiveDatabases;
   /** Reads every value and looks for missing ones. @throws LedgerDamagedError at the first damage. */
@@ -185,6 +192,11 @@ class Ledger implements OpenLedger {
     );
 
   readonly readBundle: LedgerStore['readBundle'] = (index, done) => deliver(this.#bundle(index), done);
+
+  readonly compression: BundleCompression = {
+    readBundle: (index, done) => deliver(this.#compressedBundle(index), done),
+    decompress: decompressBundle,
+  };
 
   readonly readTile: LedgerStore['readTile'] = (level, index, done) =>
     deliver(this.#get(this.#tree, tileKey(level, index), `tile ${level}/${index}`, decodeTile), done);
@@ -340,6 +352,11 @@ class Ledger implements OpenLedger {
     const key = bundleKey(index);
     const value = await mapLedgerErrors(this.#tree.get(key));
     return value === undefined ? null : requireIntact(unsealBundle(key, value), `bundle ${index}`);
+  }
+
+  async #compressedBundle(index: number): Promise<Uint8Array | null> {
+    const value = await this.storedBundle(index);
+    return value === null ? null : compressedBundleOf(bundleKey(index), value);
   }
 
   async #get<T>(

@@ -143,6 +143,11 @@ class SuccessorLedger implements OpenLedger {
     this.#ledger.readCheckpoint(size, done);
   readonly newestCheckpoint: LedgerStore['newestCheckpoint'] = (done) => this.#ledger.newestCheckpoint(done);
 
+  readonly compression: OpenLedger['compression'] = {
+    readBundle: (index, done) => this.#ledger.compression.readBundle(index, done),
+    decompress: (compressed) => this.#ledger.compression.decompress(compressed),
+  };
+
   get databases(): OpenLedger['databases'] {
     return this.#ledger.databases;
   }

@@ -135,9 +135,9 @@ export async function treeOperations(
 ): Promise<readonly Operation[]> {
   const operations: Operation[] = [];
   // Bundles are compressed one at a time, because the same thread pool also syncs the log.
-  for (const { index, leaves } of bundles) {
+  for (const { index, leaves, compressed } of bundles) {
     const key = bundleKey(index);
-    operations.push({ type: 'put', key, value: await sealBundle(key, leaves, compress) });
+    operations.push({ type: 'put', key, value: await sealBundle(key, leaves, compress, compressed) });
   }
   for (const { level, index, hashes } of tiles) {
     if (hashes.length !== TILE_WIDTH * HASH) throw new RangeError(`tile ${level}/${index} is not full`);

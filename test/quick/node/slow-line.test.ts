@@ -152,7 +152,14 @@ test('a ledger is filled over a slow line', (t) => {
       const ledger = Ledger.restore(null, store);
       const next = { kind: 'body', after: new Uint8Array(32) } as const;
       const origin = { appliedIndex: 1, appliedTerm: 1, time: 0n, size: 1, present: 0, next };
-      const fill = new LedgerFill(origin, { ...net, ledger, store, done, fatal: unexpected });
+      const fill = new LedgerFill(origin, {
+        ...net,
+        servesCompressed: () => false,
+        ledger,
+        store,
+        done,
+        fatal: unexpected,
+      });
       fill.start();
       return fill;
     },

@@ -6,6 +6,7 @@
 import { hexOf } from '../../../src/base/bytes.js';
 import type { LedgerSnapshot, LedgerOrigin, LedgerStore, LedgerWrites } from '../../../src/audit/storage.js';
 import type { DetachedBody, TreeSize } from '../../../src/audit/types.js';
+import { simulatedCompression } from './compression.js';
 
 /** Defers one callback; the default runs it at once. */
 export type Later = (task: () => void) => void;
@@ -24,6 +25,7 @@ export interface LedgerContents {
 }
 
 export class MemoryLedgerStore implements LedgerStore {
+  readonly compression = simulatedCompression((index, done) => this.readBundle(index, done));
   #contents: LedgerContents = emptyLedger();
   readonly #later: Later;
   /** Writes since the last sync. A power failure can lose the last ones, but never a part of one. */

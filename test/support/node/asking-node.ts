@@ -19,7 +19,7 @@ import { testPolicy } from '../verify/log-keys.js';
 
 const TICK = durNs(100n * NS_PER_MS);
 /** An answer takes this long: several ticks pass while a snapshot comes in parts. */
-const ROUND_TRIP = durNs(60n * NS_PER_MS);
+const ROUND_TRIP_MS = 60;
 
 export interface World {
   /** What a peer says to a question; null for nothing. */
@@ -30,10 +30,23 @@ export interface World {
   readonly image?: LedgerSnapshot;
   /** Bytes a second that it pulls. */
   readonly rate?: number;
+  /** How long the next answer takes. */
+  readonly roundTripMs?: () => number;
+  /** The version that a peer's program supports; by default unknown. */
+  readonly supportedBy?: (peer: string) => number;
 }
 
 /** A node that has applied 1,000 entries, with two peers. */
-export function nodeIn({ answer, origin, repair, image, rate }: World) {
+export function nodeIn(world: World) {
+  const {
+    answer,
+    origin,
+    repair,
+    image,
+    rate,
+    roundTripMs = () => ROUND_TRIP_MS,
+    supportedBy = () => 0,
+  } = world;
   const scheduler = new Scheduler();
   const timers = scheduler.timersFor(newLife(), 1);
   const store = new MemoryLedgerStore();
@@ -52,7 +65,8 @@ export function nodeIn({ answer, origin, repair, image, rate }: World) {
     if (message === null) throw new Error('it sent what nobody can read');
     state.asked.push(message);
     const reply = answer(message, to);
-    if (reply !== null) timers.after(ROUND_TRIP, () => catchUp.receive(to, encodeSnapshotMessage(reply)));
+    const roundTrip = durNs(BigInt(roundTripMs()) * NS_PER_MS);
+    if (reply !== null) timers.after(roundTrip, () => catchUp.receive(to, encodeSnapshotMessage(reply)));
     return true;
   };
   const catchUp: CatchUp = new CatchUp({
@@ -78,6 +92,7 @@ export function nodeIn({ answer, origin, repair, image, rate }: World) {
     begun: true,
     pace: { bytes: 1e9, interval: durNs(10n ** 15n) },
     peers: () => ['n2', 'n3'],
+    supportedBy,
     policyAfter: () => testPolicy(),
     members: () => [],
     newest: () => null,

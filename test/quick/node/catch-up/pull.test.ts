@@ -1,5 +1,6 @@
 /** What a node that was left behind takes from its peers: only what is right, each piece once, and where one peer stops another goes on. */
 
+import { isDeepStrictEqual } from 'node:util';
 import test from 'ava';
 import { fillStart } from '../../../../src/audit/fill.js';
 import type { DetachedBody } from '../../../../src/audit/types.js';
@@ -212,18 +213,19 @@ function altered(answer: SnapshotMessage): SnapshotMessage {
 }
 
 test('a wrong tile, bundle or body of one peer is refused, the right one of another taken, and the ledger is whole', (t) => {
-  /** Who gave the first answer of a kind, which is wrong, and who was asked next. */
-  const asked = new Map<string, string[]>();
+  /** The first request of each kind, whose answer is wrong, and the peers that were sent it. */
+  const first = new Map<string, { readonly question: SnapshotMessage; readonly peers: string[] }>();
   const node = fillingNode((question, peer) => {
     const kind = question.kind === 'askTiles' ? `tiles of level ${question.level}` : question.kind;
-    const peers = asked.get(kind) ?? [];
-    asked.set(kind, [...peers, peer]);
+    const known = first.get(kind);
+    if (known === undefined) first.set(kind, { question, peers: [peer] });
+    else if (isDeepStrictEqual(known.question, question)) known.peers.push(peer);
     const answer = whole.answer(question);
-    return peers.length === 0 ? altered(answer) : answer;
+    return known === undefined ? altered(answer) : answer;
   });
   node.run(20);
-  t.deepEqual([...asked.keys()], ['tiles of level 1', 'tiles of level 0', 'askBundles', 'askBodies']);
-  for (const [kind, [wrong, next]] of asked) t.not(next, wrong, kind);
+  t.deepEqual([...first.keys()], ['tiles of level 1', 'tiles of level 0', 'askBundles', 'askBodies']);
+  for (const [kind, { peers }] of first) t.deepEqual(peers.toSorted(), ['n2', 'n3'], kind);
   t.true(node.state.completed);
   t.true(holdsAll(node));
 });

@@ -2,10 +2,16 @@
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { brotliCompressSync, constants } from 'node:zlib';
 import test from 'ava';
-import { encodeBundle, MAX_LEAF_BYTES, TILE_WIDTH } from '../../../../src/audit/tiles.js';
+import { encodeBundle, MAX_BUNDLE_BYTES, MAX_LEAF_BYTES, TILE_WIDTH } from '../../../../src/audit/tiles.js';
 import { decode, type CborMap } from '../../../../src/base/cbor.js';
-import { sealBundle, unsealBundle } from '../../../../src/store/ledger/full-bundle.js';
+import {
+  compressedBundleOf,
+  decompressBundle,
+  sealBundle,
+  unsealBundle,
+} from '../../../../src/store/ledger/full-bundle.js';
 import { bundleKey } from '../../../../src/store/ledger/values.js';
 import { seal } from '../../../../src/store/sealed-value.js';
 import { Random } from '../../../support/verify/random.js';
@@ -94,4 +100,33 @@ test('audits are compressed although the sample of their bundle holds only token
       (i % 17 === 0 ? device.list({ hashes: random.bytes(8_192) }).leaves[0] : measurement) as Uint8Array,
   );
   t.true((await sealBundle(Uint8Array.of(1), mixed, true)).length < 16 * 256 * 34);
+});
+
+const quickly = (bytes: Uint8Array): Buffer =>
+  brotliCompressSync(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: 1 } });
+const records = Array.from({ length: TILE_WIDTH }, (_, i) => Buffer.from(`record ${i} of a device`));
+
+test('a bundle that a peer compressed is stored and handed on as it came', async (t) => {
+  const [key, received] = [bundleKey(3), quickly(encodeBundle(records))];
+  const value = await sealBundle(key, records, true, received);
+  t.deepEqual(compressedBundleOf(key, value), received);
+  t.deepEqual(plain(unsealBundle(key, value)), plain(records));
+  t.is(compressedBundleOf(bundleKey(4), value), null, 'a damaged value is not handed on');
+});
+
+test("a peer's compressed bundle is not stored if it is larger than its records, or this ledger is uncompressed", async (t) => {
+  const key = bundleKey(3);
+  const padded = new Uint8Array(encodeBundle(records).length);
+  t.deepEqual(await sealBundle(key, records, true, padded), await sealBundle(key, records, true));
+  const uncompressed = await sealBundle(key, records, false, quickly(encodeBundle(records)));
+  t.deepEqual(uncompressed, await sealBundle(key, records, false));
+  t.is(compressedBundleOf(key, uncompressed), null);
+});
+
+test('a stream that expands beyond the largest bundle, is cut, or is followed by other bytes is not decompressed', (t) => {
+  t.is(decompressBundle(quickly(new Uint8Array(MAX_BUNDLE_BYTES)))?.length, MAX_BUNDLE_BYTES);
+  t.true(decompressBundle(quickly(new Uint8Array(MAX_BUNDLE_BYTES + 1))) === null);
+  const stream = quickly(encodeBundle(records));
+  t.is(decompressBundle(stream.subarray(0, -1)), null);
+  t.is(decompressBundle(Buffer.concat([stream, Uint8Array.of(0)])), null);
 });

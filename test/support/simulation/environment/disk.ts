@@ -19,6 +19,7 @@ import {
   emptyLedger,
   type LedgerContents,
 } from '../../audit/memory-ledger-store.js';
+import { simulatedCompression } from '../../audit/compression.js';
 import { fullTiles, MAX_TILE_LEVEL } from '../../../../src/audit/tiles.js';
 import type { SpoolStore } from '../../../../src/node/environment.js';
 import {
@@ -289,6 +290,8 @@ export class SimulatedDisk {
   ledger(life: Life): LedgerStore {
     const number = this.#life;
     const answer = (task: () => void): void => this.#later(number, life, 20 * US, task);
+    const readBundle: LedgerStore['readBundle'] = (index, done) =>
+      answer(() => done(null, this.#ledger.bundles.get(index) ?? null));
     return {
       loadImage: (done) =>
         this.#later(number, life, 0, () => {
@@ -325,7 +328,8 @@ export class SimulatedDisk {
         };
         this.#afterSync(() => this.#later(number, life, 0, settle));
       },
-      readBundle: (index, done) => answer(() => done(null, this.#ledger.bundles.get(index) ?? null)),
+      readBundle,
+      compression: simulatedCompression(readBundle),
       readTile: (level, index, done) =>
         answer(() => done(null, this.#ledger.tiles.get(`${level}/${index}`) ?? null)),
       readBody: (hash, done) => answer(() => done(null, this.#ledger.bodies.get(hexOf(hash)) ?? null)),
