@@ -1,93 +1,149 @@
 /**
- * Does catching up take more memory when the log is longer? A follower loses its ledger and fetches it again, once for each length. All
- * nodes are restarted first, so that their peaks belong to the transfer. Real audits would take hours, so the log holds laboratory records
- * that are as many and as large, and compress as well.
+ * How long does catching up take, and does it take more memory when the log is longer? A follower loses its ledger and fetches it again,
+ * once for each length and delay. All nodes are restarted first, so that their peaks belong to the transfer. Real audits would take hours,
+ * so the log holds laboratory records that are as many and as large, and compress as well.
  *
  * The kernel's peak includes the up to 90 tables that LevelDB maps, which are page cache and can be reclaimed. So anonymous memory is
  * sampled too.
  */
 
 import { randomBytes } from 'node:crypto';
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LabCluster } from '../src/lab/lab-cluster.js';
+import type { NodePorts } from '../src/lab/cluster-files.js';
+import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../src/lab/laboratory.js';
 import { Appender } from '../test/support/cluster/appender.js';
 import { leaderOf } from '../test/support/cluster/one-node.js';
 import { EAGER_TRIMMING, trimPast } from '../test/support/cluster/trimming.js';
+import { buildsOf, compared, inTurns, type Build, type Figures } from './support/builds.js';
+import { DelayedLinks } from './support/delayed-links.js';
 import { whenInterrupted } from './support/interrupt.js';
-import { workDirectory } from './support/machine.js';
-import { optionsOf, positive } from './support/options.js';
+import { cpuSeconds, workDirectory } from './support/machine.js';
+import { numbersOf, optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
+import { residentMiB, type ResidentField } from './support/process-memory.js';
 import { rounded } from './support/statistics.js';
 
-const USAGE = '--audits 20000,200000, --dir /var/tmp';
+const USAGE =
+  '--audits 20000,200000, --delay 0 (such as 0,10), --rounds 1, --beside CHECKOUT, --dir /var/tmp';
 const RECORDS_PER_AUDIT = 3;
 const RECORD_BYTES = 900;
 const RANDOM_BYTES = 160;
 const AUDITS_PER_ENTRY = 100;
 const TIMEOUT_MS = 3_600_000;
 const SAMPLE_MS = 50;
+/** Each of three nodes dials two others. */
+const LINKS_PER_CLUSTER = 6;
+
+interface Side {
+  readonly build: Build;
+  readonly cluster: LabCluster;
+}
 
 export async function catchUp(args: readonly string[]): Promise<void> {
-  const values = optionsOf(args, { audits: '20000,200000', dir: '/var/tmp' }, USAGE);
-  const lengths = values.audits.split(',').map((audits) => positive('audits', audits, 1, USAGE));
+  const defaults = { audits: '20000,200000', delay: '0', rounds: '1', beside: '', dir: '/var/tmp' };
+  const values = optionsOf(args, defaults, USAGE);
+  const lengths = numbersOf('audits', values.audits, USAGE);
+  const delaysMs = values.delay.split(',').map((delay) => positive('delay', delay, 0, USAGE));
+  const rounds = Math.floor(positive('rounds', values.rounds, 1, USAGE));
+  const builds = buildsOf(values.beside);
   const directory = workDirectory(values.dir);
   const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
   const orderly = whenInterrupted(removeDirectory);
-  const cluster = await LabCluster.start({ directory, policy: LAB_POLICY, store: EAGER_TRIMMING });
+  const isDelayed = delaysMs.some((delayMs) => delayMs > 0);
+  const links = isDelayed ? await DelayedLinks.open(LINKS_PER_CLUSTER * builds.length, 0) : null;
+  const sides: Side[] = [];
   try {
+    for (const build of builds) sides.push({ build, cluster: await start(build, directory, links) });
     for (const [at, audits] of lengths.entries()) {
-      await grow(cluster, audits - (lengths[at - 1] ?? 0));
-      print({ bench: 'catch-up', audits, ...(await measure(cluster)) });
+      links?.delay(0);
+      await Promise.all(sides.map(({ cluster }) => grow(cluster, audits - (lengths[at - 1] ?? 0))));
+      for (const delayMs of delaysMs) {
+        links?.delay(delayMs);
+        const results = await inTurns(sides, rounds, async ({ build, cluster }) => {
+          const figures = await measure(cluster);
+          print({ bench: 'catch-up', build: build.name, audits, delayMs, ...figures });
+          return figures;
+        });
+        if (sides.length > 1) print({ bench: 'catch-up', audits, delayMs, ratio: compared(results).ratio });
+      }
     }
   } finally {
-    await cluster.close();
+    await Promise.all(sides.map(({ cluster }) => cluster.close()));
+    links?.close();
     orderly();
     removeDirectory();
   }
 }
 
+function start(build: Build, directory: string, links: DelayedLinks | null): Promise<LabCluster> {
+  const options = { directory: join(directory, build.name), policy: LAB_POLICY, store: EAGER_TRIMMING };
+  if (links === null) return build.startCluster(options);
+  return build.startCluster({
+    ...options,
+    peerAddress: (from, to, ports) =>
+      `127.0.0.1:${links.to(`${build.name} ${from} ${to}`, (ports.get(to) as NodePorts).peers)}`,
+  });
+}
+
+/** A cluster runs only while it grows or is measured, so that it takes no processor time from the other build's measurement. */
+async function stop(cluster: LabCluster): Promise<void> {
+  await Promise.all(cluster.names.map((name) => cluster.process(name).stop()));
+}
+
 async function grow(cluster: LabCluster, audits: number): Promise<void> {
+  const stopped = cluster.names.filter((name) => !cluster.isRunning(name));
+  await Promise.all(stopped.map((name) => cluster.startNode(name)));
   const appender = new Appender(cluster, await leaderOf(cluster));
   const record = (): Buffer => Buffer.alloc(RECORD_BYTES, randomBytes(RANDOM_BYTES));
   for (let done = 0; done < audits; done += AUDITS_PER_ENTRY)
     await appender.append(Array.from({ length: AUDITS_PER_ENTRY * RECORDS_PER_AUDIT }, record));
   appender.close();
   await trimPast(cluster, 1);
+  await stop(cluster);
 }
 
-async function measure(cluster: LabCluster): Promise<Readonly<Record<string, number>>> {
+/** The time runs from the start of the empty node's process until that node is ready, for which it needs every record. */
+async function measure(cluster: LabCluster): Promise<Figures> {
   const [fetching = '', ...serving] = cluster.names;
-  await Promise.all(cluster.names.map((name) => cluster.process(name).stop()));
   for (const part of ['ledger', 'history'])
     rmSync(join(cluster.dataDirectory(fetching), part), { recursive: true, force: true });
   await Promise.all(serving.map((name) => cluster.launch(name).ready(TIMEOUT_MS)));
+  const servingPids = serving.map((name) => cluster.process(name).pid);
+  const servingMiB = (field: ResidentField): number =>
+    Math.max(...servingPids.map((pid) => residentMiB(pid, field)));
+  const servingCpuBefore = cpuSeconds(servingPids);
   const startedMs = performance.now();
-  const memoryMiB = (name: string, field: 'VmHWM' | 'RssAnon' | 'RssFile'): number => {
-    const status = readFileSync(`/proc/${cluster.process(name).pid}/status`, 'utf8');
-    return Math.round(Number(new RegExp(`${field}:\\s*(\\d+)`).exec(status)?.[1]) / 1024);
-  };
-  const servingMiB = (field: Parameters<typeof memoryMiB>[1]): number =>
-    Math.max(...serving.map((name) => memoryMiB(name, field)));
+  const node = cluster.launch(fetching);
   const anonymous = { fetching: 0, serving: 0 };
-  const ready = cluster
-    .launch(fetching)
-    .ready(TIMEOUT_MS)
-    .then(() => true);
+  const ready = node.ready(TIMEOUT_MS).then(() => true);
   for (let isReady = false; !isReady;) {
     isReady = await Promise.race([ready, sleep(SAMPLE_MS, false)]);
-    anonymous.fetching = Math.max(anonymous.fetching, memoryMiB(fetching, 'RssAnon'));
+    anonymous.fetching = Math.max(anonymous.fetching, residentMiB(node.pid, 'RssAnon'));
     anonymous.serving = Math.max(anonymous.serving, servingMiB('RssAnon'));
   }
-  return {
+  const figures = {
     seconds: rounded((performance.now() - startedMs) / 1000),
-    fetchingPeakMiB: memoryMiB(fetching, 'VmHWM'),
+    fetchingCpuSeconds: rounded(cpuSeconds([node.pid])),
+    servingCpuSeconds: rounded(cpuSeconds(servingPids) - servingCpuBefore),
+    transferredMB: rounded((await receivedBulkBytes(cluster, fetching)) / 1e6),
+    fetchingPeakMiB: residentMiB(node.pid, 'VmHWM'),
     fetchingAnonymousPeakMiB: anonymous.fetching,
-    fetchingMappedMiB: memoryMiB(fetching, 'RssFile'),
+    fetchingMappedMiB: residentMiB(node.pid, 'RssFile'),
     servingPeakMiB: servingMiB('VmHWM'),
     servingAnonymousPeakMiB: anonymous.serving,
     servingMappedMiB: servingMiB('RssFile'),
   };
+  await stop(cluster);
+  return figures;
+}
+
+async function receivedBulkBytes(cluster: LabCluster, node: string): Promise<number> {
+  const response = await fetch(`http://127.0.0.1:${(cluster.ports.get(node) as NodePorts).metrics}/metrics`);
+  const series = (await response.text()).matchAll(
+    /^taa_rpc_peer_received_bytes_total\{.*"bulk".*\} (\S+)$/gm,
+  );
+  return [...series].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
 }

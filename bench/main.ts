@@ -7,6 +7,7 @@ import { setFlagsFromString } from 'node:v8';
 import { messageGcFlags } from '../src/host/process/gc-flags.js';
 import { aging } from './aging/index.js';
 import { audit } from './audit.js';
+import { auditMemory } from './audit-memory.js';
 import { backups } from './aging/backups.js';
 import { beside } from './beside.js';
 import { catchUp } from './catch-up.js';
@@ -32,6 +33,7 @@ import { tokenLog } from './token-log.js';
 const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void>>> = {
   aging,
   audit,
+  'audit-memory': auditMemory,
   backups,
   beside,
   'catch-up': catchUp,

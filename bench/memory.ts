@@ -4,13 +4,14 @@
  * (or a quarter of a shorter run), when caches and compiled code have reached their size.
  */
 
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { closedLoop } from './support/closed-loop.js';
 import { BenchError } from './support/errors.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { requireRoom, workDirectory } from './support/machine.js';
+import { HeapProbes, type Held } from './support/process-memory.js';
 import { optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
 import { rounded } from './support/statistics.js';
@@ -19,7 +20,6 @@ import { TaaTarget } from './support/taa-target.js';
 const USAGE = '--minutes 60, --sample 60, --concurrency 64, --dir /var/tmp';
 const FULL_LOAD_MS = 10_000;
 const SETTLED_AFTER_MINUTES = 10;
-const PROBE_TIMEOUT_MS = 30_000;
 const PACE_MS = 20;
 const PAUSE_AFTER_ERROR_MS = 100;
 const MIB = 1 << 20;
@@ -29,12 +29,6 @@ interface Options {
   readonly sampleMs: number;
   readonly concurrency: number;
   readonly directory: string;
-}
-
-interface Held {
-  readonly rss: number;
-  readonly heapUsed: number;
-  readonly external: number;
 }
 
 interface Sample {
@@ -104,38 +98,6 @@ function summary(samples: readonly Sample[]) {
     rssGrowth: rounded(growth(({ rss }) => rss)),
     heapGrowth: rounded(growth(({ heapUsed }) => heapUsed)),
   };
-}
-
-/** Asks nodes for their memory, through ./heap-probe.ts. */
-class HeapProbes {
-  readonly #directory: string;
-
-  constructor(directory: string) {
-    this.#directory = join(directory, 'heap');
-    mkdirSync(this.#directory);
-  }
-
-  environment(name: string): Readonly<Record<string, string>> {
-    const probe = new URL('heap-probe.js', import.meta.url).href;
-    const options = `${process.env['NODE_OPTIONS'] ?? ''} --import=${probe}`.trim();
-    return { NODE_OPTIONS: options, TAA_BENCH_HEAP_FILE: this.#fileOf(name) };
-  }
-
-  async ask(name: string, pid: number): Promise<Held> {
-    const file = this.#fileOf(name);
-    rmSync(file, { force: true });
-    process.kill(pid, 'SIGUSR2');
-    const deadline = performance.now() + PROBE_TIMEOUT_MS;
-    while (performance.now() < deadline) {
-      if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8')) as Held;
-      await sleep(20);
-    }
-    throw new BenchError(`${name} does not say how much memory it holds`);
-  }
-
-  #fileOf(name: string): string {
-    return join(this.#directory, `${name}.json`);
-  }
 }
 
 /** Appends at a fixed rate, whatever the cluster does, but never with more than `limit` records in flight. */

@@ -33,6 +33,11 @@ export class DelayedLinks {
     return entrance;
   }
 
+  /** Changes the delay in each direction of every link. */
+  delay(delayMs: number): void {
+    this.#child.send({ kind: 'delay', delayMs } satisfies ToLinks);
+  }
+
   /** Median round trip of one byte through such a link since the last call. Unit: ms. */
   async roundTripMs(): Promise<number> {
     const answer = await ask(this.#child, { kind: 'roundTrip' });

@@ -7,12 +7,13 @@ import { LinkProxy } from '../../src/lab/link-proxy.js';
 import { median } from './statistics.js';
 
 /**
- * `open` creates `count` links, and is answered with their ports. `lead` later sets where one of them leads. `roundTrip` is
- * answered with the median round trip of one byte since it was last asked, in ms.
+ * `open` creates `count` links, and is answered with their ports. `lead` later sets where one of them leads, and `delay` changes the delay of all.
+ * `roundTrip` is answered with the median round trip of one byte since it was last asked, in ms.
  */
 export type ToLinks =
   | { readonly kind: 'open'; readonly count: number; readonly delayMs: number }
   | { readonly kind: 'lead'; readonly line: number; readonly port: number }
+  | { readonly kind: 'delay'; readonly delayMs: number }
   | { readonly kind: 'roundTrip' };
 
 export type FromLinks =
@@ -22,23 +23,30 @@ export type FromLinks =
 const PAUSE_BETWEEN_TRIPS_MS = 5;
 
 const targets: number[] = [];
+const proxies: LinkProxy[] = [];
 let roundTripsMs: number[] = [];
 
 async function open(count: number, delayMs: number): Promise<readonly number[]> {
   const lines = await Promise.all(
     Array.from({ length: count }, (_, line) => LinkProxy.start(() => targets[line] ?? null)),
   );
-  for (const line of lines) line.delay(delayMs);
-  void keepMeasuring(await echoBehind(delayMs));
+  proxies.push(...lines);
+  const echo = await echoBehind();
+  delayAll(delayMs);
+  void keepMeasuring(echo);
   return lines.map(({ port }) => port);
 }
 
+function delayAll(delayMs: number): void {
+  for (const proxy of proxies) proxy.delay(delayMs);
+}
+
 /** A connection to an echo server, through a link of its own. */
-async function echoBehind(delayMs: number): Promise<Socket> {
+async function echoBehind(): Promise<Socket> {
   const echo = createServer((socket) => socket.pipe(socket));
   await new Promise<void>((resolve) => echo.listen(0, '127.0.0.1', resolve));
   const line = await LinkProxy.start(() => (echo.address() as AddressInfo).port);
-  line.delay(delayMs);
+  proxies.push(line);
   return connect(line.port, '127.0.0.1').setNoDelay(true);
 }
 
@@ -66,6 +74,9 @@ process.on('message', (message: ToLinks) => {
       return;
     case 'lead':
       targets[message.line] = message.port;
+      return;
+    case 'delay':
+      delayAll(message.delayMs);
       return;
     case 'roundTrip':
       answer({ kind: 'roundTrip', medianMs: median(roundTripsMs) });
