@@ -1,4 +1,4 @@
-/** Follows the README against a real laboratory: its three commands, and the levers that steal a key and end the month. */
+/** Follows the README against a real laboratory: its commands, and the levers that steal a key, end the month and stop a site. */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,7 +15,8 @@ import { hasOpenssl } from '../../../support/openssl.js';
 import { runInShell, runnableBlocks, type ScriptResult } from '../../../support/taactl/documents.js';
 
 const root = findPackageRoot();
-const [stamp = '', check = '', change = ''] = runnableBlocks('../README.md');
+const readme = readFileSync(join(root, 'README.md'), 'utf8');
+const [status = '', stamp = '', check = '', change = ''] = runnableBlocks('../README.md');
 const hasCurl = spawnSync('curl', ['--version']).status === 0;
 const scene = hasOpenssl && hasCurl ? test.serial : test.serial.skip;
 
@@ -82,7 +83,6 @@ scene('the three commands of the README lead to the answer that it shows', async
   );
   t.is(checked.code, 0, checked.err);
   await waitForNextAudit();
-  const readme = readFileSync(join(root, 'README.md'), 'utf8');
   const shown = readme.match(/(?<=taactl check stamp.txt\n```\n\n```text\n)[^`]+/g) ?? [];
   for (const [i, [script, exitCode]] of (
     [
@@ -142,3 +142,19 @@ scene(
     t.true((await stampFile()).slice(0, 6) > before.slice(0, 6));
   },
 );
+
+/** The lines of `taactl status` about the TSAs and the nodes, without the roles, which an election decides. */
+const statesIn = (output: string): string =>
+  (output.match(/^TSAs .*|^tokyo +- .*?UNREACHABLE|^(osaka|fukuoka) +\1 .*/gm) ?? [])
+    .join('\n')
+    .replaceAll(/ +(?:(?:leader|follower) +)?/g, ' ');
+
+scene('with Tokyo stopped, the other sites go on certifying, as the README shows', async (t) => {
+  const [reason = 'no reason in the README'] = /The certificates go on because .*?\./.exec(readme) ?? [];
+  const told = await pull(t, 'stop-node');
+  t.true(told.includes(reason), told);
+  const shown = statesIn(readme);
+  t.is(shown.split('\n').length, 4);
+  await until('the status that the README shows', () => statesIn(run(status).out) === shown);
+  await waitForNextAudit();
+});
