@@ -118,16 +118,26 @@ const checking = (file: string): string[] => ['check', file, `${file}.tsr`, '-o'
 const rowIn = ({ out, err }: { out: string; err: string }): unknown =>
   JSON.parse(out || '{}').rows?.[0] ?? out + err;
 
+/** A record takes a moment to be published, so the cluster is asked again while it gives the earlier answer. */
+async function answerAfter(earlier: string, file: string): Promise<string | undefined> {
+  let answer: string | undefined;
+  await until(`another answer than ${earlier}`, async () => {
+    answer = JSON.parse((await commandLine(cluster)(...checking(file))).out).rows[0].answer;
+    return answer !== earlier;
+  });
+  return answer;
+}
+
 async function joinBehind(): Promise<readonly unknown[]> {
   const unit = makeUnit(join(base, 'shared'), 'shared', 'ec');
   await register('first', unit, '+0');
   const at = await vouchedSecond('first');
   const file = await stampFor('first', unit, at);
-  const before = rowIn(await commandLine(cluster)(...checking(file)));
+  const before = await answerAfter('notShown', file);
   // It will read that time again in ten minutes, however slow this machine is.
   await register('joiner', unit, `-${Math.ceil((Date.now() - at.getTime()) / 1_000) + 600}`);
   await failure('joiner');
-  return [before, rowIn(await commandLine(cluster)(...checking(file)))];
+  return [before, await answerAfter('provisional', file)];
 }
 
 async function replaceWhileAhead(): Promise<unknown> {
@@ -139,7 +149,7 @@ async function replaceWhileAhead(): Promise<unknown> {
   await operator('client', 'remove-unit', 'ahead', fingerprint);
   await register('successor', unit, '+0');
   const file = await stampFor('successor', unit, await vouchedSecond('successor'));
-  return rowIn(await commandLine(cluster)(...checking(file)));
+  return answerAfter('notShown', file);
 }
 
 step('the failed audits of a host put in doubt the times at which another host held its key', async (t) => {
@@ -147,8 +157,8 @@ step('the failed audits of a host put in doubt the times at which another host h
   await once(server.listen(0, '127.0.0.1'), 'listening');
   cluster = await LabCluster.start({ ...options, sites: ['tokyo', 'osaka'] });
   const [joined, replaced] = await Promise.all([joinBehind(), replaceWhileAhead()]);
-  t.like(joined, [{ answer: 'provisional' }, { answer: 'inDoubt' }]);
-  t.like(replaced, { answer: 'inDoubt' });
+  t.deepEqual(joined, ['provisional', 'inDoubt']);
+  t.is(replaced, 'inDoubt');
 });
 
 step(
