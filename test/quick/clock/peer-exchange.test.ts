@@ -122,17 +122,20 @@ const agreed = ({ a, b }: { a: Party; b: Party }): boolean =>
   a.keys[0]?.shared === true && b.keys[0]?.shared === true && a.keys[0].id === b.keys[0].id;
 
 // Serial, because other tests of this file keep the thread for seconds, which would count against its wait.
-test.serial('two nodes agree on one key a direction, although half of the offers are lost; nothing secret is sent', async (t) => {
-  const random = new Random(9);
-  const both = pair(t, { loss: () => random.below(2) === 0 });
-  await until(() => agreed(both));
-  const { a, b } = both;
-  t.deepEqual(a.keys[0]?.outgoing, b.keys[0]?.incoming);
-  t.deepEqual(a.keys[0]?.incoming, b.keys[0]?.outgoing);
-  t.notDeepEqual(a.keys[0]?.outgoing, a.keys[0]?.incoming, 'what is sent back is not taken for an answer');
-  const sent = Buffer.concat([...a.sent, ...b.sent]);
-  t.false(sent.includes(Buffer.from(a.keys[0]?.outgoing as Uint8Array)));
-});
+test.serial(
+  'two nodes agree on one key a direction, although half of the offers are lost; nothing secret is sent',
+  async (t) => {
+    const random = new Random(9);
+    const both = pair(t, { loss: () => random.below(2) === 0 });
+    await until(() => agreed(both));
+    const { a, b } = both;
+    t.deepEqual(a.keys[0]?.outgoing, b.keys[0]?.incoming);
+    t.deepEqual(a.keys[0]?.incoming, b.keys[0]?.outgoing);
+    t.notDeepEqual(a.keys[0]?.outgoing, a.keys[0]?.incoming, 'what is sent back is not taken for an answer');
+    const sent = Buffer.concat([...a.sent, ...b.sent]);
+    t.false(sent.includes(Buffer.from(a.keys[0]?.outgoing as Uint8Array)));
+  },
+);
 
 /** What `act` does sees this time, and its timers run in it. Nothing else runs meanwhile: it must not wait. */
 function inVirtualTime(act: (advance: (ms: number) => void) => void): void {

@@ -115,7 +115,9 @@ function inCrowd() {
   const { cluster, tsa, n1 } = sites();
   n1.lineTakes = durNs(8n * S);
   const answered: string[] = [];
-  tsa.before = (event) => void (event.kind === 'timeAnswered' && answered.push(event.node));
+  tsa.before = (event) => {
+    if (event.kind === 'timeAnswered') answered.push(event.node);
+  };
   run(cluster, 7_900n * MS);
   return { cluster, tsa, answered };
 }
