@@ -182,6 +182,7 @@ export class Discipline {
         this.#time.disrupt('machineDisrupted', input.detail);
         return;
       case 'paused':
+        this.#continuity.paused(input.forNs);
         out.anomaly('processPaused', null, `the node stood still for ${input.forNs.toString()} ns`);
         return;
       case 'suspended':

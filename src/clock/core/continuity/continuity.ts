@@ -67,6 +67,10 @@ export class Continuity {
     if (waitsAfterJump && silence > limits.staleAfterNs) this.#time.step({ kind: 'reacquire' }, '');
   }
 
+  paused(forNs: bigint): void {
+    this.#outages.paused(forNs);
+  }
+
   onAccepted(sample: Sample): void {
     this.#carried.onAccepted(sample, this.#leap.table);
   }

@@ -45,6 +45,11 @@ export class OutageMonitor {
     return this.#isInOutage;
   }
 
+  /** A process that stood still has asked nobody, so that time is no silence of the reference. */
+  paused(forNs: bigint): void {
+    this.#heardMono = monoNs(this.#heardMono + forNs);
+  }
+
   /** @returns whether an outage has just begun */
   check(now: MonoNs, isServing: boolean): boolean {
     if (this.#isInOutage || this.#carried.lastSample === null) return false;

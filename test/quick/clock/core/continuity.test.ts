@@ -269,3 +269,13 @@ test('a node that was switched off for an hour reports no outage', (t) => {
   t.true(site.serves());
   t.deepEqual(site.outages(), []);
 });
+
+test('a process that stood still for an hour reports no outage', (t) => {
+  const site = serving();
+  const { world } = site;
+  const woken = { mono: monoNs(world.mono + HOUR), wallNs: world.truth + HOUR };
+  world.discipline.handle({ kind: 'paused', forNs: HOUR, ...woken });
+  t.false(world.discipline.memory().continuity?.isInOutage);
+  world.discipline.handle({ kind: 'tick', ...woken, mono: monoNs(woken.mono + HOUR) });
+  t.true(world.discipline.memory().continuity?.isInOutage);
+});
