@@ -11,7 +11,7 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { debianComponent, writeSbom } from './sbom.js';
+import { systemComponents, writeSbom } from './sbom.js';
 import { CannotPack, librariesOf, packagesOf, run, write } from './tools.js';
 
 export const imageTools = { '/usr/bin/tini': 'tini', '/usr/bin/prlimit': 'util-linux' };
@@ -148,9 +148,7 @@ export async function packImage(program, work, destination) {
     ...Object.keys(files),
     'blobs',
   ]);
-  const system = readdirSync(join(work, 'system', PACKAGE_LIST)).map((one) =>
-    debianComponent(one, program.architecture),
-  );
+  const system = systemComponents(readdirSync(join(work, 'system', PACKAGE_LIST)), program.architecture);
   writeSbom(join(destination, name), { ...program, components: [...program.components, ...system] });
   return name;
 }

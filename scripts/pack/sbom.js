@@ -38,25 +38,43 @@ export const nodeComponent = (version) => ({
   type: 'platform',
 });
 
-/** An installed package of this machine. */
-export function debianComponent(name, architecture) {
-  const [, vendor] = /^ID="?([\w.-]+)/m.exec(readFileSync('/etc/os-release', 'utf8'));
-  const version = run('dpkg-query', ['--show', '--showformat=${Version}', `${name}:${architecture}`]);
-  return component(`deb/${vendor}`, name, version);
+/**
+ * The distribution of this machine, and some of its installed packages. A scanner needs the distribution to choose its list of
+ * vulnerabilities, and that list names source packages: libc6 is found under glibc.
+ */
+export function systemComponents(names, architecture) {
+  const release = readFileSync('/etc/os-release', 'utf8');
+  const [vendor, version] = ['ID', 'VERSION_ID'].map(
+    (key) => new RegExp(`^${key}="?([\\w.-]+)`, 'm').exec(release)?.[1],
+  );
+  const packages = names.map((name) => {
+    const format = '--showformat=${Version} ${source:Package} ${source:Version}';
+    const [own, source, sourceVersion] = run('dpkg-query', [
+      '--show',
+      format,
+      `${name}:${architecture}`,
+    ]).split(' ');
+    const properties = [
+      { name: 'aquasecurity:trivy:SrcName', value: source },
+      { name: 'aquasecurity:trivy:SrcVersion', value: sourceVersion },
+    ];
+    return { ...component(`deb/${vendor}`, name, own), properties };
+  });
+  return [{ 'bom-ref': `os:${vendor}`, type: 'operating-system', name: vendor, version }, ...packages];
 }
 
 /** Writes FILE.cdx.json. It has no date, so that the same package gives the same bytes. */
 export function writeSbom(file, { name, version, components }) {
   const hashes = [{ alg: 'SHA-256', content: createHash('sha256').update(readFileSync(file)).digest('hex') }];
-  const byPurl = new Map(components.map((one) => [one.purl, one]));
-  const purls = [...byPurl.keys()].sort();
+  const byReference = new Map(components.map((one) => [one['bom-ref'], one]));
+  const references = [...byReference.keys()].sort();
   const sbom = {
     bomFormat: 'CycloneDX',
     specVersion: '1.5',
     version: 1,
     metadata: { component: { 'bom-ref': name, type: 'application', name, version, hashes } },
-    components: purls.map((purl) => byPurl.get(purl)),
-    dependencies: [{ ref: name, dependsOn: purls }],
+    components: references.map((reference) => byReference.get(reference)),
+    dependencies: [{ ref: name, dependsOn: references }],
   };
   writeFileSync(`${file}.cdx.json`, `${JSON.stringify(sbom, null, 2)}\n`);
 }

@@ -28,6 +28,8 @@ function componentsShownBy(path: string): string[] {
   if (/node_modules\/(@[^/]+\/)?[^/]+\/package\.json$/.test(path)) return [nameAndVersion(readJson(path))];
   if (path.includes('/dpkg/status.d/'))
     return [[...text().matchAll(/^(?:Package|Version): (.*)$/gm)].map(([, value]) => value).join(' ')];
+  if (path.endsWith('/etc/os-release'))
+    return [[/^ID="?([\w.]+)/m, /^VERSION_ID="?([\w.]+)/m].map((line) => line.exec(text())?.[1]).join(' ')];
   if (path.endsWith('/bin/node')) return [`node ${process.versions.node}`];
   if (path.endsWith('.node'))
     return Object.entries({
@@ -67,6 +69,14 @@ const canPack = ['/usr/bin/tini', '/usr/bin/dpkg-deb'].every(existsSync);
       const found = (await run(work, 'find', folder, '-type', 'f')).split('\n').flatMap(componentsShownBy);
       const { components, metadata } = readJson(`${file}.cdx.json`);
       t.deepEqual(components.map(nameAndVersion).sort(), [...new Set(found)].sort(), name);
+      if (name.endsWith('.oci.tar')) {
+        // What a scanner needs to look up the packages of the system.
+        t.is(components.filter(({ type }: { type: string }) => type === 'operating-system').length, 1);
+        t.like(
+          components.find((one: { name: string }) => one.name === 'libc6'),
+          { properties: [{ name: 'aquasecurity:trivy:SrcName', value: 'glibc' }] },
+        );
+      }
       t.true(
         readFileSync(join(release, 'SHA256SUMS'), 'utf8').includes(
           `${metadata.component.hashes[0].content}  ${name}\n`,
