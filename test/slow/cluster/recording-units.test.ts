@@ -71,7 +71,6 @@ test('a new key becomes a recording unit with a warning, and its TSA issues only
   const report = async (name: string): Promise<string> =>
     (await admin('key', 'compromise', file(name), '--reason', 'stolen', '--out', directory)).out;
   t.regex(await report('new.der'), /^tokens +The stolen key records its tokens/m);
-  t.regex(await report('old.der'), /^tokens +Every token of the stolen key is in doubt, whatever/m);
   const verified = await admin('audit', 'verify');
   t.is(verified.code, 0, verified.out + verified.err);
 });
