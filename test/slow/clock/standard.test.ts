@@ -87,11 +87,10 @@ outageTest(
 outageTest(
   'the sites serve for 72 hours across restarts and reboots of one node and of all',
   (t, cluster, seed) => {
-    const { osaka, fukuoka } = cluster.sites;
+    const { osaka } = cluster.sites;
     for (const [sites, how] of [
-      [[osaka], 'restart'],
       [cluster.all, 'reboot'],
-      [[fukuoka], 'reboot'],
+      [[osaka], 'restart'],
       [cluster.all, 'restart'],
     ] as const) {
       cluster.run(15n * HOUR);
@@ -99,7 +98,7 @@ outageTest(
       cluster.run(3n * MINUTE);
       t.deepEqual(states(cluster), ['holdover', 'holdover', 'holdover'], seed);
     }
-    cluster.run(12n * HOUR);
+    cluster.run(27n * HOUR);
     for (const { world } of cluster.all) t.is((world.reading().outage?.ageNs ?? 0n) / HOUR, 72n, seed);
     cluster.setNict({ up: true });
     cluster.run(HOUR);
@@ -109,6 +108,8 @@ outageTest(
       t.true(site.minutes.stopped <= 9, seed);
     }
   },
+  // A clock resumes only with a reserve for three missed readings, which slower readings would make too large.
+  (seed) => new SitesWithStandards(seed, { standardSlowdown: 4n }).observe(2n * DAY),
 );
 
 outageTest(
