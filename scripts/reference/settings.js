@@ -230,7 +230,10 @@ const configKeys = {
     ],
     'clock.sources[].addresses': ['Several NTP servers that are queried in turn.', 'none'],
     'clock.sources[].refid': ['The reference id that the server must report, such as `NICT`.', 'none'],
-    'clock.sources[].ratePpb': ['The largest rate error of a frequency standard, 1 to 10,000 parts per billion.', 'required for a `standard`'],
+    'clock.sources[].ratePpb': [
+      'The largest rate error of a frequency standard, 1 to 10,000 parts per billion.',
+      'required for a `standard`',
+    ],
     'clock.sources[].key.id': ['The id of the AES-CMAC key, 1 to 65,535.', 'required with `key`'],
     'clock.sources[].key.file': [
       'A private file with that key as 32 or 64 hexadecimal digits.',

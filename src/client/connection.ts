@@ -159,7 +159,9 @@ export class Connection {
     let failure = new RpcError('UNREACHABLE', 'no endpoint was given');
     const [nodes, deadline] = [this.inCallOrder(), performance.now() + deadlineMs];
     const passes = method === 'SubmitCommand' ? SUBMIT_PASSES : 1;
-    for (const [at, node] of Array.from({ length: passes }, () => nodes).flat().entries()) {
+    for (const [at, node] of Array.from({ length: passes }, () => nodes)
+      .flat()
+      .entries()) {
       if (at >= nodes.length && (failure.reason !== 'OUTCOME_UNKNOWN' || performance.now() > deadline)) break;
       try {
         const value = await unary(node, method, request, deadlineMs, this.#signal);

@@ -95,7 +95,8 @@ export class LabControls {
 
   /** The controls to show: from each pair, the one that would change the current state. */
   offers(observation: LabObservation): readonly ControlOffer[] {
-    const { isNodeStopped, isLinkCut, isTsaRight, isReferenceMoved, isReferenceSilent } = observation.positions;
+    const { isNodeStopped, isLinkCut, isTsaRight, isReferenceMoved, isReferenceSilent } =
+      observation.positions;
     const levers: readonly LabControl[] = [
       isNodeStopped ? 'start-node' : 'stop-node',
       isLinkCut ? 'mend-link' : 'cut-link',
@@ -115,7 +116,8 @@ export class LabControls {
     if (observation.honest.certificates === 0 && this.#narrations.length === 0) return hindrances.starting;
     if (this.#isBusy || this.#isClosed) return hindrances.busy;
     const place = controlSlots[lever];
-    if (place === 'node' || place === 'link' || place === 'release' || lever === 'resume-reference') return null;
+    if (place === 'node' || place === 'link' || place === 'release' || lever === 'resume-reference')
+      return null;
     if (observation.honest.isStopped || observation.wrong.isStopped) return hindrances.stopped;
     if (place === 'tsa') return null;
     if (observation.positions.isReferenceSilent) return hindrances.silent;

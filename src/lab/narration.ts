@@ -73,7 +73,9 @@ const BACK: LabMessage = {
 
 function holdover(_before: LabObservation, now: LabObservation): LabMessage | null {
   if (!allRunning(now, ({ holdoverLeft }) => holdoverLeft !== null)) return null;
-  const minutes = Math.min(...answeringNodes(now).map(({ holdoverLeft }) => Number((holdoverLeft ?? 0n) / MINUTE)));
+  const minutes = Math.min(
+    ...answeringNodes(now).map(({ holdoverLeft }) => Number((holdoverLeft ?? 0n) / MINUTE)),
+  );
   return {
     en: `The clocks go on by their own oscillators, and confirm each other. Their error bounds grow, so the first would stop in ${minutes} minutes. In service, a frequency standard carries a site for days.`,
     ja: `時計は自分の発振器で動き続け、互いに確認し合います。誤差の上限が広がるため、早いものは ${minutes} 分後に止まります。実運用では、周波数標準器があれば数日間持ちこたえます。`,
@@ -148,7 +150,10 @@ const scripts: Readonly<Record<SimpleControl, NarrationScript>> = {
     deed: { en: 'The reference clock answers again.', ja: '基準時刻源の応答を再開しました。' },
     effect: (_before, now) =>
       allRunning(now, ({ clock, holdoverLeft }) => clock === 'serving' && holdoverLeft === null)
-        ? { en: 'The clocks agree with it, and are synchronised again.', ja: '時計は基準時刻源と一致し、再び同期しました。' }
+        ? {
+            en: 'The clocks agree with it, and are synchronised again.',
+            ja: '時計は基準時刻源と一致し、再び同期しました。',
+          }
         : null,
   },
   'release-clocks': {

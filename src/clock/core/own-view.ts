@@ -10,7 +10,8 @@ import { isServing, type NodeView, type PeerExchange, type Range } from './peer-
 export type PeerClockState = Pick<PeerExchange, 'state' | 'disputed' | 'epoch' | 'ratePpb' | 'rhoPpb'>;
 
 /** Range of TAI − own oscillator. If `mono` was read just before the bound began, the beginning of the bound counts. */
-export const claimAt = (bound: Bound, mono: MonoNs): Range => boundAt(bound, mono > bound.mono ? mono : bound.mono);
+export const claimAt = (bound: Bound, mono: MonoNs): Range =>
+  boundAt(bound, mono > bound.mono ? mono : bound.mono);
 
 /** @param bound null while the clock knows no time */
 export function ownStamp(bound: Bound | null, mono: MonoNs): PeerStamp {

@@ -158,7 +158,11 @@ test('an order that one node may have taken has an unknown outcome, whatever the
 });
 
 test('an order whose outcome is unknown is sent again, unchanged, and its result is reported', async (t) => {
-  const connection = new Connection({ cluster: clusterId, endpoints: [{ node: 'n0', address: '127.0.0.1:1' }], tls });
+  const connection = new Connection({
+    cluster: clusterId,
+    endpoints: [{ node: 'n0', address: '127.0.0.1:1' }],
+    tls,
+  });
   t.teardown(() => connection.close());
   const sent: unknown[] = [];
   for (const { admin } of connection.nodes) {

@@ -53,7 +53,15 @@ interface Differences {
 function sight({ nodes, stopped, isMoved = false, honest, wrong }: Differences = {}): LabObservation {
   const time = { tai: leap.sinceTai, taiMinusUtc: NEW };
   const clock = { clock: 'serving', epoch: 1, samples: 9, time, leapList: '', hears: NODES } as const;
-  const answer = { holdoverLeft: null, leader: 'tokyo', term: 1, records: 10, isWell: true, ...clock, ...nodes };
+  const answer = {
+    holdoverLeft: null,
+    leader: 'tokyo',
+    term: 1,
+    records: 10,
+    isWell: true,
+    ...clock,
+    ...nodes,
+  };
   const counts = { interruptions: 0, certificates: 1, decisions: 1 };
   const tsa = { name: '', mayIssue: true, isStopped: false, certificate: certificate(9), ...counts };
   return {

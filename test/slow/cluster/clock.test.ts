@@ -196,24 +196,36 @@ test.serial(
   },
 );
 
-test.serial('no clock follows that jump, also after kill -9, until a release says whether the earlier time was right', async (t) => {
-  const waits = async (name: string): Promise<boolean> => (await clockOf(cluster, name)).referenceJumpNs !== '0';
-  for (const name of cluster.names) await until(`${name} to wait`, () => waits(name));
-  const memory = join(cluster.dataDirectory('tokyo'), 'clock', 'memory');
-  await until('the jump in the memory', () => readFileSync(memory, 'utf8').includes('"byNs"'));
-  await cluster.process('tokyo').kill();
-  cluster.launch('tokyo');
-  await until('tokyo to wait again', () => waits('tokyo'));
-  const taactl = commandLine(cluster);
-  await until('the alarm', async () => /CLOCK_REFERENCE_JUMPED: .*jumped by \+\d{3}/.test((await taactl('status')).out));
-  const release = ['clock', 'release', '--node', 'tokyo', '--reason', 'compared with GNSS'];
-  const unanswered = await taactl(...release);
-  t.is(unanswered.code, 2);
-  t.regex(unanswered.err, /Was the time that tokyo served before the jump right\?/);
-  t.regex((await taactl(...release, '--earlier-time', 'wrong')).out, /taactl doubt add --faulty-node tokyo/);
-  await leafOf('clockRelease', (record) => record.get('reason') === 'compared with GNSS; the earlier time was wrong');
-  await followReference(cluster);
-});
+test.serial(
+  'no clock follows that jump, also after kill -9, until a release says whether the earlier time was right',
+  async (t) => {
+    const waits = async (name: string): Promise<boolean> =>
+      (await clockOf(cluster, name)).referenceJumpNs !== '0';
+    for (const name of cluster.names) await until(`${name} to wait`, () => waits(name));
+    const memory = join(cluster.dataDirectory('tokyo'), 'clock', 'memory');
+    await until('the jump in the memory', () => readFileSync(memory, 'utf8').includes('"byNs"'));
+    await cluster.process('tokyo').kill();
+    cluster.launch('tokyo');
+    await until('tokyo to wait again', () => waits('tokyo'));
+    const taactl = commandLine(cluster);
+    await until('the alarm', async () =>
+      /CLOCK_REFERENCE_JUMPED: .*jumped by \+\d{3}/.test((await taactl('status')).out),
+    );
+    const release = ['clock', 'release', '--node', 'tokyo', '--reason', 'compared with GNSS'];
+    const unanswered = await taactl(...release);
+    t.is(unanswered.code, 2);
+    t.regex(unanswered.err, /Was the time that tokyo served before the jump right\?/);
+    t.regex(
+      (await taactl(...release, '--earlier-time', 'wrong')).out,
+      /taactl doubt add --faulty-node tokyo/,
+    );
+    await leafOf(
+      'clockRelease',
+      (record) => record.get('reason') === 'compared with GNSS; the earlier time was wrong',
+    );
+    await followReference(cluster);
+  },
+);
 
 test.serial(
   'a stop order reaches a live TSA, is acknowledged, survives its restart; a release and a new pass reopen',

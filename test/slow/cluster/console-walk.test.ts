@@ -326,9 +326,15 @@ test.serial('each control of the laboratory has its stated effect, which the pag
   await isUsable(t, admin);
   t.regex(await pull('Start Tokyo again'), /caught up[^]*tsa-honest may issue again/);
   t.regex(await pull('Mend the line'), /hear each other again[^]*issued certificate/);
-  t.regex(await pull('Silence the reference'), /^The certificates go on[^]*stop in \d+ minutes[^]*issued certificate/);
+  t.regex(
+    await pull('Silence the reference'),
+    /^The certificates go on[^]*stop in \d+ minutes[^]*issued certificate/,
+  );
   t.regex(await pull('Let the reference answer'), /synchronised again[^]*issued certificate/);
-  t.regex(await pull('Move the reference by 200 ms'), /^The certificates stop[^]*noticed[^]*wait for a person/);
+  t.regex(
+    await pull('Move the reference by 200 ms'),
+    /^The certificates stop[^]*noticed[^]*wait for a person/,
+  );
   await until('all three to wait', async () => heldClocks(await lab.observe()).length === 3);
   t.regex(await pull('Release the clocks'), /serve time again[^]*believe a wrong time[^]*issued certificate/);
   t.regex(

@@ -1,7 +1,10 @@
 import { peerTuning } from '../../../src/clock/core/peers.js';
 
 /** Hours of virtual time would cost hundreds of times as much at the product's pace of peer rounds. Other tests share this process. */
-export function withSlowRounds<T>(pace: { readonly restNs: bigint; readonly roundNs: bigint }, run: () => T): T {
+export function withSlowRounds<T>(
+  pace: { readonly restNs: bigint; readonly roundNs: bigint },
+  run: () => T,
+): T {
   const usual = { ...peerTuning };
   Object.assign(peerTuning, pace);
   try {

@@ -24,6 +24,11 @@ export const followReference = (cluster: LabCluster): Promise<void> =>
   until('the clocks to follow the reference', async () => {
     const clocks = await Promise.all(cluster.names.map((name) => clockOf(cluster, name)));
     for (const { node } of clocks.filter(({ referenceJumpNs }) => referenceJumpNs !== '0'))
-      await cluster.order({ command: 'releaseClock', clock: node, what: 'latch', reason: 'moved on purpose' });
+      await cluster.order({
+        command: 'releaseClock',
+        clock: node,
+        what: 'latch',
+        reason: 'moved on purpose',
+      });
     return clocks.every(({ state }) => state === 'CLOCK_STATE_SYNCHRONISED');
   });

@@ -43,12 +43,14 @@ export const releaseCommand = command(
       })
       .option('earlier-time', {
         choices: ['right', 'wrong'] as const,
-        describe: 'after a jump of the reference: whether the time that the clock served before the jump was right',
+        describe:
+          'after a jump of the reference: whether the time that the clock served before the jump was right',
       })
       .option('reason', requiredString('what was found, for the audit log')),
   async (flags, session) => {
     const { node, what, earlierTime } = flags;
-    const reason = earlierTime === undefined ? flags.reason : `${flags.reason}; the earlier time was ${earlierTime}`;
+    const reason =
+      earlierTime === undefined ? flags.reason : `${flags.reason}; the earlier time was ${earlierTime}`;
     const doubt = `taactl doubt add --faulty-node ${node} --since TIME --until TIME --reason TEXT`;
     await submitOrder(
       flags,
@@ -57,7 +59,11 @@ export const releaseCommand = command(
       null,
       async (connected) => {
         if (what === 'latch' && earlierTime === undefined) await refuseAfterJump(connected, node);
-        return [['clock', node], ['released', what], ...(earlierTime === 'wrong' ? [['next', doubt] as const] : [])];
+        return [
+          ['clock', node],
+          ['released', what],
+          ...(earlierTime === 'wrong' ? [['next', doubt] as const] : []),
+        ];
       },
     );
   },

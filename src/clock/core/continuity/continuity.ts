@@ -51,7 +51,9 @@ export class Continuity {
 
   /** The bound that this clock states to its peers. After a jump that is the earlier one, which also holds back a peer that has rebooted. */
   get claim(): Bound | null {
-    return this.#jumps.jump === null ? this.#time.tracker.bound : this.#carried.trustedBound(this.#leap.table);
+    return this.#jumps.jump === null
+      ? this.#time.tracker.bound
+      : this.#carried.trustedBound(this.#leap.table);
   }
 
   /** Takes every answer of a reference, before the answer is judged. */

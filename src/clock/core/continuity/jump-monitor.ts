@@ -119,8 +119,11 @@ export class JumpMonitor {
   #checkWait(jump: Jump, samples: NewSamples, before: Range | null, now: MonoNs): JumpFinding | null {
     const after = claimAt(samples.bound, now);
     const hasNewSample = jump.says !== samples.bound;
-    const isBack = hasNewSample && before !== null && !excludes(before, after) && !isLikeJump(jump, after, now);
-    const why = isBack ? 'the reference is back inside the earlier bound' : this.#supportFor(samples, jump.byNs, now);
+    const isBack =
+      hasNewSample && before !== null && !excludes(before, after) && !isLikeJump(jump, after, now);
+    const why = isBack
+      ? 'the reference is back inside the earlier bound'
+      : this.#supportFor(samples, jump.byNs, now);
     if (why === null) {
       if (hasNewSample) this.#jump = { byNs: jump.byNs, says: samples.bound };
       return null;
@@ -135,7 +138,9 @@ export class JumpMonitor {
     const after = claimAt(bound, now);
     const before = { lo: after.lo - byNs, hi: after.hi - byNs };
     const telling = (right: Range, wrong: Range): readonly MonitorView[] =>
-      monitors.filter(({ says }) => !excludes(claimAt(says, now), right) && excludes(claimAt(says, now), wrong));
+      monitors.filter(
+        ({ says }) => !excludes(claimAt(says, now), right) && excludes(claimAt(says, now), wrong),
+      );
     const supporting = telling(after, before);
     if (!canStopClock(supporting, telling(before, after))) return null;
     return `the monitors ${supporting.map(({ name }) => name).join(', ')} agree with the reference`;

@@ -86,7 +86,10 @@ export const anomalies = {
     'The reference has jumped, and the clock does not follow.',
     '基準時刻源の時刻が飛びました。時計は追従しません。',
   ],
-  jumpResolved: ['The wait after the jump of the reference has ended.', '時刻の飛びによる待機が終わりました。'],
+  jumpResolved: [
+    'The wait after the jump of the reference has ended.',
+    '時刻の飛びによる待機が終わりました。',
+  ],
   referenceCleared: [
     'The monitors agree with the reference again.',
     '監視用時刻源と基準時刻源が再び一致しました。',

@@ -18,7 +18,8 @@ function siteWithPeers(options: Partial<Site> = {}) {
   const peers = { peers: PEERS.map((name) => ({ name, votes: true })), votes: true };
   const world = distantSite({ seed: 1, roundTripMs: 11, peers, ...options });
   const run = world.run.bind(world);
-  world.run = (...given) => withSlowRounds({ restNs: 30n * NS_PER_S, roundNs: 30n * NS_PER_S }, () => run(...given));
+  world.run = (...given) =>
+    withSlowRounds({ restNs: 30n * NS_PER_S, roundNs: 30n * NS_PER_S }, () => run(...given));
   const others = { answer: true, error: 0n as bigint | null };
   world.askPeers = (round, asked) => {
     for (const peer of others.answer ? asked : []) {
@@ -38,18 +39,27 @@ function siteWithPeers(options: Partial<Site> = {}) {
     serves,
     jump: () => world.discipline.status().referenceJumpNs,
     outages: () => world.events.filter((event) => event.kind === 'outageEnded'),
-    disruptions: () => world.events.filter((event) => event.kind === 'transition' && event.to === 'disrupted').length,
+    disruptions: () =>
+      world.events.filter((event) => event.kind === 'transition' && event.to === 'disrupted').length,
     /** Runs, and returns whether a time was served that is not the true one. */
     servesWrongTime(ns: bigint): boolean {
       let isWrong = false;
-      world.run(ns, ({ earliest, latest }) => (isWrong ||= serves() && (world.truth < earliest || world.truth > latest)), 0.02);
+      world.run(
+        ns,
+        ({ earliest, latest }) => (isWrong ||= serves() && (world.truth < earliest || world.truth > latest)),
+        0.02,
+      );
       return isWrong;
     },
     /** The next process on the same host, or with `rebooted` on one that counts anew. Each world begins at the same count. */
     restart(rebooted = false) {
       const memory = decodeMemory(encodeMemory(world.discipline.memory(true))) as ClockMemory;
       const start = distantSite({ seed: 1, roundTripMs: 11 }).mono;
-      const next = siteWithPeers({ ...options, start: world.truth, memory: rebooted ? memory : shifted(memory, world.mono - start) });
+      const next = siteWithPeers({
+        ...options,
+        start: world.truth,
+        memory: rebooted ? memory : shifted(memory, world.mono - start),
+      });
       Object.assign(next.others, others);
       Object.assign(next.world.server(), { error: world.server().error, up: world.server().up });
       return next;
