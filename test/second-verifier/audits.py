@@ -69,8 +69,9 @@ def lapse_during(evidence: Evidence, moment: Moment) -> dict | None:
 
 
 def ends_in_lapse(evidence: Evidence, around: Around, moment: Moment) -> bool:
-    numbers = [audit.number or 0 for audit in span(evidence, around.before, around.after) if audit is not around.after]
-    return any(lapse["since"] >= moment.latest and lapse["certificates"] == max(numbers, default=None) for lapse in evidence.lapses)
+    audits = [audit for audit in span(evidence, around.before, around.after) if audit is not around.after]
+    newest = max((audit.number or 0 for audit in audits), default=None)
+    return any(lapse["since"] >= moment.latest and lapse["certificates"] == newest for lapse in evidence.lapses) and is_unbroken(audits)
 
 
 def may_lie_between(record: dict, first: Audit | None, end: Audit | None) -> bool:

@@ -115,7 +115,10 @@ export const leaseEndOf = ([first, ...later]: readonly PassedAudit[]): bigint =>
     first?.leaseEnd ?? 0n,
   );
 
-/** Whether a record shows that the lease which covers the moment ran out, without a certificate after those that are given. */
+/**
+ * Whether a record shows that the lease which covers the moment ran out, without a certificate beside those that are given. A renewal that is
+ * left out would make the lease seem to end before a failure that came within it.
+ */
 export function endsInLapse(
   evidence: Evidence,
   { before, after }: AuditsAround,
@@ -123,7 +126,10 @@ export function endsInLapse(
 ): boolean {
   const audits = passesBetween(evidence, before, after).filter((audit) => audit !== after);
   const last = Math.max(...audits.map(({ number }) => number ?? 0));
-  return evidence.lapses.some(({ since, certificates }) => since >= latest && certificates === last);
+  return (
+    isUnbroken(audits) &&
+    evidence.lapses.some(({ since, certificates }) => since >= latest && certificates === last)
+  );
 }
 
 /** Whether an audit that came after a failure or a restriction may have been passed before the end of the moment. */

@@ -106,3 +106,18 @@ for (const [title, seed] of keptSeeds)
     );
     t.deepEqual(failuresOf(summary), []);
   });
+
+/** Unlike the seeds above, these need the traits that the seed draws for moving keys and long outages. */
+const keptWholeSeeds = [
+  ['leaving out a renewal does not put a failure after the lease', 917],
+  ['a token that is dated after the last lease before a long outage needs no record', 1019],
+  ['a stolen key of a stopped device says nothing about the audits of its partner', 668],
+] as const;
+
+for (const [title, seed] of keptWholeSeeds)
+  test.serial(`${title} (seed ${seed})`, async (t) => {
+    t.timeout(600_000);
+    const summary = emptySummary();
+    await checkUnaltered(describeSeed(seed), summary);
+    t.deepEqual(failuresOf(summary), []);
+  });

@@ -4,6 +4,8 @@ import test from 'ava';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { encodeProofFile, EvidencePool } from '../../../../src/verify/index.js';
+import { endsInLapse } from '../../../../src/verify/moment/audits.js';
+import type { Evidence, PassedAudit } from '../../../../src/verify/moment/evidence.js';
 import { MS, S } from '../../../support/authority/cluster.js';
 import { made } from '../../../support/verify/answer-stories.js';
 import { publishedEvidence } from '../../../support/verify/coverage.js';
@@ -52,6 +54,16 @@ for (const [story, tell, expected] of clocks)
     const clock = (await scene.idle(3).fetch()).joint?.clock;
     t.is<unknown, unknown>(clock?.vouched === true ? clock.by : clock?.because, expected);
   });
+
+test('a lapse shows the end of a lease only if no renewal before it is left out', (t) => {
+  const endsWith = (...numbers: readonly number[]): boolean => {
+    const passes = numbers.map((number) => ({ sequence: number, number }) as PassedAudit);
+    const evidence = { passes, lapses: [{ since: 20n, until: 30n, certificates: 6 }] } as unknown as Evidence;
+    const around = { before: passes[0] ?? null, after: null, inForce: null };
+    return endsInLapse(evidence, around, { earliest: taiNs(10n), latest: taiNs(12n) });
+  };
+  t.deepEqual([endsWith(4, 5, 6), endsWith(4, 6), endsWith(4, 5)], [true, false, false]);
+});
 
 const stopped: Tell = (scene) => stop(scene.pass(-30).at(-10));
 const sound: Tell = (scene) => scene.pass(-30, 30);

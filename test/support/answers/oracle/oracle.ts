@@ -125,6 +125,10 @@ export class Oracle {
     if (maker !== 'tsa' || !unit.records) return false;
     const before = { from: madeAt - S, to: madeAt };
     if (this.#prohibitions.atSomeTime(before, host.device, token).includes('unregistered')) return false;
+    // A clock that is ahead within its limit may date the last token of a lease after that lease, and the next lease may be days away.
+    const dated = widened(token.written, TOLERANCE);
+    const isAfterLease = this.#prohibitions.atSomeTime(dated, host.device, token).includes('noLease');
+    if (isAfterLease && this.#description.hasLongOutage) return false;
     const made = { from: madeAt, to: madeAt + this.#description.signingTime };
     const recordedBy = this.#auditor.recordedBy('lists', host, made);
     return recordedBy !== null && this.#timeInService({ from: madeAt, to: recordedBy }) < MAX_LIST_DELAY;
@@ -287,8 +291,11 @@ export class Oracle {
   }
 
   /** Whether it claims a time for which an audit with a stolen key vouches. The report of that key leaves the honest audits alone. */
-  #restsOnTheft({ theft, fault, written, host }: Token): boolean {
+  #restsOnTheft(token: Token): boolean {
+    const { theft, fault, written, host } = token;
     if (theft === null || fault === null || written.from >= fault.to) return false;
+    // The audits of a stopped device vouch for nothing, so a Yes then rests on those of its partner.
+    if (this.#atNamedTime(token, host.device).includes('stopped')) return false;
     const stolen = { from: fault.from + CERTIFIED_WITHIN, to: written.from };
     const last = this.#facts.events.findLast(
       (fact) => fact.kind === 'certified' && fact.device === host.device && contains(stolen, fact.at),
