@@ -208,11 +208,15 @@ export async function evidenceOfMoment(
     others.push(other);
     for (const member of other.judged?.group ?? []) group.add(member.device);
   }
-  const joint =
-    group.size === 0
-      ? own.judged
-      : judgeMoment([own, ...others].flatMap(filesOf), asked, trustOfGenesis(genesis), verifier);
-  const [first = own, ...rest] = [own, ...others].map((one) =>
+  const judgeWith = (partners: readonly DeviceEvidence[]) =>
+    judgeMoment([own, ...partners].flatMap(filesOf), asked, trustOfGenesis(genesis), verifier);
+  const ofAll = group.size === 0 ? own.judged : judgeWith(others);
+  // A device without a certificate may not know of a leap second. It then names a partner that had left just before the true moment.
+  const fewer = others.map((_, at) => others.toSpliced(at, 1));
+  const partners =
+    ofAll?.ok === false ? (fewer.find((some) => isWholeGroup(judgeWith(some))) ?? others) : others;
+  const joint = partners === others ? ofAll : judgeWith(partners);
+  const [first = own, ...rest] = [own, ...partners].map((one) =>
     joint?.ok === true && isOverruled(one, joint) ? withUnitsInSupplement(one) : one,
   );
   return {
@@ -223,6 +227,9 @@ export async function evidenceOfMoment(
     genesisFile,
   };
 }
+
+const isWholeGroup = (judged: ReturnType<typeof judgeMoment>): boolean =>
+  judged.ok && judged.group.every(({ state }) => state !== 'notGiven');
 
 /** Whether only a rule that older verifiers lack stands against a yes: the group, a removed unit, a missing record, or a stop just after the token. */
 function isOverruled({ source, supplement }: DeviceEvidence, joint: JudgedMoment): boolean {

@@ -112,6 +112,7 @@ const keptWholeSeeds = [
   ['leaving out a renewal does not put a failure after the lease', 917],
   ['a token that is dated after the last lease before a long outage needs no record', 1019],
   ['a stolen key of a stopped device says nothing about the audits of its partner', 668],
+  ['a partner that has left the group just after a leap second is left out of the evidence', 1388],
 ] as const;
 
 for (const [title, seed] of keptWholeSeeds)
