@@ -77,8 +77,8 @@ export function recordReason(record: RecordAnswer, leapTable: LeapTable): Biling
   if (record.askAgainAt === undefined) return recordGaps[record.because];
   const { en, ja } = wholeSecond(record.askAgainAt, leapTable);
   return bilingual(
-    `the token is new, and its record may still be on its way; ask again after ${en}`,
-    `発行の直後のため、トークンの記録がまだ届いていない可能性があります。${ja}以降に確認し直してください`,
+    `the token is not on record yet, but its time is so recent that its record may still be on its way; ask again after ${en}`,
+    `トークンはまだ記録されていませんが、示す時刻がごく最近のため、記録がこれから届く可能性があります。${ja}以降に確認し直してください`,
   );
 }
 

@@ -102,7 +102,7 @@ test('a new token is not shown until it is recorded, and its row says when to as
   t.regex(before.reason.en, /may still be on its way; ask again after 2026-12-23 00:11:26 UTC/);
   t.notRegex(
     JSON.stringify(describeMoment(judge(scene, await scene.files()))),
-    /not on record|outside the TSA/,
+    /not on record(?! yet)|outside the TSA/,
   );
   scene.at(40).recordTokens([scene.token]);
   t.like(verdictOfMoment(judge(scene, await scene.files())), {
