@@ -13,6 +13,7 @@ import { NS_PER_MS, taiNs, type TaiNs } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
 import { trustOfGenesis, type BundleTrust } from '../verify/certificate/bundle.js';
 import { verifyGenesis } from '../verify/genesis.js';
+import { RpcError } from '../wire/rpc-error.js';
 import { readOutline } from './cluster-files.js';
 import { LabSite } from './coverage/site.js';
 import { GatedTsa } from './gated-tsa.js';
@@ -197,7 +198,12 @@ export class Laboratory {
   async releaseClocks(reason: string): Promise<readonly string[]> {
     const held = heldClocks(await this.observe());
     for (const clock of held)
-      await this.cluster.order({ command: 'releaseClock', clock, what: 'latch', reason });
+      await this.cluster
+        .order({ command: 'releaseClock', clock, what: 'latch', reason })
+        .catch((error: unknown) => {
+          // Once two clocks serve, cluster time skips past the expiry of the last order, and the third clock follows the majority.
+          if (!(error instanceof RpcError && error.detail.startsWith('EXPIRED'))) throw error;
+        });
     return held;
   }
 
