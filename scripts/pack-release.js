@@ -13,22 +13,27 @@ import { imageTools, packImage } from './pack/image.js';
 import { findNode, layOutProgram, programTools } from './pack/program.js';
 import { copyRelease } from './pack/release.js';
 import { CannotPack, requireTools } from './pack/tools.js';
+import { CannotCompile } from './rocksdb-binary.js';
 
-const usage = `usage: npm run pack-release [-- [--agent] [--deb] [--image] [--node FOLDER] [DIR]]
+const usage = `usage: npm run pack-release [-- [--agent] [--deb] [--image] [--node FOLDER] [--prebuilt-rocksdb] [DIR]]
 Writes taa-VERSION.tgz to DIR, by default the current directory. On Debian or Ubuntu, for the processor of this machine, instead:
   --deb            a Debian package
   --image          a container image, as an archive for "podman load" or "docker load"
   --node FOLDER    the Node that both bring along: an unpacked archive from nodejs.org; by default the one that runs this
+Both contain RocksDB, whose first compilation takes about 15 minutes of one processor, and needs g++, make and python3.
+  --prebuilt-rocksdb  takes the binary of the npm package instead, for a trial. That binary loads only under Node 20
 With --agent, each of the three is taa-agent, the program beside a TSA, and not the node.`;
 const { values, positionals } = readCommandLine(usage, {
   agent: { type: 'boolean' },
   deb: { type: 'boolean' },
   image: { type: 'boolean' },
   node: { type: 'string' },
+  'prebuilt-rocksdb': { type: 'boolean' },
 });
 const isWithNode = values.deb || values.image;
 if (positionals.length > 1) wrongUse(usage, 'give one directory');
-if (values.node !== undefined && !isWithNode) wrongUse(usage, '--node belongs to --deb or --image');
+for (const name of ['node', 'prebuilt-rocksdb'])
+  if (name in values && !isWithNode) wrongUse(usage, `--${name} belongs to --deb or --image`);
 const destination = resolve(positionals[0] ?? '.');
 
 async function packTarball(work) {
@@ -47,7 +52,9 @@ async function packWithNode(work) {
   mkdirSync(destination, { recursive: true });
   // The service account must be able to read the packed files, whatever the packer's umask.
   process.umask(0o022);
-  const program = await layOutProgram(join(work, 'root'), node, values.agent ? 'taa-agent' : 'taad');
+  const program = await layOutProgram(join(work, 'root'), node, values.agent ? 'taa-agent' : 'taad', {
+    prebuiltRocksdb: values['prebuilt-rocksdb'],
+  });
   // The image is built first, because the Debian package adds its own files to the same folder.
   if (values.image) console.log(await packImage(program, join(work, 'image'), destination));
   if (values.deb) console.log(await packDeb(program, destination));
@@ -59,7 +66,8 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exi
 try {
   await (isWithNode ? packWithNode : packTarball)(work);
 } catch (error) {
-  if (!(error instanceof CannotPack) && error.syscall === undefined) throw error;
+  const isExpected = error instanceof CannotPack || error instanceof CannotCompile;
+  if (!isExpected && error.syscall === undefined) throw error;
   console.error(error.message);
   process.exitCode = 1;
 }

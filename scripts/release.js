@@ -5,10 +5,14 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readCommandLine, wrongUse } from './command-line.js';
 
-const usage = `usage: npm run release -- [--node FOLDER] DIR
+const usage = `usage: npm run release -- [--node FOLDER] [--prebuilt-rocksdb] DIR
 Writes all packages of taad, taa-agent and the SDK, a CycloneDX SBOM for each, and SHA256SUMS to DIR, which must be new or empty.
-  --node FOLDER    the Node that the Debian packages and images bring along; by default the one that runs this`;
-const { values, positionals } = readCommandLine(usage, { node: { type: 'string' } });
+  --node FOLDER       the Node that the Debian packages and images bring along; by default the one that runs this
+  --prebuilt-rocksdb  saves the compilation of RocksDB, for a trial under Node 20`;
+const { values, positionals } = readCommandLine(usage, {
+  node: { type: 'string' },
+  'prebuilt-rocksdb': { type: 'boolean' },
+});
 if (positionals.length !== 1) wrongUse(usage, 'give one directory');
 const destination = resolve(positionals[0]);
 // The checksums would vouch for whatever else lies there.
@@ -32,6 +36,7 @@ const checksumLine = (file) =>
     .digest('hex')}  ${file}\n`;
 
 const withNode = ['--deb', '--image', ...(values.node === undefined ? [] : ['--node', resolve(values.node)])];
+if (values['prebuilt-rocksdb']) withNode.push('--prebuilt-rocksdb');
 for (const program of [[], ['--agent']]) {
   pack('pack-release.js', ...program, ...withNode);
   pack('pack-release.js', ...program);

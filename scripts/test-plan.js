@@ -47,9 +47,10 @@ function mentions(file, pattern, seen = new Set()) {
 /** Whether the file skips a test on a machine that lacks a program or a right. */
 export const maySkip = (file) => mentions(file, /\btest\.(serial\.)?skip/);
 
-/** Whether a slow file tests the storage engines, of which RocksDB loads only under Node 20. */
+/** Whether a slow file tests or packs the storage engines. Unless it was compiled, RocksDB loads only under Node 20. */
 const testsEngines = (file) =>
-  /^test\/slow\/(store|host|cluster)\//.test(file) && /\b(diskEngines|hasRocksdb)\b/.test(textOf(file));
+  /^test\/slow\/(store|host|cluster|deploy)\//.test(file) &&
+  /\b(diskEngines|hasRocksdb)\b/.test(textOf(file));
 
 /**
  * Loading and compiling the code takes more processor time than most tests need, so folders that test the same code share a process.
@@ -84,7 +85,7 @@ function processOf(file) {
   if (/\bprocess\.on\(|\btest\.(serial\.)?(before|afterEach)/.test(textOf(file))) return file;
   // A cluster that a hook closes would go on running beside the later files.
   if (/^test\/slow\/cluster\/(?!shared)/.test(file) && mentions(file, /[tT]est\.after/)) return file;
-  if (testsEngines(file)) return file.startsWith('test/slow/cluster/') ? file : 'slow storage engines';
+  if (testsEngines(file)) return /^test\/slow\/(cluster|deploy)\//.test(file) ? file : 'slow storage engines';
   const shared = Object.keys(sharedProcesses).find((name) => sharedProcesses[name].test(file));
   return shared ?? /^test\/quick\/(?!cluster\/)[^/]+/.exec(file)?.[0] ?? file;
 }

@@ -14,7 +14,7 @@ const usage = `usage: npm test [-- [--all | --rest] [--rocksdb-node FILE] [--pro
   PATH                 a source or a folder, such as test/quick/raft/core/log.test.ts or test/slow/store
   --all                both tiers (or the named files), and every seed of the property tests; this is npm run test:all
   --rest               what npm test leaves out on a bare machine: the slow tier, and the quick files that may skip a test
-  --rocksdb-node FILE  a Node 20 for the slow tests of the storage engines, because RocksDB loads under no later Node
+  --rocksdb-node FILE  a Node 20 for the slow tests of the storage engines, because the prebuilt RocksDB loads under no later Node
   --profile            print the seconds of each file, and keep them in test/durations.json, so that long files start first`;
 const flag = { type: 'boolean' };
 const options = { all: flag, rest: flag, 'rocksdb-node': { type: 'string' }, profile: flag };

@@ -11,7 +11,7 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     # .ci/run wants Debian 12, Node 20 and root. Tests mount volumes and start containers, and a skipped test is a failure.
     container:
       image: node:20-bookworm

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [proto, seeds, versions, years, sites, windows]
+        part: [proto, seeds, versions, rocksdb, years, sites, windows]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     # Like .ci/run, .ci/nightly wants Debian 12, Node 20 and root.
@@ -33,5 +33,12 @@ jobs:
         uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      - name: Keep the compiled RocksDB
+        if: matrix.part == 'rocksdb' || matrix.part == 'sites'
+        uses: actions/cache@v5
+        with:
+          path: ~/.cache/taa
+          key: rocksdb-${{ hashFiles('package-lock.json', 'scripts/rocksdb-binary.js') }}
+          restore-keys: rocksdb-
       - name: Run one part of the nightly tests
         run: .ci/nightly ${{ matrix.part }}

@@ -121,9 +121,16 @@ const installation = [
   simpleCommand('build-rocksdb', {
     summary: 'Compile RocksDB for this version of Node.js',
     details:
-      'The prebuilt RocksDB works only under Node.js 20. Compiling takes about 11 minutes, and needs npm, g++, make and python3. ' +
+      'The Debian package and the image contain RocksDB already. Other installations have a prebuilt RocksDB that works only under Node.js 20. ' +
+      'Compiling takes about 15 minutes, and needs npm, g++, make and python3. The result is kept in ~/.cache/taa for later releases. ' +
       'Run it as the user who installed taad.',
-    options: [{ name: 'force', value: null, describe: 'compile even if RocksDB already loads' }],
+    options: [
+      {
+        name: 'force',
+        value: null,
+        describe: 'compile again, even if RocksDB already loads or is in the cache',
+      },
+    ],
     examples: ['taad build-rocksdb', 'taad build-rocksdb --force'],
   }),
   simpleCommand('completion', {

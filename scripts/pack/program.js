@@ -1,7 +1,9 @@
 // The file layout shared by the Debian package and the image: the release and its own Node in /usr/lib/NAME, programs in /usr/bin. Debian
 // 12's Node 18 is too old, and a bundled Node changes only with an upgrade of the program, one site at a time.
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { addCompiledRocksdb, rocksdbLoads } from '../rocksdb-binary.js';
 import { writeAgent } from './agent.js';
 import { copyRelease } from './release.js';
 import { nodeComponent } from './sbom.js';
@@ -30,7 +32,7 @@ export function findNode(given) {
     .map((name) => join(folder, name))
     .find(existsSync);
   if (licence === undefined) refuse(`the licence of ${binary} is not in ${folder}`);
-  return { binary, licence, version, major, arch };
+  return { folder, binary, licence, version, major, arch };
 }
 
 /** Removes the binaries of a storage engine that cannot be loaded here. @returns the others */
@@ -61,16 +63,35 @@ function replaceIn(file, from, to) {
   write(file, text.replaceAll(from, to));
 }
 
-/** Copies the release of the node and of taactl to `home`. @returns its package.json, with its native libraries as `binaries` */
-function copyTaad(home, arch) {
-  const manifest = copyRelease(home);
-  const engines = ['classic-level', 'rocksdb'].flatMap((name) =>
-    keepOwnBinaries(
-      join(home, 'node_modules', name, 'prebuilds'),
-      (platform) => platform === `linux-${arch}`,
-    ),
+/**
+ * No package is made without a RocksDB that loads, because an upgrade to that package would leave nodes without the engine of their ledgers.
+ * @returns its binaries
+ */
+function addRocksdb(folder, node, { prebuiltRocksdb }) {
+  const isWanted = (platform) => prebuiltRocksdb && platform === `linux-${node.arch}`;
+  const binaries = keepOwnBinaries(join(folder, 'prebuilds'), isWanted);
+  // What `npm run build-rocksdb` left in the checkout may come from another machine.
+  rmSync(join(folder, 'build'), { recursive: true, force: true });
+  if (!prebuiltRocksdb)
+    binaries.push(addCompiledRocksdb(folder, { nodeFolder: node.folder, jobs: availableParallelism() }));
+  if (rocksdbLoads(node.binary, folder)) return binaries;
+  throw new CannotPack(
+    prebuiltRocksdb
+      ? `the prebuilt RocksDB does not load under Node ${node.version}: leave out --prebuilt-rocksdb`
+      : `the compiled RocksDB does not load under Node ${node.version}: compile it again with npm run build-rocksdb -- --force`,
   );
-  return { ...manifest, binaries: [...engines, keepOwnBinary(join(home, 'node_modules'), arch)] };
+}
+
+/** Copies the release of the node and of taactl to `home`. @returns its package.json, with its native libraries as `binaries` */
+function copyTaad(home, node, options) {
+  const manifest = copyRelease(home);
+  const modules = join(home, 'node_modules');
+  const binaries = [
+    ...keepOwnBinaries(join(modules, 'classic-level', 'prebuilds'), (name) => name === `linux-${node.arch}`),
+    ...addRocksdb(join(modules, 'rocksdb'), node, options),
+    keepOwnBinary(modules, node.arch),
+  ];
+  return { ...manifest, binaries };
 }
 
 /** What differs between the products. `command` is the image's default; `files` maps a path of the Debian package to a file in deploy/. */
@@ -103,10 +124,10 @@ const products = {
 };
 
 /** Fills the folder `root`, which stands for `/`. @param name of the product: of its package, account, folders and main program */
-export async function layOutProgram(root, node, name) {
+export async function layOutProgram(root, node, name, options) {
   const { copy, units, files, command } = products[name];
   const home = join(root, 'usr/lib', name);
-  const { version, description, bin, components, binaries = [] } = await copy(home, node.arch);
+  const { version, description, bin, components, binaries = [] } = await copy(home, node, options);
   const nodeFile = join(home, 'bin', 'node');
   mkdirSync(dirname(nodeFile));
   copyFileSync(node.binary, nodeFile);

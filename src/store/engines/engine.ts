@@ -1,7 +1,7 @@
 /**
  * Chooses a node's database engine: `rocksdb` if its package loads, otherwise `leveldb`. The prebuilt `rocksdb` binary aborts the process
- * when Node ≥ 22 loads it (a C++ ABI clash in its static initialisers). There, only a binary built for this Node is probed, and in a child
- * process.
+ * when Node ≥ 22 loads it (a C++ ABI clash in its static initialisers). There, only a compiled binary is probed, and in a child process.
+ * The Debian package and the image contain a compiled binary.
  */
 
 import { execFile } from 'node:child_process';
@@ -35,10 +35,12 @@ const underNode20 = (command: string): string => {
   // A separate shell makes the folder belong to the `sudo -u` account. Double quotes are avoided, because JSON log output escapes them.
   return `sh -c '${npx('$(mktemp -d)', process.platform)}'`;
 };
-/** The instructions for moving a stopped node's ledger out of RocksDB. */
-export const MOVE_LEDGER_REMEDY = `stop the node, and run as its account (sudo -u): ${underNode20(
-  `node ${join(findPackageRoot(), 'dist', 'cmd', 'taad.js')} move-ledger --config FILE`,
-)}`;
+const whileStopped = (command: string): string =>
+  `stop the node, and run as its account (sudo -u): ${command}`;
+/** The instructions for moving a stopped node's ledger, where RocksDB does not load. */
+export const MOVE_LEDGER_REMEDY = whileStopped(
+  underNode20(`node ${join(findPackageRoot(), 'dist', 'cmd', 'taad.js')} move-ledger --config FILE`),
+);
 
 const probes = new Map<DiskEngine, Promise<boolean>>();
 
@@ -84,8 +86,11 @@ function loadsInChild(packageName: string): Promise<boolean> {
       ['-e', program, entry],
       { timeout: PROBE_TIMEOUT_MS, env: { PATH: process.env['PATH'] } },
       (error, stdout) => {
-        // An abort happens at once. A timeout shows only that the host is busy, and must not cause the ledger to move.
-        resolve(error === null ? stdout === 'loaded' : error.killed === true);
+        // An abort happens at once. A timeout, or a process that could not be started (its code is a name such as EAGAIN), shows only
+        // that the host is busy, and must not cause the ledger to move.
+        resolve(
+          error === null ? stdout === 'loaded' : error.killed === true || typeof error.code === 'string',
+        );
       },
     );
   });
@@ -118,17 +123,21 @@ export async function chooseEngine({
       notice: `the ledger of this node is in RocksDB, which does not load under Node ${process.version}: it is built anew in LevelDB, from the log and the other nodes; the old one stays until then`,
     };
   }
-  if (recorded !== null && recorded !== wanted) throw mismatch(recorded, wanted);
+  if (recorded !== null && recorded !== wanted) throw await mismatch(recorded, wanted);
   await requireEngine(wanted);
   return { engine: wanted, notice: null };
 }
 
-const mismatch = (recorded: DiskEngine, wanted: DiskEngine): StoreError =>
-  new StoreError(
+async function mismatch(recorded: DiskEngine, wanted: DiskEngine): Promise<StoreError> {
+  const move = (await engineLoads('rocksdb'))
+    ? whileStopped('taad move-ledger --config FILE')
+    : MOVE_LEDGER_REMEDY;
+  return new StoreError(
     'ENGINE_MISMATCH',
     `the data directory holds its ledger in ${recorded}, and the configuration asks for ${wanted}`,
-    `Remove \`store.engine\` from the configuration; or move the ledger: ${MOVE_LEDGER_REMEDY}`,
+    `Remove \`store.engine\` from the configuration; or move the ledger: ${move}`,
   );
+}
 
 async function requireEngine(engine: DiskEngine): Promise<void> {
   if (!(await engineLoads(engine))) throw unavailable(engine);
@@ -139,7 +148,7 @@ function unavailable(engine: DiskEngine): StoreError {
     'ENGINE_UNAVAILABLE',
     `the ${packages[engine]} package does not load under Node ${process.version} on ${process.platform}-${process.arch}`,
     engine === 'rocksdb'
-      ? `Run the command under Node 20, ${underNode20('COMMAND')}, or build the package for this Node: taad build-rocksdb (about 11 minutes, needs a C++ compiler). A node needs neither: without \`store.engine: rocksdb\` in its configuration it takes LevelDB, and a ledger that is in RocksDB moves`
+      ? `Use the Debian package, which contains RocksDB, or read a backup, which needs no engine. Or run the command under Node 20, ${underNode20('COMMAND')}, or build the package for this Node: taad build-rocksdb (about 15 minutes, needs a C++ compiler). A node needs none of these: without \`store.engine: rocksdb\` in its configuration it takes LevelDB, and a ledger that is in RocksDB moves`
       : 'Install the program again; classic-level has binaries for every platform that Node supports',
   );
 }

@@ -21,7 +21,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import type { LedgerWrites } from '../../../src/audit/storage.js';
 import { openDataDirectory, openForInspection, recordedEngine } from '../../../src/store/data-directory.js';
-import { chooseEngine, engineLoads } from '../../../src/store/engines/engine.js';
+import { chooseEngine, engineLoads, MOVE_LEDGER_REMEDY } from '../../../src/store/engines/engine.js';
 import { openGuard } from '../../../src/store/raft-log/guard.js';
 import { openWitnessFile } from '../../../src/store/witness-file.js';
 import { needs } from '../../support/needs.js';
@@ -31,6 +31,7 @@ import {
   entries,
   genesis,
   hardState,
+  hasRocksdb,
   loaded,
   noRocksdb,
   openNode,
@@ -340,9 +341,8 @@ test('a path that is no data directory cannot be inspected', async (t) => {
 // ------------------------------------------------------------------------------------------------- choice of engine
 
 const onUnix = process.platform === 'win32' ? test.skip : test;
-onUnix('the command for Node 20 has npm keep its files in a new private folder each time', async (t) => {
-  const error = await t.throwsAsync(chooseEngine({ configured: 'rocksdb', recorded: 'leveldb' }));
-  const command = /sh -c '.*'$/.exec(error.message)?.[0] ?? '';
+onUnix('the command for Node 20 has npm keep its files in a new private folder each time', (t) => {
+  const command = /sh -c '.*'$/.exec(MOVE_LEDGER_REMEDY)?.[0] ?? '';
   const programs = temporaryDirectory();
   writeFileSync(join(programs, 'npx'), '#!/bin/sh\nls -nd "$3"\nshift 6\necho "$*"\n', { mode: 0o755 });
   const env = { PATH: `${programs}:${process.env['PATH']}`, TMPDIR: programs };
@@ -351,6 +351,11 @@ onUnix('the command for Node 20 has npm keep its files in a new private folder e
   t.regex(first, /^drwx------.*\nnode .*taad\.js move-ledger --config FILE\n$/);
   t.false(command.includes('"'), 'it can be copied from a journal in JSON');
   t.not(first, second);
+});
+
+test('the remedy for another configured engine needs Node 20 only where RocksDB does not load', async (t) => {
+  const { message } = await t.throwsAsync(chooseEngine({ configured: 'rocksdb', recorded: 'leveldb' }));
+  t.regex(message, hasRocksdb ? /\(sudo -u\): taad move-ledger --config FILE$/ : /npx .*@20 .* move-ledger/);
 });
 
 test('the engine is the configured one, else the directory’s if it loads, else rocksdb if it loads', async (t) => {
@@ -364,7 +369,7 @@ test('the engine is the configured one, else the directory’s if it loads, else
   t.is(await chosen({ recorded: 'rocksdb' }), standard);
   const mismatch = {
     code: 'ENGINE_MISMATCH',
-    message: /Remove `store\.engine`.*taad\.js move-ledger --config/,
+    message: /Remove `store\.engine`.* move-ledger --config/,
   };
   await t.throwsAsync(chooseEngine({ configured: 'rocksdb', recorded: 'leveldb' }), mismatch);
   if (loads) {

@@ -5,16 +5,7 @@
 
 import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  chmodSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
@@ -27,6 +18,7 @@ import { encodePem } from '../../../src/pki/pem.js';
 import { clusterId } from '../../support/verify/genesis-fixture.js';
 import { AgentProcess, post } from '../../support/agent/setup.js';
 import { startScriptedTsa } from '../../support/agent/snapshots.js';
+import { folderOfNode } from '../../support/cluster/node-binary.js';
 import { OwnRoot } from '../../support/cluster/own-root.js';
 import type { ImageConfig } from '../../support/cluster/pod.js';
 import { until } from '../../support/cluster/until.js';
@@ -145,10 +137,7 @@ testWith(
   ['root', 'adduser', 'mandoc', 'systemd-analyze', 'tini', 'umoci'],
   'the Debian package and the image each run the agent under an account of its own',
   async (t) => {
-    const node = join(folder, 'node');
-    mkdirSync(join(node, 'bin'), { recursive: true });
-    symlinkSync(process.execPath, join(node, 'bin/node'));
-    writeFileSync(join(node, 'LICENSE'), 'the licence of Node\n');
+    const node = folderOfNode(folder, process.execPath);
     const [archive = '', deb = ''] = pack('--image', '--deb', '--node', node);
     const machine = await OwnRoot.make(join(directoryFor(t), 'machine'), folder);
     t.teardown(() => machine.end());

@@ -1,11 +1,13 @@
 /** Makes a whole release, unpacks each package, and compares what is in it with its software bill of materials (SBOM). */
 
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { folderOfNode, nodeBinary } from '../../support/cluster/node-binary.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { hasRocksdb, noRocksdb, rocksdbPackOptions } from '../../support/store/harness.js';
 
 const env = { ...process.env, DPKG_DEB_COMPRESSOR_TYPE: 'none' };
 const run = async (cwd: string, program: string, ...args: string[]) =>
@@ -49,16 +51,21 @@ function componentsShownBy(path: string): string[] {
 
 const canPack = ['/usr/bin/tini', '/usr/bin/dpkg-deb'].every(existsSync);
 
-(canPack ? test : test.skip)(
-  `each package of a release has a checksum, and an SBOM of exactly what is in it${canPack ? '' : ' (it needs tini and dpkg)'}`,
+(canPack && hasRocksdb ? test.serial : test.skip)(
+  `each package of a release has a checksum, and an SBOM of exactly what is in it${canPack ? noRocksdb : ' (it needs tini and dpkg)'}`,
   async (t) => {
     t.timeout(900_000);
     const work = directoryFor(t);
-    // The Node of a test may stand alone, without the rest of its archive.
-    mkdirSync(join(work, 'node/bin'), { recursive: true });
-    symlinkSync(process.execPath, join(work, 'node/bin/node'));
-    writeFileSync(join(work, 'node/LICENSE'), 'the licence of Node\n');
-    await run(work, process.execPath, resolve('scripts/release.js'), '--node', 'node', 'release');
+    const node = folderOfNode(work, process.execPath);
+    await run(
+      work,
+      process.execPath,
+      resolve('scripts/release.js'),
+      '--node',
+      node,
+      ...rocksdbPackOptions,
+      'release',
+    );
     const release = join(work, 'release');
     const packages = readdirSync(release).filter((name) => /\.(deb|tar|tgz)$/.test(name));
     t.is(packages.length, 7);
@@ -66,7 +73,14 @@ const canPack = ['/usr/bin/tini', '/usr/bin/dpkg-deb'].every(existsSync);
     for (const name of packages) {
       const [file, folder] = [join(release, name), join(work, name)];
       await unpack(file, folder);
-      const found = (await run(work, 'find', folder, '-type', 'f')).split('\n').flatMap(componentsShownBy);
+      const files = (await run(work, 'find', folder, '-type', 'f')).split('\n');
+      const found = files.flatMap(componentsShownBy);
+      if (name.startsWith('taad_'))
+        t.deepEqual(
+          files.flatMap((path) => /\/rocksdb\/(\w+)\/.*\.node$/.exec(path)?.[1] ?? []),
+          [rocksdbPackOptions.length > 0 ? 'prebuilds' : 'build'],
+          'one binary of RocksDB',
+        );
       const { components, metadata } = readJson(`${file}.cdx.json`);
       t.deepEqual(components.map(nameAndVersion).sort(), [...new Set(found)].sort(), name);
       if (name.endsWith('.oci.tar')) {
@@ -83,5 +97,18 @@ const canPack = ['/usr/bin/tini', '/usr/bin/dpkg-deb'].every(existsSync);
         ),
       );
     }
+  },
+);
+
+(canPack ? test.serial : test.skip)(
+  `no package is made whose RocksDB does not load under its Node${canPack ? '' : ' (it needs tini and dpkg)'}`,
+  async (t) => {
+    t.timeout(900_000);
+    const work = directoryFor(t);
+    const options = ['--deb', '--prebuilt-rocksdb', '--node', folderOfNode(work, nodeBinary(24))];
+    await t.throwsAsync(run(work, process.execPath, resolve('scripts/pack-release.js'), ...options, 'out'), {
+      message: /the prebuilt RocksDB does not load under Node 24/,
+    });
+    t.deepEqual(readdirSync(join(work, 'out')), []);
   },
 );

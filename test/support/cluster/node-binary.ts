@@ -1,6 +1,8 @@
 /** Other versions of Node, as npm has the official binaries: nothing is installed, and the suite runs alike under any of them. */
 
 import { execFileSync } from 'node:child_process';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { npmEnvironment } from './npm-environment.js';
 
 const found = new Map<number, string>();
@@ -19,6 +21,15 @@ export function nodeBinary(major: number): string {
   }).trim();
   found.set(major, path);
   return path;
+}
+
+/** A folder for `pack-release --node`, since the Node of a test may stand alone, without the rest of its archive. */
+export function folderOfNode(parent: string, executable: string): string {
+  const folder = join(parent, 'node');
+  mkdirSync(join(folder, 'bin'), { recursive: true });
+  symlinkSync(executable, join(folder, 'bin/node'));
+  writeFileSync(join(folder, 'LICENSE'), 'the licence of Node\n');
+  return folder;
 }
 
 /** For `wrapper` of a process: the command after it runs with this executable instead of its own. */

@@ -36,6 +36,9 @@ export const hasRocksdb = diskEngines.includes('rocksdb');
 /** For the title of a test that is skipped without it. */
 export const noRocksdb = hasRocksdb ? '' : ' (the binary of RocksDB does not load on this Node)';
 
+/** For scripts that pack the node. Under Node 20 they spare the compilation; under a later Node, `hasRocksdb` says that it was made. */
+export const rocksdbPackOptions = process.versions.node.startsWith('20.') ? ['--prebuilt-rocksdb'] : [];
+
 export const genesis = new TextEncoder().encode('a genesis that somebody has verified');
 
 interface Given {

@@ -7,15 +7,7 @@
  */
 
 import { execFileSync, type ChildProcess } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import anyTest, { type ExecutionContext } from 'ava';
@@ -23,14 +15,17 @@ import { describeProgram } from '../../../../cmd/taactl/description.js';
 import { findPackageRoot } from '../../../../src/files/package-root.js';
 import { startReferenceServer } from '../../../../src/lab/reference-server.js';
 import { runnableBlocks } from '../../../support/taactl/documents.js';
+import { folderOfNode } from '../../../support/cluster/node-binary.js';
 import { OwnRoot } from '../../../support/cluster/own-root.js';
 import { container, Pod, podSpec, unpackImage, type Image } from '../../../support/cluster/pod.js';
 import { until } from '../../../support/cluster/until.js';
+import { hasRocksdb, rocksdbPackOptions } from '../../../support/store/harness.js';
 import { everyCommand } from '../../../../cmd/shared/help/description.js';
 
 /** What this machine lacks for the test; null if nothing. */
 function lacking(): string | null {
   if (process.getuid?.() !== 0) return 'run it as root: it mounts, and starts containers';
+  if (!hasRocksdb) return 'the binary of RocksDB does not load on this Node';
   const absent = ['adduser', 'mandoc', 'runc', 'systemctl', 'tini', 'umoci'].filter(
     (program) => !['/usr/bin', '/usr/sbin'].some((folder) => existsSync(join(folder, program))),
   );
@@ -99,12 +94,16 @@ function watched(child: ChildProcess): Service {
 
 /** @returns the path of the image */
 function pack(): string {
-  // The Node of a test may stand alone, without the rest of its archive.
-  const node = join(directory, 'node');
-  mkdirSync(join(node, 'bin'), { recursive: true });
-  symlinkSync(process.execPath, join(node, 'bin/node'));
-  writeFileSync(join(node, 'LICENSE'), 'the licence of Node\n');
-  const args = [join(checkout, 'scripts/pack-release.js'), '--image', '--deb', '--node', node, office];
+  const node = folderOfNode(directory, process.execPath);
+  const args = [
+    join(checkout, 'scripts/pack-release.js'),
+    '--image',
+    '--deb',
+    '--node',
+    node,
+    ...rocksdbPackOptions,
+    office,
+  ];
   const env = { ...process.env, DPKG_DEB_COMPRESSOR_TYPE: 'none' };
   const [archive = ''] = execFileSync(process.execPath, args, { env, encoding: 'utf8', stdio: 'pipe' }).split(
     '\n',
@@ -270,6 +269,13 @@ test('installed as docs/guides/operator.md says, a site with the package and two
     nodes.map(({ node, reachable }) => [node, reachable]),
     [...sites].sort().map((site) => [site, true]),
   );
+});
+
+test('new nodes of the package and of the image keep their ledgers in RocksDB', (t) => {
+  t.regex(tokyo.run('cat /var/lib/taad/identity'), /^engine rocksdb$/m);
+  t.regex(readFileSync(join(osaka.volume('data'), 'identity'), 'utf8'), /^engine rocksdb$/m);
+  t.regex(tokyo.run('taad build-rocksdb'), /already loads/);
+  t.regex(tokyo.run('dpkg-query --showformat=\\${Depends} --show taad'), /libc6 \(>= .*libstdc\+\+6/);
 });
 
 test('in a pod the node runs under a numeric user, with a read-only root, no core files, and its host’s machine-id', (t) => {
