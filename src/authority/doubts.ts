@@ -4,6 +4,7 @@
  * and when a node asks for it.
  */
 
+import { commonOf } from './records/index.js';
 import type { LeafIndex } from '../audit/types.js';
 import { bytesOf, concat, equalBytes } from '../base/bytes.js';
 import type { CborMap, CborObject } from '../base/cbor.js';
@@ -160,7 +161,7 @@ export function doubtWrittenTimes(context: ApplyContext, entry: DeviceState, lea
   const record = recordAt(context, leaf);
   const { clocks, records } = runsAfter(unitClocks, leaf, record, context.genesis, context.state.version);
   if (clocks !== unitClocks) entry.device = { ...entry.device, unitClocks: clocks };
-  const isAudit = record.get('type') === 'measurement';
+  const isAudit = commonOf(record).type === 'measurement';
   for (const fields of records)
     updateDoubts(
       context,

@@ -81,7 +81,9 @@ export async function requireNewKeys(
   const find = (type: string, end: number) =>
     log.find({ filter: { type }, start: 0, end, limit: end, newest: false });
   const raises = await find('versionRaised', await log.size());
-  const raise = raises.find(({ leaf }) => introducesFeature(recordOf(leaf)?.get('version'), 'tokenLog'));
+  const raise = raises.find(({ leaf }) =>
+    introducesFeature(recordAs('versionRaised', recordOf(leaf))?.version, 'tokenLog'),
+  );
   for (const { index, leaf } of await find('units', raise?.index ?? 0)) {
     const { details = new Uint8Array(0), device } = recordAs('units', recordOf(leaf)) ?? {};
     const units = await fetchUnits(connected, details).catch((error: unknown) => {

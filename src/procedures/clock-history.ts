@@ -2,7 +2,7 @@
 
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
 import { pastAudits } from '../auditor/evidence/history-queries.js';
-import { commonOf } from '../authority/records/index.js';
+import { commonOf, fieldsOf } from '../authority/records/index.js';
 import { DATING_TOLERANCE } from '../verify/certificate/dating.js';
 import type { ClockHistory } from '../verify/doubts/clock-history.js';
 import type { DoubtsInLog } from '../verify/doubts/doubts-in-log.js';
@@ -19,12 +19,13 @@ export async function missingClockHistory(
   origin: ClusterOrigin,
 ): Promise<ClockHistory | null> {
   const raises = await recordsOf(log, { type: 'versionRaised' });
-  const [raised, raise] = raises.find(([, one]) => introducesFeature(one.get('version'), 'keyDoubts')) ?? [];
+  const [raised, raise] =
+    raises.find(([, one]) => introducesFeature(fieldsOf('versionRaised', one).version, 'keyDoubts')) ?? [];
   if (raised === undefined || raise === undefined || found.recorded === null) return null;
   let records: readonly NumberedRecord[] = [];
   for (const type of earlierClockRecordTypes) records = [...records, ...(await recordsOf(log, { type }))];
   const failing = records.flatMap(([leaf, record]) =>
-    leaf < raised && record.get('type') === 'wrongTime' ? (commonOf(record).device ?? []) : [],
+    leaf < raised && commonOf(record).type === 'wrongTime' ? (commonOf(record).device ?? []) : [],
   );
   const period = { from: 0n, to: (instantIn(raise, 'time') ?? 0n) + DATING_TOLERANCE };
   for (const device of new Set(failing)) {

@@ -63,7 +63,7 @@ export async function earlierWrongTimes(
   const [raised, record] =
     (await recordsOf(log, { type: 'versionRaised' })).findLast(([, one]) =>
       (['wrongTimeDoubts', 'lastingDoubts'] as const).some((feature) =>
-        introducesFeature(one.get('version'), feature),
+        introducesFeature(fieldsOf('versionRaised', one).version, feature),
       ),
     ) ?? [];
   if (raised === undefined || record === undefined) return found;
@@ -90,7 +90,7 @@ export async function earlierWrongTimes(
     // The state machine has taken over the runs that were open at the raise.
     const extended = (await recordsOf(log, { type: 'wrongTime', device }))
       .filter(([leaf]) => leaf > raised)
-      .map(([, one]) => one.get('doubt'));
+      .map(([, one]) => fieldsOf('wrongTime', one).doubt);
     const records = await tokenRecords(log, device, await auditsOf(device, false));
     found.byToken.push(
       ...unknownIn(

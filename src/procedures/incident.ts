@@ -49,10 +49,10 @@ function doubtsOf(all: readonly Doubt[], entry: EntryWithTexts, cause: CauseReco
   const spki = cause === null ? undefined : fieldsOf('keyCompromised', cause.record).spki;
   if (spki !== undefined) return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));
   // A root alone cannot forge evidence.
-  if (cause?.record.get('type') === 'rootDistrusted') return [];
+  if (commonOf(cause?.record ?? null).type === 'rootDistrusted') return [];
   if (cause?.name === 'recovery') return all.filter(({ id }) => id === cause.leaf);
   if (cause?.name === 'doubtProposed')
-    return all.filter(({ id }) => id === (cause.record.get('doubt') ?? cause.leaf));
+    return all.filter(({ id }) => id === (fieldsOf('wrongTime', cause.record).doubt ?? cause.leaf));
   const began = beginningOf(entry, cause);
   const during = all.filter(
     ({ since, until }) =>

@@ -4,7 +4,7 @@ import { bytesOf, hexOf } from '../../base/bytes.js';
 import { CborKeyPicker } from '../../base/cbor-pick.js';
 import type { CborObject } from '../../base/cbor.js';
 import { asUint, orNull, type CborReader } from '../../base/cbor-reader.js';
-import { fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../authority/records/index.js';
 import { exportPath } from '../../store/archive/layout.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { bodyFields } from '../record-view.js';
@@ -68,7 +68,7 @@ export class LogSurvey {
   add(index: number, leaf: Uint8Array): void {
     const record = orNull(() => picker.pick(leaf));
     if (record === null) return;
-    const type = record.get('type');
+    const { type } = commonOf(record);
     for (const field of bodyFields) {
       const hash = record.get(field);
       if (!(hash instanceof Uint8Array) || hash.length !== 32) continue;

@@ -68,7 +68,7 @@ export class DoubtChecks {
   private readonly clocks = new Map<string, readonly UnitClock[]>();
   /** The `wrongTime` records that the last measurement requires, and that have not come yet. */
   private due: WrittenTimes[] = [];
-  private dueInEntry: unknown = null;
+  private dueInEntry: number | null | undefined = null;
   /** The devices for which that entry still owes a `failingUnits` record. */
   private readonly dueUnits = new Set<string>();
   /** What such records say about the registration of a unit, by the hexadecimal hash of the list that must bear it out. */
@@ -110,9 +110,10 @@ export class DoubtChecks {
   /** Call it before the record has changed the doubts and the runs. */
   #decisionFault(record: CborMap): string | null {
     const { doubts = [], proposed = [] } = this.found.recorded ?? {};
-    const present = [...doubts, ...proposed].filter(({ id }) => id === record.get('doubt'));
+    const order = fieldsOf('doubtCorrected', record);
+    const present = [...doubts, ...proposed].filter(({ id }) => id === order.doubt);
     const [[doubt], until] = [present, instantIn(record, 'until')];
-    const clearsMeasured = record.get('clearsMeasured') === true;
+    const clearsMeasured = order.clearsMeasured === true;
     const stated = until === null ? null : { since: instantIn(record, 'since'), until, clearsMeasured };
     const clocks = (doubt && this.clocks.get(sourceOf(doubt))) ?? [];
     const { measured, claimed, stopped } = decisionFields(present, clocks, stated, this.found.version);
@@ -128,8 +129,9 @@ export class DoubtChecks {
       return statesTimes(record, this.due.shift())
         ? null
         : 'these wrong times do not follow from the audits of the device';
-    const omission = record.get('index') === this.dueInEntry ? null : this.#omission();
-    this.dueInEntry = record.get('index');
+    const { index } = commonOf(record);
+    const omission = index === this.dueInEntry ? null : this.#omission();
+    this.dueInEntry = index;
     const isDecision = type === 'doubtCorrected' || type === 'doubtWithdrawn';
     for (const id of isDecision ? this.clocks.keys() : [device]) {
       const before = this.clocks.get(id) ?? [];

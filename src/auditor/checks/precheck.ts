@@ -4,6 +4,7 @@
  * was done here. Results are small, because the main thread has to deserialise each of them.
  */
 
+import { commonOf } from '../../authority/records/index.js';
 import { readFacts } from '../../authority/audits/measurement-facts.js';
 import { publishedSize } from '../../authority/token-audits/evidence.js';
 import { CborReader, orNull } from '../../base/cbor-reader.js';
@@ -65,9 +66,11 @@ export function precheck(
 /** @throws CborError */
 function prepare(leaf: Uint8Array, trust: PrecheckTrust, signers: ExpectedSigners): SignatureCheck | null {
   const record = recordOf(leaf);
-  if (record?.get('type') === 'measurement')
+  if (record === null) return null;
+  const { type } = commonOf(record);
+  if (type === 'measurement')
     return prepareMeasurement(new CborReader(record, 'measurement'), trust, signers);
-  const der = record?.get('type') === 'certificate' ? certificateIn(record)?.der : undefined;
+  const der = type === 'certificate' ? certificateIn(record)?.der : undefined;
   return der === undefined ? null : prepareCertificate(der, trust);
 }
 

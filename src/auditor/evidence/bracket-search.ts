@@ -45,8 +45,8 @@ export async function findSettlement(
 ): Promise<Standing | null> {
   let first: Standing | null = null;
   for await (const { index, record } of search.records({ start, end, isSatisfied: () => first !== null })) {
-    const standing = record.get('device') === search.device ? readStanding(record, index) : null;
-    if (standing !== null && record.get('type') === 'measurement') return standing;
+    const standing = commonOf(record).device === search.device ? readStanding(record, index) : null;
+    if (standing !== null && commonOf(record).type === 'measurement') return standing;
     first ??= standing;
   }
   return first;
@@ -97,9 +97,9 @@ export class BracketSearch {
   async read(search: DeviceSearch, start: number, size: number, lastSequence: number): Promise<void> {
     const { device, moment } = this;
     for await (const leaf of search.records({ start: 0, end: start, newest: true })) {
-      if (leaf.record.get('device') !== device) continue;
+      if (commonOf(leaf.record).device !== device) continue;
       if (this.#take(leaf) && this.nearest.inForce !== null && this.#hasUnit('before')) break;
-      if (this.#isLongLapse(leaf) || leaf.record.get('type') === 'registration') break;
+      if (this.#isLongLapse(leaf) || commonOf(leaf.record).type === 'registration') break;
     }
     this.standings.reverse();
     const isSatisfied = (): boolean =>
@@ -107,7 +107,7 @@ export class BracketSearch {
       (this.standings.at(-1)?.time ?? 0n) > moment.latest + STOPS_SETTLE_AFTER;
     for await (const leaf of search.records({ start, end: size, isSatisfied })) {
       if (
-        leaf.record.get('device') === device &&
+        commonOf(leaf.record).device === device &&
         ((this.#take(leaf) && this.#hasUnit('after')) || this.#isLongLapse(leaf))
       )
         break;
@@ -140,7 +140,7 @@ export class BracketSearch {
   }
 
   #isLongLapse({ record }: DecodedLeaf): boolean {
-    const lapse = record.get('type') === 'standing' && !record.has('changed') ? readLapse(record) : null;
+    const lapse = commonOf(record).type === 'standing' && !record.has('changed') ? readLapse(record) : null;
     return lapse !== null && lapse.since < this.moment.earliest && lapse.until - lapse.since > LONG_LAPSE;
   }
 

@@ -4,6 +4,7 @@
  * so a binary search reads little of a long log.
  */
 
+import { commonOf } from '../../authority/records/index.js';
 import { measurementIn } from '../../verify/log/audit-records.js';
 import { readRestrictionNumber } from '../../verify/moment/restriction.js';
 import type { DecodedLeaf, DeviceSearch, SearchRange } from './device-search.js';
@@ -55,7 +56,7 @@ export async function restrictionsUntil(
 }
 
 const restricts = ({ leaf, record }: DecodedLeaf, { device }: DeviceSearch): boolean =>
-  record.get('device') === device && readRestrictionNumber(leaf) !== null;
+  commonOf(record).device === device && readRestrictionNumber(leaf) !== null;
 
 /** Restrictions until the next measurement that counts them. */
 async function readToMeasurement(
@@ -66,7 +67,7 @@ async function readToMeasurement(
   for await (const entry of search.records(range)) {
     const { index, record } = entry;
     if (restricts(entry, search)) restrictions.push(index);
-    const measured = record.get('type') === 'measurement' ? measurementIn(record) : null;
+    const measured = commonOf(record).type === 'measurement' ? measurementIn(record) : null;
     if (measured?.device === search.device && measured.standing !== null)
       return { restrictions, next: { index, restrictions: measured.standing.restrictions } };
   }

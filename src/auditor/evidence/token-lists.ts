@@ -1,6 +1,6 @@
 /** Builds list files from the log (src/verify/moment/list-file.ts): for one token, and for one hour. */
 
-import { commonOf } from '../../authority/records/index.js';
+import { commonOf, recordAs } from '../../authority/records/index.js';
 import { fromHistory, type LogReader, type RecordSearch } from '../../client/log-reader.js';
 import { MINUTE, NS_PER_S } from '../../time/types.js';
 import { hasFeature, introducesFeature } from '../../verify/features.js';
@@ -110,7 +110,9 @@ async function certifyingInLog(
     limit: Infinity,
     newest: false,
   });
-  const raise = raises.find(({ leaf }) => introducesFeature(recordOf(leaf)?.get('version'), 'outageGrace'));
+  const raise = raises.find(({ leaf }) =>
+    introducesFeature(recordAs('versionRaised', recordOf(leaf))?.version, 'outageGrace'),
+  );
   const start = hasFeature(genesis.stateMachineVersion ?? 1, 'outageGrace') ? 0 : (raise?.index ?? end);
   const times: bigint[] = [];
   let found = await findCertificate(log, { start, end, newest: true });

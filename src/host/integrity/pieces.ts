@@ -1,5 +1,6 @@
 /** The pieces in which a node's data is checked and repaired, and which of them must exist. */
 
+import { commonOf } from '../../authority/records/index.js';
 import type { TreePiece } from '../../audit/errors.js';
 import { entriesPath, fullTiles, MAX_TILE_LEVEL, TILE_WIDTH, tilePath } from '../../audit/tiles.js';
 import { decodeOrderStatement, detailsOf } from '../../authority/orders/index.js';
@@ -58,14 +59,14 @@ const picker = new CborKeyPicker(['type', 'statement', ...bodyFields]);
 /** The detached bodies that were stored with a record. */
 export function bodiesNamedBy(leaf: Uint8Array): readonly BodyPiece[] {
   const record = picker.pick(leaf);
-  const [type, statement] = [record.get('type'), record.get('statement')];
+  const { type, statement } = commonOf(record);
   const isProposed = type === 'orderProposed';
   const bodies = bodyFields.flatMap((field): readonly BodyPiece[] => {
     const hash = record.get(field);
     if (!(hash instanceof Uint8Array) || hash.length !== 32) return [];
     return [{ kind: 'body', hash: hexOf(hash), isPersonal: type === 'subscriber', isProposal: isProposed }];
   });
-  return isProposed && statement instanceof Uint8Array ? bodiesOfProposal(statement) : bodies;
+  return isProposed && statement !== undefined ? bodiesOfProposal(statement) : bodies;
 }
 
 /** The body of an order that waits for approval. No record names it unless the order is approved. */

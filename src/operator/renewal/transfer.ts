@@ -1,5 +1,6 @@
 /** The steps before and after the visit to the root: exporting what ends, and uploading what the root has signed. */
 
+import { commonOf } from '../../authority/records/index.js';
 import { isTlsCertificate, type Expiry } from '../../authority/expiry/expiry.js';
 import { hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
@@ -179,8 +180,8 @@ async function findWaiting(connection: Connection, certificate: Uint8Array): Pro
   const { orders } = (await connection.call('ListWaitingOrders', {})).value;
   for (const { leafIndex } of orders.filter(({ command }) => command === 'renewIssuer')) {
     const [leaf] = await new LogReader(connection).page(Number(leafIndex), 1);
-    const statement = leaf && recordOf(leaf)?.get('statement');
-    if (statement instanceof Uint8Array && Buffer.from(statement).includes(Buffer.from(certificate)))
+    const statement = leaf && commonOf(recordOf(leaf)).statement;
+    if (statement !== undefined && Buffer.from(statement).includes(Buffer.from(certificate)))
       return approvalCommand(leafIndex, statement);
   }
   return null;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { bodyOf } from '../../auditor/evidence/doubts-from-log.js';
 import { ProofError, proveLeaf } from '../../auditor/evidence/leaf-proof.js';
 import { isStoredLog, withDirectoryLog, type StoredLog } from '../../auditor/offline/log.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf, recordAs } from '../../authority/records/index.js';
 import { equalBytes } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
@@ -116,7 +116,7 @@ export async function readLostRecords(
     const record = recordOf(leaf);
     const { type = '' } = commonOf(record);
     if (type === 'doubtRoot') lastRoot = index;
-    if (type === 'keyCompromised' || record?.get('change') === 'compromised')
+    if (type === 'keyCompromised' || recordAs('credential', record)?.change === 'compromised')
       evidence.keys.push(...keyReportIn(await proven(index)));
     else if (restrictingTypes.includes(type)) evidence.restrictions.push({ file, leaf: index, type });
   }

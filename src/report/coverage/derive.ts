@@ -3,13 +3,13 @@
  * how far the log has grown since, so nodes and auditors get the same bytes at any time.
  */
 
+import { commonOf } from '../../authority/records/index.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { sha256, type SignatureVerifier } from '../../base/crypto.js';
 import { DAY, NS_PER_MS, taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
 import { nextMonthPosix } from '../../time/utc-label.js';
 import { monthOf } from '../../verify/answer/leap-seconds.js';
 import type { BundleTrust } from '../../verify/certificate/bundle.js';
-import { integerOf } from '../../verify/log/audit-records.js';
 import type { Evidence } from '../../verify/moment/evidence.js';
 import { isRecordingKey, type Standing } from '../../verify/moment/standing.js';
 import { unitCertificatesIn, withoutIssuers } from '../../verify/moment/units.js';
@@ -67,16 +67,11 @@ async function readLog(
   let recoveries = 0;
   for await (const { index, leaf } of log.recordsSince(taiNs(windowOf(day).earliest - DAY))) {
     const head = headPicker.pick(leaf);
-    if (head.get('type') === 'recovery') recoveries += 1;
-    const history = histories.get(head.get('device'));
+    const { type, device, time = 0n } = commonOf(head);
+    if (type === 'recovery') recoveries += 1;
+    const history = histories.get(device);
     if (history === undefined) continue;
-    for (const record of history.select({
-      index,
-      leaf,
-      head,
-      time: integerOf(head.get('time')) ?? 0n,
-      recoveries,
-    })) {
+    for (const record of history.select({ index, leaf, head, time, recoveries })) {
       history.read(record);
       await log.pause();
     }

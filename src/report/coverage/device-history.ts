@@ -3,6 +3,7 @@
  * records is safe, because the verifier's rules give no yes to evidence from which something that matters is missing.
  */
 
+import { commonOf, fieldsOf } from '../../authority/records/index.js';
 import { CborKeyPicker } from '../../base/cbor-pick.js';
 import type { CborMap } from '../../base/cbor.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
@@ -94,7 +95,7 @@ export class DeviceHistory {
   /** Takes every record of the device, in the order of the log. @returns the records to hand to `read` now */
   select(record: DeviceRecord): readonly DeviceRecord[] {
     const { head, time } = record;
-    const type = head.get('type');
+    const { type = '' } = commonOf(head);
     if (this.isSettled || !(evidenceTypes.has(type) || head.has('restriction'))) return [];
     if (time < this.#window.earliest) {
       if (this.#earlier.push(record) > NEIGHBOURS) this.#earlier.shift();
@@ -107,7 +108,8 @@ export class DeviceHistory {
 
   read(source: DeviceRecord): void {
     const record: CborMap = recordOf(source.leaf) ?? new Map();
-    const measurement = record.get('type') === 'measurement' ? measurementIn(record) : null;
+    const { type } = commonOf(record);
+    const measurement = type === 'measurement' ? measurementIn(record) : null;
     const entry = entryOf(source, record, measurement);
     this.#entries.push(entry);
     if (entry.restrictionNumber !== null || source.time >= this.#due) this.#farReaching.push(entry);
@@ -115,7 +117,7 @@ export class DeviceHistory {
     if (measurement !== null && recent.push({ ...source, measurement }) > NEIGHBOURS / 4) recent.shift();
     if (entry.restriction?.spki != null)
       for (const { index, leaf } of recent) this.#beforeRefusal.set(index, leaf);
-    if (record.get('type') === 'certificate') this.#addPass(source, record);
+    if (type === 'certificate') this.#addPass(source, record);
   }
 
   /** Leaves out a certificate that a verifier would refuse. The state machine has verified its signature. */
@@ -210,7 +212,7 @@ function entryOf(
   record: CborMap,
   measurement: MeasurementRecord | null,
 ): Entry {
-  const number = record.get('restriction');
+  const { restriction: number } = fieldsOf('measurement', record);
   return {
     leaf: index,
     standing: readStanding(record, index),
@@ -220,7 +222,7 @@ function entryOf(
     failure: measurement?.judgement.verdict === 'fail' ? { ...measurement, began: null } : null,
     wrongSigner: measurement?.tokenAudit?.isWrongSigner === true ? measurement : null,
     restriction: number === undefined ? null : readRestriction(leaf, index),
-    restrictionNumber: typeof number === 'number' ? number : null,
+    restrictionNumber: number ?? null,
   };
 }
 

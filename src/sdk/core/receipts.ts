@@ -5,8 +5,6 @@
  */
 
 import { equalBytes } from '../../base/bytes.js';
-import { isMap } from '../../base/cbor-reader.js';
-import { decode } from '../../base/cbor.js';
 import { taiNs } from '../../time/types.js';
 import {
   verifyCertificateBundle,
@@ -15,7 +13,7 @@ import {
 } from '../../verify/certificate/bundle.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import type { TimeAuditStatement } from '../../verify/certificate/statement.js';
-import { certificateIn, recordOf } from '../../verify/log/audit-records.js';
+import { certificateIn, clientStatementOf, recordOf } from '../../verify/log/audit-records.js';
 import { recordingKeysIn } from '../../verify/token-lists.js';
 import type { ReceiptClaim, VerifiedCertificate } from './events.js';
 
@@ -88,13 +86,6 @@ function refuse(why: string): never {
   throw new ReceiptRefusedError(why);
 }
 
-/** The statement signed by the client, as it stands in the measurement record; null if there is none. */
-export function clientStatementOf(leaf: Uint8Array): Uint8Array | null {
-  const record = decode(leaf);
-  const statement = isMap(record) ? record.get('clientStatement') : undefined;
-  return statement instanceof Uint8Array ? statement : null;
-}
-
 function verifyOrThrow(receipt: Uint8Array, trust: BundleTrust, verifier: SignatureVerifier): VerifiedBundle {
   const verdict = verifyCertificateBundle(null, receipt, trust, verifier);
   if (!verdict.ok) throw new ReceiptRefusedError(`${verdict.codes.join(', ')}: ${verdict.message}`);
@@ -105,7 +96,7 @@ function certificateOf(
   { statement, receipt: bundle }: VerifiedBundle,
   receipt: Uint8Array,
 ): VerifiedCertificate {
-  const measurement = decode(bundle.measurement.leaf);
+  const measurement = recordOf(bundle.measurement.leaf);
   const { audited, auditor, sequence, serial, measuredAt, result, confirmation, lease, validity } = statement;
   return {
     device: audited.device,
@@ -119,7 +110,7 @@ function certificateOf(
     high: result.high,
     confirmation,
     lease,
-    ...(isMap(measurement) && recordingKeysIn(measurement).length > 0 && { hasRecordingUnit: true }),
+    ...(measurement !== null && recordingKeysIn(measurement).length > 0 && { hasRecordingUnit: true }),
     receipt,
   };
 }

@@ -219,3 +219,9 @@ const textOf = (value: CborValue | undefined): string | null => (typeof value ==
 /** A CBOR integer, which is decoded as a number if that is exact. Null for anything else. */
 export const integerOf = (value: CborValue | undefined): bigint | null =>
   typeof value === 'number' || typeof value === 'bigint' ? BigInt(value) : null;
+
+/** The readings that the device signed, as they stand in this `measurement` leaf; null if it has none. */
+export function clientStatementOf(leaf: Uint8Array): Uint8Array | null {
+  const statement = recordOf(leaf)?.get('clientStatement');
+  return statement instanceof Uint8Array ? statement : null;
+}

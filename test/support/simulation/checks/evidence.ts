@@ -4,7 +4,7 @@
  */
 import { checkpointPolicy, logOrigin } from '../../../../src/verify/log/checkpoint-policy.js';
 import type { Genesis } from '../../../../src/verify/genesis.js';
-import { clientStatementOf } from '../../../../src/sdk/core/receipts.js';
+import { clientStatementOf } from '../../../../src/verify/log/audit-records.js';
 import { CborError } from '../../../../src/base/cbor.js';
 import { membershipTrust, type MembershipTrust } from '../../../../src/verify/members/membership-chain.js';
 import { decodeReceipt, verifyReceipt } from '../../../../src/verify/log/receipt.js';
