@@ -47,7 +47,7 @@ export interface PeerSocketOptions {
   readonly peers: readonly { readonly name: string; readonly host: string; readonly port: number }[];
   /** Reads this node's clock. */
   readonly stampAt: (mono: MonoNs) => PeerStamp;
-  readonly standing: () => Pick<PeerExchange, 'state' | 'disputed' | 'epoch' | 'ratePpb' | 'rhoPpb'>;
+  readonly ownState: () => Pick<PeerExchange, 'state' | 'disputed' | 'epoch' | 'ratePpb' | 'rhoPpb'>;
   /** Called after a peer's request has been answered. */
   readonly onAsked: (peer: string) => void;
   readonly onAnswer: (peer: string, round: number, exchange: PeerExchange) => void;
@@ -297,7 +297,7 @@ export class PeerSocket {
     use: KeyUse,
     part: Pick<PeerPacket, 'kind' | 'nonce' | 'received' | 'sent'>,
   ): Uint8Array {
-    const { state, disputed, epoch, ratePpb, rhoPpb } = this.#options.standing();
+    const { state, disputed, epoch, ratePpb, rhoPpb } = this.#options.ownState();
     const covered = encodePeerPacket({
       state,
       disputed,

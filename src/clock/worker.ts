@@ -169,7 +169,7 @@ class ClockWorker {
       ...listen,
       peers,
       stampAt: (mono) => this.#discipline.stampAt(mono),
-      standing: () => this.#discipline.ownClockState(),
+      ownState: () => this.#discipline.ownClockState(),
       onAsked: (peer) => {
         if (this.#discipline.askedBy(peer, readMono())) this.#handle({ kind: 'tick' });
       },

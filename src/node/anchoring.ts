@@ -12,7 +12,7 @@ import { readUnitCertificate } from '../verify/time-stamp-token.js';
 import { encodeTimeStampRequest } from '../verify/token/request.js';
 import { isStampSignedBy, readStamp, readTimeStampResponse, type Stamp } from '../verify/token/response.js';
 import type { NodeContext } from './components.js';
-import { StandingAlarm } from './health/standing-alarm.js';
+import { CheckAlarm } from './health/check-alarm.js';
 import {
   rejectionProblem,
   requestProfile,
@@ -51,7 +51,7 @@ export class Anchoring {
   readonly #transport: TsaTransport;
   /** By URL, the monotonic time before which this node does not ask again. */
   readonly #pausedUntil = new Map<string, bigint>();
-  readonly #overdue: StandingAlarm;
+  readonly #overdue: CheckAlarm;
   #scanAt = 0n;
   #ableSince: bigint | null = null;
   #isStopped = false;
@@ -59,7 +59,7 @@ export class Anchoring {
   constructor(node: NodeContext, transport: TsaTransport) {
     this.#node = node;
     this.#transport = transport;
-    this.#overdue = new StandingAlarm('ANCHOR_OVERDUE', node.env.logger, 'warning');
+    this.#overdue = new CheckAlarm('ANCHOR_OVERDUE', node.env.logger, 'warning');
   }
 
   advance(): void {

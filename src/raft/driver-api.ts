@@ -86,7 +86,7 @@ export interface MembershipStatus {
 }
 
 /** How a participant takes part. */
-export type ParticipantStanding =
+export type Participation =
   | 'voter'
   | 'witness'
   | 'staging'
@@ -103,13 +103,13 @@ export interface RaftStatus {
   readonly appliedIndex: LogIndex;
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  readonly standing: ParticipantStanding;
+  readonly participation: Participation;
   /** Leader only: highest durable index known per peer. */
   readonly peers: readonly {
     readonly id: NodeId;
     readonly match: LogIndex;
     readonly recentlyActive: boolean;
-    readonly standing: ParticipantStanding;
+    readonly participation: Participation;
     /** Its durable log became shorter within this term: it no longer counts, and has to be replaced. */
     readonly regressed: boolean;
     /** Learners: the last round of catching up was shorter than an election timeout. */

@@ -8,7 +8,15 @@ export function statusOf(id: NodeId, core: CoreState | null): RaftStatus {
   if (core === null) {
     const none = logIndex(0);
     const where = { commitIndex: none, appliedIndex: none, firstIndex: logIndex(1), lastIndex: none };
-    return { id, role: 'follower', term: term(0), leader: null, ...where, standing: 'outside', peers: [] };
+    return {
+      id,
+      role: 'follower',
+      term: term(0),
+      leader: null,
+      ...where,
+      participation: 'outside',
+      peers: [],
+    };
   }
   const activeSince = core.now - core.config.electionMin;
   const peers = core.leading === null ? [] : [...core.leading.progress.values()];
@@ -21,12 +29,12 @@ export function statusOf(id: NodeId, core: CoreState | null): RaftStatus {
     appliedIndex: core.applied,
     firstIndex: core.log.firstIndex,
     lastIndex: core.log.lastIndex,
-    standing: core.memberships.members.standing,
+    participation: core.memberships.members.participation,
     peers: peers.map((peer) => ({
       id: peer.id,
       match: peer.match,
       recentlyActive: peer.contactAt >= activeSince,
-      standing: core.memberships.members.standingOf(peer.id),
+      participation: core.memberships.members.participationOf(peer.id),
       regressed: peer.regressed,
       caughtUp: peer.catchUp.caughtUp,
     })),

@@ -288,14 +288,14 @@ export class DoubtChecks {
     // A missing body is reported elsewhere.
     if (known === null || this.found.unreadUnits().length > 0) return [];
     const derived = this.found.derived();
-    const standing = known.doubts.filter(({ amendment }) => amendment === null);
+    const unamended = known.doubts.filter(({ amendment }) => amendment === null);
     const missing = known.unknownUntil === null ? this.found.missing() : [];
     const shortened = derived.filter((cause) =>
-      standing.some((doubt) => isSameDoubt(doubt, cause) && !covers(doubt, cause)),
+      unamended.some((doubt) => isSameDoubt(doubt, cause) && !covers(doubt, cause)),
     );
     const invented = this.entered.filter(
       ([, entered]) =>
-        standing.some((doubt) => isSameDoubt(doubt, entered)) &&
+        unamended.some((doubt) => isSameDoubt(doubt, entered)) &&
         !derived.some((cause) => isCauseOf(entered, cause)),
     );
     return [

@@ -38,8 +38,8 @@ export function applyRecovery(
   const { order, signatures } = read.value;
   const before = currentMembership(members);
   const policy = policyAt(members, context.nextLeaf);
-  const standing = { membership: before, policy };
-  const made = recoveredMembership(read.value, standing, people.known, context.deps.verifier);
+  const current = { membership: before, policy };
+  const made = recoveredMembership(read.value, current, people.known, context.deps.verifier);
   if (!made.ok) return refuse('RECOVERY_NOT_ALLOWED', made.detail);
   const signer = personNamed(people.known, order.signer);
   if (signer?.suspended === true) return refuse('SIGNER_SUSPENDED');

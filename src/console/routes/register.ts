@@ -61,14 +61,14 @@ async function fetchOpenEntries(
   const day = Math.max(today(), Math.floor(posixMs(BigInt(status.value.clusterTimeTaiNs)) / 86_400_000));
   const incidents = await fetchOpenIncidents(connected, entries);
   const open = entries.flatMap((entry): readonly api.Entry[] => {
-    const standing = entryStatusOf(entry, day, drillDays);
-    if (standing === 'closed') return [];
+    const status = entryStatusOf(entry, day, drillDays);
+    if (status === 'closed') return [];
     const { number, title, changed, responsible, people, files, erased } = entry;
     const days = [entry.due, lastDay(entry, drillDays)].filter((day) => day !== null);
     const { en, ja } = entryKinds[entry.kind];
     return [
       {
-        ...{ number, title, changed, standing, kind: { en, ja }, lacks: unmetDemandsOf(entry) },
+        ...{ number, title, changed, standing: status, kind: { en, ja }, lacks: unmetDemandsOf(entry) },
         incident: incidents.get(number) ?? null,
         responsible: responsible === UNREGISTERED_PERSON ? people : (responsible ?? ''),
         next: days.length === 0 ? null : dayText(Math.min(...days)),
@@ -78,7 +78,7 @@ async function fetchOpenEntries(
       },
     ];
   });
-  const rank = ({ standing }: api.Entry): number => api.standings.indexOf(standing);
+  const rank = ({ standing }: api.Entry): number => api.statuses.indexOf(standing);
   open.sort((a, b) => rank(a) - rank(b) || (a.next ?? '9999').localeCompare(b.next ?? '9999'));
   return { entries: open, laboratory: status.value.laboratory };
 }

@@ -11,7 +11,7 @@ import type { PosixSeconds } from '../../base/calendar.js';
 import { parseCertificate } from '../../base/x509.js';
 import { dateFault, RENEWED_CERTIFICATE, renews, storeRenewal } from '../../files/renewed-certificate.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { NodeCore } from '../../node/node.js';
 import { decodeOrderStatement } from '../../authority/orders/index.js';
 import { orNull } from '../../base/cbor-reader.js';
@@ -48,13 +48,13 @@ export class NodeExpiryBackend implements ExpiryBackend {
   /** Those that the log may lack, by identity. */
   readonly #unrecorded = new Map<string, Uint8Array>();
   #refreshing: Promise<void> | null = null;
-  readonly #alarm: StandingAlarm;
+  readonly #alarm: CheckAlarm;
   #deferrals = 0;
   #isClosed = false;
 
   constructor(options: NodeExpiryOptions) {
     this.#options = options;
-    this.#alarm = new StandingAlarm('CERTIFICATE_NOT_RENEWED', options.logger, 'warning');
+    this.#alarm = new CheckAlarm('CERTIFICATE_NOT_RENEWED', options.logger, 'warning');
     // The first list hashes every key. That is done now, before the node has peers that wait for it.
     this.list();
   }

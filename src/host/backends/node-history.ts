@@ -14,7 +14,7 @@ import type { ClockQuery } from '../../history/past-clocks.js';
 import type { RecordAnswer } from '../../history/past-records.js';
 import type { TrendQuery, TrendStep } from '../../history/trend.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import { promisifyCall, type DataDirectory } from '../../store/index.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type {
@@ -71,7 +71,7 @@ export class NodeHistory {
   #lastProblem = '';
   /** Checks since the worker's last message; null while no worker runs. */
   #silentChecks: number | null = 0;
-  readonly #stall: StandingAlarm;
+  readonly #stall: CheckAlarm;
   readonly #checking = setInterval(() => this.check(), CHECK_MS).unref();
   #isClosed = false;
   #lastId = 0;
@@ -82,7 +82,7 @@ export class NodeHistory {
 
   constructor(deps: NodeHistoryDeps) {
     this.#deps = deps;
-    this.#stall = new StandingAlarm('HISTORY_STALLED', deps.logger);
+    this.#stall = new CheckAlarm('HISTORY_STALLED', deps.logger);
     this.#worker = this.#start();
     this.#stopListening = deps.onGrowth(() => this.#feed());
   }

@@ -112,7 +112,12 @@ function memberStatuses(
 ): StatusMessage['nodes'] {
   const view = core.authority.membership();
   return knownMembers(view).map(({ id, site, kind, address }) => {
-    const own = { match: raft.lastIndex, recentlyActive: true, standing: raft.standing, regressed: false };
+    const own = {
+      match: raft.lastIndex,
+      recentlyActive: true,
+      participation: raft.participation,
+      regressed: false,
+    };
     const seen = id === raft.id ? own : raft.peers.find((peer) => peer.id === id);
     const program = core.authority.programOf(id);
     return {
@@ -125,7 +130,7 @@ function memberStatuses(
       inForce: view.current.members.some((member) => member.id === id),
       matchIndex: String(seen?.match ?? 0),
       recentlyActive: seen?.recentlyActive ?? false,
-      standing: seen?.standing ?? '',
+      standing: seen?.participation ?? '',
       suspect: seen?.regressed ?? false,
       cosignedSize: String(core.publication.cosignedSize(id)),
       incarnation: view.configuration?.incarnations.get(id) ?? new Uint8Array(0),

@@ -145,7 +145,7 @@ export class NodeBackendAdapter {
     const { progress, rebuildSpace, history, ntp, links, criteriaNotes } = this.#options;
     const warnings = {
       // The leader goes on ignoring such a member after a person has dismissed the finding.
-      member: findings.standing('MEMBER_SUSPECT').length > 0 ? [] : suspicions(this.#core.raft.status()),
+      member: findings.active('MEMBER_SUSPECT').length > 0 ? [] : suspicions(this.#core.raft.status()),
       certificate: expiryWarnings(certificateEnds()),
       root: this.#options.roots.warnings,
       logKey: recoverabilityWarnings(this.#core),

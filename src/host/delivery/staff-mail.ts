@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { safeText } from '../../base/safe-text.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { Compliance, DueEntry } from '../monitors/compliance.js';
 import { operatorMessage } from '../../daemon/failure.js';
 import type { ExpiryWarning } from '../../authority/expiry/texts.js';
@@ -42,13 +42,13 @@ const expiryReminder = ({ topic, urgency, problem, advice, commands }: ExpiryWar
 
 export class StaffReminders {
   readonly #config: Pick<NoticeConfig, 'smtp' | 'staff'>;
-  readonly #alarm: StandingAlarm;
+  readonly #alarm: CheckAlarm;
   /** The last message that the mail server accepted, by address. */
   readonly #sent = new Map<string, { readonly time: number; readonly keys: readonly string[] }>();
 
   constructor(config: Pick<NoticeConfig, 'smtp' | 'staff'>, logger: Logger) {
     this.#config = config;
-    this.#alarm = new StandingAlarm('STAFF_MAIL_FAILED', logger, 'warning');
+    this.#alarm = new CheckAlarm('STAFF_MAIL_FAILED', logger, 'warning');
   }
 
   /** Never rejects. A reminder that could not be sent is retried with the next compliance table. */

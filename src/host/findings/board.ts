@@ -6,7 +6,7 @@
 import type { LogEvent, Logger } from '../../node/environment.js';
 import { lifetimeOf } from './codes.js';
 
-export interface StandingFinding {
+export interface ActiveFinding {
   readonly code: string;
   /** Empty unless the code has a finding for each member, device or file. */
   readonly about: string;
@@ -17,8 +17,8 @@ export interface StandingFinding {
 
 /** Holds the findings that survive a restart. */
 export interface FindingStore {
-  readonly kept: readonly StandingFinding[];
-  save(findings: readonly StandingFinding[]): void;
+  readonly kept: readonly ActiveFinding[];
+  save(findings: readonly ActiveFinding[]): void;
 }
 
 /** A finding as the status and the metrics show it. */
@@ -30,10 +30,10 @@ export interface ShownFinding {
 }
 
 export interface BoardEvent extends LogEvent {
-  readonly data?: StandingFinding['data'];
+  readonly data?: ActiveFinding['data'];
 }
 
-interface Entry extends StandingFinding {
+interface Entry extends ActiveFinding {
   readonly isNote: boolean;
   /** Monotonic, because the finding may be about the host's wall clock. */
   readonly raisedMs: number;
@@ -88,7 +88,7 @@ export class FindingBoard implements Logger {
     if (lifetime.kind === 'kept') this.#save();
   }
 
-  standing(code: string): readonly StandingFinding[] {
+  active(code: string): readonly ActiveFinding[] {
     return this.#current(code).map(({ about, message, data }) => ({ code, about, message, data }));
   }
 
@@ -107,12 +107,12 @@ export class FindingBoard implements Logger {
   }
 
   /** The findings of this code that a person may end. Those of a repeated check end only when the check passes. */
-  dismissible(code: string): readonly StandingFinding[] {
-    return isDismissible(code) ? this.standing(code) : [];
+  dismissible(code: string): readonly ActiveFinding[] {
+    return isDismissible(code) ? this.active(code) : [];
   }
 
   /** @param findings of `dismissible` */
-  dismiss(findings: readonly StandingFinding[], person: string, reason: string): void {
+  dismiss(findings: readonly ActiveFinding[], person: string, reason: string): void {
     for (const { code, about } of findings)
       this.notify({ severity: 'info', code, about, message: `dismissed by ${person}: ${reason}` });
     for (const code of new Set(findings.map((finding) => finding.code)))
@@ -136,6 +136,6 @@ export class FindingBoard implements Logger {
 
   #save(): void {
     const codes = [...this.#entries.keys()].filter((code) => lifetimeOf(code).kind === 'kept');
-    this.#store?.save(codes.flatMap((code) => this.standing(code)));
+    this.#store?.save(codes.flatMap((code) => this.active(code)));
   }
 }

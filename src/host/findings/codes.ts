@@ -1,5 +1,5 @@
 /**
- * How long the warning or alarm of each code is a finding. A `StandingAlarm` needs no row, because it calls its finding off. Every code that
+ * How long the warning or alarm of each code is a finding. A `CheckAlarm` needs no row, because it calls its finding off. Every code that
  * is logged directly needs one, which a test checks.
  */
 

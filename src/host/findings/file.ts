@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { codeOf, messageOf } from '../../base/thrown.js';
 import { writeFileAtomically } from '../../files/atomic-file.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
-import type { FindingStore, StandingFinding } from './board.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
+import type { FindingStore, ActiveFinding } from './board.js';
 
 const FORMAT = 1;
 const RETRY_MS = 10_000;
 
 const isText = (value: unknown): value is string => typeof value === 'string';
 
-function decode(text: string): readonly StandingFinding[] {
+function decode(text: string): readonly ActiveFinding[] {
   const { v, findings } = JSON.parse(text) as { readonly v?: unknown; readonly findings?: unknown };
   if (v !== FORMAT || !Array.isArray(findings)) throw new Error('its format is unknown');
   return findings.map(({ code, about, message, data }: Readonly<Record<string, unknown>>) => {
@@ -24,11 +24,11 @@ function decode(text: string): readonly StandingFinding[] {
 }
 
 export class FindingFile implements FindingStore {
-  readonly kept: readonly StandingFinding[];
+  readonly kept: readonly ActiveFinding[];
   readonly #path: string;
-  readonly #unsaved: StandingAlarm;
+  readonly #unsaved: CheckAlarm;
   /** Null once it is on disk. */
-  #wanted: readonly StandingFinding[] | null = null;
+  #wanted: readonly ActiveFinding[] | null = null;
   #writing: Promise<void> = Promise.resolve();
   #retry: NodeJS.Timeout | undefined;
 
@@ -47,13 +47,13 @@ export class FindingFile implements FindingStore {
     }
   }
 
-  private constructor(path: string, kept: readonly StandingFinding[], logger: Logger) {
+  private constructor(path: string, kept: readonly ActiveFinding[], logger: Logger) {
     this.#path = path;
     this.kept = kept;
-    this.#unsaved = new StandingAlarm('STORAGE_WRITE_FAILED', logger, 'warning');
+    this.#unsaved = new CheckAlarm('STORAGE_WRITE_FAILED', logger, 'warning');
   }
 
-  save(findings: readonly StandingFinding[]): void {
+  save(findings: readonly ActiveFinding[]): void {
     this.#wanted = findings;
     void this.flush();
   }

@@ -1,6 +1,6 @@
 /** The findings that follow from the replicated state: a member that was replaced ends some, and missing copies of keys raise one. */
 
-import { calledOff, StandingAlarm } from '../../node/health/standing-alarm.js';
+import { calledOff, CheckAlarm } from '../../node/health/check-alarm.js';
 import { knownMembers } from '../../node/membership/reconciler.js';
 import type { NodeCore } from '../../node/node.js';
 import { missingKeysProblem } from '../monitors/recoverability.js';
@@ -14,20 +14,20 @@ const BEHIND = ['NO_QUORUM', 'CATCHING_UP', 'SHUTTING_DOWN', 'LOG_SUSPECT'];
 export class StateChecks {
   readonly #core: NodeCore;
   readonly #board: FindingBoard;
-  readonly #missingKeys: StandingAlarm;
+  readonly #missingKeys: CheckAlarm;
   readonly #timer = setInterval(() => this.check(), CHECK_MS);
 
   constructor(core: NodeCore, board: FindingBoard) {
     this.#core = core;
     this.#board = board;
-    this.#missingKeys = new StandingAlarm('BACKUP_KEYS_MISSING', board, 'warning');
+    this.#missingKeys = new CheckAlarm('BACKUP_KEYS_MISSING', board, 'warning');
   }
 
   check(): void {
     if (this.#core.impairments().some((reason) => BEHIND.includes(reason))) return;
     const { authority, options } = this.#core;
     const members: readonly string[] = knownMembers(authority.membership()).map(({ id }) => id);
-    for (const { code, about } of MEMBER_CODES.flatMap((each) => this.#board.standing(each)))
+    for (const { code, about } of MEMBER_CODES.flatMap((each) => this.#board.active(each)))
       if (!members.includes(about)) this.#board.notify(calledOff(code, about));
     this.#missingKeys.update(missingKeysProblem(authority, options.node));
   }

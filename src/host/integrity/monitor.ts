@@ -13,7 +13,7 @@ import type { StorageDamage } from '../../authority/commands/node-commands.js';
 import { hexOf } from '../../base/bytes.js';
 import { messageOf } from '../../base/thrown.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { NodeCore } from '../../node/node.js';
 import { unopenableDatabase } from '../../store/damage/opening.js';
 import {
@@ -170,7 +170,7 @@ export class IntegrityMonitor {
   }
 
   async #run(): Promise<void> {
-    const failure = new StandingAlarm('SCRUB_FAILED', this.#options.logger, 'warning');
+    const failure = new CheckAlarm('SCRUB_FAILED', this.#options.logger, 'warning');
     while (await sleep(TICK_MS, true, { signal: this.#closing.signal }).catch(() => false))
       failure.update(
         await this.tick().then(

@@ -16,7 +16,7 @@ import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { parseCertificate, type Certificate } from '../../base/x509.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { NodeConfig } from '../config/index.js';
 import type {
   CredentialsAnswer,
@@ -56,13 +56,13 @@ export class CredentialsRenewal {
   #refusedAt: number | null = null;
   /** Fingerprint at the last poll. */
   #seen: string | null = null;
-  readonly #alarm: StandingAlarm;
+  readonly #alarm: CheckAlarm;
   #work: Promise<void> = Promise.resolve();
   #closed = false;
 
   constructor(options: RenewalOptions) {
     this.#options = options;
-    this.#alarm = new StandingAlarm('CERTIFICATE_NOT_RENEWED', options.logger, 'warning');
+    this.#alarm = new CheckAlarm('CERTIFICATE_NOT_RENEWED', options.logger, 'warning');
     this.#tls = options.tls;
     this.#processed = options.contents;
   }

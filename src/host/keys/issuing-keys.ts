@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { equalBytes } from '../../base/bytes.js';
 import { codeOf } from '../../base/thrown.js';
 import type { Logger, NodeSigner } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import { destroyRetiredKey, rotateKeyFile } from '../../pki/key-store.js';
 import type { SignDone } from '../../pki/signer.js';
 import { keyDigest } from '../../authority/members/retired-keys.js';
@@ -45,7 +45,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   /** Fingerprints of the files when they were last loaded, and (`#seen`) at the last poll. */
   #loaded = '';
   #seen: string | null = null;
-  readonly #alarm: StandingAlarm;
+  readonly #alarm: CheckAlarm;
   #isRecordingDestruction = false;
 
   constructor(
@@ -58,7 +58,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     this.#config = config;
     this.#signingKeys = signingKeys;
     this.#logger = logger;
-    this.#alarm = new StandingAlarm('ISSUING_KEY_NOT_REPLACED', logger, 'warning');
+    this.#alarm = new CheckAlarm('ISSUING_KEY_NOT_REPLACED', logger, 'warning');
     this.#open = open;
     this.#present = signingKeys.open('issuing', files.present);
     this.#next = files.next === null ? null : signingKeys.open('issuing.next', files.next);

@@ -7,7 +7,7 @@ import { schemes } from '../../compliance/core/schemes/index.js';
 import { colourAt, countOf, rowsOf, tasksOf, type Table } from '../../compliance/core/table.js';
 import { gatherTable, type FindRecords } from '../../compliance/gather.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { NodeCore } from '../../node/node.js';
 import { promisifyCall } from '../../store/index.js';
 import { hasFeature } from '../../verify/features.js';
@@ -78,7 +78,7 @@ export class ComplianceMonitor {
   readonly #logger: Logger;
   readonly #onTable: (compliance: Compliance) => Promise<void>;
   #timer: NodeJS.Timeout;
-  readonly #failure: StandingAlarm;
+  readonly #failure: CheckAlarm;
   #isClosed = false;
   #last: Compliance | null = null;
   /** Before version 6 there is no register, and every second row would complain of that. */
@@ -95,7 +95,7 @@ export class ComplianceMonitor {
     this.#onTable = onTable;
     this.#readInputs = readInputs;
     this.#logger = logger;
-    this.#failure = new StandingAlarm('COMPLIANCE_FAILED', logger, 'warning');
+    this.#failure = new CheckAlarm('COMPLIANCE_FAILED', logger, 'warning');
     this.#timer = setTimeout(() => void this.refresh(), FIRST_DELAY_MS);
   }
 

@@ -8,7 +8,7 @@
 
 import type { PeerStatus } from '../../clock/index.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { PeerNetwork } from '../../node/peer-network.js';
 import type { StatusMessage } from '../../rpc/backend.js';
 import type { BrokenLink } from '../../verify/members/membership.js';
@@ -60,7 +60,7 @@ export class LinkMonitor {
   #broken: readonly BrokenLink[] = [];
   /** The finding about each member whose name is shared. */
   #clones: ReadonlyMap<string, string> = new Map();
-  readonly #cloneAlarm: StandingAlarm;
+  readonly #cloneAlarm: CheckAlarm;
   #logged = '';
   #checks = 0;
   #contribution: Contribution = 'nothing';
@@ -68,7 +68,7 @@ export class LinkMonitor {
 
   constructor(options: LinkMonitorOptions) {
     this.#options = options;
-    this.#cloneAlarm = new StandingAlarm('NAME_SHARED', options.logger);
+    this.#cloneAlarm = new CheckAlarm('NAME_SHARED', options.logger);
     this.#timer = setInterval(() => this.check(), LINK_CHECK_MS);
   }
 

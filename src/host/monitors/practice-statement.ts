@@ -10,7 +10,7 @@ import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
 import { practiceEntry } from '../../authority/entries/register.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { Document, DocumentStore, Logger } from '../../node/environment.js';
-import type { AlarmLevel } from '../../node/health/standing-alarm.js';
+import type { AlarmLevel } from '../../node/health/check-alarm.js';
 import { knownMembers } from '../../node/membership/reconciler.js';
 import { findOutdatedVariables, type PracticeTerms } from '../../practice/terms.js';
 import { decodeVersion, isComplete, type RegisteredVersion } from '../../practice/version.js';

@@ -5,7 +5,7 @@
 
 import type { PeerStatus } from '../../clock/index.js';
 import { STALL_SECONDS, StallTimer, type Progress } from '../../node/health/stall-timer.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import { stages, type Stage } from '../../node/health/work.js';
 import type { NodeCore } from '../../node/node.js';
 import { clockRefusal } from '../../node/sessions/admission.js';
@@ -48,7 +48,7 @@ export interface ProgressMonitorOptions {
 export class ProgressMonitor {
   readonly #options: ProgressMonitorOptions;
   readonly #timers = new Map<string, StallTimer>();
-  readonly #alarms: Readonly<Record<'DISK_STALLED' | 'WORK_STALLED' | 'DISK_SLOW', StandingAlarm>>;
+  readonly #alarms: Readonly<Record<'DISK_STALLED' | 'WORK_STALLED' | 'DISK_SLOW', CheckAlarm>>;
   /** `prompt` counts the probes that were synced within an election timeout. */
   readonly #probes = { begun: null as MonoNs | null, isWaiting: false, synced: 0, prompt: 0, error: '' };
   #stalledStage: Stage | undefined;
@@ -60,9 +60,9 @@ export class ProgressMonitor {
     const { logger, timers } = options.core.options.environment;
     this.#options = options;
     this.#alarms = {
-      DISK_STALLED: new StandingAlarm('DISK_STALLED', logger),
-      WORK_STALLED: new StandingAlarm('WORK_STALLED', logger),
-      DISK_SLOW: new StandingAlarm('DISK_SLOW', logger),
+      DISK_STALLED: new CheckAlarm('DISK_STALLED', logger),
+      WORK_STALLED: new CheckAlarm('WORK_STALLED', logger),
+      DISK_SLOW: new CheckAlarm('DISK_SLOW', logger),
     };
     this.#cancel = timers.after(durNs(0n), () => this.#check());
   }

@@ -1,20 +1,20 @@
 /** A damaged ledger is rebuilt beside itself. This raises an alarm while that copy would not fit, long before the disk is nearly full. */
 
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import { StoreError } from '../../store/errors.js';
 import { HOUR_MS } from '../../time/types.js';
 
 export class RebuildSpaceMonitor {
   readonly #requireSpace: () => Promise<unknown>;
-  readonly #alarm: StandingAlarm;
+  readonly #alarm: CheckAlarm;
   /** Seldom, because a check lists every file of the ledger. */
   readonly #timer = setInterval(() => void this.check(), HOUR_MS);
 
   /** @param requireSpace rejects with a StoreError if a second ledger does not fit */
   constructor(requireSpace: () => Promise<unknown>, logger: Logger) {
     this.#requireSpace = requireSpace;
-    this.#alarm = new StandingAlarm('STORAGE_TOO_SMALL', logger);
+    this.#alarm = new CheckAlarm('STORAGE_TOO_SMALL', logger);
     void this.check();
   }
 

@@ -133,7 +133,9 @@ export class ReplicationMonitor {
     const { id, leader, role, peers } = status;
     if (role !== 'leader')
       return faults.find(({ from, to }) => (from === leader && to === id) || (from === id && to === leader));
-    const voters = peers.filter(({ standing }) => standing === 'voter' || standing === 'witness');
+    const voters = peers.filter(
+      ({ participation }) => participation === 'voter' || participation === 'witness',
+    );
     const faultTo = (peer: string): BrokenLink | undefined =>
       faults.find(({ from, to }) => from === id && to === peer);
     const served = voters.filter((peer) => peer.recentlyActive && faultTo(peer.id) === undefined);

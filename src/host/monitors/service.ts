@@ -3,7 +3,7 @@
  * reported. If it made a node unready, a load balancer would keep the TSAs away, and they could never be served again.
  */
 
-import { calledOff } from '../../node/health/standing-alarm.js';
+import { calledOff } from '../../node/health/check-alarm.js';
 import {
   countLeased,
   findServiceLoss,
@@ -37,7 +37,7 @@ export interface ServiceFigures {
 
 export interface ServiceMonitorOptions {
   readonly core: NodeCore;
-  readonly findings: Pick<FindingBoard, 'notify' | 'standing' | 'onDismissed'>;
+  readonly findings: Pick<FindingBoard, 'notify' | 'active' | 'onDismissed'>;
   readonly replication: Pick<ReplicationMonitor, 'impairment'>;
   readonly links: Pick<LinkMonitor, 'announceReach' | 'peerReach'>;
 }
@@ -110,20 +110,20 @@ export class ServiceMonitor {
   #judge(now: bigint): void {
     const { core, findings } = this.#options;
     const leases = lastLeases(core.authority, now);
-    const [dismissal] = findings.standing(DISMISSED);
-    const [standing] = findings.standing(LOST);
+    const [dismissal] = findings.active(DISMISSED);
+    const [raised] = findings.active(LOST);
     if (dismissal !== undefined && findServiceLoss(leases, now) === null)
       findings.notify(calledOff(DISMISSED));
     const loss = findServiceLoss(leases, now, BigInt(dismissal?.data[0] ?? 0));
     if (loss === null) {
       this.#lostSince = null;
-      if (standing !== undefined) findings.notify(calledOff(LOST));
+      if (raised !== undefined) findings.notify(calledOff(LOST));
       return;
     }
     const mono = core.options.environment.mono();
     this.#lostSince ??= mono;
     const message = describeLoss(loss);
-    if (mono - this.#lostSince >= LOST_AFTER && message !== standing?.message)
+    if (mono - this.#lostSince >= LOST_AFTER && message !== raised?.message)
       findings.notify({ severity: 'alarm', code: 'SERVICE_LOST', message });
   }
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { codeOf, messageOf } from '../../base/thrown.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { NodeConfig } from '../config/index.js';
 import { fingerprintOf } from '../keys/credentials-renewal.js';
 
@@ -24,8 +24,8 @@ export interface StartCheckOptions {
 
 export class StartCheck {
   readonly #options: StartCheckOptions;
-  readonly #blocked: StandingAlarm;
-  readonly #unwritable: StandingAlarm;
+  readonly #blocked: CheckAlarm;
+  readonly #unwritable: CheckAlarm;
   /** The fingerprints of the files at the last check, and at the last full check. The start itself counts as the first of both. */
   #seen = '';
   #examined = '';
@@ -36,8 +36,8 @@ export class StartCheck {
 
   constructor(options: StartCheckOptions) {
     this.#options = options;
-    this.#blocked = new StandingAlarm('START_BLOCKED', options.logger);
-    this.#unwritable = new StandingAlarm('STORAGE_WRITE_FAILED', options.logger);
+    this.#blocked = new CheckAlarm('START_BLOCKED', options.logger);
+    this.#unwritable = new CheckAlarm('STORAGE_WRITE_FAILED', options.logger);
     this.#work = this.#fingerprint().then((found) => {
       this.#seen = found;
       this.#examined = found;

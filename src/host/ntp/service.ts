@@ -14,7 +14,7 @@ import { MAX_NTP_SUMMARIES } from '../../authority/ntp.js';
 import type { ClockService } from '../../clock/index.js';
 import { writeFileAtomically } from '../../files/atomic-file.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import type { IssuedNtpKey } from '../../rpc/backend.js';
@@ -54,7 +54,7 @@ export class NtpService {
   readonly #options: NtpServiceOptions;
   readonly #usage = new NtpUsage();
   /** Stands while devices get no time from this node. */
-  readonly #outage: StandingAlarm;
+  readonly #outage: CheckAlarm;
   #keys: readonly DeviceKey[] = [];
   /** Why the key file could not be read; null once it is written anew. */
   #unreadable: string | null = null;
@@ -71,7 +71,7 @@ export class NtpService {
 
   constructor(options: NtpServiceOptions) {
     this.#options = options;
-    this.#outage = new StandingAlarm('NTP_FAILED', options.logger);
+    this.#outage = new CheckAlarm('NTP_FAILED', options.logger);
   }
 
   get warnings(): readonly string[] {

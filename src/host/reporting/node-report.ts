@@ -22,7 +22,7 @@ import { sha256 } from '../../base/crypto.js';
 import { keyAlgorithm, parseCertificate } from '../../base/x509.js';
 import { queryServerClock, canSteer, type ClockService, type ClockSourceOptions } from '../../clock/index.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import type { TlsMaterial } from '../../pki/tls.js';
@@ -64,7 +64,7 @@ export interface NodeReportDeps {
 const CLOCK_WAIT_S = 1_800;
 
 export function startDailyReport(node: NodeReportDeps): DailyJob {
-  const alarm = new StandingAlarm('NODE_REPORT', node.logger, 'warning');
+  const alarm = new CheckAlarm('NODE_REPORT', node.logger, 'warning');
   return new DailyJob(async (closed) => {
     try {
       const isRecorded = await report(node, closed);

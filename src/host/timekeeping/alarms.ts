@@ -2,7 +2,7 @@
 
 import type { ClockStatus, SourceStatus } from '../../clock/index.js';
 import type { Logger } from '../../node/environment.js';
-import { StandingAlarm } from '../../node/health/standing-alarm.js';
+import { CheckAlarm } from '../../node/health/check-alarm.js';
 import { formatDurationsInText, formatNs } from '../../time/duration-text.js';
 import { HOUR, MINUTE, type MonoNs } from '../../time/types.js';
 
@@ -25,21 +25,21 @@ const describeJump = (byNs: bigint): string =>
 
 export class ClockAlarms {
   readonly #startedMono: MonoNs;
-  readonly #contradicted: StandingAlarm;
-  readonly #jumped: StandingAlarm;
-  readonly #silent: StandingAlarm;
-  readonly #standard: StandingAlarm;
-  readonly #denied: StandingAlarm;
-  readonly #waiting: StandingAlarm;
+  readonly #contradicted: CheckAlarm;
+  readonly #jumped: CheckAlarm;
+  readonly #silent: CheckAlarm;
+  readonly #standard: CheckAlarm;
+  readonly #denied: CheckAlarm;
+  readonly #waiting: CheckAlarm;
 
   constructor(logger: Logger, startedMono: MonoNs) {
     this.#startedMono = startedMono;
-    this.#contradicted = new StandingAlarm('CLOCK_CONTRADICTED', logger);
-    this.#jumped = new StandingAlarm('CLOCK_REFERENCE_JUMPED', logger);
-    this.#silent = new StandingAlarm('CLOCK_MONITOR_SILENT', logger, 'warning');
-    this.#standard = new StandingAlarm('CLOCK_STANDARD', logger);
-    this.#denied = new StandingAlarm('CLOCK_DENIED', logger, 'warning');
-    this.#waiting = new StandingAlarm('CLOCK_WAITS', logger, 'warning');
+    this.#contradicted = new CheckAlarm('CLOCK_CONTRADICTED', logger);
+    this.#jumped = new CheckAlarm('CLOCK_REFERENCE_JUMPED', logger);
+    this.#silent = new CheckAlarm('CLOCK_MONITOR_SILENT', logger, 'warning');
+    this.#standard = new CheckAlarm('CLOCK_STANDARD', logger);
+    this.#denied = new CheckAlarm('CLOCK_DENIED', logger, 'warning');
+    this.#waiting = new CheckAlarm('CLOCK_WAITS', logger, 'warning');
   }
 
   update(status: ClockStatus, mono: MonoNs, wallNs: bigint): void {

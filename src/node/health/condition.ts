@@ -2,7 +2,7 @@
 
 import type { Refusal } from '../../wire/messages.js';
 import type { Logger } from '../environment.js';
-import { calledOff } from './standing-alarm.js';
+import { calledOff } from './check-alarm.js';
 
 /** The refusal during the short time in which a snapshot is being installed. */
 export const INSTALLING: Refusal = {

@@ -5,7 +5,7 @@
 
 import type { RaftEvent, RaftStatus } from '../../raft/driver-api.js';
 import type { Logger } from '../environment.js';
-import { StandingAlarm } from '../health/standing-alarm.js';
+import { CheckAlarm } from '../health/check-alarm.js';
 
 /** The operator has to act, because the next leader counts the node again until it loses something else. */
 const suspicion = (node: string): string =>
@@ -32,14 +32,14 @@ export class ParticipantMonitor {
   readonly #logger: Logger;
   /** Learners already reported as behind. Raft repeats the event, for hours if the log is long. */
   readonly #reportedBehind = new Set<string>();
-  readonly #behind: StandingAlarm;
+  readonly #behind: CheckAlarm;
   /** Peers already reported for an impossible message. Raft may repeat the event thousands of times a second. */
   readonly #reportedImpossible = new Set<string>();
 
   constructor(node: string, logger: Logger) {
     this.#node = node;
     this.#logger = logger;
-    this.#behind = new StandingAlarm('LEARNER_BEHIND', logger, 'note');
+    this.#behind = new CheckAlarm('LEARNER_BEHIND', logger, 'note');
   }
 
   onEvent(event: RaftEvent): void {

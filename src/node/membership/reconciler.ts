@@ -13,7 +13,7 @@ import type { SignatureVerifier } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { isVoter, memberOf, type Member } from '../../verify/members/membership.js';
 import type { Logger } from '../environment.js';
-import { StandingAlarm } from '../health/standing-alarm.js';
+import { CheckAlarm } from '../health/check-alarm.js';
 import type { PeerNetwork } from '../peer-network.js';
 import {
   historyOf,
@@ -72,7 +72,7 @@ export class MembershipReconciler {
   readonly #saidRemoved = new Set<string>();
   #isChanging = false;
   #problem: string | null = null;
-  readonly #impossible: StandingAlarm;
+  readonly #impossible: CheckAlarm;
   #isAttesting = false;
   #notBefore = 0n;
   /** Members that this node's own log does not name yet. Each has proven its membership. */
@@ -91,7 +91,7 @@ export class MembershipReconciler {
     nodeCommands: Attesting,
   ) {
     this.#options = options;
-    this.#impossible = new StandingAlarm('MEMBERSHIP_NOT_POSSIBLE', options.logger, 'warning');
+    this.#impossible = new CheckAlarm('MEMBERSHIP_NOT_POSSIBLE', options.logger, 'warning');
     this.#authority = authority;
     this.#raft = raft;
     this.#nodeCommands = nodeCommands;

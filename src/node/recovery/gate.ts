@@ -77,10 +77,9 @@ export class RecoveryGate {
         done({ refusal: CATCHING_UP, stop: null });
         return;
       }
-      const standing = authority.device(device)?.stop ?? null;
+      const inForce = authority.device(device)?.stop ?? null;
       // A stop from before the recovery replaces no lost one: it may have been released in the lost records, before that was ordered.
-      const own =
-        standing !== null && standing.leaf > recovery.leaf && hasOwnCause(standing) ? standing : null;
+      const own = inForce !== null && inForce.leaf > recovery.leaf && hasOwnCause(inForce) ? inForce : null;
       const lost = isOnRecord || own !== null ? null : obeyed;
       reported.note(device, { isSupported: report !== undefined, lost });
       const refusal = this.#refusal(device, lost);

@@ -8,7 +8,7 @@ import type { Stop } from '../../authority/model.js';
 import { HOLD_REASON, isOrderedStop } from '../../authority/recovery/hold.js';
 import type { StopOrderMessage } from '../../wire/messages.js';
 import type { Logger } from '../environment.js';
-import { StandingAlarm } from '../health/standing-alarm.js';
+import { CheckAlarm } from '../health/check-alarm.js';
 
 export interface ReportedStop {
   /** False: the SDK of the device is too old to report stops. */
@@ -24,13 +24,13 @@ const MAX_REASON = 256;
 export const hasOwnCause = (stop: Stop): boolean => isOrderedStop(stop) && stop.reason !== HOLD_REASON;
 
 export class ReportedStops {
-  readonly #alarm: StandingAlarm;
+  readonly #alarm: CheckAlarm;
   readonly #reports = new Map<string, ReportedStop>();
   /** By device: the number of the lost stop that people have entered again since it was reported. */
   readonly #replaced = new Map<string, number>();
 
   constructor(logger: Logger) {
-    this.#alarm = new StandingAlarm('STOP_NOT_ON_RECORD', logger);
+    this.#alarm = new CheckAlarm('STOP_NOT_ON_RECORD', logger);
   }
 
   of(device: string): ReportedStop | undefined {

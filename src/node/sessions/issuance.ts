@@ -13,7 +13,7 @@ import { equalBytes } from '../../base/bytes.js';
 import { hasFeature } from '../../verify/features.js';
 import type { OutcomeMessage } from '../../wire/messages.js';
 import type { Environment } from '../environment.js';
-import { StandingAlarm } from '../health/standing-alarm.js';
+import { CheckAlarm } from '../health/check-alarm.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 import { isPending } from '../../authority/audits/summary.js';
 
@@ -36,7 +36,7 @@ export class Issuance {
   readonly #run: Uint8Array;
   readonly #nodeCommands: NodeCommands;
   readonly #listener: IssuanceListener;
-  readonly #signingAlarm: StandingAlarm;
+  readonly #signingAlarm: CheckAlarm;
   /** Steps that were begun and not yet answered: "device/sequence/kind". */
   readonly #underWay = new Set<string>();
   /** Since when a measurement has waited for the peer rounds that were requested last. */
@@ -56,7 +56,7 @@ export class Issuance {
     this.#run = run;
     this.#nodeCommands = nodeCommands;
     this.#listener = listener;
-    this.#signingAlarm = new StandingAlarm('SIGNING_FAILED', env.logger);
+    this.#signingAlarm = new CheckAlarm('SIGNING_FAILED', env.logger);
   }
 
   /** Called after anything that may have made a step possible: an applied entry, a clock sample, a timer. */

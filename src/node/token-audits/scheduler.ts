@@ -15,7 +15,7 @@ import { clamp, durNs, MINUTE, NS_PER_MS, NS_PER_S, type ClockReading } from '..
 import { OPEN_END } from '../../verify/doubts/doubt.js';
 import { hasFeature } from '../../verify/features.js';
 import type { NodeContext } from '../components.js';
-import { StandingAlarm } from '../health/standing-alarm.js';
+import { CheckAlarm } from '../health/check-alarm.js';
 import { measuringRefusal } from '../health/impairments.js';
 import { MAX_DURATION, TokenAuditRun, type TokenAuditResult } from './measurement.js';
 import { backOff, isRateLimit, RATE_LIMIT_REMEDY, retryAfterIn } from './back-off.js';
@@ -50,7 +50,7 @@ export class TokenAuditScheduler {
   readonly #transport: TsaTransport;
   readonly #next = new Map<string, NextAudit>();
   /** The last failure that was logged for each device, so that a TSA that stays down is logged once. */
-  readonly #logged = new Map<string, { readonly kind: string; readonly alarm: StandingAlarm }>();
+  readonly #logged = new Map<string, { readonly kind: string; readonly alarm: CheckAlarm }>();
   readonly #rotations = new Map<string, UnitRotation>();
   /** By device, the rest of this node's round, and the seed of the audit that must be on record first. */
   readonly #rounds = new Map<string, Round & { readonly after: Uint8Array }>();
@@ -327,7 +327,7 @@ export class TokenAuditScheduler {
     if (problem === null) return;
     const cause = safeText((problem.cause ?? problem.detail).slice(0, 500));
     // A note, because a TSA that is switched off is no fault of the cluster.
-    const alarm = new StandingAlarm(problem.failure, this.#node.env.logger, 'note');
+    const alarm = new CheckAlarm(problem.failure, this.#node.env.logger, 'note');
     this.#logged.set(id, { kind, alarm });
     alarm.update(
       `the audit by token of ${identity} (${id}) got no usable token: ${cause}${isRateLimit(problem) ? `. ${RATE_LIMIT_REMEDY}` : ''}`,

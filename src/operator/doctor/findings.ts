@@ -146,7 +146,7 @@ function classify(subject: string): Pick<Finding, 'area' | 'code'> {
 const RECHECKED =
   /^(NOT_PUBLISHED|NO_QUORUM|CATCHING_UP|LOG_SUSPECT|EXPIRY_DUE|CERTIFICATE_ENDS|ROOT_DISTRUSTED)$/;
 /** Alarms that nothing else shows, and that the node calls off when their check passes. They stand however old they are. */
-const STANDING = /^PRACTICE_/;
+const NEVER_STALE = /^PRACTICE_/;
 
 /** An alarm about a single event, such as a forged measurement, is never called off. Like the alert rules, this shows it for a day. */
 function alarmFindings({ node, alarms, impairments, warnings }: Status): readonly Finding[] {
@@ -156,7 +156,7 @@ function alarmFindings({ node, alarms, impairments, warnings }: Status): readonl
     warnings.some((warning) => warning.startsWith(code));
   return alarms
     .filter(
-      ({ code, ageSeconds }) => (Number(ageSeconds) < DAY_S || STANDING.test(code)) && !isExplained(code),
+      ({ code, ageSeconds }) => (Number(ageSeconds) < DAY_S || NEVER_STALE.test(code)) && !isExplained(code),
     )
     .map(({ code, ageSeconds }) => {
       const message = `${code} was raised ${Math.floor(Number(ageSeconds) / 60)} min ago; journalctl -u taad -g ${code} there gives cause and remedy`;

@@ -66,7 +66,7 @@ export function reviewPace(state: CoreState, leading: LeaderState): void {
 function slowerVoters({ memberships }: CoreState, leading: LeaderState): readonly NodeId[] {
   const { members } = memberships;
   // No batching during a change of voters, or under a witness, which leads only to bring another voter up to date.
-  if (members.joint || members.standing !== 'voter') return [];
+  if (members.joint || members.participation !== 'voter') return [];
   const peers = members.voterPeers.flatMap((id) => leading.progress.get(id) ?? []);
   const quickest = peers.sort((a, b) => b.inTime - a.inTime);
   return (

@@ -65,7 +65,7 @@ class Batch {
  * unless it is a full voter: a witness has no clock, and a leader may have been removed from the membership.
  */
 function acceptsProposals(state: CoreState, leading: LeaderState): boolean {
-  const serves = state.memberships.members.standing === 'voter';
+  const serves = state.memberships.members.participation === 'voter';
   return serves && !leading.quorumLost && state.transfer === null && state.mayLead;
 }
 

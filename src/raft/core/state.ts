@@ -259,7 +259,7 @@ export function resetElectionTimer(state: CoreState): void {
 
 /** A witness waits an election timeout longer, so that full voters campaign first. */
 function electionDelay({ electionMin, electionMax }: CoreConfig, members: Members, prng: Prng): Nanos {
-  return prng.between(electionMin, electionMax) + (members.standing === 'witness' ? electionMax : 0);
+  return prng.between(electionMin, electionMax) + (members.participation === 'witness' ? electionMax : 0);
 }
 
 /** Adds entries to the log; a membership among them is in effect from here on. */

@@ -22,8 +22,8 @@ export const firstSuccession = ({ electionMax }: CoreConfig, now: Nanos): Nanos 
 
 /** Whether this node may go on leading; a witness may, as long as it hears no full voter. */
 export function mayKeepLeading(state: CoreState): boolean {
-  const { standing } = state.memberships.members;
-  return state.mayLead && (standing === 'voter' || standing === 'witness');
+  const { participation } = state.memberships.members;
+  return state.mayLead && (participation === 'voter' || participation === 'witness');
 }
 
 /** Hands over, or steps down if there is no successor. @returns whether this node still leads */
@@ -76,7 +76,7 @@ function canSucceed(state: CoreState, peer: Progress): boolean {
 function namedSuccessor(state: CoreState, leading: LeaderState, target: NodeId): Progress | null {
   const peer = leading.progress.get(target);
   if (peer === undefined || !canSucceed(state, peer)) return null;
-  return state.memberships.members.standingOf(target) === 'voter' ? peer : null;
+  return state.memberships.members.participationOf(target) === 'voter' ? peer : null;
 }
 
 /**
@@ -92,7 +92,7 @@ const successorMinIndex = ({ committedAtRounds: [, before] }: LeaderState): LogI
 function bestSuccessor(state: CoreState, leading: LeaderState, level: LogIndex): Progress | null {
   const { members } = state.memberships;
   const rank = (peer: Progress): readonly number[] => [
-    members.standingOf(peer.id) === 'voter' ? 1 : 0,
+    members.participationOf(peer.id) === 'voter' ? 1 : 0,
     peer.round > 0 ? 1 : 0,
     peer.match >= level ? 1 : 0,
     peer.ready ? 1 : 0,
@@ -122,8 +122,8 @@ export function considerSuccession(state: CoreState, leading: LeaderState): void
   const level = successorMinIndex(leading);
   const best = bestSuccessor(state, leading, level);
   // Right after its election a witness does not know yet which voters are alive.
-  if (best === null || best.round === 0 || members.standingOf(best.id) !== 'voter') return;
-  if (members.standing === 'witness') {
+  if (best === null || best.round === 0 || members.participationOf(best.id) !== 'voter') return;
+  if (members.participation === 'witness') {
     startTransfer(state, leading, null, null);
     return;
   }

@@ -99,12 +99,12 @@ export function conclude(
 export const coveredAnswer = (missing: readonly Missing[], withoutInterlock: boolean): Answer =>
   missing.length > 0 ? 'provisional' : withoutInterlock ? 'yesWithoutInterlock' : 'yes';
 
-function worstOf(parts: readonly PartAnswer[], { standing }: Findings): Answer | null {
+function worstOf(parts: readonly PartAnswer[], { standing: inForce }: Findings): Answer | null {
   if (parts.includes('altered')) return 'altered';
   // A stolen key cannot turn a no into a yes. Lost records can: they may have held the audit or the release that is missing.
-  if (standing.some(({ cause }) => cause === 'recovery')) return 'inDoubt';
+  if (inForce.some(({ cause }) => cause === 'recovery')) return 'inDoubt';
   if (parts.includes('no')) return 'no';
-  if (standing.length > 0) return 'inDoubt';
+  if (inForce.length > 0) return 'inDoubt';
   return parts.includes('notShown') ? 'notShown' : null;
 }
 

@@ -136,7 +136,7 @@ const stolenSigner: Line = {
 export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Line[] {
   const { doubts, knownAt, leapTable, record = null, stolenUnits = [] } = judged;
   const date = wholeSecond(doubts.asOf ?? knownAt, leapTable);
-  const { state, standing, unproven, lifted } = doubts;
+  const { state, standing: inForce, unproven, lifted } = doubts;
   const label = bilingual('Doubts', '疑義');
   const none: Line = {
     field: 'doubts',
@@ -148,8 +148,8 @@ export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Lin
     ),
   };
   return [
-    ...(state === 'current' && standing.length + stolenUnits.length === 0 ? [none] : []),
-    ...standing.map((doubt): Line => ({
+    ...(state === 'current' && inForce.length + stolenUnits.length === 0 ? [none] : []),
+    ...inForce.map((doubt): Line => ({
       field: 'doubt',
       label,
       tone: 'bad',

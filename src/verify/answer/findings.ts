@@ -148,17 +148,17 @@ export function findingsOf(sources: DoubtSources, query: DoubtQuery, bound: Fres
   const { file, now } = sources;
   const proven = file?.doubts ?? [];
   const unproven = doubtsAbout(onlyInLog(sources), query);
-  const standing = proposedLast([...doubtsAbout(proven, query), ...unproven]);
+  const inForce = proposedLast([...doubtsAbout(proven, query), ...unproven]);
   const { tokenKey } = query;
   return {
     ...(file === null ? { state: 'missing' } : stateOf(file, bound, now)),
     asOf: file?.asOf ?? null,
-    standing,
+    standing: inForce,
     unproven,
     lifted: liftedDoubtsAbout(proven, query),
-    ...(tokenKey && standing.some((doubt) => isAboutKey(doubt, tokenKey)) && { isSignerStolen: true }),
+    ...(tokenKey && inForce.some((doubt) => isAboutKey(doubt, tokenKey)) && { isSignerStolen: true }),
     ...(file?.awaitsReview && { awaitsReview: true }),
-    ...(standing[0]?.proposed && { awaitsDecision: true }),
+    ...(inForce[0]?.proposed && { awaitsDecision: true }),
   };
 }
 

@@ -258,8 +258,8 @@ function withAccuracy(outcome: Outcome, { unit }: Cover, { token, isAccuracyJudg
 }
 
 /** In a group, the findings that speak most against a yes decide. */
-const severityOf = ({ standing, awaitsDecision, state }: Findings): number =>
-  standing.length > 0 ? (awaitsDecision ? 2 : 3) : Number(state !== 'current');
+const severityOf = ({ standing: inForce, awaitsDecision, state }: Findings): number =>
+  inForce.length > 0 ? (awaitsDecision ? 2 : 3) : Number(state !== 'current');
 
 function basisWithin({ unit: { recording, withoutInterlock, group, bases }, moment }: Cover): Basis {
   if (recording) return 'recorded';

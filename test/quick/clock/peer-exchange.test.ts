@@ -262,7 +262,7 @@ async function node(
       earliest: taiNs(mono + offset - 1_000_000n),
       latest: taiNs(mono + offset + 1_000_000n),
     }),
-    standing: () => ({ state: 'synchronised', disputed: false, epoch: 3, ratePpb: -7n, rhoPpb: 15_000n }),
+    ownState: () => ({ state: 'synchronised', disputed: false, epoch: 3, ratePpb: -7n, rhoPpb: 15_000n }),
     onAsked: () => undefined,
     onAnswer: (_peer, round, exchange) => answers.push({ round, exchange }),
     onFailure: (detail) => t.fail(detail),

@@ -20,7 +20,7 @@ const codes = new Set(
   ].flatMap((source) =>
     [
       ...source.matchAll(
-        /severity: '(?:alarm|warning)',\s*code: '([A-Z_]+)'|(?:condition\.note(?:Cause)?|new StandingAlarm)\(\s*'([A-Z_]+)'/g,
+        /severity: '(?:alarm|warning)',\s*code: '([A-Z_]+)'|(?:condition\.note(?:Cause)?|new CheckAlarm)\(\s*'([A-Z_]+)'/g,
       ),
     ].map(([, told, noted]) => told ?? noted ?? ''),
   ),

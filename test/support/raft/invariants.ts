@@ -89,10 +89,10 @@ export class Invariants implements Watcher {
       this.#broken('ElectionSafety', `${other} and ${name(node)} led term ${event.term}`);
     this.#leaderOfTerm.set(event.term, name(node));
     this.#elected(node, event.term);
-    const standing = node.raft?.status().standing;
+    const participation = node.raft?.status().participation;
     const mayComeBack = node.raft?.membership().committed === false;
-    if (standing !== 'voter' && standing !== 'witness' && !mayComeBack) {
-      this.#broken('OnlyVotersLead', `${node.id}, ${standing ?? 'down'}, led term ${event.term}`);
+    if (participation !== 'voter' && participation !== 'witness' && !mayComeBack) {
+      this.#broken('OnlyVotersLead', `${node.id}, ${participation ?? 'down'}, led term ${event.term}`);
     }
   }
 

@@ -147,8 +147,8 @@ export class Reconfigurer {
     const index = leader.raft?.membership().index;
     const agreed = nodes.every((node) => {
       const known = node.raft?.membership();
-      const standing = node.raft?.status().standing;
-      return standing === 'outside' || (known?.index === index && known?.committed === true);
+      const participation = node.raft?.status().participation;
+      return participation === 'outside' || (known?.index === index && known?.committed === true);
     });
     if (victim === undefined || !agreed || current.outgoing !== null) return null;
     const stays = (voter: Voter): boolean => {

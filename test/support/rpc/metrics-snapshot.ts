@@ -58,13 +58,13 @@ export const snapshot: MetricsSnapshot = {
     lastIndex: logIndex(12),
     commitIndex: logIndex(11),
     appliedIndex: logIndex(10),
-    standing: 'voter',
+    participation: 'voter',
     peers: [
       {
         id: nodeId('n2'),
         match: logIndex(9),
         recentlyActive: true,
-        standing: 'voter',
+        participation: 'voter',
         regressed: false,
         caughtUp: false,
       },

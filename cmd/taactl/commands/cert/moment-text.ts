@@ -135,12 +135,12 @@ export const answerJson = ({
 });
 
 export const findingsJson = (
-  { state, asOf, standing, lifted, awaitsDecision }: Findings,
+  { state, asOf, standing: inForce, lifted, awaitsDecision }: Findings,
   leapTable: LeapTable,
 ): Json => ({
   state,
   asOf: asOf === null ? null : formatUtc(asOf, leapTable),
-  doubts: standing.map((doubt) => doubtJson(doubt, leapTable)),
+  doubts: inForce.map((doubt) => doubtJson(doubt, leapTable)),
   lifted: lifted.map((doubt) => doubtJson(doubt, leapTable)),
   ...(awaitsDecision && { awaitsDecision }),
 });

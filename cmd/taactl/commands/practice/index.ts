@@ -159,7 +159,7 @@ const list = command(
         from: dayText(from),
         summary,
       }));
-      const standing =
+      const outdatedLine =
         outdated.length === 0 ? '' : `OUTDATED: ${outdated.join(', ')} changed since; publish it again\n`;
       print(session, flags, { url: newest.url, outdated, versions }, () => {
         const table = renderTable(
@@ -170,7 +170,7 @@ const list = command(
           ],
           versions,
         );
-        return `${table}\n${printable(newest.url)}\n${standing}`;
+        return `${table}\n${printable(newest.url)}\n${outdatedLine}`;
       });
     }),
 );

@@ -168,7 +168,7 @@ const list = command(
             { title: 'valid until', value: (entry) => day(lastDay(entry, drillDays)) },
             { title: 'due', value: ({ due }) => day(due) },
             { title: 'stage', detail: true, value: ({ stage }) => stage },
-            { title: 'standing', value: (entry) => standingText(entry, drillDays) },
+            { title: 'standing', value: (entry) => statusText(entry, drillDays) },
           ],
           sorted,
         ),
@@ -176,10 +176,10 @@ const list = command(
     }),
 );
 
-function standingText(entry: EntryWithTexts, drillDays: DrillDays): string {
-  const standing = entryStatusOf(entry, today(), drillDays);
+function statusText(entry: EntryWithTexts, drillDays: DrillDays): string {
+  const status = entryStatusOf(entry, today(), drillDays);
   const lacks = unmetDemandsOf(entry);
-  return lacks.length === 0 || standing === 'closed' ? standing : `${standing}: no ${lacks.join(', no ')}`;
+  return lacks.length === 0 || status === 'closed' ? status : `${status}: no ${lacks.join(', no ')}`;
 }
 
 const show = command(
@@ -201,7 +201,7 @@ const show = command(
       print(session, flags, { ...document, steps: steps.map((step) => ({ ...step })) }, () =>
         [
           renderFields([
-            ...Object.entries({ ...fields, standing: standingText(entry, drillDays) }).flatMap(
+            ...Object.entries({ ...fields, standing: statusText(entry, drillDays) }).flatMap(
               ([name, value]) => {
                 const text = Array.isArray(value) ? value.join(', ') : String(value ?? '');
                 return text === '' || ['texts', 'lacks'].includes(name) ? [] : [[name, text] as const];

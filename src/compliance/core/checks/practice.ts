@@ -34,9 +34,9 @@ const examinationCheck = (
   check: (newest: Examination, all: readonly Examination[], context: CheckContext) => Finding,
 ): Check =>
   sinceVersion6((context) => {
-    const standing = entryFindings(context, 'taa-policy');
-    const entry = context.facts.entries.find(({ number }) => standing[0]?.entries.includes(number));
-    if (entry === undefined) return standing;
+    const ofEntry = entryFindings(context, 'taa-policy');
+    const entry = context.facts.entries.find(({ number }) => ofEntry[0]?.entries.includes(number));
+    if (entry === undefined) return ofEntry;
     const all = examinationsOf(context, entry.changed);
     const [newest] = all;
     const unexamined = amber(
@@ -46,7 +46,7 @@ const examinationCheck = (
         remedy: [REPORT_NOW],
       },
     );
-    return [...standing, newest === undefined ? unexamined : check(newest, all, context)];
+    return [...ofEntry, newest === undefined ? unexamined : check(newest, all, context)];
   });
 
 const examinationsOf = (context: CheckContext, step: number): readonly Examination[] =>

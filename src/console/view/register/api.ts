@@ -29,7 +29,7 @@ export interface OrderContent {
 }
 
 /** Most urgent first. */
-export const standings = ['failed', 'expired', 'overdue', 'incomplete', 'soon', 'complete'] as const;
+export const statuses = ['failed', 'expired', 'overdue', 'incomplete', 'soon', 'complete'] as const;
 
 export interface Entry {
   readonly number: number;
@@ -37,7 +37,7 @@ export interface Entry {
   readonly title: string;
   /** For an incident: its cause, whom it concerns, and since when. */
   readonly incident: (Matter & { readonly stage: string }) | null;
-  readonly standing: (typeof standings)[number];
+  readonly standing: (typeof statuses)[number];
   readonly lacks: readonly string[];
   readonly responsible: string;
   /** The day on which it is due or ends, whichever comes first. */

@@ -48,12 +48,12 @@ export const messages = bilingual({
     columns: {
       number: 'No.',
       title: 'Entry',
-      standing: 'Standing',
+      status: 'Standing',
       next: 'Day',
       responsible: 'Responsible',
       documents: 'Documents',
     },
-    standings: {
+    statuses: {
       failed: 'failed',
       expired: 'expired',
       overdue: 'overdue',
@@ -125,12 +125,12 @@ export const messages = bilingual({
     columns: {
       number: '番号',
       title: '項目',
-      standing: '状態',
+      status: '状態',
       next: '期日',
       responsible: '責任者',
       documents: '文書',
     },
-    standings: {
+    statuses: {
       failed: '不合格',
       expired: '失効',
       overdue: '期限超過',

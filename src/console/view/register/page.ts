@@ -53,7 +53,7 @@ const tones = {
 
 export function entryTable(visit: Visit, label: string, entries: readonly Entry[]): Child {
   const { language } = visit;
-  const { columns, standings, lacks, stages } = messages[language];
+  const { columns, statuses, lacks, stages } = messages[language];
   return table<Entry>(
     label,
     [
@@ -71,12 +71,12 @@ export function entryTable(visit: Visit, label: string, entries: readonly Entry[
               : [untrustedText(title), h('div', { class: 'muted' }, kind[language])],
       },
       {
-        title: columns.standing,
+        title: columns.status,
         cell: (entry) => [
           // An open incident needs a person even if no field of it is missing.
           entry.incident !== null && tones[entry.standing] !== 'bad'
             ? badge('warn', translate(stages, entry.incident.stage))
-            : badge(tones[entry.standing], standings[entry.standing]),
+            : badge(tones[entry.standing], statuses[entry.standing]),
           entry.lacks.map((lack) => h('div', { class: 'muted' }, translate(lacks, lack))),
         ],
       },

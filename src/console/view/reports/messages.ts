@@ -11,7 +11,7 @@ export const messages = bilingual({
     columns: {
       month: 'Month',
       subscriber: 'Subscriber',
-      standing: 'Standing',
+      status: 'Standing',
       files: 'Download',
       time: 'Time',
       notice: 'Notice',
@@ -45,7 +45,7 @@ export const messages = bilingual({
     columns: {
       month: '対象月',
       subscriber: '加入者',
-      standing: '状態',
+      status: '状態',
       files: 'ダウンロード',
       time: '日時',
       notice: '通知',

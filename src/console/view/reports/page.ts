@@ -25,7 +25,7 @@ const FIRST_REPORTS = 12;
 export function reportTable(visit: Visit, reports: readonly Report[], isSubscriber: boolean): Child {
   const { language } = visit;
   const say = messages[language];
-  const standing = ({ confirmedBy, disputedBy }: Report): Child => {
+  const confirmation = ({ confirmedBy, disputedBy }: Report): Child => {
     if (confirmedBy !== null) return badge('good', say.confirmed(confirmedBy));
     return disputedBy === null ? badge('quiet', say.unconfirmed) : badge('bad', say.disputed(disputedBy));
   };
@@ -53,7 +53,7 @@ export function reportTable(visit: Visit, reports: readonly Report[], isSubscrib
     [
       { title: say.columns.month, cell: ({ month, number }) => [month, number > 1 && say.corrected(number)] },
       ...(isSubscriber ? [] : [whose]),
-      { title: say.columns.standing, cell: standing },
+      { title: say.columns.status, cell: confirmation },
       { title: say.columns.files, cell: (report) => h('div', { class: 'files' }, files(report)) },
     ],
     reports,

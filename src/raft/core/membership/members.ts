@@ -6,7 +6,7 @@
  * have no effect; a reply counts only if it comes from the very participant that the membership names.
  */
 
-import type { ParticipantStanding } from '../../driver-api.js';
+import type { Participation } from '../../driver-api.js';
 import type { Learner, Membership, Voter } from '../../membership.js';
 import type { Incarnation, NodeId } from '../../types.js';
 import type { VoterSets } from '../quorum.js';
@@ -26,7 +26,7 @@ export class Members {
   /** All other voters; while joint, those of both sets. */
   readonly voterPeers: readonly NodeId[];
   /** How this node itself takes part. */
-  readonly standing: ParticipantStanding;
+  readonly participation: Participation;
   readonly priority: number;
   /** Whether some voter's incarnation is not recorded yet, which happens only during bootstrap. */
   readonly unbound: boolean;
@@ -47,7 +47,7 @@ export class Members {
     this.peers = others([...this.#voters.keys(), ...this.#learners.keys()]);
     this.unbound = [...this.#voters.values()].some((voter) => voter.incarnation === null);
     const mine = this.senderStatus(self, incarnation) === 'member';
-    this.standing = mine ? this.standingOf(self) : 'outside';
+    this.participation = mine ? this.participationOf(self) : 'outside';
     this.priority = this.#voters.get(self)?.priority ?? 0;
   }
 
@@ -63,7 +63,7 @@ export class Members {
     return this.#learners.get(id);
   }
 
-  standingOf(id: NodeId): ParticipantStanding {
+  participationOf(id: NodeId): Participation {
     const voter = this.#voters.get(id);
     if (voter !== undefined) return voter.kind === 'full' ? 'voter' : 'witness';
     return this.#learners.get(id)?.kind ?? 'outside';

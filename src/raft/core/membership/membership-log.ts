@@ -60,7 +60,9 @@ export class MembershipLog {
 
   /** This node is a voter in the membership in effect, or in an earlier one that a truncation may bring back. */
   get votes(): boolean {
-    return this.#held.some(({ members }) => members.standing === 'voter' || members.standing === 'witness');
+    return this.#held.some(
+      ({ members }) => members.participation === 'voter' || members.participation === 'witness',
+    );
   }
 
   /** The index of the entry that carries the membership in effect. */

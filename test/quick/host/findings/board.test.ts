@@ -6,7 +6,7 @@ import { FindingBoard } from '../../../../src/host/findings/board.js';
 import { FindingFile } from '../../../../src/host/findings/file.js';
 import { joinFindings } from '../../../../src/host/findings/shown.js';
 import { Metrics } from '../../../../src/host/metrics/index.js';
-import { calledOff, StandingAlarm } from '../../../../src/node/health/standing-alarm.js';
+import { calledOff, CheckAlarm } from '../../../../src/node/health/check-alarm.js';
 import { DAY_MS } from '../../../../src/time/types.js';
 import { snapshot } from '../../../support/rpc/metrics-snapshot.js';
 
@@ -37,10 +37,10 @@ async function start(directory: string) {
 
 test('the finding of a repeated check stands for each thing until its own check passes, and nobody can dismiss it', (t) => {
   const { board, clock, shown, journal } = newBoard();
-  const alarm = new StandingAlarm('NEW_CHECK', board, 'warning');
+  const alarm = new CheckAlarm('NEW_CHECK', board, 'warning');
   alarm.updateAll(new Map(Object.entries({ a: 'a is full', b: 'b is gone' })));
   alarm.update('a is full', 'a');
-  new StandingAlarm('NEW_ADVICE', board, 'note').update('wait');
+  new CheckAlarm('NEW_ADVICE', board, 'note').update('wait');
   clock.ms += 400 * DAY_MS;
   t.deepEqual(shown(), ['NEW_CHECK: a is full', 'NEW_CHECK: b is gone', 'note NEW_ADVICE: wait']);
   t.deepEqual([journal.length, board.dismissible('NEW_CHECK')], [3, []]);
@@ -69,7 +69,7 @@ test('the finding of an event stands for a day after its last repetition, or unt
 
 test('a thousand findings with one code take six lines of the status', (t) => {
   const { board, shown } = newBoard();
-  const alarm = new StandingAlarm('TSA_UNREACHABLE', board, 'note');
+  const alarm = new CheckAlarm('TSA_UNREACHABLE', board, 'note');
   for (let device = 0; device < 1000; device++) alarm.update('no answer', String(device));
   t.is(shown().length, 6);
   t.regex(shown()[5] ?? '', /^note TSA_UNREACHABLE: and 995 more/);
@@ -77,10 +77,10 @@ test('a thousand findings with one code take six lines of the status', (t) => {
 
 test('the metric counts the findings of monitors and of the board, and each fault once', async (t) => {
   const { board } = newBoard();
-  const slow = new StandingAlarm('DISK_SLOW', board);
+  const slow = new CheckAlarm('DISK_SLOW', board);
   slow.update('syncs take 3 s');
-  new StandingAlarm('DISK_STALLED', board).update('nothing finishes');
-  new StandingAlarm('NODE_REPORT', board, 'warning').update('ENOSPC');
+  new CheckAlarm('DISK_STALLED', board).update('nothing finishes');
+  new CheckAlarm('NODE_REPORT', board, 'warning').update('ENOSPC');
   const monitors = { warnings: { disk: [...slow.warnings, 'it is full'] }, notes: { clock: ['wait'] } };
   const findings = joinFindings(monitors, board.shown, ['DISK_STALLED']);
   t.deepEqual((await new Metrics().render({ ...snapshot, findings })).match(/^taa_node_findings.*/gm), [
@@ -97,14 +97,14 @@ test('a kept finding survives restarts with its data, until it is called off or 
   first.board.notify({ severity: 'alarm', ...lost });
   for (const about of ['n2', 'n3'])
     first.board.notify({ severity: 'alarm', code: 'MEMBER_SUSPECT', about, message: about });
-  new StandingAlarm('NODE_REPORT', first.board).update('the next process checks this itself');
+  new CheckAlarm('NODE_REPORT', first.board).update('the next process checks this itself');
   first.board.notify(calledOff('MEMBER_SUSPECT', 'n2'));
   await first.file.close();
   await (await start(directory)).file.close();
 
   const third = await start(directory);
   t.deepEqual(third.journal, ['alarm SERVICE_LOST no lease', 'alarm MEMBER_SUSPECT n3']);
-  t.deepEqual(third.board.standing('SERVICE_LOST'), [lost]);
+  t.deepEqual(third.board.active('SERVICE_LOST'), [lost]);
   third.board.dismiss(third.board.dismissible('MEMBER_SUSPECT'), 'the operator', 'a test');
   await third.file.close();
   t.deepEqual((await start(directory)).shown(), ['SERVICE_LOST: no lease']);

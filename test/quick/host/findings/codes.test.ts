@@ -29,7 +29,7 @@ const computedCodes: Readonly<Record<string, readonly string[]>> = {
   // The mechanism itself, and the impairments, which the status reads from where they are kept.
   'src/host/findings/board.ts': [],
   'src/host/metrics/alarm-ages.ts': [],
-  'src/node/health/standing-alarm.ts': [],
+  'src/node/health/check-alarm.ts': [],
   'src/node/health/condition.ts': [],
   'src/host/keys/certificate-expiry.ts': ['CERTIFICATE_ENDS'],
   'src/host/monitors/replication.ts': ['CATCHING_UP', 'LINK_BROKEN'],
@@ -45,7 +45,7 @@ const bypassing = (file: string, source: string): readonly string[] =>
     .filter((code) => !(code in lifetimes))
     .map((code) => `${file}: ${code}`);
 
-test('every warning and alarm comes from a StandingAlarm, or has a lifetime in src/host/findings/codes.ts', (t) => {
+test('every warning and alarm comes from a CheckAlarm, or has a lifetime in src/host/findings/codes.ts', (t) => {
   t.true([...sources.values()].flatMap(loggedCodes).length > 30);
   t.deepEqual(
     [...sources].flatMap(([file, source]) => bypassing(file, source)),

@@ -18,7 +18,7 @@ test('the finding about a member ends once it is no member, but only at a node t
     const checks = new StateChecks(node, board);
     checks.check();
     checks.close();
-    return board.standing('MEMBER_SUSPECT').map(({ about }) => about);
+    return board.active('MEMBER_SUSPECT').map(({ about }) => about);
   };
   const behind = { authority: core.authority, options: core.options, impairments: () => ['CATCHING_UP'] };
   t.deepEqual(suspectsAfterCheck(behind as unknown as NodeCore), ['n2', 'replaced']);

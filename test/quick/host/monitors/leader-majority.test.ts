@@ -18,10 +18,10 @@ for (const [peers, cutOff, isBlocked] of [
   test(`a leader whose large messages miss ${cutOff} of ${peers} other voters ${isBlocked ? 'has no' : 'keeps its'} majority`, (t) => {
     const voters = Array.from({ length: peers }, (_, i) => ({
       id: `n${i + 2}`,
-      standing: 'voter',
+      participation: 'voter',
       recentlyActive: true,
     }));
-    const learner = { id: 'new', standing: 'learner', recentlyActive: true };
+    const learner = { id: 'new', participation: 'learner', recentlyActive: true };
     const status = { id: 'n1', leader: 'n1', role: 'leader', peers: [...voters, learner] };
     const broken = voters
       .slice(0, cutOff)

@@ -27,7 +27,7 @@ test('a firewall before every client port is a loss of service until the TSAs ar
   cluster.run(LEASE_S + 40);
   t.like(leader.service, { expected: 3, leased: 0 });
   t.deepEqual(reporting(), ALL);
-  t.regex(leader.board.standing('SERVICE_LOST')[0]?.message ?? '', /^3 of 3 TSAs have lost their leases/);
+  t.regex(leader.board.active('SERVICE_LOST')[0]?.message ?? '', /^3 of 3 TSAs have lost their leases/);
   t.deepEqual(
     cluster.sites.flatMap(({ unready }) => unready),
     [],

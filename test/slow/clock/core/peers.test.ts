@@ -403,7 +403,7 @@ test('a stolen node that keeps claiming a dispute does not stop the others when 
   const cluster = started(61);
   const [tokyo, osaka] = [cluster.node('tokyo'), cluster.node('osaka')];
   Object.assign(osaka.discipline, {
-    standing: () => {
+    ownState: () => {
       const epoch = 1000 + Number(osaka.mono / peerTuning.roundNs);
       return { state: 'disrupted', disputed: epoch % 2 === 0, epoch, ratePpb: 0n, rhoPpb: 15_000n };
     },

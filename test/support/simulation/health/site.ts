@@ -69,7 +69,7 @@ export class Site {
   }
 
   get reportsLostService(): boolean {
-    return this.node.life.alive && this.board.standing('SERVICE_LOST').length > 0;
+    return this.node.life.alive && this.board.active('SERVICE_LOST').length > 0;
   }
 
   /** To be called once the node has started. */

@@ -114,7 +114,7 @@ export const recoveryMutants: readonly RecoveryMutant[] = [
     'StopEndsByRelease',
     'a stop from before the recovery replaces a later one that was lost',
     'node/recovery/gate',
-    'standing.leaf > recovery.leaf && ',
+    'inForce.leaf > recovery.leaf && ',
     '',
   ),
 ];

@@ -161,7 +161,7 @@ export class RecoveryWorld {
     // The release of a stop that the backup has is lost, too.
     for (const tsa of this.#tsas) {
       if (!this.#prng.chance(0.6)) continue;
-      this.#releaseStanding(tsa);
+      this.#releaseStopInForce(tsa);
       this.#stop(tsa);
     }
     this.#runFor(this.#prng.between(0, 100) * MS);
@@ -283,18 +283,18 @@ export class RecoveryWorld {
   #releaseStop(tsa: Tsa): void {
     const { device, rules } = tsa;
     const obeyed = rules.stop?.reason;
-    if (this.#releaseStanding(tsa) === obeyed || rules.stop === null || rules.sdk === 'released') return;
+    if (this.#releaseStopInForce(tsa) === obeyed || rules.stop === null || rules.sdk === 'released') return;
     const isShown = ({ core, isServing }: SimulatedNode): boolean =>
       isServing && core?.reportedStop(device)?.lost?.reason === rules.stop?.reason;
     this.#await('LostStopIsShown', () => rules.stop === null || this.#history.nodes.some(isShown));
     this.#count('lostStopReported');
     const reason = this.#stop(tsa);
     this.#await('StopArrives', () => rules.stop?.reason === reason);
-    this.#releaseStanding(tsa);
+    this.#releaseStopInForce(tsa);
   }
 
   /** @returns the reason of the stop that stood */
-  #releaseStanding({ device, rules }: Tsa): string | null {
+  #releaseStopInForce({ device, rules }: Tsa): string | null {
     const stop = this.#authority().device(device)?.stop ?? null;
     if (stop === null) return null;
     this.#give({ command: 'releaseClient', device, reason: 'resolved' }, () => {

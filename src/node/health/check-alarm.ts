@@ -8,7 +8,7 @@ import type { LogEvent, Logger } from '../environment.js';
 /** Alarms and warnings are problems. A note is advice: a warning in the journal, which does not make `taactl doctor` fail. */
 export type AlarmLevel = 'alarm' | 'warning' | 'note';
 
-export class StandingAlarm {
+export class CheckAlarm {
   readonly #code: string;
   readonly #logger: Logger;
   readonly #level: AlarmLevel;
