@@ -1,7 +1,7 @@
 /** Has this build lost anything against another one? Appends, the start of a node, and `taactl status`, in turns. */
 
 import { spawnSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { connection } from '../test/support/cluster/command-line.js';
@@ -35,7 +35,10 @@ export async function beside(args: readonly string[]): Promise<void> {
     targets.push(own);
     const program = join(resolve(values.checkout), 'dist', 'cmd', 'taad.js');
     // Each build runs its newest state machine. Under an older one it would do less work, such as compressing the ledger.
-    const state = pathToFileURL(join(resolve(values.checkout), 'dist', 'src', 'authority', 'state.js'));
+    const source = join(resolve(values.checkout), 'dist', 'src');
+    // Up to release 0.5, the folder has another name.
+    const folder = existsSync(join(source, 'state-machine')) ? 'state-machine' : 'authority';
+    const state = pathToFileURL(join(source, folder, 'state.js'));
     const { SUPPORTED_VERSION } = (await import(state.href)) as { readonly SUPPORTED_VERSION: number };
     const other = await TaaTarget.start(join(directory, 'beside'), {
       process: { program },

@@ -5,8 +5,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TILE_WIDTH } from '../src/audit/tiles.js';
-import { decodeCommand } from '../src/authority/commands/commands.js';
-import { SUPPORTED_VERSION } from '../src/authority/state.js';
+import { decodeCommand } from '../src/state-machine/commands/commands.js';
+import { SUPPORTED_VERSION } from '../src/state-machine/state.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import type { Entry } from '../src/raft/types.js';
 import { openForInspection } from '../src/store/data-directory.js';

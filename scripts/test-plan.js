@@ -58,7 +58,7 @@ const testsEngines = (file) =>
  * than a third of a run, or it would end alone.
  */
 const sharedProcesses = {
-  'quick state machine': /^test\/quick\/(authority|history|notices|practice|register)\//,
+  'quick state machine': /^test\/quick\/(state-machine|history|notices|practice|register)\//,
   'quick auditing': /^test\/quick\/(auditor|compliance|report|verify)\//,
   'quick nodes': /^test\/quick\/(node|simulation)\//,
   'quick algorithms': /^test\/quick\/(audit|base|fuzz|histories|raft|time)\//,

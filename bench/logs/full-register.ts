@@ -6,8 +6,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MAX_OPENED } from '../../src/authority/orders/open-entry.js';
-import type { NewEntry } from '../../src/authority/entries/register.js';
+import { MAX_OPENED } from '../../src/state-machine/orders/open-entry.js';
+import type { NewEntry } from '../../src/state-machine/entries/register.js';
 import { hexOf } from '../../src/base/bytes.js';
 import type { LabCluster } from '../../src/lab/lab-cluster.js';
 import { documentOf } from '../../src/client/documents.js';

@@ -1,7 +1,7 @@
 /** Fills the outbox of a cluster with notices to a subscriber whom nothing reaches: it has no device, and the mail server is away. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encodeDetails } from '../../src/authority/subscribers/details.js';
+import { encodeDetails } from '../../src/state-machine/subscribers/details.js';
 import type { LabCluster } from '../../src/lab/lab-cluster.js';
 import { freePorts } from '../../src/lab/ports.js';
 import { detailsOf, signAndSubmit } from '../../src/operator/submit-order.js';

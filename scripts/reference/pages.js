@@ -99,7 +99,7 @@ async function kindsClosedByPermits() {
 
 /** Orders that differ in nothing but their names share a row. */
 async function orderRows() {
-  const { orderRules } = await compiled('authority/orders/index.js');
+  const { orderRules } = await compiled('state-machine/orders/index.js');
   const rows = new Map();
   for (const { command, keys, notes = {}, record, roles, approval } of orderRules) {
     const body = keys.map((key) => (key in notes ? `${code(key)} (${notes[key]})` : code(key))).join(', ');
@@ -121,7 +121,7 @@ async function accessRules() {
   });
   return `# Who may call what
 
-${made('src/rpc/access.ts` and `src/authority/orders/')}
+${made('src/rpc/access.ts` and `src/state-machine/orders/')}
 
 Every gRPC listener requires TLS 1.3 and a client certificate of the cluster's CA. The identity in it, \`taa://<cluster>/<role>/<name>\`, must be
 of this cluster, and its role must be listed here. *People* are the roles admin, operator, security-officer and auditor; the

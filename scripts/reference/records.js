@@ -1,4 +1,4 @@
-// The reference page of all record types, made from their compiled declarations in src/authority/records/.
+// The reference page of all record types, made from their compiled declarations in src/state-machine/records/.
 import { code, compiled } from './markdown.js';
 
 /** One row for each field, followed by the rows of the fields inside it. */
@@ -25,8 +25,8 @@ const table = (fields, version) =>
   ].join('\n');
 
 export async function recordsPage() {
-  const { recordTypes, retentionClasses } = await compiled('authority/records.js');
-  const { headFields } = await compiled('authority/records/declaration.js');
+  const { recordTypes, retentionClasses } = await compiled('state-machine/records.js');
+  const { headFields } = await compiled('state-machine/records/declaration.js');
   const classes = Object.entries(retentionClasses).map(
     ([name, { minimumYears }]) => `${code(name)} ${minimumYears}`,
   );
@@ -37,7 +37,7 @@ export async function recordsPage() {
   });
   return `# Record types
 
-Made from \`src/authority/records/\` by \`npm run generate\`.
+Made from \`src/state-machine/records/\` by \`npm run generate\`.
 
 Each leaf of the audit log is one record: a map with text keys in deterministic CBOR. This page lists every type with all its fields.
 \`taactl audit get LEAF\` shows the record at a leaf.

@@ -94,9 +94,9 @@ function valueText(value) {
 
 export async function policy() {
   const { DEFAULT_REPORT_DAY, encodeChange, keyLifeOf, noticePeriods, policyOfGenesis } =
-    await compiled('authority/policy.js');
+    await compiled('state-machine/policy.js');
   const first = policyOfGenesis(new Map(), false);
-  const { tokenPolicyOf } = await compiled('authority/token-audits/policy.js');
+  const { tokenPolicyOf } = await compiled('state-machine/token-audits/policy.js');
   const { audit, approvals, tokenAudit, ...others } = encodeChange({
     ...first,
     approvals: {},
@@ -128,7 +128,7 @@ export async function policy() {
   ]);
   return `# Policy keys
 
-${made('src/authority/policy.ts` and `scripts/reference/settings.js')}
+${made('src/state-machine/policy.ts` and `scripts/reference/settings.js')}
 
 The policy holds every setting that can change a verdict or a record, so it is the same on all nodes. The genesis contains the first policy,
 and [\`taactl policy change\`](../guides/service.md#policy) orders the next. The file names only the keys that change:

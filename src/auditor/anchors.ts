@@ -3,7 +3,7 @@
  * is a beginning of the log in hand. A source that hides anchors can therefore only make a record look younger.
  */
 
-import { fieldsOf, commonOf } from '../authority/records/index.js';
+import { fieldsOf, commonOf } from '../state-machine/records/index.js';
 import { equalBytes } from '../base/bytes.js';
 import type { PosixSeconds } from '../base/calendar.js';
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';

@@ -14,7 +14,7 @@ export type RecordJson =
   | { readonly [key: string]: RecordJson };
 export type RecordView = Readonly<Record<string, RecordJson>>;
 
-export { bodyFields } from '../authority/records/declaration.js';
+export { bodyFields } from '../state-machine/records/declaration.js';
 
 /** Null if the leaf is not a map in the project's CBOR profile. */
 export function viewRecord(leaf: Uint8Array): RecordView | null {

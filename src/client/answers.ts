@@ -5,7 +5,7 @@ import type { RpcError } from '../wire/rpc-error.js';
 import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
 import type { Connection, ClusterAccess } from './connection.js';
 import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
-import type { Order } from '../authority/orders/index.js';
+import type { Order } from '../state-machine/orders/index.js';
 import { CliError, exitCodes } from './errors.js';
 import type { Issuer } from '../verify/doubts/key-history.js';
 
@@ -58,7 +58,7 @@ export async function fetchClients(
 
 /** Fails with an explanation if the cluster's state machine is too old to read the order. */
 export async function requireVersion(connection: Connection, order: Order): Promise<void> {
-  const { versionFor } = await import('../authority/orders/index.js');
+  const { versionFor } = await import('../state-machine/orders/index.js');
   const needed = versionFor(order);
   const { value } = await connection.call('GetStatus', {});
   if (value.stateMachineVersion >= needed) return;

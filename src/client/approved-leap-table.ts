@@ -5,7 +5,7 @@ import { recordOf } from '../verify/log/audit-records.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';
-import { commonOf } from '../authority/records/index.js';
+import { commonOf } from '../state-machine/records/index.js';
 
 /**
  * Returns the last approved table. Falls back to the built-in one if that is as recent, or if the log cannot be searched (subscribers never

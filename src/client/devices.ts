@@ -1,11 +1,11 @@
 /** Derives a device's current state from a node's ListClients answer. */
 
-import { asEvidenceGap } from '../authority/audits/conditions.js';
+import { asEvidenceGap } from '../state-machine/audits/conditions.js';
 import { builtinLeapTable } from '../time/leap-table.js';
 import { taiNs } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
 import type { Connection } from './connection.js';
-import { conditionOf } from '../authority/audits/device-condition.js';
+import { conditionOf } from '../state-machine/audits/device-condition.js';
 import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Device } from './device-summary.js';

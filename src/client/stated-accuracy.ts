@@ -1,6 +1,6 @@
 /** Compares the accuracy that the tokens of a TSA state with what its last audit by token found. */
 
-import { recordAs } from '../authority/records/index.js';
+import { recordAs } from '../state-machine/records/index.js';
 import { recordOf } from '../verify/log/audit-records.js';
 import { disprovesAccuracy } from '../verify/moment/accuracy.js';
 import { readStamp } from '../verify/token/response.js';

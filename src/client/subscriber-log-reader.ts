@@ -5,7 +5,7 @@ import { recordOf } from '../verify/log/audit-records.js';
 import { OWN_AUDITS_DAYS } from '../wire/past-audits.js';
 import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';
-import { commonOf } from '../authority/records/index.js';
+import { commonOf } from '../state-machine/records/index.js';
 
 /** Most searches want only the next record, so pages start small. */
 const FIRST_PAGE = 4;

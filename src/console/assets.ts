@@ -29,7 +29,7 @@ export function readAssets(): ReadonlyMap<string, Asset> {
       assets.set(name === 'index.html' ? '/' : `/${folder}/${name.replaceAll(sep, '/')}`, { type, bytes });
     }
   // The only modules outside the console that the views import.
-  for (const path of ['/base/safe-text.js', '/base/thrown.js', '/authority/audits/conditions.js']) {
+  for (const path of ['/base/safe-text.js', '/base/thrown.js', '/state-machine/audits/conditions.js']) {
     const bytes = readFileSync(join(import.meta.dirname, '..', path));
     assets.set(path, { type: 'text/javascript; charset=utf-8', bytes });
   }

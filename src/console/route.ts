@@ -1,6 +1,6 @@
 /** Types and helpers for the server side of a page: handlers that return JSON, serve files or propose orders. */
 
-import type { Order } from '../authority/orders/index.js';
+import type { Order } from '../state-machine/orders/index.js';
 import type { ClusterAccess } from '../client/connection.js';
 import type { Details } from '../operator/submit-order.js';
 import type { Role } from '../verify/identity.js';

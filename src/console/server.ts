@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { mayOrder, orderNames } from '../authority/orders/index.js';
+import { mayOrder, orderNames } from '../state-machine/orders/index.js';
 import { readAssets, type Asset } from './assets.js';
 import { isOwnOrigin, isAuthorisedRequest, securityHeaders } from './origin-check.js';
 import { jsonHandler, Refusal, type ConsolePage, type Handler } from './route.js';

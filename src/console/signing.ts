@@ -1,6 +1,6 @@
 /** Turns the browser's proposal into a signed order. The browser can only propose; signing needs confirmation in the terminal. */
 
-import { mayOrder, versionFor } from '../authority/orders/index.js';
+import { mayOrder, versionFor } from '../state-machine/orders/index.js';
 import { prepareOrder, submitSigned } from '../operator/submit-order.js';
 import { Refusal, type Proposal } from './route.js';
 import type { OrderResult } from './view/api.js';

@@ -9,9 +9,9 @@ import { sha256 } from '../base/crypto.js';
 import { CborError, type CborMap } from '../base/cbor.js';
 import { asOneOf } from '../base/cbor-reader.js';
 import { verdicts, type StatementVerdict } from '../verify/certificate/statement-facts.js';
-import type { AuditSample } from '../authority/model.js';
-import { bestSample, measuredAt } from '../authority/audits/verdict.js';
-import { commonOf, strictFieldsOf, type StrictRecord } from '../authority/records/index.js';
+import type { AuditSample } from '../state-machine/model.js';
+import { bestSample, measuredAt } from '../state-machine/audits/verdict.js';
+import { commonOf, strictFieldsOf, type StrictRecord } from '../state-machine/records/index.js';
 import { doubtsAbout, type Doubt } from '../verify/doubts/doubt.js';
 
 /** What became of an audit that was passed. */

@@ -3,7 +3,7 @@
  * because it settles a refused or expired notice in the same way as a delivered one.
  */
 
-import { noticeOutcomes } from '../authority/commands/node-commands.js';
+import { noticeOutcomes } from '../state-machine/commands/node-commands.js';
 import { hexOf } from '../base/bytes.js';
 import type { CborReader } from '../base/cbor-reader.js';
 

@@ -1,7 +1,7 @@
 /** The first stage of a node's start: genesis, keys, data directory and clock. Everything is checked before it is opened. */
 
 import { join } from 'node:path';
-import { policyOfGenesis } from '../authority/policy.js';
+import { policyOfGenesis } from '../state-machine/policy.js';
 import { startClock, type BoundLimits, type ClockService } from '../clock/index.js';
 import { makeDirectory } from '../files/atomic-file.js';
 import type { DataDirectory } from '../store/index.js';

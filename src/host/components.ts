@@ -21,7 +21,7 @@ import { ComplianceMonitor, createComplianceReader } from './monitors/compliance
 import { CredentialsRenewal } from './keys/credentials-renewal.js';
 import { NodeExpiryBackend } from './backends/expiry.js';
 import { startExpiryLog } from './monitors/expiry.js';
-import { warningsOf } from '../authority/expiry/texts.js';
+import { warningsOf } from '../state-machine/expiry/texts.js';
 import { countDevices } from './metrics/device-counts.js';
 import { IntegrityMonitor } from './integrity/monitor.js';
 import { DiskMonitor, diskSpace } from './monitors/disk-space.js';

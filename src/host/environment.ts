@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { statementCodec } from '../authority/audits/statements.js';
+import { statementCodec } from '../state-machine/audits/statements.js';
 import { DEFAULT_LIMITS, LAN_TIMING, WAN_TIMING } from '../raft/timing.js';
 import { durNs, NS_PER_S, monoNs, type DurNs, type MonoNs, type Timers } from '../time/types.js';
 import { createPeerNetwork } from '../rpc/peers/peers.js';

@@ -7,7 +7,7 @@ import { createPrivateKey, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { SUPPORTED_VERSION } from '../authority/state.js';
+import { SUPPORTED_VERSION } from '../state-machine/state.js';
 import { makeDirectorySync } from '../files/new-file.js';
 import { createRoot, openAuthority, type CertificateAuthority } from '../pki/ca.js';
 import { openKeyDirectory } from '../pki/key-store.js';

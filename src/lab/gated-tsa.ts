@@ -10,7 +10,7 @@ import { stringify } from 'yaml';
 import { Agent } from '../agent/agent.js';
 import { readAgentConfig } from '../agent/config.js';
 import { errorText } from '../agent/log.js';
-import { versionFor } from '../authority/orders/index.js';
+import { versionFor } from '../state-machine/orders/index.js';
 import { equalBytes } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { fetchUnits } from '../operator/units.js';

@@ -3,7 +3,7 @@
  * make and confirm the reports by their own schedule.
  */
 
-import { recordAs } from '../authority/records/index.js';
+import { recordAs } from '../state-machine/records/index.js';
 import type { Narration } from '../console/view/lab/api.js';
 import { LogReader } from '../client/log-reader.js';
 import { posixNsFromTai, taiFromPosixNs } from '../time/leap-table.js';

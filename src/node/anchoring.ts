@@ -3,7 +3,7 @@
  * waits for it. The turn passes to another node every hour, so a site that cannot reach a service delays its anchor by an hour only.
  */
 
-import { anchorRequest, isOverdue, MAX_ANCHOR_RESPONSE, nextAttemptAt } from '../authority/anchors.js';
+import { anchorRequest, isOverdue, MAX_ANCHOR_RESPONSE, nextAttemptAt } from '../state-machine/anchors.js';
 import type { SignatureVerifier } from '../base/crypto.js';
 import { safeText } from '../base/safe-text.js';
 import { durNs, MINUTE, NS_PER_S, type ClockReading } from '../time/types.js';

@@ -5,8 +5,8 @@
 
 import { Ledger } from '../audit/ledger.js';
 import type { LedgerSnapshot, LedgerOrigin } from '../audit/storage.js';
-import type { Authority, AuthorityEvent } from '../authority/api.js';
-import { bootstrapAuthority, restoreAuthority } from '../authority/authority.js';
+import type { Authority, AuthorityEvent } from '../state-machine/api.js';
+import { bootstrapAuthority, restoreAuthority } from '../state-machine/authority.js';
 import { isServing } from '../clock/core/peer-relation.js';
 import { createRaft } from '../raft/driver.js';
 import type { Raft, RaftOptions } from '../raft/driver-api.js';

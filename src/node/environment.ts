@@ -6,7 +6,7 @@
  */
 
 import type { LedgerStore, WitnessStore } from '../audit/storage.js';
-import type { ClockRelease } from '../authority/model.js';
+import type { ClockRelease } from '../state-machine/model.js';
 import type { RaftLogStore } from '../raft/storage.js';
 import type { PeerNetwork } from './peer-network.js';
 import { durNs, NS_PER_MS, type ClockReading, type MonoNs, type Timers } from '../time/types.js';
@@ -42,7 +42,7 @@ export interface DocumentPiece {
 
 /**
  * Documents in the data directory: ordinary files, named by SHA-256(salt ‖ bytes). The state lists those that every node keeps
- * (`registerDocument` in src/authority/entries/register.ts); the nodes fetch them from each other (./catch-up/documents.ts).
+ * (`registerDocument` in src/state-machine/entries/register.ts); the nodes fetch them from each other (./catch-up/documents.ts).
  */
 export interface DocumentStore {
   /** `done` runs when the document is on disk. An existing document is left unchanged. */
@@ -94,7 +94,7 @@ export interface NodeSigner {
   issuesWith?(issuingKey: Uint8Array): boolean;
   /** Log key: cosigns checkpoints. Ed25519. */
   cosign(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
-  /** Log key: signs node commands (src/authority/commands/node-signature.ts). Ed25519. */
+  /** Log key: signs node commands (src/state-machine/commands/node-signature.ts). Ed25519. */
   signCommand(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
   /** Names the token that holds the key. Null or absent: the key is in this process, and signs at once. */
   tokenOf?(key: SigningKey): string | null;

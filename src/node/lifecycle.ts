@@ -5,8 +5,8 @@
 
 import { decodeKeptSnapshot } from '../audit/kept-snapshot.js';
 import type { LedgerOrigin } from '../audit/storage.js';
-import type { Authority } from '../authority/api.js';
-import { restoreAuthority } from '../authority/authority.js';
+import type { Authority } from '../state-machine/api.js';
+import { restoreAuthority } from '../state-machine/authority.js';
 import { INSTALLING, SHUTTING_DOWN, SUSPECT } from './health/condition.js';
 import { TICK, type SuspectLog } from './environment.js';
 import type { LogRepairDeps } from './catch-up/log-repair.js';

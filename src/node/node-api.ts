@@ -1,8 +1,8 @@
 /** The interface between src/node and its host, real or simulated: the options of a node, and the hooks that observe it. */
 
 import type { TreeHead } from '../audit/types.js';
-import type { AuthorityEvent } from '../authority/api.js';
-import type { StatementCodec } from '../authority/audits/statements.js';
+import type { AuthorityEvent } from '../state-machine/api.js';
+import type { StatementCodec } from '../state-machine/audits/statements.js';
 import type { RaftLimits, TimingProfile } from '../raft/driver-api.js';
 import type { Entry } from '../raft/types.js';
 import type { LeapTable } from '../time/leap-table.js';
@@ -10,7 +10,7 @@ import type { DurNs } from '../time/types.js';
 import type { Genesis } from '../verify/genesis.js';
 import type { SessionRequest } from '../wire/messages.js';
 import type { Environment } from './environment.js';
-import type { AuditSummary } from '../authority/audits/summary.js';
+import type { AuditSummary } from '../state-machine/audits/summary.js';
 
 /** Hooks that observe a node. The simulator checks its invariants here, and tests that reintroduce a bug replace a component. */
 export interface NodeCoreHooks {

@@ -8,7 +8,7 @@
  */
 
 import type { Ledger } from '../audit/ledger.js';
-import type { Authority } from '../authority/api.js';
+import type { Authority } from '../state-machine/api.js';
 import type { Raft } from '../raft/driver-api.js';
 import { memberOf, votersOf } from '../verify/members/membership.js';
 import type { Refusal, SessionResponse } from '../wire/messages.js';

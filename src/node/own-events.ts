@@ -3,8 +3,8 @@
  * start have been handled by the previous process.
  */
 
-import type { Authority, AuthorityEvent } from '../authority/api.js';
-import { SUPPORTED_VERSION } from '../authority/state.js';
+import type { Authority, AuthorityEvent } from '../state-machine/api.js';
+import { SUPPORTED_VERSION } from '../state-machine/state.js';
 import type { Entry } from '../raft/types.js';
 import { durNs, NS_PER_MS } from '../time/types.js';
 import { SHUTTING_DOWN } from './health/condition.js';

@@ -7,7 +7,7 @@
 import { Ledger } from '../audit/ledger.js';
 import type { AppliedPosition, LedgerSnapshot, LedgerStore } from '../audit/storage.js';
 import type { DetachedBody } from '../audit/types.js';
-import type { Authority } from '../authority/api.js';
+import type { Authority } from '../state-machine/api.js';
 import { toApplicableEntry } from '../raft/configuration.js';
 import type { RaftLogStore, StoredLog } from '../raft/storage.js';
 import { logIndex } from '../raft/types.js';

@@ -6,7 +6,7 @@
  * While the node runs, only this file appends to the ledger and writes the ledger's database.
  */
 
-import type { Applied, Authority, AuthorityEvent } from '../authority/api.js';
+import type { Applied, Authority, AuthorityEvent } from '../state-machine/api.js';
 import type { Ledger } from '../audit/ledger.js';
 import { NO_WRITES, type LedgerStore, type LedgerWrites } from '../audit/storage.js';
 import type { DetachedBody, TreeHead } from '../audit/types.js';

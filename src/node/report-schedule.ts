@@ -10,7 +10,7 @@ import {
   reportKey,
   type ReportOnRecord,
   type ReportsState,
-} from '../authority/subscribers/reports.js';
+} from '../state-machine/subscribers/reports.js';
 import { bytesOf, hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { beginningOf, monthAt, type Month } from '../time/month.js';

@@ -1,6 +1,6 @@
 /** Renders notices as messages for subscribers. */
 
-import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
+import type { NoticeKind } from '../state-machine/subscribers/notice-kinds.js';
 import { fill, parseTemplate, type Message, type Template } from './template.js';
 import { textsEn } from './texts-en.js';
 import { textsJa } from './texts-ja.js';

@@ -1,8 +1,8 @@
 /** Converts the facts in a notice's record into readable values in the recipient's language. */
 
-import { asEvidenceGap, evidenceGapTexts } from '../authority/audits/conditions.js';
-import { causeTitle } from '../authority/concerns/titles.js';
-import { noticeKinds, type NoticeFacts, type NoticeKind } from '../authority/subscribers/notice-kinds.js';
+import { asEvidenceGap, evidenceGapTexts } from '../state-machine/audits/conditions.js';
+import { causeTitle } from '../state-machine/concerns/titles.js';
+import { noticeKinds, type NoticeFacts, type NoticeKind } from '../state-machine/subscribers/notice-kinds.js';
 import type { CborMap, CborValue } from '../base/cbor.js';
 import { isMap } from '../base/cbor-reader.js';
 import type { LeapTable } from '../time/leap-table.js';
@@ -14,7 +14,7 @@ import { tsaFailures } from '../verify/token/audit.js';
 import { oneLine } from './template.js';
 import type { Values } from './variables.js';
 import type { Language } from '../base/language.js';
-import { commonOf, recordAs } from '../authority/records/index.js';
+import { commonOf, recordAs } from '../state-machine/records/index.js';
 
 /** A decoded `notice` record. */
 export interface NoticeRecord {

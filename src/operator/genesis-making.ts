@@ -4,8 +4,8 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import { policyOfGenesis } from '../authority/policy.js';
-import { SUPPORTED_VERSION } from '../authority/state.js';
+import { policyOfGenesis } from '../state-machine/policy.js';
+import { SUPPORTED_VERSION } from '../state-machine/state.js';
 import { fileKinds, readNamedText } from '../files/named-file.js';
 import { readYaml, YamlError } from '../files/yaml-text.js';
 import { requireIssuer } from '../pki/ca.js';

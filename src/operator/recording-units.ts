@@ -1,6 +1,6 @@
 /** What the signer of an order must know about units whose tokens are recorded, and the one check that the cluster cannot make. */
 
-import { recordAs } from '../authority/records/index.js';
+import { recordAs } from '../state-machine/records/index.js';
 import { equalBytes } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import type { ClusterAccess, Connection } from '../client/connection.js';

@@ -1,8 +1,8 @@
 /** Signs a person's order and submits it through any node. Every node verifies the signature when it applies the order. */
 
 import { randomBytes } from 'node:crypto';
-import { statementOf, type Order } from '../authority/orders/index.js';
-import { deviceIdOf } from '../authority/orders/register-client.js';
+import { statementOf, type Order } from '../state-machine/orders/index.js';
+import { deviceIdOf } from '../state-machine/orders/register-client.js';
 import { saltedHash } from '../base/salted-hash.js';
 import type { Person } from '../client/credentials.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';

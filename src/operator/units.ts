@@ -9,7 +9,7 @@ import type { ClusterAccess } from '../client/connection.js';
 import { fileKinds } from '../files/named-file.js';
 import { readFileOf } from './trust.js';
 import { usageError } from '../client/errors.js';
-import type { Order } from '../authority/orders/index.js';
+import type { Order } from '../state-machine/orders/index.js';
 import type { Details } from './submit-order.js';
 import { lookUpDevice } from '../client/device-lookup.js';
 import { unitCertificatesIn } from '../files/unit-certificates.js';

@@ -1,7 +1,7 @@
 /** The cluster's values that a TAA policy can use as variables: `{limit}` in a text stands for the limit in force. */
 
-import type { AuditPolicy } from '../authority/model.js';
-import { recordCatalogue, retentionClasses, type RetentionClass } from '../authority/records.js';
+import type { AuditPolicy } from '../state-machine/model.js';
+import { recordCatalogue, retentionClasses, type RetentionClass } from '../state-machine/records.js';
 import { formatNs } from '../time/duration-text.js';
 import { NS_PER_S } from '../time/types.js';
 import type { Language } from '../base/language.js';

@@ -4,7 +4,7 @@
  * says.
  */
 
-import { languages } from '../authority/subscribers/details.js';
+import { languages } from '../state-machine/subscribers/details.js';
 import { encode } from '../base/cbor.js';
 import { asText, decodeMap, isMap, orNull, type CborReader } from '../base/cbor-reader.js';
 import type { Day } from '../register/entry.js';

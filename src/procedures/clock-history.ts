@@ -2,7 +2,7 @@
 
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
 import { pastAudits } from '../auditor/evidence/history-queries.js';
-import { commonOf, fieldsOf } from '../authority/records/index.js';
+import { commonOf, fieldsOf } from '../state-machine/records/index.js';
 import { DATING_TOLERANCE } from '../verify/certificate/dating.js';
 import type { ClockHistory } from '../verify/doubts/clock-history.js';
 import type { DoubtsInLog } from '../verify/doubts/doubts-in-log.js';

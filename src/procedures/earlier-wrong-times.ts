@@ -5,7 +5,7 @@
 
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
 import { pastAudits, pastRecords } from '../auditor/evidence/history-queries.js';
-import { fieldsOf } from '../authority/records/index.js';
+import { fieldsOf } from '../state-machine/records/index.js';
 import type { CborMap, CborValue } from '../base/cbor.js';
 import { nodeVerifier, sha256 } from '../base/crypto.js';
 import type { Connection } from '../client/connection.js';

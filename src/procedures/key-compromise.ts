@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CertificatesInDoubt } from '../auditor/evidence/certificates-in-doubt.js';
-import type { Order } from '../authority/orders/index.js';
+import type { Order } from '../state-machine/orders/index.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
 import type { CommittedOrder, Details } from '../operator/submit-order.js';
 import { taiFromDate } from '../time/leap-table.js';
@@ -76,7 +76,7 @@ export async function planReport(
 async function requireSupportedVersion({
   connection,
 }: ClusterAccess): Promise<{ readonly version: number; readonly now: bigint }> {
-  const { versionFor } = await import('../authority/orders/index.js');
+  const { versionFor } = await import('../state-machine/orders/index.js');
   const order = { command: 'compromiseKey', spki: new Uint8Array(0), since: null, reason: '' } as const;
   const version = versionFor(order);
   const { value } = await connection.call('GetStatus', {});
@@ -161,7 +161,7 @@ async function usesOf(
   holders: KeyHolders,
 ): Promise<KeyUses> {
   const { keyUsesFromIndex } = await import('../auditor/evidence/doubts-from-log.js');
-  const { MAX_UNIT_DEVICES } = await import('../authority/orders/compromise-key.js');
+  const { MAX_UNIT_DEVICES } = await import('../state-machine/orders/compromise-key.js');
   const { LogReader } = await import('../client/log-reader.js');
   const log = new LogReader(connection);
   const found = await keyUsesFromIndex(

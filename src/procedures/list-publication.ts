@@ -21,7 +21,7 @@ import {
   verifyTokenLists,
 } from '../verify/moment/list-file.js';
 import { recordingKeysIn } from '../verify/token-lists.js';
-import { commonOf } from '../authority/records/index.js';
+import { commonOf } from '../state-machine/records/index.js';
 
 export const READABLE_FOR_ALL = 0o644;
 

@@ -1,6 +1,6 @@
 /** Publishes the TAA policy: records a new version as a change of its register entry, and exports the pages for a web server. */
 
-import type { Order } from '../authority/orders/index.js';
+import type { Order } from '../state-machine/orders/index.js';
 import { bytesOf } from '../base/bytes.js';
 import { dayText } from '../files/written-day.js';
 import { type DocumentMaker, fetchDocument } from '../client/documents.js';

@@ -11,7 +11,7 @@ import type { Readers } from './entry.js';
 
 /**
  * The approval class of a step: `atOnce` takes one signature, `routine` and `permits` as many as the policy sets for these classes of
- * orders (src/authority/approval/approvals.ts).
+ * orders (src/state-machine/approval/approvals.ts).
  */
 export type StepApproval = 'atOnce' | 'routine' | 'permits';
 

@@ -26,7 +26,7 @@ import { TokenMonth } from './core/token-month.js';
 import { clockTypes, UtcBoundary } from './core/utc-boundary.js';
 import type { Spans } from './core/spans.js';
 import { outagesOf, silencesIn } from './outages.js';
-import { commonOf } from '../authority/records/index.js';
+import { commonOf } from '../state-machine/records/index.js';
 
 export interface PlacedLeaf {
   readonly index: number;

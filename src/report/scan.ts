@@ -8,7 +8,7 @@ import { ClockSums, comparisonIn, comparisonKeys } from '../history/clock-sums.j
 import { taiNs, type TaiNs } from '../time/types.js';
 import { AuditQueue } from './core/audit-queue.js';
 import type { PlacedLeaf, ReportLog } from './derive.js';
-import { commonOf } from '../authority/records/index.js';
+import { commonOf } from '../state-machine/records/index.js';
 
 /** Reads between one and `count` leaves from `start`. */
 export type ReadLeaves = (start: number, count: number) => Promise<readonly Uint8Array[]>;

@@ -3,10 +3,10 @@
  * and convert.
  */
 
-import type { LastResults } from '../authority/audits/device-condition.js';
-import type { Authority } from '../authority/api.js';
-import type { AuditPolicy, ClusterPolicy, Device } from '../authority/model.js';
-import type { SubscriberState } from '../authority/subscribers/subscribers.js';
+import type { LastResults } from '../state-machine/audits/device-condition.js';
+import type { Authority } from '../state-machine/api.js';
+import type { AuditPolicy, ClusterPolicy, Device } from '../state-machine/model.js';
+import type { SubscriberState } from '../state-machine/subscribers/subscribers.js';
 import type { ReportedStop } from '../node/recovery/reported-stops.js';
 import type { RenderedNotice } from '../node/sessions/notice-renderer.js';
 import type { Concern } from '../history/concerns/concern.js';
@@ -17,7 +17,7 @@ import type { ReplicationProgress } from '../node/catch-up/documents.js';
 import type { DocumentPiece } from '../node/environment.js';
 import type { SessionPeer, SignedCommandSubmission } from '../node/node-api.js';
 import type { People } from '../verify/members/people.js';
-import type { Expiry } from '../authority/expiry/expiry.js';
+import type { Expiry } from '../state-machine/expiry/expiry.js';
 import type { RecordedReport } from '../verify/report-receipt.js';
 import type { ClockReading } from '../time/types.js';
 import type { GetClockResponse__Output } from '../wire/gen/taa/v1/GetClockResponse.js';
@@ -28,7 +28,7 @@ import type { RegisterEntry__Output } from '../wire/gen/taa/v1/RegisterEntry.js'
 import type { StoredDocument__Output } from '../wire/gen/taa/v1/StoredDocument.js';
 import type { Refusal, SessionResponse } from '../wire/messages.js';
 import type { DoubtsBackend } from './doubts.js';
-import type { AuditSummary } from '../authority/audits/summary.js';
+import type { AuditSummary } from '../state-machine/audits/summary.js';
 
 /**
  * A message type in which every field is required, so that the compiler finds senders that miss a field newly added to proto/. `Output` is

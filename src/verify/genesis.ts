@@ -55,7 +55,7 @@ export interface Genesis {
   readonly administrators: readonly GenesisAdministrator[];
   /** DER root certificates. */
   readonly trustAnchors: readonly Uint8Array[];
-  /** First cluster policy; src/authority interprets it. */
+  /** First cluster policy; src/state-machine interprets it. */
   readonly policy: CborMap;
   /** How many plain signature lines a published checkpoint needs, and from how many sites. */
   readonly trust: { readonly quorum: number; readonly distinctSites: number };
@@ -259,7 +259,7 @@ function readAdministrator(reader: CborReader): GenesisAdministrator {
   };
 }
 
-/** Kept as it is: src/authority interprets its keys. */
+/** Kept as it is: src/state-machine interprets its keys. */
 function asPolicy(value: CborValue): CborMap {
   if (!isMap(value)) throw new CborError('wrongType', 'genesis.policy', 'a map is expected');
   return value;

@@ -1,6 +1,6 @@
 /**
  * The envelope of a person's order: the statement that is signed, and its domain separator. What can be ordered is
- * declared in src/authority/orders. The signature covers the stored bytes of the statement.
+ * declared in src/state-machine/orders. The signature covers the stored bytes of the statement.
  */
 
 import { taiNs, type TaiNs } from '../time/types.js';

@@ -1,7 +1,7 @@
 /** A production cluster through eleven years, and one that is neglected. `npm run test:years` runs them; they need libfaketime. */
 
 import ava, { type ExecutionContext } from 'ava';
-import { dateOf } from '../../src/authority/expiry/texts.js';
+import { dateOf } from '../../src/state-machine/expiry/texts.js';
 import { builtinLeapTable } from '../../src/time/leap-table.js';
 import { DAY_S, HOUR_MS } from '../../src/time/types.js';
 import { until } from '../support/cluster/until.js';

@@ -1,7 +1,7 @@
 /** Fetches the cluster's people and approval rules, and warns before an order is given about who is needed and what stays open. */
 
-import { isUnconfirmed } from '../../../src/authority/approval/approvals.js';
-import type { Approvals } from '../../../src/authority/model.js';
+import { isUnconfirmed } from '../../../src/state-machine/approval/approvals.js';
+import type { Approvals } from '../../../src/state-machine/model.js';
 import type { Connection } from '../../../src/client/connection.js';
 import type { People } from '../../../src/verify/members/people.js';
 import type { PersonOrder } from '../../../src/verify/members/person-orders.js';

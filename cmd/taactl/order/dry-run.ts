@@ -1,12 +1,12 @@
 /** `--dry-run`: what an order says, what it would change, and whether the cluster would accept it. Nothing is signed. */
 
-import { signaturesNeeded } from '../../../src/authority/approval/approvals.js';
+import { signaturesNeeded } from '../../../src/state-machine/approval/approvals.js';
 import {
   mayOrder,
   approvalRequirementOf,
   statementOf,
   type Order,
-} from '../../../src/authority/orders/index.js';
+} from '../../../src/state-machine/orders/index.js';
 import type { Details } from '../../../src/operator/submit-order.js';
 import { taiNs } from '../../../src/time/types.js';
 import { changesOf } from '../../../src/operator/orders/changes.js';

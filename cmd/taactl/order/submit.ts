@@ -1,6 +1,6 @@
 /** Signs and submits a person's order, and prints the result as one document. */
 
-import type { Order } from '../../../src/authority/orders/index.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
 import type { Details } from '../../../src/operator/submit-order.js';
 import type { ClusterAccess, Connection } from '../../../src/client/connection.js';
 import { lookUpDevice, isDeviceId } from '../../../src/client/device-lookup.js';

@@ -4,7 +4,7 @@ import { bytesOf, hexOf } from '../../base/bytes.js';
 import { CborKeyPicker } from '../../base/cbor-pick.js';
 import type { CborObject } from '../../base/cbor.js';
 import { asUint, orNull, type CborReader } from '../../base/cbor-reader.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 import { exportPath } from '../../store/archive/layout.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { bodyFields } from '../record-view.js';

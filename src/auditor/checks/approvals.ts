@@ -10,16 +10,16 @@ import {
   mayApprove,
   signaturesNeeded,
   type ApprovalRequirement,
-} from '../../authority/approval/approvals.js';
-import type { Approvals } from '../../authority/model.js';
-import { lapseCausedBy, approvalRequirementOf, type Order } from '../../authority/orders/index.js';
-import type { Vote } from '../../authority/orders/kind.js';
-import { APPROVAL_TIMEOUT } from '../../authority/approval/waiting-orders.js';
+} from '../../state-machine/approval/approvals.js';
+import type { Approvals } from '../../state-machine/model.js';
+import { lapseCausedBy, approvalRequirementOf, type Order } from '../../state-machine/orders/index.js';
+import type { Vote } from '../../state-machine/orders/kind.js';
+import { APPROVAL_TIMEOUT } from '../../state-machine/approval/waiting-orders.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap, CborValue } from '../../base/cbor.js';
 import { sha256 } from '../../base/crypto.js';
 import type { People, Person } from '../../verify/members/people.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 
 interface Proposal {
   readonly digest: Uint8Array;

@@ -3,7 +3,7 @@
  * the time, so a node's stolen keys are not enough to impersonate a device.
  */
 
-import { readFacts } from '../../authority/audits/measurement-facts.js';
+import { readFacts } from '../../state-machine/audits/measurement-facts.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, parse } from '../../base/cbor-reader.js';

@@ -4,7 +4,7 @@
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { digestOfDevices } from '../../authority/doubts.js';
+import { digestOfDevices } from '../../state-machine/doubts.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { encode, type CborInput, type CborMap } from '../../base/cbor.js';
 import { orNull } from '../../base/cbor-reader.js';
@@ -29,10 +29,10 @@ import { runsAfter } from '../../verify/doubts/failure-runs.js';
 import { listedProposals } from '../../verify/doubts/proposals.js';
 import { interlockIn } from '../../verify/interlock-report.js';
 import { unitCertificatesIn, withoutIssuers } from '../../verify/moment/units.js';
-import { checksEachToken } from '../../authority/unchecked-devices.js';
+import { checksEachToken } from '../../state-machine/unchecked-devices.js';
 import { sha256 } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 
 export interface LeafFault {
   readonly leaf: LeafIndex;

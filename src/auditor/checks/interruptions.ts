@@ -5,7 +5,7 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import type { CborMap } from '../../base/cbor.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 
 interface OrderedInterruption {
   readonly of: unknown;

@@ -4,13 +4,13 @@
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { readFacts } from '../../authority/audits/measurement-facts.js';
-import { bestSample, judge, measuredAt } from '../../authority/audits/verdict.js';
-import type { AuditPolicy, ClusterPolicy, MeasurementFacts } from '../../authority/model.js';
-import { readAuditOverrides } from '../../authority/policy.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
-import { policyFor } from '../../authority/state.js';
-import { judgeTokens } from '../../authority/token-audits/verdict.js';
+import { readFacts } from '../../state-machine/audits/measurement-facts.js';
+import { bestSample, judge, measuredAt } from '../../state-machine/audits/verdict.js';
+import type { AuditPolicy, ClusterPolicy, MeasurementFacts } from '../../state-machine/model.js';
+import { readAuditOverrides } from '../../state-machine/policy.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
+import { policyFor } from '../../state-machine/state.js';
+import { judgeTokens } from '../../state-machine/token-audits/verdict.js';
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, parse } from '../../base/cbor-reader.js';
 import { taiNs } from '../../time/types.js';

@@ -1,10 +1,10 @@
 /**
- * Checks what records say from version 8 on about a device's certificates, leases and group (src/authority/audits/leases.ts, units.ts).
+ * Checks what records say from version 8 on about a device's certificates, leases and group (src/state-machine/audits/leases.ts, units.ts).
  * Which devices share a key is not checked, because the lists of units are detached bodies that may have been erased.
  */
 
 import type { CborMap } from '../../base/cbor.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 import { readLapse, readStanding } from '../../verify/moment/standing.js';
 
 interface Followed {

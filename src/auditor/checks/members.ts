@@ -25,7 +25,7 @@ import { isSignedBy, type SignedOrder } from '../../verify/orders.js';
 import { personNamed, unconfirmed, type People } from '../../verify/members/people.js';
 import type { MemberSignature } from '../../verify/members/recovery.js';
 import { signedOrderIn } from './orders.js';
-import { fieldsOf } from '../../authority/records/index.js';
+import { fieldsOf } from '../../state-machine/records/index.js';
 
 /** A signature policy that applies to trees of more than `above` leaves. */
 interface Period {

@@ -5,7 +5,7 @@
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import type { ClusterPolicy } from '../../authority/model.js';
+import type { ClusterPolicy } from '../../state-machine/model.js';
 import {
   mayOrder,
   decodeOrderStatement,
@@ -14,10 +14,15 @@ import {
   recordTypeOf,
   type Order,
   type OrderStatement,
-} from '../../authority/orders/index.js';
-import { changePolicy, encodePolicy, policyOfGenesis, type PolicyChange } from '../../authority/policy.js';
-import { MAX_STATEMENT_LIFETIME } from '../../authority/approval/signed-orders.js';
-import { OLDEST_VERSION } from '../../authority/state.js';
+} from '../../state-machine/orders/index.js';
+import {
+  changePolicy,
+  encodePolicy,
+  policyOfGenesis,
+  type PolicyChange,
+} from '../../state-machine/policy.js';
+import { MAX_STATEMENT_LIFETIME } from '../../state-machine/approval/signed-orders.js';
+import { OLDEST_VERSION } from '../../state-machine/state.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { encode, type CborInput, type CborMap } from '../../base/cbor.js';
 import { parse } from '../../base/cbor-reader.js';
@@ -29,7 +34,7 @@ import { personNamed, type People, type Person } from '../../verify/members/peop
 import { ApprovalsInLog, faultOfSignatures, type ApprovalContext } from './approvals.js';
 import { isHoldRecord } from './recoveries.js';
 import { InterruptionsInLog } from './interruptions.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 
 const orderTypes: ReadonlySet<string> = new Set(orderNames.map(recordTypeOf));
 

@@ -4,9 +4,9 @@
  * was done here. Results are small, because the main thread has to deserialise each of them.
  */
 
-import { commonOf } from '../../authority/records/index.js';
-import { readFacts } from '../../authority/audits/measurement-facts.js';
-import { publishedSize } from '../../authority/token-audits/evidence.js';
+import { commonOf } from '../../state-machine/records/index.js';
+import { readFacts } from '../../state-machine/audits/measurement-facts.js';
+import { publishedSize } from '../../state-machine/token-audits/evidence.js';
 import { CborReader, orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import type { Certificate } from '../../base/x509.js';

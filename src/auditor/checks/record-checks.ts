@@ -13,10 +13,10 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { bootstrapAuthority } from '../../authority/authority.js';
-import { statementCodec } from '../../authority/audits/statements.js';
-import { SUPPORTED_VERSION } from '../../authority/state.js';
-import { publishedSize } from '../../authority/token-audits/evidence.js';
+import { bootstrapAuthority } from '../../state-machine/authority.js';
+import { statementCodec } from '../../state-machine/audits/statements.js';
+import { SUPPORTED_VERSION } from '../../state-machine/state.js';
+import { publishedSize } from '../../state-machine/token-audits/evidence.js';
 import {
   certificateIn,
   measurementIn,
@@ -51,7 +51,7 @@ import { RecoveriesInLog } from './recoveries.js';
 import { RegisterInLog } from './register.js';
 import type { ExpectedSigners, Precheck, VerifiedCertificate } from './precheck.js';
 import { bodyFields } from '../record-view.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 import { TokenAuditsInLog } from './token-audits.js';
 
 /** Totals for the report. */

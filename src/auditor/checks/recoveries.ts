@@ -5,11 +5,11 @@
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { firstAuditAt, nextAudit } from '../../authority/recovery/numbers.js';
+import { firstAuditAt, nextAudit } from '../../state-machine/recovery/numbers.js';
 import type { CborMap, CborValue } from '../../base/cbor.js';
 import { hasFeature } from '../../verify/features.js';
 import type { Genesis } from '../../verify/genesis.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 
 /** Whether this record is the stop that begins a hold, or the release that ends one. Such records are not signed. */
 export const isHoldRecord = (type: string, record: CborMap): boolean =>

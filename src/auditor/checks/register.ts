@@ -5,7 +5,7 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import type { CborMap } from '../../base/cbor.js';
-import { fieldsOf } from '../../authority/records/index.js';
+import { fieldsOf } from '../../state-machine/records/index.js';
 
 export class RegisterInLog {
   /** Number of the newest entry. */

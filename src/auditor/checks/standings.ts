@@ -1,6 +1,6 @@
 /**
  * Tracks each device's standing (last failure, restrictions and units) through the log. From version 6 on each measurement repeats it
- * (src/authority/audits/device-standing.ts), and evidence about a moment relies on that copy alone.
+ * (src/state-machine/audits/device-standing.ts), and evidence about a moment relies on that copy alone.
  */
 
 import { hasFeature } from '../../verify/features.js';
@@ -9,7 +9,7 @@ import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { LeasesAndGroupsInLog } from './leases-and-groups.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 import { TokenListsInLog } from './token-lists.js';
 
 const initialStanding: RecordedDeviceHistory = { lastFailure: 0, restrictions: 0, units: null };

@@ -1,15 +1,15 @@
 /**
- * Checks the audits by token in a log, as apply did (src/authority/token-audits/evidence.ts): the tokens are signed by a unit that was
+ * Checks the audits by token in a log, as apply did (src/state-machine/token-audits/evidence.ts): the tokens are signed by a unit that was
  * registered and not compromised, they answer requests for this very audit and a recent checkpoint. ./judgements.ts checks the verdict.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { readFacts } from '../../authority/audits/measurement-facts.js';
-import { keyDigest } from '../../authority/members/retired-keys.js';
-import type { MeasurementFacts } from '../../authority/model.js';
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
-import { publishedSize } from '../../authority/token-audits/evidence.js';
-import { nextMinuteSizes, type MinuteSizes } from '../../authority/token-audits/policy.js';
+import { readFacts } from '../../state-machine/audits/measurement-facts.js';
+import { keyDigest } from '../../state-machine/members/retired-keys.js';
+import type { MeasurementFacts } from '../../state-machine/model.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
+import { publishedSize } from '../../state-machine/token-audits/evidence.js';
+import { nextMinuteSizes, type MinuteSizes } from '../../state-machine/token-audits/policy.js';
 import { hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, orNull } from '../../base/cbor-reader.js';

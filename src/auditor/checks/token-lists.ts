@@ -3,7 +3,7 @@
  * units holds is not checked, because such lists are detached bodies that may have been erased.
  */
 
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 import { hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import {

@@ -1,6 +1,6 @@
 /** Assembles evidence files from the recorded coverage statements. The days are read once, however many devices are published. */
 
-import type { StrictRecord } from '../../authority/records/index.js';
+import type { StrictRecord } from '../../state-machine/records/index.js';
 import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { notFoundError } from '../../client/errors.js';

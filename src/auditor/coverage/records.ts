@@ -1,6 +1,6 @@
 /** Reads from a running cluster or a copy of its log who has opted in to coverage statements, and the days that are recorded. */
 
-import { strictFieldsOf, type RecordType, type StrictRecord } from '../../authority/records/index.js';
+import { strictFieldsOf, type RecordType, type StrictRecord } from '../../state-machine/records/index.js';
 import type { CoverageLog } from '../../report/coverage/derive.js';
 import { dayOf } from '../../verify/coverage/statement.js';
 import { recordOf } from '../../verify/log/audit-records.js';

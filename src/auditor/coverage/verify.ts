@@ -1,6 +1,6 @@
 /** Derives recorded coverage statements again, and checks that two nodes stood behind each day. */
 
-import { recordAs, type StrictRecord } from '../../authority/records/index.js';
+import { recordAs, type StrictRecord } from '../../state-machine/records/index.js';
 import { equalBytes } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import type { BundleTrust } from '../../verify/certificate/bundle.js';

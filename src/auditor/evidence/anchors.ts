@@ -1,6 +1,6 @@
 /** Builds the anchors file for a bracket from the log (src/verify/moment/anchors.ts). */
 
-import { commonOf } from '../../authority/records/index.js';
+import { commonOf } from '../../state-machine/records/index.js';
 import { DAY, HOUR } from '../../time/types.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { decodeReceipt } from '../../verify/log/receipt.js';

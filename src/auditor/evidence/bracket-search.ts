@@ -1,6 +1,6 @@
 /** Reads the log outwards from a moment, and collects the records of one device until the audits around the moment are found. */
 
-import { commonOf } from '../../authority/records/index.js';
+import { commonOf } from '../../state-machine/records/index.js';
 import { DAY, HOUR, type TaiInterval } from '../../time/types.js';
 import { readSignedData } from '../../verify/certificate/cms.js';
 import { decodeStatement, type TimeAuditStatement } from '../../verify/certificate/statement.js';

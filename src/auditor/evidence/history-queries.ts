@@ -17,7 +17,7 @@ import { fromHistory, type LogReader } from '../../client/log-reader.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
 import { firstAt, type LogSource } from './receipt.js';
-import { commonOf } from '../../authority/records/index.js';
+import { commonOf } from '../../state-machine/records/index.js';
 
 /** A log that may have a history index. */
 type Log = Pick<LogSource, 'size' | 'leaves'> & Partial<Pick<LogReader, 'audits' | 'find'>>;

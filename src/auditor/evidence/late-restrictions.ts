@@ -4,7 +4,7 @@
  * so a binary search reads little of a long log.
  */
 
-import { commonOf } from '../../authority/records/index.js';
+import { commonOf } from '../../state-machine/records/index.js';
 import { measurementIn } from '../../verify/log/audit-records.js';
 import { readRestrictionNumber } from '../../verify/moment/restriction.js';
 import type { DecodedLeaf, DeviceSearch, SearchRange } from './device-search.js';

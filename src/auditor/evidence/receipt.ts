@@ -18,7 +18,7 @@ import { RpcError } from '../../wire/rpc-error.js';
 import { checkpointIn, fetchProvenLeaf, type ProofSource } from './leaf-proof.js';
 import type { LogReader } from '../../client/log-reader.js';
 import { viewRecord } from '../record-view.js';
-import { commonOf } from '../../authority/records/index.js';
+import { commonOf } from '../../state-machine/records/index.js';
 
 /** The audit log of a running node, or of a data directory. */
 export type LogSource = ProofSource & Pick<LogReader, 'size' | 'leaves'>;

@@ -1,6 +1,6 @@
 /** Answers for tokens from the coverage statements in a cluster's log. That takes two calls for a day, where a bracket takes ten for a token. */
 
-import { strictFieldsOf } from '../../authority/records/index.js';
+import { strictFieldsOf } from '../../state-machine/records/index.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import { CliError } from '../../client/errors.js';
 import { fromHistory } from '../../client/log-reader.js';

@@ -1,6 +1,6 @@
 /** Builds list files from the log (src/verify/moment/list-file.ts): for one token, and for one hour. */
 
-import { commonOf, recordAs } from '../../authority/records/index.js';
+import { commonOf, recordAs } from '../../state-machine/records/index.js';
 import { fromHistory, type LogReader, type RecordSearch } from '../../client/log-reader.js';
 import { MINUTE, NS_PER_S } from '../../time/types.js';
 import { hasFeature, introducesFeature } from '../../verify/features.js';

@@ -1,6 +1,6 @@
 /** Finds the devices that a time-stamp token may have come from, by the registered unit that signed it. */
 
-import { recordAs } from '../../authority/records/index.js';
+import { recordAs } from '../../state-machine/records/index.js';
 import { hexOf } from '../../base/bytes.js';
 import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
 import { fetchClients } from '../../client/answers.js';

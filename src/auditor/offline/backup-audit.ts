@@ -1,8 +1,8 @@
 /** Verifies the documents and key copies in a backup. A backup must hold every document, because it has no peer to fetch one from. */
 
-import { AuthorityError } from '../../authority/errors.js';
-import { restoreAuthority } from '../../authority/authority.js';
-import { statementCodec } from '../../authority/audits/statements.js';
+import { AuthorityError } from '../../state-machine/errors.js';
+import { restoreAuthority } from '../../state-machine/authority.js';
+import { statementCodec } from '../../state-machine/audits/statements.js';
 import { hexOf } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { verifyKeyFiles } from '../../store/backup-key-files.js';

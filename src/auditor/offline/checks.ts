@@ -54,8 +54,8 @@ import { verifyLedger, type LedgerReport } from '../checks/ledger-verification.j
 import type { ProgressCallback } from '../progress.js';
 import { RecordChecks } from '../checks/record-checks.js';
 import { replayLog, type ReplayResult } from '../checks/replay.js';
-import { AuthorityError } from '../../authority/errors.js';
-import { commonOf } from '../../authority/records/index.js';
+import { AuthorityError } from '../../state-machine/errors.js';
+import { commonOf } from '../../state-machine/records/index.js';
 
 export interface DirectoryAuditOptions {
   readonly path: string;

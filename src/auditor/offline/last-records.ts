@@ -5,7 +5,7 @@
 
 import type { Ledger } from '../../audit/ledger.js';
 import type { DetachedBody, TreeHead } from '../../audit/types.js';
-import type { Authority } from '../../authority/api.js';
+import type { Authority } from '../../state-machine/api.js';
 import { toApplicableEntry } from '../../raft/configuration.js';
 import { promisifyCall } from '../../store/index.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';

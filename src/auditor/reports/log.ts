@@ -1,6 +1,6 @@
 /** The reports in the log of a running node or of a copied data directory. */
 
-import { readMonth } from '../../authority/commands/values.js';
+import { readMonth } from '../../state-machine/commands/values.js';
 import { CborReader } from '../../base/cbor-reader.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import type { ReportLog } from '../../report/derive.js';

@@ -2,7 +2,7 @@
  * Fetches reports for a subscriber's people. They cannot derive one from the log, so a node sends the file with the receipt that signs it.
  */
 
-import { decodeDetails } from '../../authority/subscribers/details.js';
+import { decodeDetails } from '../../state-machine/subscribers/details.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { saltedHash } from '../../base/salted-hash.js';

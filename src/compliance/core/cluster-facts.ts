@@ -3,11 +3,11 @@
  * a running cluster give the same table, except that only a running cluster knows its broken links.
  */
 
-import { conditionFactsOf, type ConditionFacts } from '../../authority/audits/device-condition.js';
-import type { Authority } from '../../authority/api.js';
-import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
+import { conditionFactsOf, type ConditionFacts } from '../../state-machine/audits/device-condition.js';
+import type { Authority } from '../../state-machine/api.js';
+import { DEFAULT_REPORT_DAY, noticePeriods } from '../../state-machine/policy.js';
 import { hexOf } from '../../base/bytes.js';
-import type { Expiry } from '../../authority/expiry/expiry.js';
+import type { Expiry } from '../../state-machine/expiry/expiry.js';
 import type { DrillDays } from '../../register/drills.js';
 import type { Day, Entry } from '../../register/entry.js';
 import type { BrokenLink } from '../../verify/members/membership.js';

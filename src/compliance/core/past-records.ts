@@ -5,12 +5,12 @@
 
 import type { PosixSeconds } from '../../base/calendar.js';
 import { CborReader } from '../../base/cbor-reader.js';
-import type { RecordType } from '../../authority/records.js';
+import type { RecordType } from '../../state-machine/records.js';
 import type { RecordFilter } from '../../history/subject.js';
 import { builtinLeapTable, posixNsFromTai } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../../time/types.js';
 import { recordOf } from '../../verify/log/audit-records.js';
-import { strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
+import { strictFieldsOf, type StrictRecord } from '../../state-machine/records/index.js';
 
 export interface PastQuery {
   readonly filter: RecordFilter & { readonly type?: RecordType };

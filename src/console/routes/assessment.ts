@@ -1,12 +1,12 @@
 /** Computes the overview's health verdict and concerns from the nodes' answers. */
 
-import { evidenceGaps } from '../../authority/audits/conditions.js';
+import { evidenceGaps } from '../../state-machine/audits/conditions.js';
 import type { Device } from '../../client/device-summary.js';
 import { explainReason } from '../../wire/reasons.js';
 import type { ClockLimits } from '../view/clock-state.js';
 import { alertStates, gapToTell, kindsOf, stateToTell } from '../view/devices.js';
 import type { Matter } from '../view/matters.js';
-import type { ExpiryWarning } from '../../authority/expiry/texts.js';
+import type { ExpiryWarning } from '../../state-machine/expiry/texts.js';
 import type {
   Concern,
   DoubtsInForce,

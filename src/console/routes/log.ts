@@ -2,7 +2,7 @@
 
 import { proveLeaf } from '../../auditor/evidence/leaf-proof.js';
 import { viewRecord, type RecordJson } from '../../auditor/record-view.js';
-import { recordCatalogue } from '../../authority/records.js';
+import { recordCatalogue } from '../../state-machine/records.js';
 import { toBase64 } from '../../base/base64.js';
 import { bytesOf } from '../../base/bytes.js';
 import { readSpan } from '../../files/written-instant.js';

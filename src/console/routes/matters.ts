@@ -1,7 +1,7 @@
 /** Reads what concerns a subscriber, and the doubts and open incidents of the cluster, for the pages. */
 
 import { viewRecord, type RecordView } from '../../auditor/record-view.js';
-import { causeCodeOf, concernTitle } from '../../authority/concerns/titles.js';
+import { causeCodeOf, concernTitle } from '../../state-machine/concerns/titles.js';
 import type { Connection } from '../../client/connection.js';
 import { LogReader } from '../../client/log-reader.js';
 import { EVERYBODY } from '../../register/entry.js';

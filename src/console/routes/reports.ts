@@ -1,7 +1,7 @@
 /** The console's page of monthly reports and notices. Its files are those of `taactl report get`. */
 
 import { checkpointIn, fetchProvenLeaf } from '../../auditor/evidence/leaf-proof.js';
-import { languages } from '../../authority/subscribers/details.js';
+import { languages } from '../../state-machine/subscribers/details.js';
 import { bytesOf } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { jsonHandler, Refusal, fileHandler, type ConsolePage } from '../route.js';

@@ -4,7 +4,7 @@ import {
   evidenceGapTexts,
   type DeviceCondition,
   type EvidenceGap,
-} from '../../authority/audits/conditions.js';
+} from '../../state-machine/audits/conditions.js';
 import type { Device } from '../../client/device-summary.js';
 import { length, signed } from './format.js';
 import type { Child, Tag } from './html.js';

@@ -6,7 +6,7 @@ import { h, untrustedText, type Child, type Tag } from './html.js';
 import { bilingual, type Bilingual, type Language } from './language.js';
 import { badge, link, type Tone } from './components.js';
 
-/** Nothing here depends on the kind, so a kind that is added to src/authority/concerns appears by itself. */
+/** Nothing here depends on the kind, so a kind that is added to src/state-machine/concerns appears by itself. */
 export interface Matter {
   readonly title: Bilingual<string>;
   /** The number of an incident or a doubt. */

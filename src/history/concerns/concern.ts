@@ -1,7 +1,7 @@
-/** A restriction, compromise or incident as the log shows it. The kinds are listed in src/authority/concerns/table.ts. */
+/** A restriction, compromise or incident as the log shows it. The kinds are listed in src/state-machine/concerns/table.ts. */
 
-import type { ConcernKind } from '../../authority/concerns/table.js';
-import type { RecordType } from '../../authority/records.js';
+import type { ConcernKind } from '../../state-machine/concerns/table.js';
+import type { RecordType } from '../../state-machine/records.js';
 import type { CborMap } from '../../base/cbor.js';
 import type { TaiNs } from '../../time/types.js';
 
@@ -15,7 +15,7 @@ export interface Concern {
   readonly site: string;
   /** The number by which people name an incident or a doubt; 0 for the other kinds. */
   readonly number: number;
-  /** A code from src/authority/concerns/titles.ts, or empty. */
+  /** A code from src/state-machine/concerns/titles.ts, or empty. */
   readonly cause: string;
   /** The reason in the order that began it, as the notice gives it, or empty. */
   readonly reason: string;

@@ -10,7 +10,7 @@ import {
   type LogRecord,
   type TrackedConcern,
 } from './concern.js';
-import { fieldsOf, strictFieldsOf } from '../../authority/records/index.js';
+import { fieldsOf, strictFieldsOf } from '../../state-machine/records/index.js';
 
 /** The time from which a delayed stop was certainly in force; null if it was recorded at once or the time is unknown. */
 export function stopEffectiveTime(stop: CborMap): TaiNs | null {

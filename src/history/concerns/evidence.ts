@@ -2,13 +2,13 @@
 
 import { hexOf } from '../../base/bytes.js';
 import { taiNs } from '../../time/types.js';
-import { causeCodeOf } from '../../authority/concerns/titles.js';
+import { causeCodeOf } from '../../state-machine/concerns/titles.js';
 import { hasFeature } from '../../verify/features.js';
 import { listedDoubts } from '../../verify/doubts/proposals.js';
 import { endOfPeriod, isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
 import { DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';
 import { beginConcern, type ConcernReader, type LogRecord, type TrackedConcern } from './concern.js';
-import { recordAs, strictFieldsOf } from '../../authority/records/index.js';
+import { recordAs, strictFieldsOf } from '../../state-machine/records/index.js';
 
 /**
  * `recorded`: the doubts that the state machine holds. They follow from the records alone, so a report that uses them can be derived again.

@@ -9,7 +9,7 @@ import {
   type LogRecord,
   type TrackedConcern,
 } from './concern.js';
-import { strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
+import { strictFieldsOf, type StrictRecord } from '../../state-machine/records/index.js';
 import type { IncidentCause } from '../../register/kinds.js';
 
 type Extent = Partial<Pick<StrictRecord<'entryChanged'>['change'], 'since' | 'subscribers' | 'sites'>>;

@@ -8,7 +8,7 @@ import {
   type LogRecord,
   type TrackedConcern,
 } from './concern.js';
-import { strictFieldsOf } from '../../authority/records/index.js';
+import { strictFieldsOf } from '../../state-machine/records/index.js';
 
 type ServiceKind = 'emergency' | 'interruption' | 'termination';
 

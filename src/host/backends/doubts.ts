@@ -1,7 +1,7 @@
 /** Makes doubts files for the gRPC services, from the last `doubtRoot` record and its detached body. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Authority } from '../../authority/api.js';
+import type { Authority } from '../../state-machine/api.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { LogBackend } from '../../rpc/backend.js';
 import type { DoubtsBackend } from '../../rpc/doubts.js';

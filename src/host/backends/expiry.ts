@@ -4,8 +4,8 @@
  */
 
 import { join } from 'node:path';
-import { MAX_TLS_CERTIFICATE, type TlsCertificateReport } from '../../authority/expiry/commands.js';
-import type { Expiry } from '../../authority/expiry/expiry.js';
+import { MAX_TLS_CERTIFICATE, type TlsCertificateReport } from '../../state-machine/expiry/commands.js';
+import type { Expiry } from '../../state-machine/expiry/expiry.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { PosixSeconds } from '../../base/calendar.js';
 import { parseCertificate } from '../../base/x509.js';
@@ -13,7 +13,7 @@ import { dateFault, RENEWED_CERTIFICATE, renews, storeRenewal } from '../../file
 import type { Logger } from '../../node/environment.js';
 import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { NodeCore } from '../../node/node.js';
-import { decodeOrderStatement } from '../../authority/orders/index.js';
+import { decodeOrderStatement } from '../../state-machine/orders/index.js';
 import { orNull } from '../../base/cbor-reader.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import type { Caller, ExpiryBackend, LogBackend } from '../../rpc/backend.js';

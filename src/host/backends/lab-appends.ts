@@ -3,7 +3,7 @@
  * entry. Each request is answered with its own range of leaves.
  */
 
-import { MAX_LAB_ITEMS } from '../../authority/commands/node-commands.js';
+import { MAX_LAB_ITEMS } from '../../state-machine/commands/node-commands.js';
 import type { LabBackend } from '../../rpc/backend.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import { isErrorReason } from '../../wire/reasons.js';

@@ -1,6 +1,6 @@
 /** Builds the answer to AdminService.GetStatus: the status of this node and of the other members. */
 
-import { SUPPORTED_VERSION } from '../../authority/state.js';
+import { SUPPORTED_VERSION } from '../../state-machine/state.js';
 import type { NodeCore } from '../../node/node.js';
 import { knownMembers } from '../../node/membership/reconciler.js';
 import type { RaftStatus } from '../../raft/driver-api.js';

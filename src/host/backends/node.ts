@@ -26,7 +26,7 @@ import { expiryWarnings, type CertificateExpiry } from '../keys/certificate-expi
 import { clockStatus } from '../timekeeping/status.js';
 import { requireUnexpiredIssuer } from './expiry.js';
 import type { Delivery } from '../delivery/index.js';
-import { lastResultsOf } from '../../authority/audits/device-condition.js';
+import { lastResultsOf } from '../../state-machine/audits/device-condition.js';
 import type { DiskMonitor } from '../monitors/disk-space.js';
 import type { IntegrityMonitor } from '../integrity/monitor.js';
 import { LedgerDamagedError } from '../../store/errors.js';
@@ -48,7 +48,7 @@ import type { ProgressMonitor } from '../monitors/progress.js';
 import type { ServiceMonitor } from '../monitors/service.js';
 import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
-import { maxTokensFor } from '../../authority/token-audits/policy.js';
+import { maxTokensFor } from '../../state-machine/token-audits/policy.js';
 
 const SOURCES_REFRESH_MS = 1000;
 

@@ -1,6 +1,6 @@
 /** The part of the admin backend that lists subscribers and the notices addressed to them. */
 
-import { subscriberStateOf } from '../../authority/subscribers/subscribers.js';
+import { subscriberStateOf } from '../../state-machine/subscribers/subscribers.js';
 import type { NodeCore } from '../../node/node.js';
 import type { AdminBackend, SubscriberView } from '../../rpc/backend.js';
 import { RpcError } from '../../wire/rpc-error.js';

@@ -1,7 +1,7 @@
 /** The register backend of the gRPC services: entries with their texts, and the documents on this node's disk. */
 
-import { documentsNamedBy, decodeOrderStatement } from '../../authority/orders/index.js';
-import type { RegisterState } from '../../authority/entries/register-state.js';
+import { documentsNamedBy, decodeOrderStatement } from '../../state-machine/orders/index.js';
+import type { RegisterState } from '../../state-machine/entries/register-state.js';
 import { hexOf } from '../../base/bytes.js';
 import { parse } from '../../base/cbor-reader.js';
 import type { NodeCore } from '../../node/node.js';

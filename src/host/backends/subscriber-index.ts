@@ -20,7 +20,7 @@ import { MAX_SEARCH_LEAVES } from '../../rpc/services/own-evidence.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { readReportRecord, reportConfirmedBy } from '../../verify/report-receipt.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { commonOf, fieldsOf, recordAs } from '../../authority/records/index.js';
+import { commonOf, fieldsOf, recordAs } from '../../state-machine/records/index.js';
 
 const types = [
   ...new Set(['report', 'reportConfirmed', 'reportNote', 'units', 'noticesSent', ...concernRecordTypes]),

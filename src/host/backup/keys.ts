@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { Authority } from '../../authority/api.js';
+import type { Authority } from '../../state-machine/api.js';
 import { bytesOf, equalBytes } from '../../base/bytes.js';
 import { syncDirectory } from '../../files/atomic-file.js';
 import { checksumOf, CHECKSUMS, encodeChecksums, verifyChecksums } from '../../files/checksums.js';

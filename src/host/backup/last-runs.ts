@@ -12,7 +12,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BackupKind } from '../../authority/members/node-report.js';
+import type { BackupKind } from '../../state-machine/members/node-report.js';
 import { bytesOf } from '../../base/bytes.js';
 import { posixSeconds, type PosixSeconds } from '../../base/calendar.js';
 import { makeDirectory, writeFileAtomically } from '../../files/atomic-file.js';

@@ -6,7 +6,7 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BackupMade } from '../../authority/commands/node-commands.js';
+import type { BackupMade } from '../../state-machine/commands/node-commands.js';
 import { hexOf } from '../../base/bytes.js';
 import { decodeMap, orNull } from '../../base/cbor-reader.js';
 import { encode } from '../../base/cbor.js';
@@ -14,7 +14,7 @@ import { writeFileAtomically } from '../../files/atomic-file.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import { readFileIfPresent, listDirectory } from '../../store/backup/files.js';
 import { backupWorkDirectoryOf } from '../../store/index.js';
-import { readBackupMade } from '../../authority/members/backups.js';
+import { readBackupMade } from '../../state-machine/members/backups.js';
 import { hasFeature } from '../../verify/features.js';
 
 const POLL_MS = 1_000;

@@ -10,8 +10,8 @@
 import { randomBytes } from 'node:crypto';
 import { stringify } from 'yaml';
 import { fileKinds, readNamedFile } from '../../files/named-file.js';
-import { bootstrapAuthority, restoreAuthority } from '../../authority/authority.js';
-import { statementCodec } from '../../authority/audits/statements.js';
+import { bootstrapAuthority, restoreAuthority } from '../../state-machine/authority.js';
+import { statementCodec } from '../../state-machine/audits/statements.js';
 import { toApplicableEntry } from '../../raft/configuration.js';
 import { incarnationOf } from '../../raft/membership.js';
 import type { StoredLog } from '../../raft/storage.js';

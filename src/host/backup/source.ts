@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { decodeKeptSnapshot } from '../../audit/kept-snapshot.js';
 import type { LedgerOrigin, LedgerStore } from '../../audit/storage.js';
-import { statementCodec } from '../../authority/audits/statements.js';
+import { statementCodec } from '../../state-machine/audits/statements.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { CodedError } from '../../base/errors.js';
 import { provePublished, type PublishedState } from '../../node/catch-up/published-state.js';

@@ -4,8 +4,8 @@
  */
 
 import { isIPv6, SocketAddress } from 'node:net';
-import type { ClusterPolicy } from '../../authority/model.js';
-import { policyOfGenesis } from '../../authority/policy.js';
+import type { ClusterPolicy } from '../../state-machine/model.js';
+import { policyOfGenesis } from '../../state-machine/policy.js';
 import { chooseEngine, openForInspection, recordedEngine, StoreError } from '../../store/index.js';
 import type { Genesis } from '../../verify/genesis.js';
 import {

@@ -2,8 +2,8 @@
 
 import type { Stats } from 'node:fs';
 import { isIP } from 'node:net';
-import { MAX_LISTED } from '../../authority/members/node-report.js';
-import type { ClusterPolicy } from '../../authority/model.js';
+import { MAX_LISTED } from '../../state-machine/members/node-report.js';
+import type { ClusterPolicy } from '../../state-machine/model.js';
 import {
   canSteer,
   checkSources,

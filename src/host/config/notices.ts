@@ -1,6 +1,6 @@
 /** The `notices` section of the configuration: how notices are delivered. Their recipients and contents come from the log. */
 
-import { contactFault } from '../../authority/subscribers/details.js';
+import { contactFault } from '../../state-machine/subscribers/details.js';
 import type { HostPort } from '../../wire/host-port.js';
 import type { Section } from '../../daemon/config-section.js';
 

@@ -1,6 +1,6 @@
 /** The section `tsaAccess` of the configuration: what this node shows to a TSA, and which CA it trusts there. None of it is ever in the log. */
 
-import { isTsaUrl } from '../../authority/token-audits/policy.js';
+import { isTsaUrl } from '../../state-machine/token-audits/policy.js';
 import { isOid } from '../../base/der.js';
 import { MAX_SPACING_S } from '../../node/token-audits/measurement.js';
 import type { RequestProfile } from '../../node/token-audits/transport.js';

@@ -1,7 +1,7 @@
 /** Reports why notices are not delivered: as a log event when a cause first appears, and in `taactl status` while it lasts. */
 
-import type { Contact } from '../../authority/subscribers/details.js';
-import type { NoticeSent } from '../../authority/commands/node-commands.js';
+import type { Contact } from '../../state-machine/subscribers/details.js';
+import type { NoticeSent } from '../../state-machine/commands/node-commands.js';
 import type { Logger } from '../../node/environment.js';
 import type { DeliveryFailure } from './transport.js';
 

@@ -4,9 +4,9 @@
  * of up to an hour until the notice expires, unless the recipient is refused permanently.
  */
 
-import type { Contact, SubscriberDetails } from '../../authority/subscribers/details.js';
-import type { Mailbox } from '../../authority/subscribers/subscribers.js';
-import { MAX_NOTICES_SENT, type NoticeSent } from '../../authority/commands/node-commands.js';
+import type { Contact, SubscriberDetails } from '../../state-machine/subscribers/details.js';
+import type { Mailbox } from '../../state-machine/subscribers/subscribers.js';
+import { MAX_NOTICES_SENT, type NoticeSent } from '../../state-machine/commands/node-commands.js';
 import { hexOf } from '../../base/bytes.js';
 import type { Logger } from '../../node/environment.js';
 import type { RenderedNotice } from '../../node/sessions/notice-renderer.js';

@@ -1,7 +1,7 @@
 /** Sets up the delivery of notices: connects the dispatcher to the node and to the configured transports. */
 
-import { noticeTime } from '../../authority/subscribers/outbox.js';
-import type { Authority } from '../../authority/api.js';
+import { noticeTime } from '../../state-machine/subscribers/outbox.js';
+import type { Authority } from '../../state-machine/api.js';
 import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import type { MailTestResult } from '../../rpc/backend.js';

@@ -1,7 +1,7 @@
 /** Builds the attachments of the e-mail about a monthly report: PDF, CSV, and the report itself with its receipt. */
 
 import type { DetachedBody } from '../../audit/types.js';
-import type { SubscriberDetails } from '../../authority/subscribers/details.js';
+import type { SubscriberDetails } from '../../state-machine/subscribers/details.js';
 import { hexOf } from '../../base/bytes.js';
 import { CborReader } from '../../base/cbor-reader.js';
 import { messageOf } from '../../base/thrown.js';

@@ -9,7 +9,7 @@ import type { Logger } from '../../node/environment.js';
 import { CheckAlarm } from '../../node/health/check-alarm.js';
 import type { Compliance, DueEntry } from '../monitors/compliance.js';
 import { operatorMessage } from '../../daemon/failure.js';
-import type { ExpiryWarning } from '../../authority/expiry/texts.js';
+import type { ExpiryWarning } from '../../state-machine/expiry/texts.js';
 import type { NoticeConfig, SmtpConfig } from '../config/notices.js';
 import { SmtpClient } from './smtp-client.js';
 import { DAY_S } from '../../time/types.js';

@@ -9,7 +9,7 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { LedgerError } from '../../audit/errors.js';
 import { TILE_WIDTH } from '../../audit/tiles.js';
-import type { StorageDamage } from '../../authority/commands/node-commands.js';
+import type { StorageDamage } from '../../state-machine/commands/node-commands.js';
 import { hexOf } from '../../base/bytes.js';
 import { messageOf } from '../../base/thrown.js';
 import type { Logger } from '../../node/environment.js';

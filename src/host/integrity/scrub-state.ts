@@ -6,7 +6,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StorageDamage } from '../../authority/commands/node-commands.js';
+import type { StorageDamage } from '../../state-machine/commands/node-commands.js';
 import { bytesOf } from '../../base/bytes.js';
 import { codeOf } from '../../base/thrown.js';
 import { writeFileAtomically } from '../../files/atomic-file.js';

@@ -10,7 +10,7 @@ import type { Logger, NodeSigner } from '../../node/environment.js';
 import { CheckAlarm } from '../../node/health/check-alarm.js';
 import { destroyRetiredKey, rotateKeyFile } from '../../pki/key-store.js';
 import type { SignDone } from '../../pki/signer.js';
-import { keyDigest } from '../../authority/members/retired-keys.js';
+import { keyDigest } from '../../state-machine/members/retired-keys.js';
 import type { IssuingFiles } from './credentials.js';
 import type { IssuingAnswer } from './credentials-worker.js';
 import { fingerprintOf, openKeysInWorker } from './credentials-renewal.js';

@@ -1,7 +1,7 @@
 /** The issuing and log keys of a running node: each is in a file, or on a PKCS#11 token that a signer process speaks to. */
 import { createPrivateKey } from 'node:crypto';
 import { join } from 'node:path';
-import type { KeyInUse } from '../../authority/members/node-report.js';
+import type { KeyInUse } from '../../state-machine/members/node-report.js';
 import type { SignatureAlgorithm } from '../../base/crypto.js';
 import { keyAlgorithm } from '../../base/x509.js';
 import { KeyFileError, type KeyStore } from '../../pki/key-store.js';

@@ -18,7 +18,7 @@ import {
   type BrokenLink,
 } from '../../verify/members/membership.js';
 import type { CertificateExpiry } from '../keys/certificate-expiry.js';
-import type { Expiry } from '../../authority/expiry/expiry.js';
+import type { Expiry } from '../../state-machine/expiry/expiry.js';
 import { expiryMetrics } from '../monitors/expiry.js';
 import type { ShownFinding } from '../findings/board.js';
 import { findingMetrics } from '../findings/shown.js';

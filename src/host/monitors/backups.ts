@@ -1,6 +1,6 @@
 /** Watches the local and the off-site backup of this node. Both are made by other processes, whose failure nobody would notice otherwise. */
 
-import { backupKinds, type BackupKind } from '../../authority/members/node-report.js';
+import { backupKinds, type BackupKind } from '../../state-machine/members/node-report.js';
 import type { PosixSeconds } from '../../base/calendar.js';
 import type { Logger } from '../../node/environment.js';
 import { DAY_S } from '../../time/types.js';

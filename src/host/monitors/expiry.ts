@@ -1,7 +1,7 @@
 /** Brings the list of what ends or fills up into a node's log and metrics. */
 
-import { expiryKinds, urgencies, urgencyOf, type Expiry } from '../../authority/expiry/expiry.js';
-import { warningLine, warningsOf } from '../../authority/expiry/texts.js';
+import { expiryKinds, urgencies, urgencyOf, type Expiry } from '../../state-machine/expiry/expiry.js';
+import { warningLine, warningsOf } from '../../state-machine/expiry/texts.js';
 import type { Logger } from '../../node/environment.js';
 import type { PulledMetrics, Sample } from '../../daemon/pulled-metric.js';
 import { DailyJob } from '../reporting/daily-job.js';

@@ -3,11 +3,11 @@
  * servers, so each node checks the version in the register, the values that it states, and the page at its URL.
  */
 
-import { SINGLE_SIGNATURE } from '../../authority/approval/approvals.js';
-import type { Authority } from '../../authority/api.js';
-import type { ExaminedPractice } from '../../authority/members/node-report.js';
-import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
-import { practiceEntry } from '../../authority/entries/register.js';
+import { SINGLE_SIGNATURE } from '../../state-machine/approval/approvals.js';
+import type { Authority } from '../../state-machine/api.js';
+import type { ExaminedPractice } from '../../state-machine/members/node-report.js';
+import { DEFAULT_REPORT_DAY, noticePeriods } from '../../state-machine/policy.js';
+import { practiceEntry } from '../../state-machine/entries/register.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { Document, DocumentStore, Logger } from '../../node/environment.js';
 import type { AlarmLevel } from '../../node/health/check-alarm.js';

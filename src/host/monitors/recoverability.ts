@@ -1,5 +1,5 @@
 /** A recovery, and so every restore, needs the log keys of a quorum. These are the findings while too few copies are on record. */
-import type { Authority } from '../../authority/api.js';
+import type { Authority } from '../../state-machine/api.js';
 import type { NodeCore } from '../../node/node.js';
 import { allowsRecovery, votersAmong } from '../backup/keys.js';
 

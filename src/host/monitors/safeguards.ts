@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Safeguards } from '../../authority/members/node-report.js';
+import type { Safeguards } from '../../state-machine/members/node-report.js';
 import { isLoopback } from '../../compliance/core/addresses.js';
 import { readPassphrase } from '../../pki/key-store.js';
 import { passphraseWeakness } from '../../pki/passphrase.js';

@@ -4,7 +4,7 @@
  */
 
 import { randomBytes, randomInt } from 'node:crypto';
-import { MAX_NTP_KEY_ID } from '../../authority/ntp.js';
+import { MAX_NTP_KEY_ID } from '../../state-machine/ntp.js';
 import { encode } from '../../base/cbor.js';
 import { decodeMap } from '../../base/cbor-reader.js';
 import type { NtpKey } from '../../clock/mac.js';

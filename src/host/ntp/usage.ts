@@ -1,6 +1,6 @@
 /** Adds up which device took time from this node, by UTC day, until each day's summary is on record. */
 
-import { readNtpSummary, type NtpSummary } from '../../authority/ntp.js';
+import { readNtpSummary, type NtpSummary } from '../../state-machine/ntp.js';
 import { encode } from '../../base/cbor.js';
 import { decodeMap } from '../../base/cbor-reader.js';
 

@@ -2,7 +2,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { DetachedBody } from '../../audit/types.js';
-import type { DueCoverage } from '../../authority/subscribers/coverage.js';
+import type { DueCoverage } from '../../state-machine/subscribers/coverage.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { messageOf } from '../../base/thrown.js';
 import type { NodeCore } from '../../node/node.js';

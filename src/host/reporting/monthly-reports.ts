@@ -3,8 +3,8 @@
  * in small steps between the node's other work.
  */
 
-import { DEFAULT_REPORT_DAY } from '../../authority/policy.js';
-import { reportKey, type ReportOnRecord } from '../../authority/subscribers/reports.js';
+import { DEFAULT_REPORT_DAY } from '../../state-machine/policy.js';
+import { reportKey, type ReportOnRecord } from '../../state-machine/subscribers/reports.js';
 import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { saltedHash } from '../../base/salted-hash.js';

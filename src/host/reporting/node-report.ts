@@ -1,4 +1,4 @@
-/** Gathers the daily report of this node (src/authority/members/node-report.ts), and puts it on record. */
+/** Gathers the daily report of this node (src/state-machine/members/node-report.ts), and puts it on record. */
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
@@ -13,8 +13,8 @@ import {
   type ReportedSource,
   type Safeguards,
   type Tracked,
-} from '../../authority/members/node-report.js';
-import { MAX_LENGTH } from '../../authority/commands/values.js';
+} from '../../state-machine/members/node-report.js';
+import { MAX_LENGTH } from '../../state-machine/commands/values.js';
 import { allowList, allowListExceptions, tlsProfile } from '../../base/allow-list.js';
 import { equalBytes } from '../../base/bytes.js';
 import { CborReader } from '../../base/cbor-reader.js';

@@ -4,9 +4,9 @@
  */
 
 import { join } from 'node:path';
-import { latin1 } from '../../authority/file-rules.js';
-import type { ApprovedLeap, ApprovedLeapTable } from '../../authority/model.js';
-import { commonOf } from '../../authority/records/index.js';
+import { latin1 } from '../../state-machine/file-rules.js';
+import type { ApprovedLeap, ApprovedLeapTable } from '../../state-machine/model.js';
+import { commonOf } from '../../state-machine/records/index.js';
 import type { DetachedBody } from '../../audit/types.js';
 import { messageOf } from '../../base/thrown.js';
 import { coveredDaysLeft } from '../../clock/core/leap/leap-policy.js';

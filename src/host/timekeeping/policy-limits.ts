@@ -3,7 +3,7 @@
  * whether a frequency standard may carry the clock.
  */
 
-import type { ClusterPolicy } from '../../authority/model.js';
+import type { ClusterPolicy } from '../../state-machine/model.js';
 import type { BoundLimits, ClockService } from '../../clock/index.js';
 import { hasFeature } from '../../verify/features.js';
 

@@ -1,6 +1,6 @@
 /** Builds the answer to AdminService.GetClock: the node's clock, its sources, the peers' clocks and leap seconds. */
 
-import type { ApprovedLeap } from '../../authority/model.js';
+import type { ApprovedLeap } from '../../state-machine/model.js';
 import type {
   ClockService,
   ClockStatus,

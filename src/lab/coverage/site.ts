@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { coverageChoices } from '../../auditor/coverage/records.js';
-import { versionFor } from '../../authority/orders/index.js';
+import { versionFor } from '../../state-machine/orders/index.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { selectDevice } from '../../client/device-lookup.js';
 import { LogReader } from '../../client/log-reader.js';

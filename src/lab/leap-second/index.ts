@@ -22,7 +22,7 @@ import {
   type LabObservation,
 } from '../observation.js';
 import { installLeapList, isHeld, pollUntil, waitForArrival, type SkipMonitor } from '../time-skip.js';
-import { recordAs } from '../../authority/records/index.js';
+import { recordAs } from '../../state-machine/records/index.js';
 
 /** How many seconds before the leap second each attempt skips to. If a busy machine misses one, the next month gets a longer lead. */
 const LEADS_S = [15n, 45n, 135n] as const;

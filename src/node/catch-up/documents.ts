@@ -4,7 +4,7 @@
  * disk (`replicate`). Then the loss of one disk cannot lose a document that the log names.
  */
 
-import type { RegisterState } from '../../authority/entries/register-state.js';
+import type { RegisterState } from '../../state-machine/entries/register-state.js';
 import { hexOf } from '../../base/bytes.js';
 import { durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '../../time/types.js';
 import { BulkRequest } from './bulk-request.js';

@@ -1,7 +1,7 @@
-/** Puts a clock's holdover on record while its reference is silent (src/authority/members/outages.ts). */
+/** Puts a clock's holdover on record while its reference is silent (src/state-machine/members/outages.ts). */
 
-import type { Holdover } from '../../authority/commands/node-commands.js';
-import { isRunningOut } from '../../authority/members/outages.js';
+import type { Holdover } from '../../state-machine/commands/node-commands.js';
+import { isRunningOut } from '../../state-machine/members/outages.js';
 import type { OutageEnd } from '../../clock/core/events.js';
 import { isServing } from '../../clock/core/peer-relation.js';
 import { halfWidthOf } from '../../clock/core/reading.js';

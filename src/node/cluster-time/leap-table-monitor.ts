@@ -3,8 +3,8 @@
  * beginning and the end of a difference are each logged once.
  */
 
-import type { Authority } from '../../authority/api.js';
-import type { ApprovedLeap } from '../../authority/model.js';
+import type { Authority } from '../../state-machine/api.js';
+import type { ApprovedLeap } from '../../state-machine/model.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
 import type { Refusal } from '../../wire/messages.js';
 import type { Logger } from '../environment.js';

@@ -12,10 +12,10 @@
  * The loss follows from the replicated state alone, so every node finds the same one, also after a restart.
  */
 
-import type { Authority } from '../../authority/api.js';
-import type { DeviceCondition } from '../../authority/audits/conditions.js';
-import { conditionFactsOf, conditionOf } from '../../authority/audits/device-condition.js';
-import { leasesOf } from '../../authority/audits/leases.js';
+import type { Authority } from '../../state-machine/api.js';
+import type { DeviceCondition } from '../../state-machine/audits/conditions.js';
+import { conditionFactsOf, conditionOf } from '../../state-machine/audits/device-condition.js';
+import { leasesOf } from '../../state-machine/audits/leases.js';
 import { DAY_S, NS_PER_S } from '../../time/types.js';
 
 /** A device's newest lease, in TAI ns. Both are 0 if it never had one. */

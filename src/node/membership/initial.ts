@@ -4,7 +4,7 @@
  * that was signed, so their incarnations are not known until the first leader records them.
  */
 
-import type { MembershipView } from '../../authority/api.js';
+import type { MembershipView } from '../../state-machine/api.js';
 import type { KnownMembership } from '../../raft/driver-api.js';
 import { decodeMembership, type Membership } from '../../raft/membership.js';
 import { logIndex, nodeId } from '../../raft/types.js';

@@ -6,7 +6,7 @@
  * peer what its own log does not say yet: who joined meanwhile, or that it was removed.
  */
 
-import type { Authority, MembershipView } from '../../authority/api.js';
+import type { Authority, MembershipView } from '../../state-machine/api.js';
 import type { ChangeResult, Raft } from '../../raft/driver-api.js';
 import { NS_PER_S, type MonoNs } from '../../time/types.js';
 import type { SignatureVerifier } from '../../base/crypto.js';

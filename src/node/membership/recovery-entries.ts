@@ -6,8 +6,8 @@
  * All earlier entries become committed with them, whether a majority had them or not. Entries that only the lost nodes had are lost.
  */
 
-import type { Authority } from '../../authority/api.js';
-import { encodeCommand } from '../../authority/commands/commands.js';
+import type { Authority } from '../../state-machine/api.js';
+import { encodeCommand } from '../../state-machine/commands/commands.js';
 import { toApplicableEntry } from '../../raft/configuration.js';
 import { decodeMembership, encodeMembership, MAX_RETIRED, type Membership } from '../../raft/membership.js';
 import { logIndex, nodeId, term, type Entry, type HardState, type Incarnation } from '../../raft/types.js';

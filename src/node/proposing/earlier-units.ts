@@ -3,7 +3,7 @@
  * so that hosts which already share a unit become a group without anybody's order.
  */
 
-import { unitsToEnter } from '../../authority/units.js';
+import { unitsToEnter } from '../../state-machine/units.js';
 import { MINUTE, NS_PER_S } from '../../time/types.js';
 import { hasFeature } from '../../verify/features.js';
 import type { NodeContext } from '../components.js';

@@ -4,8 +4,8 @@
  * is gone. A command that makes no record of its own serves both.
  */
 
-import type { Authority } from '../../authority/api.js';
-import { clockReason } from '../../authority/audits/verdict.js';
+import type { Authority } from '../../state-machine/api.js';
+import { clockReason } from '../../state-machine/audits/verdict.js';
 import { NS_PER_S, type ClockReading, type MonoNs } from '../../time/types.js';
 
 /** The entry is proposed once it has been needed for this long. */

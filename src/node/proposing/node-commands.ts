@@ -14,19 +14,19 @@ import type {
   StorageDamage,
   DerivedReportSummary,
   NodeCommand as Statement,
-} from '../../authority/commands/node-commands.js';
+} from '../../state-machine/commands/node-commands.js';
 import type { ComparisonEvent, EventTime, LeapEvent } from '../../clock/core/events.js';
 import { halfWidthOf } from '../../clock/core/reading.js';
-import { encodeCommand, isBatchable } from '../../authority/commands/commands.js';
-import type { MeasurementFacts } from '../../authority/model.js';
-import { rolesAt, type NodeReport } from '../../authority/members/node-report.js';
-import type { NtpKeyIssue, NtpSummary } from '../../authority/ntp.js';
-import { needsNodeSignature } from '../../authority/commands/node-signature.js';
+import { encodeCommand, isBatchable } from '../../state-machine/commands/commands.js';
+import type { MeasurementFacts } from '../../state-machine/model.js';
+import { rolesAt, type NodeReport } from '../../state-machine/members/node-report.js';
+import type { NtpKeyIssue, NtpSummary } from '../../state-machine/ntp.js';
+import { needsNodeSignature } from '../../state-machine/commands/node-signature.js';
 import { hasFeature } from '../../verify/features.js';
 import type { SignedCommandSubmission } from '../node-api.js';
 import { type ClockReading, type DurNs, durNs, NS_PER_S } from '../../time/types.js';
 import type { SignedDeviceReport } from '../../verify/device-reports.js';
-import type { TlsCertificateReport } from '../../authority/expiry/commands.js';
+import type { TlsCertificateReport } from '../../state-machine/expiry/commands.js';
 import type { SignedNotice } from '../../verify/device-statements.js';
 import type { ClockChange } from '../cluster-time/clock-monitor.js';
 import type { CommandResult, Proposals } from './proposals.js';
@@ -35,7 +35,7 @@ import { clampToRecordable } from '../cluster-time/last-known.js';
 import type { OwnMeasurements } from '../sessions/own-measurements.js';
 import type { UnsignedCommand, SignedProposals } from './signed-proposals.js';
 import type { Spool } from './spool.js';
-import type { AnchorAttempt } from '../../authority/anchors.js';
+import type { AnchorAttempt } from '../../state-machine/anchors.js';
 
 /** The timeout of a command that a caller waits for. */
 const COMMAND_TIMEOUT: DurNs = durNs(5n * NS_PER_S);

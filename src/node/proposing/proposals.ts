@@ -4,8 +4,8 @@
  * retry, and never gives a wrong answer.
  */
 
-import type { AuthorityEvent } from '../../authority/api.js';
-import { decodeSignedCommand } from '../../authority/commands/node-signature.js';
+import type { AuthorityEvent } from '../../state-machine/api.js';
+import { decodeSignedCommand } from '../../state-machine/commands/node-signature.js';
 import type { ProposeResult, Raft } from '../../raft/driver-api.js';
 import type { Entry } from '../../raft/types.js';
 import { type DurNs, type MonoNs, type Timers, durNs, NS_PER_MS } from '../../time/types.js';

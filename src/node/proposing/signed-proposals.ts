@@ -12,7 +12,7 @@ import {
   commandToBeSigned,
   batchToBeSigned,
   logKeyInput,
-} from '../../authority/commands/node-signature.js';
+} from '../../state-machine/commands/node-signature.js';
 import { type DurNs, type MonoNs, durNs, NS_PER_MS } from '../../time/types.js';
 import { hasFeature } from '../../verify/features.js';
 import type { NodeSigner } from '../environment.js';

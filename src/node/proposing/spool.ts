@@ -13,8 +13,8 @@ import {
   encodeCommand,
   type Command,
   type Happened,
-} from '../../authority/commands/commands.js';
-import { MAX_DELAYED, SUPPORTED_VERSION } from '../../authority/state.js';
+} from '../../state-machine/commands/commands.js';
+import { MAX_DELAYED, SUPPORTED_VERSION } from '../../state-machine/state.js';
 import { durNs, NS_PER_S, type DurNs, type MonoNs } from '../../time/types.js';
 import type { SpoolStore } from '../environment.js';
 import type { CommandResult } from './proposals.js';

@@ -4,8 +4,8 @@
  */
 
 import type { Ledger } from '../../audit/ledger.js';
-import type { Authority } from '../../authority/api.js';
-import { HOLD_REASON } from '../../authority/recovery/hold.js';
+import type { Authority } from '../../state-machine/api.js';
+import { HOLD_REASON } from '../../state-machine/recovery/hold.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import type { Refusal, StopOrderMessage, StopReport } from '../../wire/messages.js';
 import type { CaughtUp } from '../health/caught-up.js';
@@ -13,7 +13,7 @@ import { CATCHING_UP } from '../health/condition.js';
 import type { Holds } from './holds.js';
 import { hasOwnCause, type ReportedStops } from './reported-stops.js';
 import { aloneRefusal } from './survivor.js';
-import { recordAs } from '../../authority/records/index.js';
+import { recordAs } from '../../state-machine/records/index.js';
 
 export interface GateDeps {
   readonly authority: Pick<Authority, 'checkpointPolicy' | 'device' | 'recoveries'>;

@@ -10,11 +10,11 @@
 import type { Ledger } from '../../audit/ledger.js';
 import { TILE_WIDTH } from '../../audit/tiles.js';
 import type { LeafIndex } from '../../audit/types.js';
-import type { Authority } from '../../authority/api.js';
-import type { Device } from '../../authority/model.js';
+import type { Authority } from '../../state-machine/api.js';
+import type { Device } from '../../state-machine/model.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import type { CommandResult } from '../proposing/proposals.js';
-import { commonOf } from '../../authority/records/index.js';
+import { commonOf } from '../../state-machine/records/index.js';
 
 /** The answer to an approval that apply would still accept before version 7. */
 export const ENDED_BY_RECOVERY: CommandResult = {

@@ -3,9 +3,9 @@
  * again, at one node after the other, and reports its stop each time.
  */
 
-import type { AuthorityEvent } from '../../authority/api.js';
-import type { Stop } from '../../authority/model.js';
-import { HOLD_REASON, isOrderedStop } from '../../authority/recovery/hold.js';
+import type { AuthorityEvent } from '../../state-machine/api.js';
+import type { Stop } from '../../state-machine/model.js';
+import { HOLD_REASON, isOrderedStop } from '../../state-machine/recovery/hold.js';
 import type { StopOrderMessage } from '../../wire/messages.js';
 import type { Logger } from '../environment.js';
 import { CheckAlarm } from '../health/check-alarm.js';

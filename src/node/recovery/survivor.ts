@@ -1,6 +1,6 @@
 /** The survivor of a recovery publishes checkpoints alone, but a receipt verifies only with the time-stamp of a second node. */
 
-import type { Authority } from '../../authority/api.js';
+import type { Authority } from '../../state-machine/api.js';
 import { possibleMeasurers } from '../../verify/log/checkpoint.js';
 import type { Refusal } from '../../wire/messages.js';
 

@@ -3,9 +3,9 @@
  * condition, so that a suspension takes effect as soon as it is committed.
  */
 
-import type { Authority } from '../../authority/api.js';
-import { tlsKeyInForce } from '../../authority/members/tls-keys.js';
-import { clockReason } from '../../authority/audits/verdict.js';
+import type { Authority } from '../../state-machine/api.js';
+import { tlsKeyInForce } from '../../state-machine/members/tls-keys.js';
+import { clockReason } from '../../state-machine/audits/verdict.js';
 import { nextPossibleLeap } from '../../clock/core/leap/leap-policy.js';
 import { halfWidthOf } from '../../clock/core/reading.js';
 import { taiNs, type ClockReading } from '../../time/types.js';

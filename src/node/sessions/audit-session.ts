@@ -3,9 +3,9 @@
  * events of the state machine. The client's clock is measured in ./client-measurement.ts.
  */
 
-import type { Authority, AuthorityEvent } from '../../authority/api.js';
-import { ROUNDS_TO_CONFIRM } from '../../authority/audits/issuance.js';
-import type { Audit, Device, MeasurementFacts } from '../../authority/model.js';
+import type { Authority, AuthorityEvent } from '../../state-machine/api.js';
+import { ROUNDS_TO_CONFIRM } from '../../state-machine/audits/issuance.js';
+import type { Audit, Device, MeasurementFacts } from '../../state-machine/model.js';
 import {
   durNs,
   monoNs,
@@ -39,7 +39,7 @@ import { withoutVerdict, type Outcomes } from './outcomes.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 import type { CommandResult } from '../proposing/proposals.js';
 import type { RecoveryGate } from '../recovery/gate.js';
-import type { AuditSummary } from '../../authority/audits/summary.js';
+import type { AuditSummary } from '../../state-machine/audits/summary.js';
 import { hasFeature } from '../../verify/features.js';
 
 /**

@@ -6,9 +6,9 @@
  * garbage collector make the interval wider, never wrong.
  */
 
-import type { AuditSample, MeasurementFacts } from '../../authority/model.js';
-import { isJudgeable, outageFacts } from '../../authority/audits/measurement-facts.js';
-import { bestSample } from '../../authority/audits/verdict.js';
+import type { AuditSample, MeasurementFacts } from '../../state-machine/model.js';
+import { isJudgeable, outageFacts } from '../../state-machine/audits/measurement-facts.js';
+import { bestSample } from '../../state-machine/audits/verdict.js';
 import { equalBytes } from '../../base/bytes.js';
 import { durNs, NS_PER_MS, NS_PER_S, type ClockReading, type DurNs } from '../../time/types.js';
 import { isMeasurementSigned, probeNonce, interlockOfReadings } from '../../verify/device-statements.js';

@@ -3,8 +3,8 @@
  * which roots are distrusted. Each is sent again only when it has changed.
  */
 
-import type { Authority } from '../../authority/api.js';
-import type { AuditPolicy } from '../../authority/model.js';
+import type { Authority } from '../../state-machine/api.js';
+import type { AuditPolicy } from '../../state-machine/model.js';
 import { historyOf, settledPart } from '../../verify/members/member-history.js';
 import type { MembersMessage, SessionResponse } from '../../wire/messages.js';
 import type { Receipts } from './receipts.js';

@@ -1,13 +1,13 @@
 /**
  * Takes the steps of an audit that only the measuring node can take: confirm, sign and issue, or void. The next step follows from
- * replicated state alone (src/authority/audits/issuance.ts); this file remembers only which steps are under way, so that a restart at any
+ * replicated state alone (src/state-machine/audits/issuance.ts); this file remembers only which steps are under way, so that a restart at any
  * point continues from the log.
  */
 
-import type { Authority, IssuanceStep } from '../../authority/api.js';
-import { ROUNDS_TO_CONFIRM, confirmedBy, nextSteps } from '../../authority/audits/issuance.js';
-import type { Audit, MeasurementFacts } from '../../authority/model.js';
-import { clockReason } from '../../authority/audits/verdict.js';
+import type { Authority, IssuanceStep } from '../../state-machine/api.js';
+import { ROUNDS_TO_CONFIRM, confirmedBy, nextSteps } from '../../state-machine/audits/issuance.js';
+import type { Audit, MeasurementFacts } from '../../state-machine/model.js';
+import { clockReason } from '../../state-machine/audits/verdict.js';
 import { type ClockReading, type MonoNs, durNs, NS_PER_MS } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { hasFeature } from '../../verify/features.js';
@@ -15,7 +15,7 @@ import type { OutcomeMessage } from '../../wire/messages.js';
 import type { Environment } from '../environment.js';
 import { CheckAlarm } from '../health/check-alarm.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
-import { isPending } from '../../authority/audits/summary.js';
+import { isPending } from '../../state-machine/audits/summary.js';
 
 export interface IssuanceListener {
   /** Whether this node may confirm and sign now, given that its clock serves time. */

@@ -5,8 +5,8 @@
  * Being known is not enough for that. After a long outage every TSA is known and every audit is due, and they must not all begin at once.
  */
 
-import type { Authority } from '../../authority/api.js';
-import type { Device } from '../../authority/model.js';
+import type { Authority } from '../../state-machine/api.js';
+import type { Device } from '../../state-machine/model.js';
 import { equalBytes } from '../../base/bytes.js';
 import { isServing } from '../../clock/core/peer-relation.js';
 import { durNs, NS_PER_MS, type ClockReading } from '../../time/types.js';

@@ -4,9 +4,9 @@
  */
 
 import type { DetachedBody } from '../../audit/types.js';
-import type { Authority } from '../../authority/api.js';
-import type { NoticeKind } from '../../authority/subscribers/notice-kinds.js';
-import { decodeDetails, type SubscriberDetails } from '../../authority/subscribers/details.js';
+import type { Authority } from '../../state-machine/api.js';
+import type { NoticeKind } from '../../state-machine/subscribers/notice-kinds.js';
+import { decodeDetails, type SubscriberDetails } from '../../state-machine/subscribers/details.js';
 import { decode, type CborMap } from '../../base/cbor.js';
 import { isMap, parse } from '../../base/cbor-reader.js';
 import { messageOf } from '../../notices/index.js';
@@ -15,7 +15,7 @@ import type { NodeContext } from '../components.js';
 import { readNoticeRecord, plainValuesOf, valuesOf, type NoticeRecord } from '../../notices/values.js';
 import { builtinLeapTable, type LeapTable } from '../../time/leap-table.js';
 import { parseIdentity } from '../../verify/identity.js';
-import { recordAs } from '../../authority/records/index.js';
+import { recordAs } from '../../state-machine/records/index.js';
 
 const utf8 = new TextDecoder('utf-8');
 

@@ -6,7 +6,7 @@
 
 import { durNs } from '../../time/types.js';
 import type { OutcomeMessage } from '../../wire/messages.js';
-import type { AuditSummary } from '../../authority/audits/summary.js';
+import type { AuditSummary } from '../../state-machine/audits/summary.js';
 
 export interface OutcomeSource {
   /** The audit as it stands now. */

@@ -3,8 +3,8 @@
  * another node could otherwise make this node confirm and sign what it never measured.
  */
 
-import { encodeCommand } from '../../authority/commands/commands.js';
-import type { MeasurementFacts } from '../../authority/model.js';
+import { encodeCommand } from '../../state-machine/commands/commands.js';
+import type { MeasurementFacts } from '../../state-machine/model.js';
 import { type DurNs, type MonoNs, NS_PER_S } from '../../time/types.js';
 import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';

@@ -4,11 +4,11 @@
  */
 
 import type { Ledger } from '../../audit/ledger.js';
-import type { Authority } from '../../authority/api.js';
-import type { StatementCodec } from '../../authority/audits/statements.js';
+import type { Authority } from '../../state-machine/api.js';
+import type { StatementCodec } from '../../state-machine/audits/statements.js';
 import { encodeReceipt, type ProvenLeaf } from '../../verify/log/receipt.js';
 import { encodeRecordProof } from '../../verify/log/record-proof.js';
-import type { AuditSummary } from '../../authority/audits/summary.js';
+import type { AuditSummary } from '../../state-machine/audits/summary.js';
 import { readCertificateRecord } from '../../verify/log/audit-records.js';
 
 /** Where the newest published checkpoint is found. */

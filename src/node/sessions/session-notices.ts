@@ -3,7 +3,7 @@
  * session until a device of the subscriber has acknowledged it.
  */
 
-import type { Authority } from '../../authority/api.js';
+import type { Authority } from '../../state-machine/api.js';
 import { durNs, NS_PER_MS } from '../../time/types.js';
 import { isNoticeSigned, type SignedNotice } from '../../verify/device-statements.js';
 import type { SessionResponse } from '../../wire/messages.js';

@@ -3,8 +3,8 @@
  * only acknowledgement of a report, except for a token list, which gets the proof of its record.
  */
 
-import type { Authority } from '../../authority/api.js';
-import { checkDeviceReport, type ReportConditions } from '../../authority/audits/device-reports.js';
+import type { Authority } from '../../state-machine/api.js';
+import { checkDeviceReport, type ReportConditions } from '../../state-machine/audits/device-reports.js';
 import { hexOf, equalBytes } from '../../base/bytes.js';
 import { taiNs } from '../../time/types.js';
 import { decodeDeviceReport, type SignedDeviceReport, type TokenList } from '../../verify/device-reports.js';
@@ -16,8 +16,8 @@ import type { Environment } from '../environment.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 import type { Outcomes } from './outcomes.js';
 import type { Receipts } from './receipts.js';
-import type { Device } from '../../authority/model.js';
-import { withList } from '../../authority/audits/token-log.js';
+import type { Device } from '../../state-machine/model.js';
+import { withList } from '../../state-machine/audits/token-log.js';
 import { MAX_LISTS_IN_FLIGHT } from '../../verify/token-lists.js';
 import { sha256 } from '../../base/crypto.js';
 

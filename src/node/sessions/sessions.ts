@@ -3,8 +3,8 @@
  * measurement needs, and ends them all when the node stops serving.
  */
 
-import type { AuthorityEvent } from '../../authority/api.js';
-import type { OrderCommand } from '../../authority/commands/commands.js';
+import type { AuthorityEvent } from '../../state-machine/api.js';
+import type { OrderCommand } from '../../state-machine/commands/commands.js';
 import { NS_PER_S, type MonoNs } from '../../time/types.js';
 import type { Refusal, SessionResponse } from '../../wire/messages.js';
 import { tallyReports, type ReachTally } from '../../wire/reach-tally.js';

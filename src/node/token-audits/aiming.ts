@@ -1,14 +1,14 @@
 /**
  * Decides when to ask a TSA for the next token, and when to stop. It affects only how narrow the interval becomes and how many tokens that
- * costs, never whether the interval is true (src/authority/token-audits/verdict.ts).
+ * costs, never whether the interval is true (src/state-machine/token-audits/verdict.ts).
  *
  * A request that is sent a time `lead` before a whole second asks one question: has the TSA's second begun? If not, TSA − TAA is below
  * `lead`; if so, it is above `lead` minus the round trip. The first two questions enclose the offset that the last audit found, which is
  * enough for a steady clock, and a third one catches a clock that has drifted a little. Otherwise each further question halves the interval.
  */
 
-import type { AuditSample, Judgement } from '../../authority/model.js';
-import { intersect } from '../../authority/token-audits/verdict.js';
+import type { AuditSample, Judgement } from '../../state-machine/model.js';
+import { intersect } from '../../state-machine/token-audits/verdict.js';
 import { NS_PER_MS, NS_PER_S } from '../../time/types.js';
 import { resolutionOf } from '../../verify/token/audit.js';
 

@@ -5,13 +5,13 @@
  * between makes the interval wider, never wrong.
  */
 
-import { isJudgeable, outageFacts } from '../../authority/audits/measurement-facts.js';
-import type { AuditSample, Judgement, MeasurementFacts } from '../../authority/model.js';
+import { isJudgeable, outageFacts } from '../../state-machine/audits/measurement-facts.js';
+import type { AuditSample, Judgement, MeasurementFacts } from '../../state-machine/model.js';
 import {
   MAX_EVIDENCE_BYTES,
   MAX_FAILURE_DETAIL,
   MAX_TOKEN_BYTES,
-} from '../../authority/token-audits/encoding.js';
+} from '../../state-machine/token-audits/encoding.js';
 import { clamp, durNs, NS_PER_S, taiNs, type ClockReading } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { SignatureVerifier } from '../../base/crypto.js';

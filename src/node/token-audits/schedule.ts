@@ -4,7 +4,7 @@
  */
 
 import { MINUTE, NS_PER_S, clamp } from '../../time/types.js';
-import type { AuditSummary } from '../../authority/audits/summary.js';
+import type { AuditSummary } from '../../state-machine/audits/summary.js';
 
 export interface Auditor {
   readonly id: string;

@@ -3,12 +3,12 @@
  * confirmed and certified like any other audit. A failure waits in the spool until it is recorded; a restart needs nothing else.
  */
 
-import type { AuthorityEvent } from '../../authority/api.js';
-import { ROUNDS_TO_CONFIRM } from '../../authority/audits/issuance.js';
-import type { Device, MeasurementFacts, TokenDevice } from '../../authority/model.js';
-import { isRestricting } from '../../authority/token-audits/evidence.js';
-import { maxTokensFor } from '../../authority/token-audits/policy.js';
-import { judgeTokens } from '../../authority/token-audits/verdict.js';
+import type { AuthorityEvent } from '../../state-machine/api.js';
+import { ROUNDS_TO_CONFIRM } from '../../state-machine/audits/issuance.js';
+import type { Device, MeasurementFacts, TokenDevice } from '../../state-machine/model.js';
+import { isRestricting } from '../../state-machine/token-audits/evidence.js';
+import { maxTokensFor } from '../../state-machine/token-audits/policy.js';
+import { judgeTokens } from '../../state-machine/token-audits/verdict.js';
 import { equalBytes } from '../../base/bytes.js';
 import { safeText } from '../../base/safe-text.js';
 import { clamp, durNs, MINUTE, NS_PER_MS, NS_PER_S, type ClockReading } from '../../time/types.js';

@@ -4,7 +4,7 @@
  * Times are monotonic. After a restart all units count as new.
  */
 
-import type { Judgement } from '../../authority/model.js';
+import type { Judgement } from '../../state-machine/model.js';
 import { hexOf } from '../../base/bytes.js';
 import { NS_PER_S } from '../../time/types.js';
 import { resolutionOf } from '../../verify/token/audit.js';

@@ -1,6 +1,6 @@
 /** Finds the device for a new key, and the key of a device by its fingerprint. */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { lookUpDevice } from '../../client/device-lookup.js';
 import type { ClusterAccess } from '../../client/connection.js';
 import { usageError } from '../../client/errors.js';

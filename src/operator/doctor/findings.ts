@@ -3,7 +3,7 @@
  * nothing. Whatever a node did not report is `notChecked`, and never `ok`.
  */
 
-import { warningLine, type ExpiryWarning } from '../../authority/expiry/texts.js';
+import { warningLine, type ExpiryWarning } from '../../state-machine/expiry/texts.js';
 import { DAY_S } from '../../time/types.js';
 import { hasFeature } from '../../verify/features.js';
 import type { GetClockResponse__Output } from '../../wire/gen/taa/v1/GetClockResponse.js';

@@ -1,6 +1,6 @@
 /** Asks the nodes for everything that `taactl doctor` sorts. A node that does not answer is part of the result. */
 
-import { warningsOf } from '../../authority/expiry/texts.js';
+import { warningsOf } from '../../state-machine/expiry/texts.js';
 import { bestView } from '../../client/answers.js';
 import type { Connection } from '../../client/connection.js';
 import { expiriesFromProto } from '../renewal/list.js';

@@ -1,6 +1,6 @@
 /** The operator's step when a TSA joins: from its request to a certificate, the order that registers it, and the addresses of the nodes. */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { equalBytes } from '../../base/bytes.js';
 import { posixLabel } from '../../base/calendar.js';
 import { nodeVerifier } from '../../base/crypto.js';

@@ -1,6 +1,6 @@
 /** The orders for people who sign with a card and connect with a key file. */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { isTokenUri, openSigner } from '../../pki/signers/index.js';

@@ -1,7 +1,7 @@
 /** The keys on which a running cluster depends, so that none of them is destroyed by mistake. */
 
-import { recordAs } from '../../authority/records/index.js';
-import { tlsKeyInForce } from '../../authority/members/tls-keys.js';
+import { recordAs } from '../../state-machine/records/index.js';
+import { tlsKeyInForce } from '../../state-machine/members/tls-keys.js';
 import { hexOf } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { parseCertificate } from '../../base/x509.js';

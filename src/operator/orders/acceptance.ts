@@ -1,6 +1,6 @@
 /** Asks a node whether the cluster would accept an order, so that its author finds out now instead of the approver days later. */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import type { Connection } from '../../client/connection.js';
 import { prepareOrder, type Details } from '../submit-order.js';
 import type { CheckOrderResponse__Output } from '../../wire/gen/taa/v1/CheckOrderResponse.js';

@@ -1,7 +1,7 @@
 /** The people of a cluster, and who of them can approve an order. */
 
-import { canApprove } from '../../authority/approval/approvals.js';
-import type { Approval, Approvals } from '../../authority/model.js';
+import { canApprove } from '../../state-machine/approval/approvals.js';
+import type { Approval, Approvals } from '../../state-machine/model.js';
 import type { Connection } from '../../client/connection.js';
 import type { Role } from '../../verify/identity.js';
 import type { People } from '../../verify/members/people.js';

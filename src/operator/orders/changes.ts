@@ -1,8 +1,8 @@
 /** Lists the values that an order would change, before and after, for its approver. */
 
-import type { PolicyChange } from '../../authority/policy.js';
-import type { Approval } from '../../authority/model.js';
-import type { Order } from '../../authority/orders/index.js';
+import type { PolicyChange } from '../../state-machine/policy.js';
+import type { Approval } from '../../state-machine/model.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { hexOf } from '../../base/bytes.js';
 import { fingerprintOf } from '../../client/answers.js';
 import type { Connection } from '../../client/connection.js';

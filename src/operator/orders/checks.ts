@@ -3,7 +3,7 @@
  * approval either carries the order out or has it refused for good.
  */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import type { Fields } from './text.js';
 import { requireHarmless, requireHarmlessFor } from './policy-gaps.js';
 import type { ClusterAccess } from '../../client/connection.js';

@@ -1,6 +1,6 @@
 /** What an order about a device would change, each value before and after. */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { Connection } from '../../client/connection.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';

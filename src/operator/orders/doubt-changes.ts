@@ -1,7 +1,7 @@
 /** Doubts in sentences, and what an order would change about them. */
 
-import { causeCodeOf, causeTitle } from '../../authority/concerns/titles.js';
-import type { Order } from '../../authority/orders/index.js';
+import { causeCodeOf, causeTitle } from '../../state-machine/concerns/titles.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { hexOf } from '../../base/bytes.js';
 import { approvedLeapTable } from '../../client/approved-leap-table.js';
 import type { Connection } from '../../client/connection.js';

@@ -3,7 +3,7 @@
  * what every node will record.
  */
 
-import { fileRulesOf, maxBodyOf, MAX_BODY } from '../../authority/file-rules.js';
+import { fileRulesOf, maxBodyOf, MAX_BODY } from '../../state-machine/file-rules.js';
 import { fileKinds, readNamedFile } from '../../files/named-file.js';
 import { LeapTableError } from '../../time/leap-table.js';
 import { TimeTransferError, type FileRules } from '../../time/transfer-text.js';

@@ -1,7 +1,7 @@
 /** Checks what a policy would stop before it is signed. The cluster itself accepts every policy that is self-consistent. */
 
-import type { AuditPolicy } from '../../authority/model.js';
-import type { PolicyChange } from '../../authority/policy.js';
+import type { AuditPolicy } from '../../state-machine/model.js';
+import type { PolicyChange } from '../../state-machine/policy.js';
 import type { DurNs } from '../../time/types.js';
 import { auditPolicyFromProto } from '../../wire/common-mapping.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';

@@ -1,6 +1,6 @@
 /** Shows an order to its signer: every field of its statement, and the contents of its attached file. */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { posixLabel } from '../../base/calendar.js';
 import { decode, type CborValue } from '../../base/cbor.js';
 import { hexOf } from '../../base/bytes.js';
@@ -98,7 +98,7 @@ export async function fileFields(order: Order, file: Uint8Array): Promise<Fields
     ];
   }
   if (order.command === 'setSubscriber') {
-    const { decodeDetails } = await import('../../authority/subscribers/details.js');
+    const { decodeDetails } = await import('../../state-machine/subscribers/details.js');
     const details = decodeDetails(file);
     if (details === null) return [size];
     const contacts = details.contacts.map(({ way, address }) => [way, address] as const);

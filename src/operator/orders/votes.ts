@@ -1,6 +1,6 @@
 /** Inspects a waiting order, and builds the orders that approve or end it. The command line and the console share this code. */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { changesOf, type OrderChange } from './changes.js';
 import { consequencesOf } from './checks.js';

@@ -10,7 +10,7 @@ import type { ClusterAccess } from '../../client/connection.js';
 import { fetchKnownNames, resolveSites, resolveSubscribers, resolveResponsible } from './entry-names.js';
 import { type DocumentFile, textsDocument, sendDocuments, warnOfFiles } from './entry-documents.js';
 import type { DocumentMaker } from '../../client/documents.js';
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 
 /** What a person says of an entry. Whatever is undefined stays as it is, or empty in a new entry. */
 export interface EntryInput {

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { openEntry, MAX_OPENED } from '../../authority/orders/open-entry.js';
-import type { NewEntry } from '../../authority/entries/register.js';
+import { openEntry, MAX_OPENED } from '../../state-machine/orders/open-entry.js';
+import type { NewEntry } from '../../state-machine/entries/register.js';
 import { hexOf } from '../../base/bytes.js';
 import { encode } from '../../base/cbor.js';
 import { messageOf } from '../../base/thrown.js';
@@ -24,7 +24,7 @@ import { usageError } from '../../client/errors.js';
 import { readDocument, textsDocument, type DocumentFile, sendDocuments } from './entry-documents.js';
 import { readNamedFile, fileKinds } from '../../files/named-file.js';
 import type { ClusterAccess } from '../../client/connection.js';
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 
 /** The most bytes that an order needs beside its fields, for example for the cluster id. */
 const ENVELOPE_BYTES = 384;

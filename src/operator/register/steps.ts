@@ -1,12 +1,12 @@
 /** The steps of an entry, read from the log: each record names the one before. */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { taiNs } from '../../time/types.js';
 import type { Connection, ClusterAccess } from '../../client/connection.js';
 import { fetchRecord } from '../orders/proposal.js';
 import type { EntryWithTexts } from './entries.js';
 import { utc } from '../time-text.js';
-import { commonOf, fieldsOf, recordAs } from '../../authority/records/index.js';
+import { commonOf, fieldsOf, recordAs } from '../../state-machine/records/index.js';
 
 export interface EntryStep {
   readonly leaf: number;

@@ -1,7 +1,7 @@
 /** Fetches the list of what ends or fills up. */
 
-import { expiryKinds, type Expiry } from '../../authority/expiry/expiry.js';
-import { warningsOf, type ExpiryWarning } from '../../authority/expiry/texts.js';
+import { expiryKinds, type Expiry } from '../../state-machine/expiry/expiry.js';
+import { warningsOf, type ExpiryWarning } from '../../state-machine/expiry/texts.js';
 import type { Expiry__Output } from '../../wire/gen/taa/v1/Expiry.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { Connection } from '../../client/connection.js';

@@ -2,7 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
-import { dateOf } from '../../authority/expiry/texts.js';
+import { dateOf } from '../../state-machine/expiry/texts.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { PosixSeconds } from '../../base/calendar.js';
 import { nodeVerifier } from '../../base/crypto.js';

@@ -1,7 +1,7 @@
 /** The steps before and after the visit to the root: exporting what ends, and uploading what the root has signed. */
 
-import { commonOf } from '../../authority/records/index.js';
-import { isTlsCertificate, type Expiry } from '../../authority/expiry/expiry.js';
+import { commonOf } from '../../state-machine/records/index.js';
+import { isTlsCertificate, type Expiry } from '../../state-machine/expiry/expiry.js';
 import { hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import { parseCertificate, type Certificate } from '../../base/x509.js';

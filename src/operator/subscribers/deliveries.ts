@@ -1,6 +1,6 @@
 /** Whether notices reach subscribers: what is queued for each contact, what never arrived, and the result of a test e-mail. */
 
-import type { Contact } from '../../authority/subscribers/details.js';
+import type { Contact } from '../../state-machine/subscribers/details.js';
 import type { ListNoticesResponse__Output } from '../../wire/gen/taa/v1/ListNoticesResponse.js';
 import type { NodeStatus__Output } from '../../wire/gen/taa/v1/NodeStatus.js';
 import type { TestMailResponse__Output } from '../../wire/gen/taa/v1/TestMailResponse.js';

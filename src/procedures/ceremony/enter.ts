@@ -4,8 +4,8 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import type { Order } from '../../authority/orders/index.js';
-import { recordAs } from '../../authority/records/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
+import { recordAs } from '../../state-machine/records/index.js';
 import { bytesOf, equalBytes } from '../../base/bytes.js';
 import { requireVersion } from '../../client/answers.js';
 import type { ClusterAccess } from '../../client/connection.js';

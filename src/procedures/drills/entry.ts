@@ -3,7 +3,7 @@
  * transcript (its "protocol") becomes the entry's document. Only a drill that passed reaches the stage `held` and is closed.
  */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { bytesOf } from '../../base/bytes.js';
 import type { CommittedOrder } from '../../operator/submit-order.js';
 import { PASSED, protocolName } from '../../register/drills.js';

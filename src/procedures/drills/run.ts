@@ -12,7 +12,7 @@ import {
   drillFailed,
 } from './entry.js';
 import type { DocumentMaker } from '../../client/documents.js';
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { type CommittedOrder, signAndSubmit } from '../../operator/submit-order.js';
 import { requireVersion } from '../../client/answers.js';
 import { missingSignaturesText } from '../../operator/orders/waiting.js';

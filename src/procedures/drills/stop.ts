@@ -3,7 +3,7 @@
  * order, then with an emergency stop of its service.
  */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { LogReader } from '../../client/log-reader.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { lookUpDevice } from '../../client/device-lookup.js';
@@ -11,7 +11,7 @@ import { fetchEntry } from '../../operator/register/entries.js';
 import type { ClusterAccess } from '../../client/connection.js';
 import { CliError, exitCodes } from '../../client/errors.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
-import { recordAs } from '../../authority/records/index.js';
+import { recordAs } from '../../state-machine/records/index.js';
 
 const reason = 'drill';
 

@@ -1,8 +1,8 @@
 /** Collects what a recovered cluster knows about its recovery, its people and its devices. */
 
 import { pastRecords } from '../../auditor/evidence/history-queries.js';
-import { decodeOrderStatement } from '../../authority/orders/index.js';
-import { HOLD_REASON } from '../../authority/recovery/hold.js';
+import { decodeOrderStatement } from '../../state-machine/orders/index.js';
+import { HOLD_REASON } from '../../state-machine/recovery/hold.js';
 import { bytesOf, hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { sha256 } from '../../base/crypto.js';
@@ -27,7 +27,7 @@ import { fingerprintOf } from '../../client/answers.js';
 import { fetchPeople } from '../../operator/orders/approvers.js';
 import { utc } from '../../operator/time-text.js';
 import { nameOf } from '../../client/device-lookup.js';
-import { commonOf, strictFieldsOf } from '../../authority/records/index.js';
+import { commonOf, strictFieldsOf } from '../../state-machine/records/index.js';
 
 const MAX_RECOVERIES = 256;
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { bodyOf } from '../../auditor/evidence/doubts-from-log.js';
 import { ProofError, proveLeaf } from '../../auditor/evidence/leaf-proof.js';
 import { isStoredLog, withDirectoryLog, type StoredLog } from '../../auditor/offline/log.js';
-import { commonOf, fieldsOf, recordAs } from '../../authority/records/index.js';
+import { commonOf, fieldsOf, recordAs } from '../../state-machine/records/index.js';
 import { equalBytes } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';

@@ -1,6 +1,6 @@
 /** Decides which reports of stolen keys and wrong clocks a recovery has lost, by comparing the cluster with evidence of the lost period. */
 
-import type { Order } from '../../authority/orders/index.js';
+import type { Order } from '../../state-machine/orders/index.js';
 import { hexOf } from '../../base/bytes.js';
 import type { TaiNs } from '../../time/types.js';
 import {

@@ -2,7 +2,7 @@
 
 import { bodyOf } from '../../auditor/evidence/doubts-from-log.js';
 import { pastRecords } from '../../auditor/evidence/history-queries.js';
-import { versionFor, type Order } from '../../authority/orders/index.js';
+import { versionFor, type Order } from '../../state-machine/orders/index.js';
 import { hexOf } from '../../base/bytes.js';
 import { fingerprintOf } from '../../client/answers.js';
 import type { ClusterAccess, Connection } from '../../client/connection.js';

@@ -1,8 +1,8 @@
 /** Plans and submits the orders that release held devices, under each version of the state machine. */
 
-import type { Order } from '../../authority/orders/index.js';
-import { activeStaff, MAX_RELEASED } from '../../authority/orders/release-held.js';
-import { HOLD_REASON } from '../../authority/recovery/hold.js';
+import type { Order } from '../../state-machine/orders/index.js';
+import { activeStaff, MAX_RELEASED } from '../../state-machine/orders/release-held.js';
+import { HOLD_REASON } from '../../state-machine/recovery/hold.js';
 import { readDeviceList } from '../../files/device-list.js';
 import { fileKinds } from '../../files/named-file.js';
 import { TableError } from '../../files/written-table.js';

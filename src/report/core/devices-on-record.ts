@@ -3,11 +3,11 @@
 import { hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, isMap } from '../../base/cbor-reader.js';
-import type { AuditPolicy } from '../../authority/model.js';
-import { readAuditOverrides } from '../../authority/policy.js';
+import type { AuditPolicy } from '../../state-machine/model.js';
+import { readAuditOverrides } from '../../state-machine/policy.js';
 import { stopEffectiveTime } from '../../history/concerns/devices.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { commonOf, strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
+import { commonOf, strictFieldsOf, type StrictRecord } from '../../state-machine/records/index.js';
 
 export interface Stop {
   readonly kind: 'stop' | 'hold' | 'interruption';

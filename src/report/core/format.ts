@@ -13,7 +13,7 @@ import { durNs, taiNs, type DurNs, type TaiNs } from '../../time/types.js';
 import { formatMonth, type Month } from '../../time/month.js';
 import { hasFeature } from '../../verify/features.js';
 import { bytes, oneOf, text, uint } from '../../verify/order-fields.js';
-import { readMonth } from '../../authority/commands/values.js';
+import { readMonth } from '../../state-machine/commands/values.js';
 
 /**
  * Version 2 lists the subscriber's concerns, counts certificates in doubt separately, and counts the time of a stop as a gap. Reports made

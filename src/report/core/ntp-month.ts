@@ -1,6 +1,6 @@
 /** Adds up one month of the nodes' daily NTP summaries, for each device and node. */
 
-import { strictFieldsOf } from '../../authority/records/index.js';
+import { strictFieldsOf } from '../../state-machine/records/index.js';
 import type { CborMap } from '../../base/cbor.js';
 import { durNs, taiNs } from '../../time/types.js';
 import { dayOf } from './device-month.js';

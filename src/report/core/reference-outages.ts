@@ -1,6 +1,6 @@
 /** Joins the records about outages of the reference into one entry for each outage of each clock. */
 
-import { strictFieldsOf } from '../../authority/records/index.js';
+import { strictFieldsOf } from '../../state-machine/records/index.js';
 import type { CborMap } from '../../base/cbor.js';
 import { durNs, taiNs, type DurNs, type TaiNs } from '../../time/types.js';
 import type { ReportedOutage, Span } from './format.js';

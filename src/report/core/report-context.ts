@@ -5,9 +5,9 @@
 
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, isMap } from '../../base/cbor-reader.js';
-import type { ClusterPolicy } from '../../authority/model.js';
-import { DEFAULT_AUDIT_POLICY, readClusterPolicy } from '../../authority/policy.js';
-import { tokenPolicyOf } from '../../authority/token-audits/policy.js';
+import type { ClusterPolicy } from '../../state-machine/model.js';
+import { DEFAULT_AUDIT_POLICY, readClusterPolicy } from '../../state-machine/policy.js';
+import { tokenPolicyOf } from '../../state-machine/token-audits/policy.js';
 import { ConcernLog, concernRecordTypes } from '../../history/concerns/concern-log.js';
 import { beginningOf, formatMonth, type Month } from '../../time/month.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
@@ -22,7 +22,7 @@ import {
 } from './format.js';
 import { correctionsIn } from './later-corrections.js';
 import { ReferenceOutages } from './reference-outages.js';
-import { commonOf, fieldsOf, strictFieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf, strictFieldsOf } from '../../state-machine/records/index.js';
 
 const ownTypes = [
   'genesis',

@@ -1,6 +1,6 @@
 /** Counts the tokens that each device put on record in one month. A hash that was listed again, as after a crash, counts again. */
 
-import { fieldsOf } from '../../authority/records/index.js';
+import { fieldsOf } from '../../state-machine/records/index.js';
 import { CborKeyPicker } from '../../base/cbor-pick.js';
 import type { Span } from './format.js';
 

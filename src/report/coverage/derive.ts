@@ -3,7 +3,7 @@
  * how far the log has grown since, so nodes and auditors get the same bytes at any time.
  */
 
-import { commonOf } from '../../authority/records/index.js';
+import { commonOf } from '../../state-machine/records/index.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { sha256, type SignatureVerifier } from '../../base/crypto.js';
 import { DAY, NS_PER_MS, taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';

@@ -3,7 +3,7 @@
  * records is safe, because the verifier's rules give no yes to evidence from which something that matters is missing.
  */
 
-import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
 import { CborKeyPicker } from '../../base/cbor-pick.js';
 import type { CborMap } from '../../base/cbor.js';
 import type { SignatureVerifier } from '../../base/crypto.js';

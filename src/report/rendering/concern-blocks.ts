@@ -1,7 +1,7 @@
 /** Restrictions, compromises and incidents on the first page of a report. Nothing here names a kind, so a new one appears by itself. */
 
-import { concernKinds } from '../../authority/concerns/table.js';
-import { concernTitle, kindTitle } from '../../authority/concerns/titles.js';
+import { concernKinds } from '../../state-machine/concerns/table.js';
+import { concernTitle, kindTitle } from '../../state-machine/concerns/titles.js';
 import { safeText } from '../../base/safe-text.js';
 import type { ReportedConcern } from '../core/format.js';
 import { outageAlerts } from './availability-blocks.js';

@@ -1,7 +1,7 @@
 /** The report section of a single device: a plot of its month, and its failures, gaps and stops. */
 
-import { kindTitle } from '../../authority/concerns/titles.js';
-import { HOLD_REASON } from '../../authority/recovery/hold.js';
+import { kindTitle } from '../../state-machine/concerns/titles.js';
+import { HOLD_REASON } from '../../state-machine/recovery/hold.js';
 import { safeText } from '../../base/safe-text.js';
 import { daysOf } from '../../time/month.js';
 import type { DeviceReport, Standard } from '../core/format.js';

@@ -1,10 +1,10 @@
 /** taa.v1.AdminService: status and signed commands. A command is authorised by its signature, not by who submits it. */
 
-import { maxBodyOf } from '../../authority/file-rules.js';
-import { DEFAULT_REPORT_DAY, keyLifeOf, noticePeriods } from '../../authority/policy.js';
-import type { WaitingView } from '../../authority/api.js';
-import type { Approval, ClusterPolicy } from '../../authority/model.js';
-import { noticeTime } from '../../authority/subscribers/outbox.js';
+import { maxBodyOf } from '../../state-machine/file-rules.js';
+import { DEFAULT_REPORT_DAY, keyLifeOf, noticePeriods } from '../../state-machine/policy.js';
+import type { WaitingView } from '../../state-machine/api.js';
+import type { Approval, ClusterPolicy } from '../../state-machine/model.js';
+import { noticeTime } from '../../state-machine/subscribers/outbox.js';
 import { taiNs } from '../../time/types.js';
 import { auditPolicyToProto, verdicts } from '../../wire/common-mapping.js';
 import { bytesOf, countOf, textOf } from '../../wire/fields.js';
@@ -13,7 +13,7 @@ import type { Client } from '../../wire/gen/taa/v1/Client.js';
 import type { GetPolicyResponse } from '../../wire/gen/taa/v1/GetPolicyResponse.js';
 import type { WaitingOrder } from '../../wire/gen/taa/v1/WaitingOrder.js';
 import type { ClientView, NodeBackend, SubscriberView } from '../backend.js';
-import { contactFault } from '../../authority/subscribers/details.js';
+import { contactFault } from '../../state-machine/subscribers/details.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { encodeClientList } from './client-list.js';
 import { entryPage } from './entry-page.js';
@@ -21,8 +21,8 @@ import type { SeenCertificates } from '../seen-certificates.js';
 import type { AuthInterceptor } from '../authorize.js';
 import { unary } from '../handlers.js';
 import { deliveriesTo } from './deliveries.js';
-import type { Interruption } from '../../authority/subscribers/interruption-state.js';
-import { tokenPolicyOf } from '../../authority/token-audits/policy.js';
+import type { Interruption } from '../../state-machine/subscribers/interruption-state.js';
+import { tokenPolicyOf } from '../../state-machine/token-audits/policy.js';
 
 /** Bounds of a signed command. Unit: bytes, or characters for texts. */
 const commandLimits = {

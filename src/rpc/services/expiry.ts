@@ -1,7 +1,7 @@
 /** The calls about what ends or fills up, and about renewed certificates. */
 
-import { MAX_TLS_CERTIFICATE } from '../../authority/expiry/commands.js';
-import { urgencyOf, type Expiry } from '../../authority/expiry/expiry.js';
+import { MAX_TLS_CERTIFICATE } from '../../state-machine/expiry/commands.js';
+import { urgencyOf, type Expiry } from '../../state-machine/expiry/expiry.js';
 import { bytesOf, countOf } from '../../wire/fields.js';
 import type { AdminServiceDefinition } from '../../wire/gen/taa/v1/AdminService.js';
 import { MalformedMessage } from '../../wire/malformed.js';

@@ -15,7 +15,7 @@ import { notInScope, type CallerScope } from './caller-scope.js';
 import type { NodeBackend } from '../backend.js';
 import { handleGetInclusionProof } from './log-service.js';
 import { handleGetTrend } from './trend.js';
-import { commonOf } from '../../authority/records/index.js';
+import { commonOf } from '../../state-machine/records/index.js';
 
 type EvidenceBackend = Pick<NodeBackend, 'log' | 'history'>;
 

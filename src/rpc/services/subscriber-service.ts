@@ -3,7 +3,7 @@
  * not leak to subscribers.
  */
 
-import { noticeTime } from '../../authority/subscribers/outbox.js';
+import { noticeTime } from '../../state-machine/subscribers/outbox.js';
 import { EVERYBODY } from '../../register/entry.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { Concern } from '../../history/concerns/concern.js';
@@ -24,7 +24,7 @@ import { handleGetCheckpoint } from './log-service.js';
 import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
 import { deliveriesTo } from './deliveries.js';
 import type { FairQueue } from '../fair-queue.js';
-import { recordAs } from '../../authority/records/index.js';
+import { recordAs } from '../../state-machine/records/index.js';
 
 export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, queue: FairQueue) {
   const { admin, log, register } = backend;

@@ -1,5 +1,5 @@
 /**
- * An administrator's orders about the members of a cluster. They are declared here and not in src/authority/orders, because a
+ * An administrator's orders about the members of a cluster. They are declared here and not in src/state-machine/orders, because a
  * verifier follows them from the genesis to the membership under which a checkpoint was signed (./membership-chain.ts). The same
  * holds for orders about people (./person-orders.ts): they say whose orders about members count.
  */

@@ -8,8 +8,8 @@ import { hexOf } from '../../../src/base/bytes.js';
 import { decode, encode } from '../../../src/base/cbor.js';
 import { isMap } from '../../../src/base/cbor-reader.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
-import { clusterId } from '../../support/authority/cluster.js';
-import { keyedCluster } from '../../support/authority/keyed-cluster.js';
+import { clusterId } from '../../support/state-machine/cluster.js';
+import { keyedCluster } from '../../support/state-machine/keyed-cluster.js';
 
 type Body = Awaited<ReturnType<RemoteLog['body']>>;
 

@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { MembersInLog } from '../../../src/auditor/checks/members.js';
-import type { KeyInUse } from '../../../src/authority/members/node-report.js';
+import type { KeyInUse } from '../../../src/state-machine/members/node-report.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { rowsOf } from '../../../src/compliance/core/table.js';
@@ -27,7 +27,7 @@ import {
   type CeremonyAct,
   type CeremonyKey,
 } from '../../../src/register/ceremony.js';
-import { keyOf, sign } from '../../support/authority/cluster.js';
+import { keyOf, sign } from '../../support/state-machine/cluster.js';
 import { sound, Story } from '../../support/compliance/story.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { needs } from '../../support/needs.js';

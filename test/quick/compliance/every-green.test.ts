@@ -1,16 +1,16 @@
 /** A green that nothing can turn says nothing. A new row or check fails here until a story turns it. */
 
 import test from 'ava';
-import { newExpiry } from '../../../src/authority/expiry/expiry.js';
-import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
+import { newExpiry } from '../../../src/state-machine/expiry/expiry.js';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import { checks, type CheckName } from '../../../src/compliance/core/checks/index.js';
 import type { ClusterFacts } from '../../../src/compliance/core/cluster-facts.js';
 import type { Scheme } from '../../../src/compliance/core/scheme.js';
 import { schemeNames, schemes } from '../../../src/compliance/core/schemes/index.js';
 import { rowsOf } from '../../../src/compliance/core/table.js';
 import { gatherTable } from '../../../src/compliance/gather.js';
-import { S } from '../../support/authority/cluster.js';
-import { personKey } from '../../support/authority/people-story.js';
+import { S } from '../../support/state-machine/cluster.js';
+import { personKey } from '../../support/state-machine/people-story.js';
 import { Story } from '../../support/compliance/story.js';
 
 /** The rows that say something good of a neglected TAA with a lax policy. */

@@ -1,7 +1,7 @@
 /** The rows of the criteria that read the list of what ends or fills up. */
 
 import test from 'ava';
-import { newExpiry } from '../../../src/authority/expiry/expiry.js';
+import { newExpiry } from '../../../src/state-machine/expiry/expiry.js';
 import { schemes } from '../../../src/compliance/core/schemes/index.js';
 import { rowsOf } from '../../../src/compliance/core/table.js';
 import { gatherTable } from '../../../src/compliance/gather.js';

@@ -2,9 +2,9 @@
 
 import test from 'ava';
 import { HOUR, MINUTE } from '../../../src/time/types.js';
-import { MS } from '../../support/authority/cluster.js';
-import { clockChange } from '../../support/authority/doubt-stories.js';
-import { holdoverCommand, outageCommand, sampleCommand } from '../../support/authority/outage-story.js';
+import { MS } from '../../support/state-machine/cluster.js';
+import { clockChange } from '../../support/state-machine/doubt-stories.js';
+import { holdoverCommand, outageCommand, sampleCommand } from '../../support/state-machine/outage-story.js';
 import { Story } from '../../support/compliance/story.js';
 
 const sentencesOf = async (story: Story, row: string): Promise<string> =>

@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import type { NodeReport } from '../../../src/authority/members/node-report.js';
+import type { NodeReport } from '../../../src/state-machine/members/node-report.js';
 import { passphraseProtection } from '../../../src/host/monitors/safeguards.js';
 import { openKeyDirectory, readPassphrase } from '../../../src/pki/key-store.js';
 import { sound, Story } from '../../support/compliance/story.js';

@@ -2,7 +2,11 @@
 
 import test from 'ava';
 import { overviewOf } from '../../../cmd/taactl/commands/compliance/text.js';
-import type { NodeReport, ReportedBackup, Safeguards } from '../../../src/authority/members/node-report.js';
+import type {
+  NodeReport,
+  ReportedBackup,
+  Safeguards,
+} from '../../../src/state-machine/members/node-report.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { isPublic } from '../../../src/compliance/core/addresses.js';
@@ -15,11 +19,11 @@ import { UNREGISTERED_PERSON } from '../../../src/register/entry.js';
 import { entryKindNames, entryKinds, stagesOf } from '../../../src/register/kinds.js';
 import { entryStatusOf } from '../../../src/register/entry-status.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
-import { CommonViewFiles } from '../../../src/authority/common-view-files.js';
-import { orderWith } from '../../support/authority/clock-evidence-story.js';
+import { CommonViewFiles } from '../../../src/state-machine/common-view-files.js';
+import { orderWith } from '../../support/state-machine/clock-evidence-story.js';
 import { cggtts } from '../../support/time/transfer-files.js';
-import { keyOf, keysOf, MS, runOf, S } from '../../support/authority/cluster.js';
-import { appoint, personKey, recoveryFile } from '../../support/authority/people-story.js';
+import { keyOf, keysOf, MS, runOf, S } from '../../support/state-machine/cluster.js';
+import { appoint, personKey, recoveryFile } from '../../support/state-machine/people-story.js';
 import { text } from '../../support/verify/random.js';
 import { nodes, sound, Story } from '../../support/compliance/story.js';
 

@@ -1,7 +1,7 @@
 /** Rows T2 and T5: monitors count when they are heard, and a leased line when its contract is in the register. */
 
 import test from 'ava';
-import type { NodeReport } from '../../../src/authority/members/node-report.js';
+import type { NodeReport } from '../../../src/state-machine/members/node-report.js';
 import { firstVersionWith } from '../../../src/verify/features.js';
 import { Story } from '../../support/compliance/story.js';
 

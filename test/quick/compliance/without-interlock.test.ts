@@ -3,8 +3,8 @@
 import test from 'ava';
 import { countDevices } from '../../../src/host/metrics/device-counts.js';
 import { durNs } from '../../../src/time/types.js';
-import { factsOf, S } from '../../support/authority/cluster.js';
-import { TokenAuditedDevice } from '../../support/authority/token-device.js';
+import { factsOf, S } from '../../support/state-machine/cluster.js';
+import { TokenAuditedDevice } from '../../support/state-machine/token-device.js';
 import { Story } from '../../support/compliance/story.js';
 
 test('a TSA without interlock is never shown as stoppable, and counts as accurate for three intervals', async (t) => {

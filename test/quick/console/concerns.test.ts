@@ -3,7 +3,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { concernKinds, concerns } from '../../../src/authority/concerns/table.js';
+import { concernKinds, concerns } from '../../../src/state-machine/concerns/table.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { parseCertificate } from '../../../src/base/x509.js';
 import { listClients, deviceOf } from '../../../src/client/devices.js';
@@ -31,14 +31,14 @@ import { MAX_CLOCK_DOUBTS_EACH } from '../../../src/verify/doubts/caps.js';
 import { verifyReport } from '../../../src/verify/report-receipt.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { proposedDoubtsText } from '../../../src/wire/doubts.js';
-import { S, MS } from '../../support/authority/cluster.js';
+import { S, MS } from '../../support/state-machine/cluster.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { cluster as pki, clusterId, type TestServers } from '../../support/rpc/fake-node.js';
 import { MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { taactl } from '../../support/taactl/run.js';
 import { consoleOf, contradiction, nodeOf } from '../../support/console/world.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
-import { TokenAuditedDevice } from '../../support/authority/token-device.js';
+import { TokenAuditedDevice } from '../../support/state-machine/token-device.js';
 
 /** The reading of a node's clock now. */
 function clockOf(world: TwoSubscribers) {

@@ -1,7 +1,7 @@
 /** The Log page on a real log: what it says of a record, and what the verifier that is bundled for browsers makes of its proof. */
 
 import test from 'ava';
-import { recordCatalogue } from '../../../src/authority/records.js';
+import { recordCatalogue } from '../../../src/state-machine/records.js';
 import { toBase64 } from '../../../src/base/base64.js';
 import { encode } from '../../../src/base/cbor.js';
 import { recordOf } from '../../../src/console/routes/log.js';

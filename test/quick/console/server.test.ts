@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { join, posix } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import { decodeOrderStatement } from '../../../src/authority/orders/index.js';
+import { decodeOrderStatement } from '../../../src/state-machine/orders/index.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { readAssets } from '../../../src/console/assets.js';
 import { openInBrowser } from '../../../src/console/opener.js';

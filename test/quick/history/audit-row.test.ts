@@ -1,7 +1,7 @@
 import test from 'ava';
 import { instantOf, reasonOf, resultOf, type AuditRow } from '../../../src/history/audit-row.js';
 import { CborError, encode } from '../../../src/base/cbor.js';
-import { MS, S } from '../../support/authority/cluster.js';
+import { MS, S } from '../../support/state-machine/cluster.js';
 import { AuditedDevice, LEASE } from '../../support/verify/audited-device.js';
 import { rowsFrom } from '../../support/history/rows.js';
 

@@ -1,10 +1,10 @@
 /** Every kind of concern reaches the subscriber's notices, its console and the first page of its monthly report, and nobody else's. */
 
 import test from 'ava';
-import { concernKinds, type ConcernKind } from '../../../src/authority/concerns/table.js';
-import { concernTitle, kindTitle } from '../../../src/authority/concerns/titles.js';
-import { noticeKinds } from '../../../src/authority/subscribers/notice-kinds.js';
-import { languages } from '../../../src/authority/subscribers/details.js';
+import { concernKinds, type ConcernKind } from '../../../src/state-machine/concerns/table.js';
+import { concernTitle, kindTitle } from '../../../src/state-machine/concerns/titles.js';
+import { noticeKinds } from '../../../src/state-machine/subscribers/notice-kinds.js';
+import { languages } from '../../../src/state-machine/subscribers/details.js';
 import type { CborMap } from '../../../src/base/cbor.js';
 import type { Concern } from '../../../src/history/concerns/concern.js';
 import { ConcernLog, concernRecordTypes } from '../../../src/history/concerns/concern-log.js';
@@ -16,7 +16,7 @@ import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { doubtRecordTypes } from '../../../src/verify/doubts/doubts-in-log.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
-import { keyOf, type Step } from '../../support/authority/cluster.js';
+import { keyOf, type Step } from '../../support/state-machine/cluster.js';
 import { closing, incident, recover, releasing, unitStolen } from '../../support/report/concern-stories.js';
 import { at, MonthLog } from '../../support/report/month-log.js';
 import { fakeHistory } from '../../support/history/fake-history.js';

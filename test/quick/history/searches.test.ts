@@ -21,8 +21,8 @@ import { DAY, MINUTE } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { serviceDefinition } from '../../../src/wire/descriptor.js';
 import type { FindEntriesRequest } from '../../../src/wire/gen/taa/v1/FindEntriesRequest.js';
-import { S, START } from '../../support/authority/cluster.js';
-import { GATE, ListingDevice, hashOf } from '../../support/authority/recording.js';
+import { S, START } from '../../support/state-machine/cluster.js';
+import { GATE, ListingDevice, hashOf } from '../../support/state-machine/recording.js';
 import { temporaryDirectory } from '../../support/store/harness.js';
 
 const ROUNDS = 40;

@@ -1,7 +1,7 @@
 /** Every audit gets its outcome, also when the node that measured it is gone and nothing else happens in the cluster. */
 
 import test from 'ava';
-import type { Audit } from '../../../src/authority/model.js';
+import type { Audit } from '../../../src/state-machine/model.js';
 import { S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
 import { device, tsaOf } from '../../support/node/small-tsa.js';
 

@@ -2,11 +2,11 @@
 
 import test from 'ava';
 import { LedgerError } from '../../../src/audit/errors.js';
-import type { Order } from '../../../src/authority/orders/index.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
 import { Holds } from '../../../src/node/recovery/holds.js';
 import { taiNs } from '../../../src/time/types.js';
-import { bornAt, factsOf, S } from '../../support/authority/cluster.js';
-import { recoveryFile } from '../../support/authority/people-story.js';
+import { bornAt, factsOf, S } from '../../support/state-machine/cluster.js';
+import { recoveryFile } from '../../support/state-machine/people-story.js';
 
 function recovered(version: number) {
   const cluster = bornAt(version);

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { Ledger } from '../../../src/audit/ledger.js';
-import type { Authority } from '../../../src/authority/api.js';
+import type { Authority } from '../../../src/state-machine/api.js';
 import { lastCommitted } from '../../../src/node/replay.js';
 import { MAX_REPLAY, Replica } from '../../../src/node/replica.js';
 import { DEFAULT_LIMITS } from '../../../src/raft/timing.js';

@@ -3,12 +3,12 @@
 import test from 'ava';
 import { isScheduledFor, reportTasks, type ReportTask } from '../../../src/node/report-schedule.js';
 import { hashOfDerived, isToBeMade } from '../../../src/host/reporting/monthly-reports.js';
-import { reportKey } from '../../../src/authority/subscribers/reports.js';
+import { reportKey } from '../../../src/state-machine/subscribers/reports.js';
 import { parseMonth } from '../../../src/time/month.js';
 import { taiNs } from '../../../src/time/types.js';
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { S } from '../../support/authority/cluster.js';
+import { S } from '../../support/state-machine/cluster.js';
 import { MonthLog, at } from '../../support/report/month-log.js';
 import { text } from '../../support/verify/random.js';
 

@@ -1,12 +1,12 @@
 /** What whoever has a node's keys can do to a device that is connected to another one. */
 
 import test from 'ava';
-import { encodeCommand } from '../../../src/authority/commands/commands.js';
+import { encodeCommand } from '../../../src/state-machine/commands/commands.js';
 import type { CommandResult } from '../../../src/node/proposing/proposals.js';
 import { durNs } from '../../../src/time/types.js';
 import { S, SmallCluster } from '../../support/node/small-cluster.js';
 import { device, tsaOf } from '../../support/node/small-tsa.js';
-import { isWhole } from '../../../src/authority/audits/summary.js';
+import { isWhole } from '../../../src/state-machine/audits/summary.js';
 
 test('the keys of one node cannot keep a device from being audited by the others', (t) => {
   const cluster = new SmallCluster(5);

@@ -3,7 +3,7 @@
  * recorded when somebody can commit again, with the time at which it acted.
  */
 
-import type { Order } from '../../../src/authority/orders/index.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
 import test from 'ava';
 import type { CommandResult } from '../../../src/node/proposing/proposals.js';
 import { SPOOL_RECORDS } from '../../../src/node/proposing/spool.js';

@@ -1,8 +1,8 @@
 /** What subscribers read: built-in texts, those of operators, and names that are no part of them. */
 
 import test from 'ava';
-import { noticeKinds, type NoticeKind } from '../../../src/authority/subscribers/notice-kinds.js';
-import { languages } from '../../../src/authority/subscribers/details.js';
+import { noticeKinds, type NoticeKind } from '../../../src/state-machine/subscribers/notice-kinds.js';
+import { languages } from '../../../src/state-machine/subscribers/details.js';
 import type { CborMap } from '../../../src/base/cbor.js';
 import { builtinText, messageOf } from '../../../src/notices/index.js';
 import { TemplateError, fill, parseTemplate } from '../../../src/notices/template.js';

@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { statementOf } from '../../../src/authority/orders/index.js';
+import { statementOf } from '../../../src/state-machine/orders/index.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { parseCertificate, type Certificate } from '../../../src/base/x509.js';
 import { storeRenewal, withRenewal } from '../../../src/files/renewed-certificate.js';

@@ -1,7 +1,7 @@
 /** The TAA policy: what keeps a text from being published, what it becomes, and how versions differ. */
 
 import test from 'ava';
-import { recordCatalogue } from '../../../src/authority/records.js';
+import { recordCatalogue } from '../../../src/state-machine/records.js';
 import { differenceOf } from '../../../src/practice/difference.js';
 import { englishDraft } from '../../../src/practice/draft-en.js';
 import { japaneseDraft } from '../../../src/practice/draft-ja.js';

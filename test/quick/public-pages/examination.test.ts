@@ -18,7 +18,7 @@ import { decodeBracket } from '../../../src/verify/moment/bracket.js';
 import { bytesSource } from '../../../src/verify/documents/source.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { decodeReceipt } from '../../../src/verify/log/receipt.js';
-import { S } from '../../support/authority/cluster.js';
+import { S } from '../../support/state-machine/cluster.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { taactl } from '../../support/taactl/run.js';
 import { AuditedDevice, DAY, instant, LEASE } from '../../support/verify/audited-device.js';

@@ -11,7 +11,7 @@ import { textOf } from '../../../src/report/rendering/page.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { durNs } from '../../../src/time/types.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
-import { keyOf, S } from '../../support/authority/cluster.js';
+import { keyOf, S } from '../../support/state-machine/cluster.js';
 import { putOnRecord, recover, releasing, unitStolen } from '../../support/report/concern-stories.js';
 import { withoutNames } from '../../support/report/example.js';
 import { LastHours, minute, withOutage } from '../../support/report/last-hours.js';

@@ -1,7 +1,7 @@
 /** The daily NTP summaries: what apply accepts, and what a monthly report makes of them. */
 
 import test from 'ava';
-import type { NtpSummary } from '../../../src/authority/ntp.js';
+import type { NtpSummary } from '../../../src/state-machine/ntp.js';
 import { decodeReport } from '../../../src/report/core/format.js';
 import { ReportDeriver } from '../../../src/report/derive.js';
 import { csvOf } from '../../../src/report/rendering/csv.js';
@@ -9,7 +9,7 @@ import { htmlOf } from '../../../src/report/rendering/html.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { parseMonth } from '../../../src/time/month.js';
 import { durNs } from '../../../src/time/types.js';
-import { MS, typesOf, type Step } from '../../support/authority/cluster.js';
+import { MS, typesOf, type Step } from '../../support/state-machine/cluster.js';
 import { at, MonthLog } from '../../support/report/month-log.js';
 import { withoutNames } from '../../support/report/example.js';
 

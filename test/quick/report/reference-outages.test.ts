@@ -1,13 +1,13 @@
 /** What a monthly report says about outages of the reference, from logs of the real state machine. */
 
 import test from 'ava';
-import type { Command } from '../../../src/authority/commands/commands.js';
+import type { Command } from '../../../src/state-machine/commands/commands.js';
 import { decodeReport, type ReportedOutage } from '../../../src/report/core/format.js';
 import { csvOf } from '../../../src/report/rendering/csv.js';
 import { textOf } from '../../../src/report/rendering/page.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
-import { MS } from '../../support/authority/cluster.js';
-import { holdoverCommand, outageCommand } from '../../support/authority/outage-story.js';
+import { MS } from '../../support/state-machine/cluster.js';
+import { holdoverCommand, outageCommand } from '../../support/state-machine/outage-story.js';
 import { withoutNames } from '../../support/report/example.js';
 import { LastHours, minute } from '../../support/report/last-hours.js';
 import { at } from '../../support/report/month-log.js';

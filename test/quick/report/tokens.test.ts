@@ -6,8 +6,8 @@ import { decodeReport } from '../../../src/report/core/format.js';
 import { csvOf } from '../../../src/report/rendering/csv.js';
 import { htmlOf } from '../../../src/report/rendering/html.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
-import { S } from '../../support/authority/cluster.js';
-import { FULL_LIST, ListingDevice } from '../../support/authority/recording.js';
+import { S } from '../../support/state-machine/cluster.js';
+import { FULL_LIST, ListingDevice } from '../../support/state-machine/recording.js';
 import { withoutNames } from '../../support/report/example.js';
 import { at, MonthLog } from '../../support/report/month-log.js';
 

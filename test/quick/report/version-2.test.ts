@@ -11,7 +11,7 @@ import { formatMonth } from '../../../src/time/month.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { DoubtsInLog } from '../../../src/verify/doubts/doubts-in-log.js';
-import { keyOf, S } from '../../support/authority/cluster.js';
+import { keyOf, S } from '../../support/state-machine/cluster.js';
 import {
   closing,
   incident,

@@ -6,7 +6,7 @@ import { decodeReport } from '../../../src/report/core/format.js';
 import { csvOf } from '../../../src/report/rendering/csv.js';
 import { htmlOf } from '../../../src/report/rendering/html.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
-import { MS } from '../../support/authority/cluster.js';
+import { MS } from '../../support/state-machine/cluster.js';
 import { MonthLog } from '../../support/report/month-log.js';
 import { TokenStory } from '../../support/verify/token-audit-stories.js';
 import { withoutNames } from '../../support/report/example.js';

@@ -6,7 +6,7 @@ import { NoticeInbox, type Notice } from '../../../src/sdk/store/notice-inbox.js
 import { isNoticeSigned } from '../../../src/verify/device-statements.js';
 import type { NoticeMessage, SessionRequest } from '../../../src/wire/messages.js';
 import { equalBytes } from '../../../src/base/bytes.js';
-import { keyOf, sign } from '../../support/authority/cluster.js';
+import { keyOf, sign } from '../../support/state-machine/cluster.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const cluster = 'taa.example';

@@ -1,6 +1,6 @@
 /** Each invariant of audits by token can fail. */
 import test from 'ava';
-import type { Audit } from '../../../src/authority/model.js';
+import type { Audit } from '../../../src/state-machine/model.js';
 import { encode } from '../../../src/base/cbor.js';
 import { durNs } from '../../../src/time/types.js';
 import { Prng } from '../../support/simulation/prng.js';

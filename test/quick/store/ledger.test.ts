@@ -16,7 +16,7 @@ import { createWitnessFile, openWitnessFile, type OpenWitness } from '../../../s
 import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { checkpointText, readCheckpoint } from '../../../src/verify/log/checkpoint.js';
-import { bornAt } from '../../support/authority/cluster.js';
+import { bornAt } from '../../support/state-machine/cluster.js';
 import {
   asked,
   diskEngines,

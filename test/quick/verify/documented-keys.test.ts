@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { readChange } from '../../../src/authority/policy.js';
+import { readChange } from '../../../src/state-machine/policy.js';
 import { encode } from '../../../src/base/cbor.js';
 import { CborReader, decodeMap } from '../../../src/base/cbor-reader.js';
 import { decodeSignedMinutes, encodeSignedMinutes } from '../../../src/register/ceremony.js';

@@ -18,8 +18,8 @@ import { decodeDoubtsFile, encodeDoubtsFile, verifyDoubts } from '../../../src/v
 import { DoubtTree, MAX_DOUBTS } from '../../../src/verify/doubts/lists.js';
 import { leafHash, verifyInclusion } from '../../../src/verify/log/merkle.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
-import { clusterId, S, START } from '../../support/authority/cluster.js';
-import { clockChange } from '../../support/authority/doubt-stories.js';
+import { clusterId, S, START } from '../../support/state-machine/cluster.js';
+import { clockChange } from '../../support/state-machine/doubt-stories.js';
 import { AuditedDevice, DAY } from '../../support/verify/audited-device.js';
 import { Random, text } from '../../support/verify/random.js';
 import { runs } from '../../support/runs.js';

@@ -10,7 +10,7 @@ import { nodeVerifier } from '../../../src/base/crypto.js';
 import { isOfOneLog } from '../../../src/verify/moment/evidence.js';
 import { judgeMoment, type JudgedMoment } from '../../../src/verify/moment/index.js';
 import { decodeReceipt, encodeReceipt } from '../../../src/verify/log/receipt.js';
-import { S } from '../../support/authority/cluster.js';
+import { S } from '../../support/state-machine/cluster.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../support/verify/audited-device.js';
 
 const MINUTE = 60n * S;

@@ -21,7 +21,7 @@ import {
   type TimeStampToken,
   type UnitCertificate,
 } from '../../../src/verify/time-stamp-token.js';
-import { S } from '../../support/authority/cluster.js';
+import { S } from '../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { inBer, makeToken, unitCertificate } from '../../support/verify/token-maker.js';

@@ -31,7 +31,7 @@ import { directoryFor } from '../../support/directory-for.js';
 import { isOneSentence, taactl } from '../../support/taactl/run.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
-import { keyedCluster } from '../../support/authority/keyed-cluster.js';
+import { keyedCluster } from '../../support/state-machine/keyed-cluster.js';
 
 const logs = mkdtempSync(join(tmpdir(), 'taa-logs-'));
 test.after.always(() => rmSync(logs, { recursive: true, force: true }));

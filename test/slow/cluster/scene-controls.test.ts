@@ -34,7 +34,7 @@ test.serial('control: without cosigning the scene fails: a certificate below the
 
 test.serial('control: without the verdict check the scene fails: a wrong clock passes', (t) =>
   failsFor(t, /the wrong TSA was told a pass/, [
-    { file: 'src/authority/audits/verdict.js', find: "return 'fail';", replace: "return 'pass';" },
+    { file: 'src/state-machine/audits/verdict.js', find: "return 'fail';", replace: "return 'pass';" },
   ]),
 );
 

@@ -41,9 +41,12 @@ const beside = (file: string): string => file.replace(/(?<!^cmd\/\w+)\.ts$/, `-$
 
 const importViolations: readonly (readonly [file: string, code: string])[] = [
   ['src/raft/types.ts', "export type { ClockReading } from '../clock/core/reading.js';"],
-  ['src/raft/types.ts', "import type { Authority } from '../authority/api.js'; export type A = Authority;"],
+  [
+    'src/raft/types.ts',
+    "import type { Authority } from '../state-machine/api.js'; export type A = Authority;",
+  ],
   ['src/audit/types.ts', "import { term } from '../raft/types.js'; export const t = term(1);"],
-  ['src/authority/model.ts', "import type { Raft } from '../raft/driver-api.js'; export type R = Raft;"],
+  ['src/state-machine/model.ts', "import type { Raft } from '../raft/driver-api.js'; export type R = Raft;"],
   ['src/sdk/index.ts', "import { createCa } from '../pki/ca.js'; export const c = createCa;"],
   ['src/time/types.ts', "import { sha256 } from '../base/crypto.js'; export const h = sha256;"],
   ['src/base/cbor.ts', "import { oidOf } from '../verify/genesis.js'; export const o = oidOf;"],
@@ -63,7 +66,7 @@ const importViolations: readonly (readonly [file: string, code: string])[] = [
 ];
 
 const impureImports: typeof importViolations = [
-  ['src/authority/model.ts', "import { hash } from 'node:crypto'; export const h = hash;"],
+  ['src/state-machine/model.ts', "import { hash } from 'node:crypto'; export const h = hash;"],
   [
     'src/clock/core/reading.ts',
     "import { syncDirectory } from '../../files/atomic-file.js'; export const s = syncDirectory;",
@@ -96,7 +99,7 @@ const impurities: readonly (readonly [code: string, rule: string])[] = [
   ['export const f = async () => { await Promise.resolve(); };', 'taa(pure-syntax)'],
 ];
 
-for (const [code, rule] of impurities) plant(beside('src/authority/model.ts'), code, rule);
+for (const [code, rule] of impurities) plant(beside('src/state-machine/model.ts'), code, rule);
 
 plant('src/base/crypto.ts', "export { createHash } from 'node:crypto';", null);
 plant('src/host/clock.ts', "export { one } from '../base/typed.js'; export const at = Date.now();", null);

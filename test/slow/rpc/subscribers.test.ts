@@ -13,7 +13,7 @@ import { MAX_SEARCH_LEAVES } from '../../../src/rpc/services/own-evidence.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { packageDefinition } from '../../../src/wire/descriptor.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
-import { MS, S, START } from '../../support/authority/cluster.js';
+import { MS, S, START } from '../../support/state-machine/cluster.js';
 import { DAY, instant } from '../../support/verify/audited-device.js';
 import { answerOf, cluster as pki, type TestServers } from '../../support/rpc/fake-node.js';
 import { keyIn, MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';

@@ -15,7 +15,7 @@ import { encodeUnits } from '../../../src/verify/moment/units.js';
 import { includesHash, tokenListIn } from '../../../src/verify/token-lists.js';
 import { openEnvelope } from '../../../src/verify/token/envelope.js';
 import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
-import { unitKeyOf } from '../../support/authority/recording.js';
+import { unitKeyOf } from '../../support/state-machine/recording.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { until } from '../../support/rpc/fake-node.js';
 

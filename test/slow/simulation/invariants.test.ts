@@ -1,7 +1,7 @@
 /** An invariant that cannot fire proves nothing: each is shown a contradiction made by hand. */
 import test from 'ava';
 import type { LedgerOrigin } from '../../../src/audit/storage.js';
-import type { AuthorityEvent } from '../../../src/authority/api.js';
+import type { AuthorityEvent } from '../../../src/state-machine/api.js';
 import type { Entry, HardState } from '../../../src/raft/types.js';
 import { logIndex, nodeId, term } from '../../../src/raft/types.js';
 import { durNs } from '../../../src/time/types.js';

@@ -5,7 +5,7 @@ import type { CborValue } from '../../../src/base/cbor.js';
 import { DisciplinedClock } from '../../../src/sdk/core/disciplined-clock.js';
 import type { ClientEffect, ClientEvent, ClientPorts } from '../../../src/sdk/core/events.js';
 import { ClientSession } from '../../../src/sdk/core/session.js';
-import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import type { SessionPeer } from '../../../src/node/node-api.js';
 import { durNs, monoNs, taiNs } from '../../../src/time/types.js';
 import { MS, S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';

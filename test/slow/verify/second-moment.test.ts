@@ -13,7 +13,7 @@ import { posixLabel } from '../../../src/base/calendar.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { encodeProofFile, judgeAnchors, judgeMoment, readAnchorsFile } from '../../../src/verify/index.js';
 import { anchor, outsideUnit } from '../../support/archive/eventful-log.js';
-import { S } from '../../support/authority/cluster.js';
+import { S } from '../../support/state-machine/cluster.js';
 import { needs } from '../../support/needs.js';
 import { reportClockFault, thefts, unitKey } from '../../support/verify/answer-stories.js';
 import { minuteBehind } from '../../support/verify/wrong-clock-story.js';

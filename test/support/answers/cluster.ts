@@ -4,12 +4,12 @@
  */
 
 import type { DetachedBody } from '../../../src/audit/types.js';
-import type { Authority, AuthorityEvent } from '../../../src/authority/api.js';
-import { statementCodec } from '../../../src/authority/audits/statements.js';
-import { bootstrapAuthority } from '../../../src/authority/authority.js';
-import type { MeasurementFacts } from '../../../src/authority/model.js';
-import { statementOf, type Order } from '../../../src/authority/orders/index.js';
-import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
+import type { Authority, AuthorityEvent } from '../../../src/state-machine/api.js';
+import { statementCodec } from '../../../src/state-machine/audits/statements.js';
+import { bootstrapAuthority } from '../../../src/state-machine/authority.js';
+import type { MeasurementFacts } from '../../../src/state-machine/model.js';
+import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 
 import { inLeapGuard } from '../../../src/clock/core/leap/leap-policy.js';
 import { recoveryEntries } from '../../../src/node/membership/recovery-entries.js';
@@ -31,7 +31,7 @@ import {
   RECOVERY_VALID_FOR,
   recoveryToBeSigned,
 } from '../../../src/verify/members/recovery.js';
-import { directoryOf } from '../authority/cluster.js';
+import { directoryOf } from '../state-machine/cluster.js';
 import { SimulatedDisk } from '../simulation/environment/disk.js';
 import { SimulatedNetwork } from '../simulation/environment/network.js';
 import type { Prng } from '../simulation/prng.js';

@@ -2,7 +2,7 @@
 
 import type { DetachedBody } from '../../../src/audit/types.js';
 import type { StoredLog } from '../../../src/auditor/offline/log.js';
-import type { Authority } from '../../../src/authority/api.js';
+import type { Authority } from '../../../src/state-machine/api.js';
 import { equalBytes } from '../../../src/base/bytes.js';
 import { encodeMembershipSteps } from '../../../src/verify/members/membership-chain.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';

@@ -121,7 +121,7 @@ export const answerMutants: readonly AnswerMutant[] = [
     bug: 'nothing settles the last tokens of a TSA that has left',
     property: 'useful',
     traits: { ...PLAIN, method: 'sdk', changes: ['leaving'] },
-    file: 'src/authority/audits/device-standing.js',
+    file: 'src/state-machine/audits/device-standing.js',
     find: 'function recordIdleStandings(context) {',
     replace: 'function recordIdleStandings(context) { return;',
   },
@@ -192,7 +192,7 @@ export const answerMutants: readonly AnswerMutant[] = [
     bug: 'audits by token never fail',
     property: 'no false Yes',
     traits: { ...PLAIN, method: 'byToken', faults: ['hostClock'] },
-    file: 'src/authority/token-audits/verdict.js',
+    file: 'src/state-machine/token-audits/verdict.js',
     find: 'export function judgeTokens(facts, criteria) {',
     replace:
       "export function judgeTokens(facts, criteria) { const judged = judge(facts, criteria); return judged.verdict === 'fail' ? { ...judged, verdict: 'inconclusive', reason: 'OFFSET_NOT_DECIDED' } : judged; } function judge(facts, criteria) {",

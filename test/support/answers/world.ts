@@ -1,8 +1,8 @@
 /** The TAA and the TSA of one world, and what people can do in it. It notes every fact that the oracle needs. */
 
-import type { AuthorityEvent } from '../../../src/authority/api.js';
-import { bestSample } from '../../../src/authority/audits/verdict.js';
-import type { MeasurementFacts } from '../../../src/authority/model.js';
+import type { AuthorityEvent } from '../../../src/state-machine/api.js';
+import { bestSample } from '../../../src/state-machine/audits/verdict.js';
+import type { MeasurementFacts } from '../../../src/state-machine/model.js';
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import type { TsaConnection, TsaProblem, TsaTransport } from '../../../src/node/token-audits/transport.js';

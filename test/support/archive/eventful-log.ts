@@ -1,7 +1,7 @@
 /** A log with real signatures that has a record for nearly every rule of docs/reference/whole-log.md. */
 
-import { anchorRequest } from '../../../src/authority/anchors.js';
-import { statementOf, type Order } from '../../../src/authority/orders/index.js';
+import { anchorRequest } from '../../../src/state-machine/anchors.js';
+import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
@@ -12,8 +12,8 @@ import { encodeDeviceReport } from '../../../src/verify/device-reports.js';
 import { encodeUnits } from '../../../src/verify/moment/units.js';
 import { orderToBeSigned } from '../../../src/verify/orders.js';
 import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
-import { clusterId, MS, S } from '../authority/cluster.js';
-import { TokenAuditedDevice } from '../authority/token-device.js';
+import { clusterId, MS, S } from '../state-machine/cluster.js';
+import { TokenAuditedDevice } from '../state-machine/token-device.js';
 import { DAY } from '../verify/audited-device.js';
 import { born } from '../verify/genesis-fixture.js';
 import { ArchivedLog } from './archived-log.js';

@@ -1,6 +1,6 @@
 /** A log as a later release would write it. */
 
-import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import { encode, type CborObject } from '../../../src/base/cbor.js';
 import { ArchivedLog } from './archived-log.js';
 

@@ -10,17 +10,17 @@ import { dirname, join } from 'node:path';
 import { encodeKeptSnapshot } from '../../../src/audit/kept-snapshot.js';
 import { Ledger } from '../../../src/audit/ledger.js';
 import { encodeBundle, entriesPath, tilePath } from '../../../src/audit/tiles.js';
-import type { Applied, Authority } from '../../../src/authority/api.js';
-import { statementCodec } from '../../../src/authority/audits/statements.js';
-import { bootstrapAuthority } from '../../../src/authority/authority.js';
-import { encodeCommand, type Command } from '../../../src/authority/commands/commands.js';
+import type { Applied, Authority } from '../../../src/state-machine/api.js';
+import { statementCodec } from '../../../src/state-machine/audits/statements.js';
+import { bootstrapAuthority } from '../../../src/state-machine/authority.js';
+import { encodeCommand, type Command } from '../../../src/state-machine/commands/commands.js';
 import {
   batchToBeSigned,
   encodeSignedBatch,
   joinPayloads,
-} from '../../../src/authority/commands/node-signature.js';
-import type { MeasurementFacts } from '../../../src/authority/model.js';
-import { statementOf } from '../../../src/authority/orders/index.js';
+} from '../../../src/state-machine/commands/node-signature.js';
+import type { MeasurementFacts } from '../../../src/state-machine/model.js';
+import { statementOf } from '../../../src/state-machine/orders/index.js';
 import { bytesOf } from '../../../src/base/bytes.js';
 import { generateKey, softwareSigner } from '../../../src/pki/signer.js';
 import { logIndex, term, type Entry } from '../../../src/raft/types.js';
@@ -35,10 +35,10 @@ import {
 import { encodeHead, type SaltedName } from '../../../src/store/backup/head.js';
 import { taiNs } from '../../../src/time/types.js';
 import { orderToBeSigned } from '../../../src/verify/orders.js';
-import { clusterId, factsOf, MS, S, signedFacts, START } from '../authority/cluster.js';
+import { clusterId, factsOf, MS, S, signedFacts, START } from '../state-machine/cluster.js';
 import { signGenesis } from '../verify/genesis-fixture.js';
 import { MembersFixture } from '../verify/membership-fixture.js';
-import { isWhole } from '../../../src/authority/audits/summary.js';
+import { isWhole } from '../../../src/state-machine/audits/summary.js';
 
 const TSAS = 100;
 const AUDIT_INTERVAL = 60n * S;

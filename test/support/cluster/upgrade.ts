@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { connect, type VerifiedCertificate } from '../../../src/sdk/index.js';
 import { taactl, type Ran } from '../taactl/run.js';

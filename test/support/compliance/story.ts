@@ -1,9 +1,9 @@
 /** A cluster of the state machine alone, and its table. */
 
-import type { BackupMade } from '../../../src/authority/members/backups.js';
-import type { Order } from '../../../src/authority/orders/index.js';
-import type { NodeReport, Safeguards } from '../../../src/authority/members/node-report.js';
-import { encodeDetails } from '../../../src/authority/subscribers/details.js';
+import type { BackupMade } from '../../../src/state-machine/members/backups.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
+import type { NodeReport, Safeguards } from '../../../src/state-machine/members/node-report.js';
+import { encodeDetails } from '../../../src/state-machine/subscribers/details.js';
 import { concat, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { factsOf } from '../../../src/compliance/core/cluster-facts.js';
@@ -17,8 +17,8 @@ import type { EntryFields } from '../../../src/register/entry.js';
 import { stagesOf, type EntryKind } from '../../../src/register/kinds.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
-import { Cluster, genesisOf, runOf, S, type Step } from '../authority/cluster.js';
-import { sampleNodeReport } from '../authority/sample-node-report.js';
+import { Cluster, genesisOf, runOf, S, type Step } from '../state-machine/cluster.js';
+import { sampleNodeReport } from '../state-machine/sample-node-report.js';
 import { text } from '../verify/random.js';
 
 export const nodes = ['n1', 'n2', 'w1'];

@@ -16,7 +16,7 @@ import {
   type FlatJson,
   type Route,
 } from '../../../src/console/view/api.js';
-import { lastResultsOf } from '../../../src/authority/audits/device-condition.js';
+import { lastResultsOf } from '../../../src/state-machine/audits/device-condition.js';
 import { NodeRegisterBackend } from '../../../src/host/backends/register.js';
 import type { NodeCore } from '../../../src/node/node.js';
 import { Connection } from '../../../src/client/connection.js';

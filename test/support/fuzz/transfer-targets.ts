@@ -1,6 +1,6 @@
 /** Parsers of what time laboratories publish: CGGTTS files and BIPM Circular T. */
 
-import { CommonViewFiles } from '../../../src/authority/common-view-files.js';
+import { CommonViewFiles } from '../../../src/state-machine/common-view-files.js';
 import { parseCggtts } from '../../../src/time/cggtts.js';
 import { parseCircularT } from '../../../src/time/circular-t.js';
 import { commonView } from '../../../src/time/common-view.js';

@@ -9,8 +9,8 @@ import { encodeKeptSnapshot } from '../../../src/audit/kept-snapshot.js';
 import { Ledger } from '../../../src/audit/ledger.js';
 import { auditDirectory } from '../../../src/auditor/offline/audit.js';
 import type { DirectoryReport } from '../../../src/auditor/offline/report.js';
-import { statementOf, type Order } from '../../../src/authority/orders/index.js';
-import { statementCodec } from '../../../src/authority/audits/statements.js';
+import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
+import { statementCodec } from '../../../src/state-machine/audits/statements.js';
 import { concat, hexOf } from '../../../src/base/bytes.js';
 import { nodeVerifier, sha256 } from '../../../src/base/crypto.js';
 import { backUp, type BackupOptions, type BackupOutput } from '../../../src/host/backup/index.js';
@@ -34,7 +34,7 @@ import {
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { formatNote } from '../../../src/verify/log/note.js';
 import { orderToBeSigned } from '../../../src/verify/orders.js';
-import { Cluster, S, TERM } from '../authority/cluster.js';
+import { Cluster, S, TERM } from '../state-machine/cluster.js';
 import { directoryFor } from '../directory-for.js';
 
 const NAMES = ['tokyo', 'osaka', 'fukuoka'];

@@ -1,6 +1,6 @@
 /** Three whole nodes on virtual time and disks that forget what was not synced, driven by hand: for stories, not seeds. */
 
-import type { Order } from '../../../src/authority/orders/index.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
 import { NodeCore } from '../../../src/node/node.js';
 import type { NodeCoreHooks, NodeCoreOptions } from '../../../src/node/node.js';
 import type { NodeSigner, SuspectLog } from '../../../src/node/environment.js';

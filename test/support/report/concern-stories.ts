@@ -1,12 +1,12 @@
 /** Things that can concern a subscriber, as steps in the log of a month. */
 
-import type { Order } from '../../../src/authority/orders/index.js';
-import { activeStaff } from '../../../src/authority/orders/release-held.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
+import { activeStaff } from '../../../src/state-machine/orders/release-held.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import type { EntryFields } from '../../../src/register/entry.js';
 import { taiNs } from '../../../src/time/types.js';
-import { keyOf } from '../authority/cluster.js';
-import { recoveryFile } from '../authority/people-story.js';
+import { keyOf } from '../state-machine/cluster.js';
+import { recoveryFile } from '../state-machine/people-story.js';
 import { at, type MonthLog } from './month-log.js';
 
 /** The key of a time-stamping unit of this device is reported as stolen. */

@@ -1,6 +1,6 @@
 /** A log of real records, made by the state machine in virtual time. Instants are UTC labels. */
 
-import type { Order } from '../../../src/authority/orders/index.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { durNs, taiNs, type ClockState, type TaiNs } from '../../../src/time/types.js';
 import { parseUtc } from '../../../src/time/utc-label.js';
@@ -22,8 +22,8 @@ import {
   sign,
   keyOf,
   signedFacts,
-} from '../authority/cluster.js';
-import { clusterId } from '../authority/cluster.js';
+} from '../state-machine/cluster.js';
+import { clusterId } from '../state-machine/cluster.js';
 
 export function at(label: string): TaiNs {
   const instant = parseUtc(label.length === 10 ? `${label}T00:00:00Z` : label, builtinLeapTable);

@@ -12,7 +12,7 @@ import type { SessionPeer } from '../../../src/node/node-api.js';
 import type { RpcLimits } from '../../../src/rpc/limits.js';
 import type { ListenerName } from '../../../src/rpc/access.js';
 import type { Role } from '../../../src/verify/identity.js';
-import type { Audit, AuditPolicy, Device } from '../../../src/authority/model.js';
+import type { Audit, AuditPolicy, Device } from '../../../src/state-machine/model.js';
 import { durNs, monoNs, taiNs } from '../../../src/time/types.js';
 import { noExpiries } from './no-expiries.js';
 import type { ClockReading, ClockState } from '../../../src/time/types.js';

@@ -4,7 +4,7 @@
  */
 
 import type { ExecutionContext } from 'ava';
-import { subscriberStateOf } from '../../../src/authority/subscribers/subscribers.js';
+import { subscriberStateOf } from '../../../src/state-machine/subscribers/subscribers.js';
 import { bytesOf, concat, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { SubscriberIndex } from '../../../src/host/backends/subscriber-index.js';

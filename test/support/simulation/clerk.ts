@@ -2,9 +2,9 @@
  * Who keeps the papers of a world: replaces and erases the contacts of its subscriber, opens and closes entries of the register,
  * interrupts the service for a moment, and raises and changes doubts. She gives each order once, to whichever node serves, and goes by what that node knows.
  */
-import type { Authority } from '../../../src/authority/api.js';
-import type { Order } from '../../../src/authority/orders/index.js';
-import { encodeDetails } from '../../../src/authority/subscribers/details.js';
+import type { Authority } from '../../../src/state-machine/api.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
+import { encodeDetails } from '../../../src/state-machine/subscribers/details.js';
 import { concat, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { NS_PER_MS, taiNs } from '../../../src/time/types.js';

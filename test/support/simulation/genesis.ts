@@ -1,8 +1,8 @@
 /** How a simulated cluster is born, and the acts of its administrator. */
-import { statementOf, type Order } from '../../../src/authority/orders/index.js';
-import { deviceIdOf } from '../../../src/authority/orders/register-client.js';
+import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
+import { deviceIdOf } from '../../../src/state-machine/orders/register-client.js';
 import { orderToBeSigned, type SignedOrder } from '../../../src/verify/orders.js';
-import type { AuditPolicy, ConfirmBy } from '../../../src/authority/model.js';
+import type { AuditPolicy, ConfirmBy } from '../../../src/state-machine/model.js';
 import type { SignedCommandSubmission } from '../../../src/node/node-api.js';
 import { NS_PER_S, taiNs } from '../../../src/time/types.js';
 import { bytesOf } from '../../../src/base/bytes.js';

@@ -2,10 +2,10 @@
  * The administrator of a world: orders members in and out, replaces some by others, one order after another, and
  * replaces what is lost for good. He knows only what serving nodes tell him, and asks again when he gets no answer.
  */
-import type { Order } from '../../../src/authority/orders/index.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import type { MembershipView } from '../../../src/authority/api.js';
-import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
+import type { MembershipView } from '../../../src/state-machine/api.js';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import {
   isVoter,
   memberOf as memberIn,

@@ -1,5 +1,5 @@
 /** Three whole nodes next door to their reference, which can fall silent. Their clocks obey the policy, and record what a host records. */
-import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import type { CborMap, CborValue } from '../../../src/base/cbor.js';
 import type { ClockEvent } from '../../../src/clock/core/events.js';
 import { followPolicy } from '../../../src/host/timekeeping/policy-limits.js';

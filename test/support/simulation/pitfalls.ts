@@ -156,7 +156,7 @@ export const pitfalls: readonly Pitfall[] = [
   {
     id: 'C2',
     bug: 'sessions expire by anything other than cluster time',
-    tests: [['authority/replication']],
+    tests: [['state-machine/replication']],
     simulated: ['OneState'],
   },
   {

@@ -3,9 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ledger } from '../../../src/audit/ledger.js';
-import { bootstrapAuthority } from '../../../src/authority/authority.js';
-import { encodeCommand } from '../../../src/authority/commands/commands.js';
-import { statementCodec } from '../../../src/authority/audits/statements.js';
+import { bootstrapAuthority } from '../../../src/state-machine/authority.js';
+import { encodeCommand } from '../../../src/state-machine/commands/commands.js';
+import { statementCodec } from '../../../src/state-machine/audits/statements.js';
 import type { LogBatch } from '../../../src/raft/storage.js';
 import { logIndex, term } from '../../../src/raft/types.js';
 import { openDataDirectory } from '../../../src/store/data-directory.js';

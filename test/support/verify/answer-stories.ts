@@ -4,7 +4,7 @@ import { bracketFromLog } from '../../../src/auditor/evidence/bracket.js';
 import { generateKey, spkiOf } from '../../../src/pki/signer.js';
 import { durNs, taiNs, type TaiInterval } from '../../../src/time/types.js';
 import { readTimeStampToken } from '../../../src/verify/time-stamp-token.js';
-import { S } from '../authority/cluster.js';
+import { S } from '../state-machine/cluster.js';
 import { DAY, type AuditedDevice } from './audited-device.js';
 import { makeToken, unitCertificate } from './token-maker.js';
 

@@ -3,12 +3,12 @@
  * evidence is taken from the log as from a running node.
  */
 
-import type { Order } from '../../../src/authority/orders/index.js';
-import type { MeasurementFacts } from '../../../src/authority/model.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
+import type { MeasurementFacts } from '../../../src/state-machine/model.js';
 import type { BracketSource } from '../../../src/auditor/evidence/bracket.js';
 import { doubtsFileFromLog } from '../../../src/auditor/evidence/doubts-from-log.js';
-import { bootstrapAuthority } from '../../../src/authority/authority.js';
-import { activeStaff } from '../../../src/authority/orders/release-held.js';
+import { bootstrapAuthority } from '../../../src/state-machine/authority.js';
+import { activeStaff } from '../../../src/state-machine/orders/release-held.js';
 import { encodeMembershipSteps } from '../../../src/verify/members/membership-chain.js';
 import {
   encodeRecovery,
@@ -46,8 +46,8 @@ import {
   runOf,
   sessionId,
   signedFacts,
-} from '../authority/cluster.js';
-import { keyedCluster } from '../authority/keyed-cluster.js';
+} from '../state-machine/cluster.js';
+import { keyedCluster } from '../state-machine/keyed-cluster.js';
 
 export const DAY = 86_400n * S;
 export const LEASE = 180n * S;

@@ -2,7 +2,7 @@
 
 import { momentFilesFromLog } from '../../../src/auditor/evidence/bracket.js';
 import { doubtsFromLog } from '../../../src/auditor/evidence/doubts-from-log.js';
-import type { Order } from '../../../src/authority/orders/index.js';
+import type { Order } from '../../../src/state-machine/orders/index.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { missingClockHistory } from '../../../src/procedures/clock-history.js';
@@ -11,8 +11,8 @@ import { DAY, durNs, taiNs, type TaiNs } from '../../../src/time/types.js';
 import type { Doubt } from '../../../src/verify/doubts/doubt.js';
 import { judgeMoment, readMomentQuery } from '../../../src/verify/moment/index.js';
 import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
-import { S } from '../authority/cluster.js';
-import { TokenAuditedDevice } from '../authority/token-device.js';
+import { S } from '../state-machine/cluster.js';
+import { TokenAuditedDevice } from '../state-machine/token-device.js';
 import { WrongClockStory } from './wrong-clock-story.js';
 
 /** `tsa` is the first host, and its unit is the one whose key moves. */

@@ -1,6 +1,6 @@
 /** A cluster whose second node was replaced: real keys, signed orders, attesting checkpoints, certificates with receipts. */
 
-import { statementOf } from '../../../src/authority/orders/index.js';
+import { statementOf } from '../../../src/state-machine/orders/index.js';
 import type { MembershipOrder } from '../../../src/verify/members/membership-orders.js';
 import { rawEd25519, generateKey, softwareSigner } from '../../../src/pki/signer.js';
 import { taiNs } from '../../../src/time/types.js';

@@ -14,7 +14,7 @@ import type { InterlockReport } from '../../../src/verify/interlock-report.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { encodeTokenListsFile, hourOf } from '../../../src/verify/moment/list-file.js';
 import { decodeMembershipSteps } from '../../../src/verify/members/membership-chain.js';
-import { S } from '../authority/cluster.js';
+import { S } from '../state-machine/cluster.js';
 import { made, reportClockFault, thefts } from './answer-stories.js';
 import { AuditedDevice, LEASE } from './audited-device.js';
 import { optIn } from './coverage.js';

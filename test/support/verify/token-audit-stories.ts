@@ -6,8 +6,8 @@ import { spkiOf } from '../../../src/pki/signer.js';
 import { taiNs } from '../../../src/time/types.js';
 import type { Answer, Asked } from '../../../src/verify/index.js';
 import { readMomentQuery } from '../../../src/verify/moment/index.js';
-import { MS, S } from '../authority/cluster.js';
-import { TokenAuditedDevice, type TokenMeasurementFacts } from '../authority/token-device.js';
+import { MS, S } from '../state-machine/cluster.js';
+import { TokenAuditedDevice, type TokenMeasurementFacts } from '../state-machine/token-device.js';
 import { AuditedDevice, DAY, instant } from './audited-device.js';
 
 export class TokenStory {

@@ -10,8 +10,8 @@ import { createUnit, type TimeStampingUnit } from '../../../src/lab/rfc3161/unit
 import { generateKey } from '../../../src/pki/signer.js';
 import type { Answer } from '../../../src/verify/index.js';
 import { readMomentQuery } from '../../../src/verify/moment/index.js';
-import { MS, S } from '../authority/cluster.js';
-import { TokenAuditedDevice } from '../authority/token-device.js';
+import { MS, S } from '../state-machine/cluster.js';
+import { TokenAuditedDevice } from '../state-machine/token-device.js';
 import { made, reportClockFault, unitKey } from './answer-stories.js';
 import { AuditedDevice, DAY, LEASE } from './audited-device.js';
 import { makeToken, unitCertificate, type TokenOptions } from './token-maker.js';

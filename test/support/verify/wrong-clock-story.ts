@@ -1,7 +1,7 @@
 /** A TSA that is audited by token every ten seconds, and whose clock goes wrong. */
 
 import { RecordChecks } from '../../../src/auditor/checks/record-checks.js';
-import { restoreAuthority } from '../../../src/authority/authority.js';
+import { restoreAuthority } from '../../../src/state-machine/authority.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { encodeDeviceReport, type DeviceReport } from '../../../src/verify/device-reports.js';
 import { OPEN_END, type DoubtPeriod } from '../../../src/verify/doubts/doubt.js';
@@ -12,8 +12,8 @@ import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { durNs, HOUR } from '../../../src/time/types.js';
 import { judgeMoment, readMomentQuery } from '../../../src/verify/moment/index.js';
 import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
-import { clusterId, S } from '../authority/cluster.js';
-import { TokenAuditedDevice } from '../authority/token-device.js';
+import { clusterId, S } from '../state-machine/cluster.js';
+import { TokenAuditedDevice } from '../state-machine/token-device.js';
 import { AuditedDevice, DAY } from './audited-device.js';
 
 export class WrongClockStory {

@@ -10,7 +10,7 @@ import {
 } from '../../../../src/auditor/archive/evidence.js';
 import { renewArchive } from '../../../../src/auditor/archive/renew.js';
 import { readSingleFile, renewSingleFile } from '../../../../src/auditor/archive/single-file.js';
-import { isTsaUrl } from '../../../../src/authority/token-audits/policy.js';
+import { isTsaUrl } from '../../../../src/state-machine/token-audits/policy.js';
 import { TsaClient } from '../../../../src/host/tsa/client.js';
 import { usageError } from '../../../../src/client/errors.js';
 import { fetchRenewalEntry, orderNextRenewal } from '../../../../src/operator/register/renewal.js';

@@ -1,6 +1,6 @@
 /** What the commands of `taactl ca` share: passphrases, and the check of a new cluster's policy. */
 
-import { canApprove } from '../../../../src/authority/approval/approvals.js';
+import { canApprove } from '../../../../src/state-machine/approval/approvals.js';
 import { usageError } from '../../../../src/client/errors.js';
 import { requireNoGaps, stopLimitWarning } from '../../../../src/operator/orders/policy-gaps.js';
 import type { Genesis } from '../../../../src/verify/genesis.js';
@@ -59,7 +59,7 @@ export async function readAuthorityPassphrase(flags: {
  * @throws CliError usage
  */
 export async function checkFirstPolicy(genesis: Genesis, session: Session): Promise<string | null> {
-  const { policyOfGenesis } = await import('../../../../src/authority/policy.js');
+  const { policyOfGenesis } = await import('../../../../src/state-machine/policy.js');
   const { audit, approvals, taaStop } = policyOfGenesis(genesis.policy, genesis.lab);
   requireNoGaps('TSAs', audit);
   const warning = stopLimitWarning(taaStop, audit.limit);

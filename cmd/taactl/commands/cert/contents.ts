@@ -27,7 +27,7 @@ import { jsonOf } from '../../cli/answers.js';
 import { isBracket, withFormatErrors, readEvidenceFile, decodeAuditCertificate } from './files.js';
 import { auditText, doubtJson, type Fields } from './moment-text.js';
 import type { Json } from '../../../shared/output/output.js';
-import { commonOf } from '../../../../src/authority/records/index.js';
+import { commonOf } from '../../../../src/state-machine/records/index.js';
 import { subjectOf } from '../../../../src/files/certificate-chain.js';
 
 interface Contents {

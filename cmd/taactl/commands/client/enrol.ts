@@ -1,6 +1,6 @@
 /** `taactl client enrol`: certifies and registers a TSA from its request, and writes the one file with which it joins. */
 
-import type { Order } from '../../../../src/authority/orders/index.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { formatEnrolment, type EnrolmentFile } from '../../../../src/files/enrolment-file.js';
 import { fetchClients, fingerprintOf, requireVersion } from '../../../../src/client/answers.js';

@@ -1,6 +1,6 @@
 /** `taactl client history`: the past audits of one device. */
 
-import { concernTitle, causeCodeOf } from '../../../../src/authority/concerns/titles.js';
+import { concernTitle, causeCodeOf } from '../../../../src/state-machine/concerns/titles.js';
 import {
   doubtsOfAudit,
   instantOf,

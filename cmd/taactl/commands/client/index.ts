@@ -2,8 +2,8 @@
 
 import type { CommandHelp } from '../../../shared/help/description.js';
 import type { Argv } from 'yargs';
-import type { Order } from '../../../../src/authority/orders/index.js';
-import type { AuditPolicy } from '../../../../src/authority/model.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
+import type { AuditPolicy } from '../../../../src/state-machine/model.js';
 import type { DurNs } from '../../../../src/time/types.js';
 import { readNamedFile } from '../../../../src/files/named-file.js';
 import type { Details } from '../../../../src/operator/submit-order.js';
@@ -163,7 +163,7 @@ async function deviceKey(flags: {
 
 async function readDetails(file: string): Promise<Details> {
   const { detailsOf } = await import('../../../../src/operator/submit-order.js');
-  const { MAX_DETAILS } = await import('../../../../src/authority/file-rules.js');
+  const { MAX_DETAILS } = await import('../../../../src/state-machine/file-rules.js');
   return detailsOf(
     new Uint8Array(readNamedFile(file, { name: 'a file kept beside the log', most: MAX_DETAILS })),
   );

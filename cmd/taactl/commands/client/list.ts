@@ -1,6 +1,6 @@
 /** `taactl client list` and `show`: the audited devices as the cluster knows them. */
 
-import { evidenceGaps } from '../../../../src/authority/audits/conditions.js';
+import { evidenceGaps } from '../../../../src/state-machine/audits/conditions.js';
 import type { Device } from '../../../../src/client/device-summary.js';
 import type { AuditPolicy__Output } from '../../../../src/wire/gen/taa/v1/AuditPolicy.js';
 import type { Client__Output } from '../../../../src/wire/gen/taa/v1/Client.js';

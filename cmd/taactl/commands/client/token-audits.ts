@@ -1,8 +1,8 @@
 /** `taactl client register --url` and `set-url`: TSAs that run nothing of ours, and are audited by the tokens that they issue. */
 
-import type { AuditPolicy } from '../../../../src/authority/model.js';
-import type { Order } from '../../../../src/authority/orders/index.js';
-import { isTsaUrl, MAX_TOKENS, MAX_URL_LENGTH } from '../../../../src/authority/token-audits/policy.js';
+import type { AuditPolicy } from '../../../../src/state-machine/model.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
+import { isTsaUrl, MAX_TOKENS, MAX_URL_LENGTH } from '../../../../src/state-machine/token-audits/policy.js';
 import { bytesOf } from '../../../../src/base/bytes.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { usageError } from '../../../../src/client/errors.js';

@@ -1,6 +1,6 @@
 /** `taactl client quota` and `publish-lists`: how many tokens a device may record, and who may see their lists. */
 
-import { MAX_TOKEN_QUOTA } from '../../../../src/authority/audits/token-log.js';
+import { MAX_TOKEN_QUOTA } from '../../../../src/state-machine/audits/token-log.js';
 import { lookUpDevice } from '../../../../src/client/device-lookup.js';
 import { usageError, wholeNumber } from '../../../../src/client/errors.js';
 import { flag } from '../../../shared/options.js';

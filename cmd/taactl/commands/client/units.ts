@@ -4,7 +4,7 @@
  * One certificate may serve several devices, as in a shared HSM.
  */
 
-import type { Order } from '../../../../src/authority/orders/index.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
 import type { Details } from '../../../../src/operator/submit-order.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';

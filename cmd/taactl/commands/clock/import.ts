@@ -49,7 +49,7 @@ const importCommonView = command(
     // Parse locally first, so that nothing is signed that no node would accept.
     read('practice');
     const { detailsOf } = await import('../../../../src/operator/submit-order.js');
-    const { CommonViewFiles } = await import('../../../../src/authority/common-view-files.js');
+    const { CommonViewFiles } = await import('../../../../src/state-machine/common-view-files.js');
     const body = CommonViewFiles.encode({ own, nict });
     const details = detailsOf(body);
     await submitOrder(

@@ -1,7 +1,7 @@
 /** `taactl clock leap`: what is known of the next possible leap second; approving a list, entering an announcement. */
 
 import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
-import { MAX_ENTERED_MONTHS } from '../../../../src/authority/orders/enter-leap.js';
+import { MAX_ENTERED_MONTHS } from '../../../../src/state-machine/orders/enter-leap.js';
 import { monthEndsBetween } from '../../../../src/time/leap-renewal.js';
 import { parseLeapTable } from '../../../../src/time/leap-table.js';
 import type { FileRules } from '../../../../src/time/transfer-text.js';

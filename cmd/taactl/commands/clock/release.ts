@@ -1,6 +1,6 @@
 /** `taactl clock release`: an administrator clears a fault state of a node's clock. Recorded before the node carries it out. */
 
-import type { ClockRelease } from '../../../../src/authority/model.js';
+import type { ClockRelease } from '../../../../src/state-machine/model.js';
 import { askAll } from '../../../../src/client/clocks.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { usageError } from '../../../../src/client/errors.js';

@@ -1,6 +1,6 @@
 /** `taactl doubt`: what puts certificates and moments in doubt, and the orders that add, confirm, correct, withdraw or enter it. */
 
-import type { Order } from '../../../../src/authority/orders/index.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { approvedLeapTable } from '../../../../src/client/approved-leap-table.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';

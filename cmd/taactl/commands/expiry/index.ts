@@ -1,7 +1,7 @@
 /** `taactl expiry`: everything that ends or fills up, and the cluster's two steps of the yearly renewal. */
 
-import { urgencyOf, type Expiry } from '../../../../src/authority/expiry/expiry.js';
-import { capNamed, dateOf, warningLine, warningsOf } from '../../../../src/authority/expiry/texts.js';
+import { urgencyOf, type Expiry } from '../../../../src/state-machine/expiry/expiry.js';
+import { capNamed, dateOf, warningLine, warningsOf } from '../../../../src/state-machine/expiry/texts.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { subjectOf } from '../../../../src/files/certificate-chain.js';

@@ -1,8 +1,8 @@
 /** `taactl notice …`: the messages to subscribers. The cluster sends most of them by itself. */
 
-import type { Order } from '../../../../src/authority/orders/index.js';
-import { noticeKinds } from '../../../../src/authority/subscribers/notice-kinds.js';
-import { contactFault, languages } from '../../../../src/authority/subscribers/details.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
+import { noticeKinds } from '../../../../src/state-machine/subscribers/notice-kinds.js';
+import { contactFault, languages } from '../../../../src/state-machine/subscribers/details.js';
 import { fileKinds, readNamedText } from '../../../../src/files/named-file.js';
 import { parseTemplate, TemplateError } from '../../../../src/notices/template.js';
 import { variablesOf } from '../../../../src/notices/variables.js';

@@ -1,6 +1,6 @@
 /** `taactl policy …`: the policy of the cluster, and the file that holds a policy or a change of it. */
 
-import type { PolicyChange } from '../../../../src/authority/policy.js';
+import type { PolicyChange } from '../../../../src/state-machine/policy.js';
 import { durNs } from '../../../../src/time/types.js';
 import { type CborObject, encode } from '../../../../src/base/cbor.js';
 import { DRILL_DAYS, drills } from '../../../../src/register/drills.js';
@@ -106,7 +106,7 @@ const change = command(
 
 /** @throws CliError usage */
 async function readPolicyChange(file: string): Promise<PolicyChange> {
-  const { readChange } = await import('../../../../src/authority/policy.js');
+  const { readChange } = await import('../../../../src/state-machine/policy.js');
   const policy = await readPolicyFile(file);
   if (Object.keys(policy).length === 0) throw usageError(`${file} changes nothing`);
   const read = parse(() => decodeMap(encode(policy), file, readChange));

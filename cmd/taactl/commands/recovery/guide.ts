@@ -1,7 +1,7 @@
 /** The interactive dialogue that leads from the findings to the release of the devices. If the input ends early, nothing is released. */
 
 import { createInterface } from 'node:readline';
-import type { Order } from '../../../../src/authority/orders/index.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { namesIn } from '../../../../src/files/device-list.js';
 import { signAndSubmit } from '../../../../src/operator/submit-order.js';
 import { selectDevice } from '../../../../src/client/device-lookup.js';

@@ -1,6 +1,6 @@
 /** `taactl register …`: what a TAA must be able to show beside its measurements. Each change of an entry is a signed order. */
 
-import type { Order } from '../../../../src/authority/orders/index.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { dayText } from '../../../../src/files/written-day.js';
 import type { DrillDays } from '../../../../src/register/drills.js';

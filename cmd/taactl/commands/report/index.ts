@@ -1,11 +1,11 @@
 /** `taactl report …`: the subscribers' monthly reports, which are derived from the log. */
 
-import type { Order } from '../../../../src/authority/orders/index.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
 import { decodeReport } from '../../../../src/report/core/format.js';
 import { formatMonth, parseMonth, type Month } from '../../../../src/time/month.js';
 import type { VerifiedReport } from '../../../../src/verify/report-receipt.js';
-import { languages } from '../../../../src/authority/subscribers/details.js';
+import { languages } from '../../../../src/state-machine/subscribers/details.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import {

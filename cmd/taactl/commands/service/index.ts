@@ -14,7 +14,7 @@ import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { wholeNumber, usageError } from '../../../../src/client/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
-import type { ServiceScope } from '../../../../src/authority/subscribers/interruption-state.js';
+import type { ServiceScope } from '../../../../src/state-machine/subscribers/interruption-state.js';
 
 const withScope = <T>(cli: Argv<T>) =>
   cli

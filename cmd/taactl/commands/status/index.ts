@@ -5,7 +5,7 @@ import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/
 import { jsonOf } from '../../cli/answers.js';
 import type { Connection } from '../../../../src/client/connection.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { warningLine } from '../../../../src/authority/expiry/texts.js';
+import { warningLine } from '../../../../src/state-machine/expiry/texts.js';
 import { fetchExpiryWarnings } from '../../../../src/operator/renewal/list.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { backupAges } from '../../../../src/operator/backup-ages.js';

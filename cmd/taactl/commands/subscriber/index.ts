@@ -1,7 +1,7 @@
 /** `taactl subscriber …`: the names and contacts with which the TAA notifies subscribers about their devices. */
 
-import type { Order } from '../../../../src/authority/orders/index.js';
-import { languages, type Contact } from '../../../../src/authority/subscribers/details.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
+import { languages, type Contact } from '../../../../src/state-machine/subscribers/details.js';
 import type { Details } from '../../../../src/operator/submit-order.js';
 import { contactText, undeliveredFields, waitingText } from '../notice/deliveries.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';

@@ -1,6 +1,6 @@
 /** The compliance check of the outside time-stamps on checkpoints. It has no roots, so it shows only what the cluster has accepted. */
 
-import { isAnchorDatedAhead } from '../../../authority/anchors.js';
+import { isAnchorDatedAhead } from '../../../state-machine/anchors.js';
 import { DAY_S, NS_PER_S } from '../../../time/types.js';
 import { readStamp } from '../../../verify/token/response.js';
 import { amber, dateOf, green, policyChange, policyRecord, type Check } from '../finding.js';

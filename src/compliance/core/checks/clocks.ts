@@ -1,6 +1,6 @@
 /** Compliance checks on the TAA's own clocks and on the audited clocks. */
 
-import { conditionOf, isCertified } from '../../../authority/audits/device-condition.js';
+import { conditionOf, isCertified } from '../../../state-machine/audits/device-condition.js';
 import { taiFromDate } from '../../../time/leap-table.js';
 import { NS_PER_S, HOUR_S, DAY_S } from '../../../time/types.js';
 import { MAX_INTERVALS_APART } from '../../../verify/moment/audits.js';

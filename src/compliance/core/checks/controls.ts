@@ -1,6 +1,6 @@
 /** Compliance checks on access control, record retention, redundancy and backups. */
 
-import { recordCatalogue, retentionClasses } from '../../../authority/records.js';
+import { recordCatalogue, retentionClasses } from '../../../state-machine/records.js';
 import { sitesOf } from '../cluster-facts.js';
 import {
   amber,

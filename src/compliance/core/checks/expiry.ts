@@ -1,7 +1,7 @@
 /** Compliance checks that read the list of what ends or fills up. */
 
-import type { Expiry, ExpiryKind } from '../../../authority/expiry/expiry.js';
-import { warningsOf } from '../../../authority/expiry/texts.js';
+import type { Expiry, ExpiryKind } from '../../../state-machine/expiry/expiry.js';
+import { warningsOf } from '../../../state-machine/expiry/texts.js';
 import { DAY_S } from '../../../time/types.js';
 import { dateOf, finding, green, MAX_NAMED_ITEMS, type Check, type CheckContext } from '../finding.js';
 

@@ -1,6 +1,6 @@
 /** Compliance checks on the hosts, based on the nodes' daily reports. */
 
-import type { ComparedClock, ReportedSource } from '../../../authority/members/node-report.js';
+import type { ComparedClock, ReportedSource } from '../../../state-machine/members/node-report.js';
 import { canStopClock, noticedErrors } from '../../../time/monitor-votes.js';
 import { NS_PER_MS, NS_PER_S, DAY_S, HOUR_S } from '../../../time/types.js';
 import { firstVersionWith, hasFeature } from '../../../verify/features.js';

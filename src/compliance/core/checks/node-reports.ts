@@ -1,6 +1,6 @@
 /** Helpers for checks that read the nodes' daily reports. */
 
-import { readNodeReport, type NodeReport } from '../../../authority/members/node-report.js';
+import { readNodeReport, type NodeReport } from '../../../state-machine/members/node-report.js';
 import { firstVersionWith, hasFeature } from '../../../verify/features.js';
 import type { MemberFacts } from '../cluster-facts.js';
 import {

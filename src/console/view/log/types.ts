@@ -1,4 +1,4 @@
-/** Display names of the record types. The English descriptions come from the catalogue (src/authority/records.ts). */
+/** Display names of the record types. The English descriptions come from the catalogue (src/state-machine/records.ts). */
 
 import type { Language } from '../language.js';
 

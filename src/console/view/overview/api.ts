@@ -1,4 +1,4 @@
-import type { EvidenceGap } from '../../../authority/audits/conditions.js';
+import type { EvidenceGap } from '../../../state-machine/audits/conditions.js';
 import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
 import type { AlertState, DeviceKinds } from '../devices.js';

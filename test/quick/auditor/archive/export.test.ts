@@ -22,8 +22,8 @@ import {
   genesisBeside,
   verified,
 } from '../../../support/archive/archived-log.js';
-import { S, START } from '../../../support/authority/cluster.js';
-import { TokenAuditedDevice } from '../../../support/authority/token-device.js';
+import { S, START } from '../../../support/state-machine/cluster.js';
+import { TokenAuditedDevice } from '../../../support/state-machine/token-device.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 import { DAY } from '../../../support/verify/audited-device.js';

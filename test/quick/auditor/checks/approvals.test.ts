@@ -2,14 +2,14 @@
 
 import test from 'ava';
 import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
-import { statementOf, type Order } from '../../../../src/authority/orders/index.js';
+import { statementOf, type Order } from '../../../../src/state-machine/orders/index.js';
 import { decode, encode, type CborMap, type CborObject } from '../../../../src/base/cbor.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { generateKey, softwareSigner, type SynchronousSigner } from '../../../../src/pki/signer.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { orderToBeSigned } from '../../../../src/verify/orders.js';
-import { S, clusterId, typesOf } from '../../../support/authority/cluster.js';
-import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+import { S, clusterId, typesOf } from '../../../support/state-machine/cluster.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 import { Random } from '../../../support/verify/random.js';
 
 /** Two administrators must sign what permits something, and two people what is routine. */

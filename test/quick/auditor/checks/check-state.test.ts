@@ -6,8 +6,8 @@ import { precheck, type Precheck } from '../../../../src/auditor/checks/precheck
 import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { S } from '../../../support/authority/cluster.js';
-import { TokenAuditedDevice } from '../../../support/authority/token-device.js';
+import { S } from '../../../support/state-machine/cluster.js';
+import { TokenAuditedDevice } from '../../../support/state-machine/token-device.js';
 import { AuditedDevice, DAY } from '../../../support/verify/audited-device.js';
 import { genesisFixture } from '../../../support/verify/genesis-fixture.js';
 

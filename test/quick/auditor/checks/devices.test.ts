@@ -6,8 +6,8 @@ import { decode, encode, type CborMap, type CborObject } from '../../../../src/b
 import { generateKey, softwareSigner } from '../../../../src/pki/signer.js';
 import { stopStatement } from '../../../../src/sdk/core/statements.js';
 import { encodeDeviceReport } from '../../../../src/verify/device-reports.js';
-import { clusterId, factsOf, runOf, sessionId, signedFacts } from '../../../support/authority/cluster.js';
-import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+import { clusterId, factsOf, runOf, sessionId, signedFacts } from '../../../support/state-machine/cluster.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 
 function audited() {
   const { genesis, cluster, order } = keyedCluster();

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { doubtsFromLog } from '../../../../src/auditor/evidence/doubts-from-log.js';
 import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
-import type { Order } from '../../../../src/authority/orders/index.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { concat, hexOf } from '../../../../src/base/bytes.js';
 import { decode, encode, type CborInput, type CborMap } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';
@@ -18,9 +18,9 @@ import {
   encodeDoubtLists,
   type DoubtLists,
 } from '../../../../src/verify/doubts/lists.js';
-import { bornAt, keyOf, runOf, S, START } from '../../../support/authority/cluster.js';
-import { clockChange } from '../../../support/authority/doubt-stories.js';
-import { recoveryFile } from '../../../support/authority/people-story.js';
+import { bornAt, keyOf, runOf, S, START } from '../../../support/state-machine/cluster.js';
+import { clockChange } from '../../../support/state-machine/doubt-stories.js';
+import { recoveryFile } from '../../../support/state-machine/people-story.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { unitCertificate } from '../../../support/verify/token-maker.js';
 import { orderToEnter } from '../../../../src/procedures/doubts.js';

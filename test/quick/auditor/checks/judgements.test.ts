@@ -5,7 +5,7 @@ import test from 'ava';
 import { JudgementsInLog } from '../../../../src/auditor/checks/judgements.js';
 import { precheck } from '../../../../src/auditor/checks/precheck.js';
 import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
-import { readClusterPolicy } from '../../../../src/authority/policy.js';
+import { readClusterPolicy } from '../../../../src/state-machine/policy.js';
 import { CborReader } from '../../../../src/base/cbor-reader.js';
 import { decode, encode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
 import { DAY } from '../../../../src/time/types.js';

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
 import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 
 const typeOf = (leaf: Uint8Array): unknown => (decode(leaf) as CborMap).get('type');
 

@@ -1,6 +1,6 @@
 /** An auditor who reads the log asks the people themselves, by what they signed: nodes alone order nothing. */
 
-import type { Order } from '../../../../src/authority/orders/index.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
 import test from 'ava';
 import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
 import { generateKey, softwareSigner } from '../../../../src/pki/signer.js';
@@ -8,8 +8,8 @@ import { taiNs } from '../../../../src/time/types.js';
 import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
 import { decode, encode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
 import { isMap } from '../../../../src/base/cbor-reader.js';
-import { S, clusterId, runOf } from '../../../support/authority/cluster.js';
-import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+import { S, clusterId, runOf } from '../../../support/state-machine/cluster.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 
 const identity = `taa://${clusterId}/client/tsa1`;
 const newKey = (): Uint8Array => softwareSigner(generateKey('ecdsa-p256')).spki;

@@ -12,8 +12,8 @@ import {
   statementToBeSigned,
 } from '../../../../src/verify/certificate/signed-statement.js';
 import { encodeStatement, type TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
-import { S, clusterId, factsOf, sessionId, signedFacts } from '../../../support/authority/cluster.js';
-import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+import { S, clusterId, factsOf, sessionId, signedFacts } from '../../../support/state-machine/cluster.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 import { born, genesisFixture } from '../../../support/verify/genesis-fixture.js';
 import { statement as template } from '../../../support/verify/statement-fixture.js';
 

@@ -3,8 +3,8 @@
 import test from 'ava';
 import { RegisterInLog } from '../../../../src/auditor/checks/register.js';
 import { decode, type CborMap } from '../../../../src/base/cbor.js';
-import type { Order } from '../../../../src/authority/orders/index.js';
-import { Cluster, genesisOf } from '../../../support/authority/cluster.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
+import { Cluster, genesisOf } from '../../../support/state-machine/cluster.js';
 
 /** Two entries, of which the first is changed and closed. */
 function records(): readonly (readonly [leaf: number, record: CborMap])[] {

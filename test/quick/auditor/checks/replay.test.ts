@@ -7,7 +7,7 @@ import { replayLog, type ReplayOptions } from '../../../../src/auditor/checks/re
 import { logIndex, term } from '../../../../src/raft/types.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { leafHash } from '../../../../src/verify/log/merkle.js';
-import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 
 /** A node whose log was trimmed up to the entry before the record of its snapshot, as a copied directory shows it. */
 function trimmed(): ReplayOptions & { readonly kept: RecordedState } {

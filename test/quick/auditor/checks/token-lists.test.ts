@@ -8,8 +8,8 @@ import type { CborMap, CborValue } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { MINUTE } from '../../../../src/time/types.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
-import { S, START } from '../../../support/authority/cluster.js';
-import { GATE, ListingDevice, hashOf, recordIn } from '../../../support/authority/recording.js';
+import { S, START } from '../../../support/state-machine/cluster.js';
+import { GATE, ListingDevice, hashOf, recordIn } from '../../../support/state-machine/recording.js';
 import { generateKey, softwareSigner } from '../../../../src/pki/signer.js';
 
 const device = ListingDevice.recording();

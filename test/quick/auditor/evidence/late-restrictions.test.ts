@@ -10,7 +10,7 @@ import {
 import type { LogSource } from '../../../../src/auditor/evidence/receipt.js';
 import { readMeasurementRecord } from '../../../../src/verify/log/audit-records.js';
 import { readRestriction } from '../../../../src/verify/moment/restriction.js';
-import { S, factsOf, type Cluster, bornAt } from '../../../support/authority/cluster.js';
+import { S, factsOf, type Cluster, bornAt } from '../../../support/state-machine/cluster.js';
 
 /** Two devices that are measured in turn, and both stopped and released in some of the rounds. */
 function story(rounds: number, stopped: ReadonlySet<number>): { cluster: Cluster; device: string } {

@@ -6,8 +6,8 @@ import { trustOfGenesis, verifyCertificateBundle } from '../../../../src/verify/
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
-import { MS, clusterId, factsOf, sessionId, signedFacts } from '../../../support/authority/cluster.js';
-import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+import { MS, clusterId, factsOf, sessionId, signedFacts } from '../../../support/state-machine/cluster.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 
 const AUDITS = 70;
 const VOIDED = 3;

@@ -10,7 +10,7 @@ import { auditDirectory } from '../../../../src/auditor/offline/audit.js';
 import { copyInto, requireDataDirectory } from '../../../../src/auditor/offline/copy.js';
 import type { AuditorResponse, AuditorRequest } from '../../../../src/auditor/offline/auditor.js';
 import { openDataDirectory } from '../../../../src/store/data-directory.js';
-import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 import { asked, hardState, openNode, persist, temporaryDirectory } from '../../../support/store/harness.js';
 import { clusterId, signGenesis } from '../../../support/verify/genesis-fixture.js';
 import { directoryFor } from '../../../support/directory-for.js';

@@ -5,12 +5,12 @@ import { Ledger } from '../../../../src/audit/ledger.js';
 import type { LedgerReader } from '../../../../src/audit/tile-reader.js';
 import type { ConsensusLog } from '../../../../src/auditor/offline/consensus-log.js';
 import { addLastRecords, type LedgerState } from '../../../../src/auditor/offline/last-records.js';
-import { restoreAuthority } from '../../../../src/authority/authority.js';
-import { statementCodec } from '../../../../src/authority/audits/statements.js';
+import { restoreAuthority } from '../../../../src/state-machine/authority.js';
+import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
 import { logIndex, term } from '../../../../src/raft/types.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { hex } from '../../../support/verify/random.js';
-import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 
 /** So few leaves are all in the image. */
 const empty: LedgerReader = {

@@ -1,7 +1,7 @@
 /** The table of the criteria, over stories of the state machine. */
 
 import test from 'ava';
-import type { NodeReport } from '../../../../src/authority/members/node-report.js';
+import type { NodeReport } from '../../../../src/state-machine/members/node-report.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { schemeNames, schemes } from '../../../../src/compliance/core/schemes/index.js';
 import { colourAt, rowsOf } from '../../../../src/compliance/core/table.js';
@@ -9,8 +9,8 @@ import { ComplianceMonitor } from '../../../../src/host/monitors/compliance.js';
 import type { DrillDays } from '../../../../src/register/drills.js';
 import { entryKindNames, entryKinds, stagesOf } from '../../../../src/register/kinds.js';
 import { durNs, taiNs } from '../../../../src/time/types.js';
-import { factsOf, MS, S } from '../../../support/authority/cluster.js';
-import { personKey } from '../../../support/authority/people-story.js';
+import { factsOf, MS, S } from '../../../support/state-machine/cluster.js';
+import { personKey } from '../../../support/state-machine/people-story.js';
 import { commandsIn, refusalOf } from '../../../support/taactl/documented-commands.js';
 import { text } from '../../../support/verify/random.js';
 import { nodes, Story } from '../../../support/compliance/story.js';

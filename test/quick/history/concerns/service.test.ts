@@ -5,7 +5,7 @@ import type { FindEntriesResponse__Output } from '../../../../src/wire/gen/taa/v
 import type { ListAuditsResponse__Output } from '../../../../src/wire/gen/taa/v1/ListAuditsResponse.js';
 import { viewRecord, type RecordJson } from '../../../../src/auditor/record-view.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
-import { MS, S } from '../../../support/authority/cluster.js';
+import { MS, S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { answerOf, clusterId, startFake } from '../../../support/rpc/fake-node.js';
 

@@ -1,7 +1,7 @@
 /** When a node puts the certificates of its callers on record. */
 
 import test, { type ExecutionContext } from 'ava';
-import type { TlsCertificateReport } from '../../../../src/authority/expiry/commands.js';
+import type { TlsCertificateReport } from '../../../../src/state-machine/expiry/commands.js';
 import { NodeExpiryBackend, type NodeExpiryOptions } from '../../../../src/host/backends/expiry.js';
 import { builtinLeapTable } from '../../../../src/time/leap-table.js';
 import { clusterId, testCluster } from '../../../support/pki/material.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { MAX_LAB_ITEMS } from '../../../../src/authority/commands/node-commands.js';
+import { MAX_LAB_ITEMS } from '../../../../src/state-machine/commands/node-commands.js';
 import type { CommandResult } from '../../../../src/node/proposing/proposals.js';
 import { LabAppendBatcher } from '../../../../src/host/backends/lab-appends.js';
 

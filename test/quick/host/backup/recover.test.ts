@@ -34,8 +34,8 @@ import {
   encodeRecoveryOrder,
   recoveryToBeSigned,
 } from '../../../../src/verify/members/recovery.js';
-import { directoryOf } from '../../../support/authority/cluster.js';
-import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+import { directoryOf } from '../../../support/state-machine/cluster.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
 const NAMES = ['tokyo', 'osaka', 'fukuoka'] as const;

@@ -32,7 +32,7 @@ import {
   type MemberRole,
 } from '../../../../src/verify/members/membership.js';
 import { decodeRecovery } from '../../../../src/verify/members/recovery.js';
-import { genesisOf } from '../../../support/authority/cluster.js';
+import { genesisOf } from '../../../support/state-machine/cluster.js';
 import { backupStage } from '../../../support/host/backup-stage.js';
 
 const clusterId = 'taa.check.test';

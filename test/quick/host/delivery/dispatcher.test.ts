@@ -1,13 +1,13 @@
 /** The dispatcher in virtual time: contacts that refuse, servers that are away, and leaders that change. */
 
 import test from 'ava';
-import type { SubscriberDetails } from '../../../../src/authority/subscribers/details.js';
-import type { NoticeSent } from '../../../../src/authority/commands/node-commands.js';
+import type { SubscriberDetails } from '../../../../src/state-machine/subscribers/details.js';
+import type { NoticeSent } from '../../../../src/state-machine/commands/node-commands.js';
 import { Dispatcher } from '../../../../src/host/delivery/dispatcher.js';
 import { oldestWaitingAge } from '../../../../src/host/delivery/index.js';
 import type { DeliveryAttempt, Envelope, Transport } from '../../../../src/host/delivery/transport.js';
 import type { RenderedNotice } from '../../../../src/node/sessions/notice-renderer.js';
-import { NOTICE_LIFETIME } from '../../../../src/authority/subscribers/outbox.js';
+import { NOTICE_LIFETIME } from '../../../../src/state-machine/subscribers/outbox.js';
 import { taiNs } from '../../../../src/time/types.js';
 
 const HOUR = 3_600_000;

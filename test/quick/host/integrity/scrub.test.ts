@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { encodeBundle } from '../../../../src/audit/tiles.js';
-import type { StorageDamage } from '../../../../src/authority/commands/node-commands.js';
+import type { StorageDamage } from '../../../../src/state-machine/commands/node-commands.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { IntegrityMonitor } from '../../../../src/host/integrity/monitor.js';
@@ -25,7 +25,7 @@ import type { NodeCore } from '../../../../src/node/node.js';
 import { isRebuildRequested, isSalvaged } from '../../../../src/store/damage/rebuild.js';
 import { DocumentFiles } from '../../../../src/store/index.js';
 import { bodyKey, bundleKey, checkpointKey, tileKey } from '../../../../src/store/ledger/values.js';
-import { appoint } from '../../../support/authority/people-story.js';
+import { appoint } from '../../../support/state-machine/people-story.js';
 import { backupStage } from '../../../support/host/backup-stage.js';
 import { flipBit } from '../../../support/store/bit-flips.js';
 

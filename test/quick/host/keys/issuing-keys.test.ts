@@ -3,7 +3,7 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, renameSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { keyDigest } from '../../../../src/authority/members/retired-keys.js';
+import { keyDigest } from '../../../../src/state-machine/members/retired-keys.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import type { NodeConfig } from '../../../../src/host/config/index.js';
 import { readIssuingFiles, openKeys } from '../../../../src/host/keys/credentials.js';

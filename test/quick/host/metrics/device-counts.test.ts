@@ -1,7 +1,7 @@
 import test from 'ava';
 import { countDevices } from '../../../../src/host/metrics/device-counts.js';
-import { Cluster, factsOf, MS, S } from '../../../support/authority/cluster.js';
-import { FULL_LIST, ListingDevice } from '../../../support/authority/recording.js';
+import { Cluster, factsOf, MS, S } from '../../../support/state-machine/cluster.js';
+import { FULL_LIST, ListingDevice } from '../../../support/state-machine/recording.js';
 
 /** An audit of a clock that is `offset` off, as far as it goes. */
 function audited(cluster: Cluster, name: string, device: string, request: number, offset: bigint): void {

@@ -10,7 +10,7 @@ import { sha256 } from '../../../../src/base/crypto.js';
 import { PracticeMonitor } from '../../../../src/host/monitors/practice-statement.js';
 import { encodeVersion, nextVersion } from '../../../../src/practice/version.js';
 import { durNs } from '../../../../src/time/types.js';
-import { Cluster, genesisOf } from '../../../support/authority/cluster.js';
+import { Cluster, genesisOf } from '../../../support/state-machine/cluster.js';
 import { said, terms, written } from '../../../support/practice/samples.js';
 
 const PAGE = '<p>the policy</p>';

@@ -2,7 +2,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import type { ApprovedLeap } from '../../../../src/authority/model.js';
+import type { ApprovedLeap } from '../../../../src/state-machine/model.js';
 import { leapRefusal } from '../../../../src/node/sessions/admission.js';
 import { ConfigError } from '../../../../src/daemon/config-section.js';
 import { LeapList, readLeapList, readLeapListCopy } from '../../../../src/host/timekeeping/leap-list.js';

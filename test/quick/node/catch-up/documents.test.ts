@@ -1,7 +1,7 @@
 /** How documents reach every node: three of them on virtual time, each with a store of its own. */
 
 import test from 'ava';
-import { RegisterState } from '../../../../src/authority/entries/register-state.js';
+import { RegisterState } from '../../../../src/state-machine/entries/register-state.js';
 import {
   DocumentReplicator,
   isReplicated,

@@ -1,7 +1,7 @@
 /** What a node may say of its clock depends on the version of the state machine that is in force. */
 
 import test from 'ava';
-import type { NodeCommand as Statement } from '../../../../src/authority/commands/node-commands.js';
+import type { NodeCommand as Statement } from '../../../../src/state-machine/commands/node-commands.js';
 import { OwnMeasurements } from '../../../../src/node/sessions/own-measurements.js';
 import type { Proposals } from '../../../../src/node/proposing/proposals.js';
 import type { Spool } from '../../../../src/node/proposing/spool.js';

@@ -4,8 +4,8 @@
  */
 
 import test from 'ava';
-import { OLDEST_VERSION } from '../../../../src/authority/state.js';
-import type { NodeCommand as Statement } from '../../../../src/authority/commands/node-commands.js';
+import { OLDEST_VERSION } from '../../../../src/state-machine/state.js';
+import type { NodeCommand as Statement } from '../../../../src/state-machine/commands/node-commands.js';
 import type { ClockService } from '../../../../src/clock/index.js';
 import { ClockEventCounts } from '../../../../src/host/timekeeping/counts.js';
 import { ClockStateMonitor } from '../../../../src/node/cluster-time/clock-monitor.js';

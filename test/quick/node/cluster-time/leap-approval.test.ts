@@ -8,7 +8,7 @@ import type { LeapListHolder } from '../../../../src/node/cluster-time/leap-tabl
 import type { NodeCore } from '../../../../src/node/node.js';
 import { builtinLeapTable } from '../../../../src/time/leap-table.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { withInsertion } from '../../../support/authority/clock-evidence-story.js';
+import { withInsertion } from '../../../support/state-machine/clock-evidence-story.js';
 import { leapSecondsList } from '../../../support/time/transfer-files.js';
 import { text } from '../../../support/verify/random.js';
 import { S, SmallCluster, type SmallNode } from '../../../support/node/small-cluster.js';

@@ -9,8 +9,8 @@ import { logIndex, nodeId } from '../../../../src/raft/types.js';
 import { monoNs } from '../../../../src/time/types.js';
 import { historyOf } from '../../../../src/verify/members/member-history.js';
 import type { MembershipStep } from '../../../../src/verify/members/membership-chain.js';
-import { Cluster, directoryOf, memberOf } from '../../../support/authority/cluster.js';
-import { raised, recoveryFile } from '../../../support/authority/people-story.js';
+import { Cluster, directoryOf, memberOf } from '../../../support/state-machine/cluster.js';
+import { raised, recoveryFile } from '../../../support/state-machine/people-story.js';
 
 const S = 1_000_000_000n;
 

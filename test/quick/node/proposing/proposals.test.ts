@@ -1,5 +1,5 @@
 import test from 'ava';
-import { encodeSignedCommand } from '../../../../src/authority/commands/node-signature.js';
+import { encodeSignedCommand } from '../../../../src/state-machine/commands/node-signature.js';
 import {
   MAX_WAITING_BYTES,
   Proposals,

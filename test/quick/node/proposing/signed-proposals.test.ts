@@ -1,7 +1,10 @@
 /** What a node says in its own name: alone and at once, or together with what was said meanwhile. */
 
 import test from 'ava';
-import { decodeSignedCommand, decodeSignedBatch } from '../../../../src/authority/commands/node-signature.js';
+import {
+  decodeSignedCommand,
+  decodeSignedBatch,
+} from '../../../../src/state-machine/commands/node-signature.js';
 import { Proposals, type CommandResult } from '../../../../src/node/proposing/proposals.js';
 import { SignedProposals, type UnsignedCommand } from '../../../../src/node/proposing/signed-proposals.js';
 import type { SignDone } from '../../../../src/pki/signer.js';

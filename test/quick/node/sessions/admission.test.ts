@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import { admissionRefusal } from '../../../../src/node/sessions/admission.js';
-import { Cluster, clusterId, genesisOf, keyOf } from '../../../support/authority/cluster.js';
-import { appoint, personKey, raised } from '../../../support/authority/people-story.js';
+import { Cluster, clusterId, genesisOf, keyOf } from '../../../support/state-machine/cluster.js';
+import { appoint, personKey, raised } from '../../../support/state-machine/people-story.js';
 
 const caller = (role: string, name: string, spki: Uint8Array) => ({
   identity: `taa://${clusterId}/${role}/${name}`,

@@ -1,6 +1,6 @@
 /** The node's side of a session, alone: what it says when the world changes under a measurement, or under the client. */
 import test from 'ava';
-import type { Audit, Device } from '../../../../src/authority/model.js';
+import type { Audit, Device } from '../../../../src/state-machine/model.js';
 import { AuditSession } from '../../../../src/node/sessions/audit-session.js';
 import type { SessionNode } from '../../../../src/node/sessions/audit-session.js';
 import { Outcomes } from '../../../../src/node/sessions/outcomes.js';

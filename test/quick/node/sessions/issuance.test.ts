@@ -14,7 +14,7 @@ import {
   keyOf,
   runOf,
   sign,
-} from '../../../support/authority/cluster.js';
+} from '../../../support/state-machine/cluster.js';
 
 const notYetValid = Uint8Array.of(9);
 

@@ -1,7 +1,7 @@
 /** When a client is told of an audit. */
 
 import test from 'ava';
-import type { Audit } from '../../../../src/authority/model.js';
+import type { Audit } from '../../../../src/state-machine/model.js';
 import { Outcomes } from '../../../../src/node/sessions/outcomes.js';
 import type { OutcomeMessage } from '../../../../src/wire/messages.js';
 

@@ -5,7 +5,7 @@ import type { SignedProposals } from '../../../../src/node/proposing/signed-prop
 import type { Spool } from '../../../../src/node/proposing/spool.js';
 import { NodeCommands } from '../../../../src/node/proposing/node-commands.js';
 import { durNs, monoNs } from '../../../../src/time/types.js';
-import { factsOf } from '../../../support/authority/cluster.js';
+import { factsOf } from '../../../support/state-machine/cluster.js';
 
 test('a node remembers its measurement until the audit ends, or for a day if it is never applied', (t) => {
   const DAY = 86_400_000_000_000n;

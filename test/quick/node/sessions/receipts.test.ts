@@ -2,9 +2,9 @@
 
 import test from 'ava';
 import type { Ledger } from '../../../../src/audit/ledger.js';
-import type { Authority } from '../../../../src/authority/api.js';
-import type { Audit, AuditOutcome } from '../../../../src/authority/model.js';
-import { statementCodec } from '../../../../src/authority/audits/statements.js';
+import type { Authority } from '../../../../src/state-machine/api.js';
+import type { Audit, AuditOutcome } from '../../../../src/state-machine/model.js';
+import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
 import type { ClockService } from '../../../../src/clock/index.js';
 import type { NodeCore } from '../../../../src/node/node.js';
 import { Receipts } from '../../../../src/node/sessions/receipts.js';

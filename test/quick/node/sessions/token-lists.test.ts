@@ -4,8 +4,8 @@ import test from 'ava';
 import { Outcomes } from '../../../../src/node/sessions/outcomes.js';
 import { SessionReports, type ReportsNode } from '../../../../src/node/sessions/session-reports.js';
 import type { TokenListOutcome } from '../../../../src/wire/messages.js';
-import { clusterId, deps } from '../../../support/authority/cluster.js';
-import { FULL_LIST, ListingDevice } from '../../../support/authority/recording.js';
+import { clusterId, deps } from '../../../support/state-machine/cluster.js';
+import { FULL_LIST, ListingDevice } from '../../../support/state-machine/recording.js';
 
 function listing() {
   const device = ListingDevice.recording();

@@ -2,7 +2,7 @@ import test from 'ava';
 import { oid, sequence } from '../../../../src/base/der.js';
 import { oids } from '../../../../src/base/oids.js';
 import { durNs } from '../../../../src/time/types.js';
-import { MS } from '../../../support/authority/cluster.js';
+import { MS } from '../../../support/state-machine/cluster.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { causes } from '../../../support/simulation/token-audits/invariants.js';
 import { auditUntil, LoneAuditor } from '../../../support/simulation/token-audits/single-audits.js';

@@ -2,7 +2,7 @@ import test from 'ava';
 import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
 import { readReceipt } from '../../../../src/sdk/core/receipts.js';
 import { nodeVerifier } from '../../../../src/verify/index.js';
-import { S } from '../../../support/authority/cluster.js';
+import { S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 
 test('a verified certificate is dated by its own record, which may come seconds after the measurement', async (t) => {

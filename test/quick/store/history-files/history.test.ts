@@ -3,13 +3,13 @@
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { encodeLabItems } from '../../../../src/authority/records.js';
+import { encodeLabItems } from '../../../../src/state-machine/records.js';
 import { resultOf, type AuditRow } from '../../../../src/history/audit-row.js';
 import { queryAudits } from '../../../../src/history/past-audits.js';
 import { History } from '../../../../src/store/history-files/history.js';
 import { leafHash } from '../../../../src/verify/log/merkle.js';
 import { taiNs } from '../../../../src/time/types.js';
-import { S } from '../../../support/authority/cluster.js';
+import { S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { harms } from '../../../support/store/bit-flips.js';
 import { temporaryDirectory } from '../../../support/store/harness.js';

@@ -15,7 +15,7 @@ import {
 import { bundleKey } from '../../../../src/store/ledger/values.js';
 import { seal } from '../../../../src/store/sealed-value.js';
 import { Random } from '../../../support/verify/random.js';
-import { GATE, ListingDevice } from '../../../support/authority/recording.js';
+import { GATE, ListingDevice } from '../../../support/state-machine/recording.js';
 
 const file = (name: string): Uint8Array =>
   readFileSync(fileURLToPath(new URL(`../../../../../test/fixtures/formats/${name}`, import.meta.url)));

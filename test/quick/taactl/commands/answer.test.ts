@@ -21,7 +21,7 @@ import { answerOf } from '../../../../src/public-pages/outcome-messages.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { decodeBracket } from '../../../../src/verify/moment/bracket.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
-import { S } from '../../../support/authority/cluster.js';
+import { S } from '../../../support/state-machine/cluster.js';
 import { consoleOf, nodeOf } from '../../../support/console/world.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { cluster as pki } from '../../../support/rpc/fake-node.js';

@@ -3,8 +3,8 @@
 import test from 'ava';
 import { statementFields } from '../../../../src/operator/orders/text.js';
 import { fetchProposal } from '../../../../src/operator/orders/proposal.js';
-import { APPROVAL_TIMEOUT } from '../../../../src/authority/approval/waiting-orders.js';
-import { statementOf, type Order } from '../../../../src/authority/orders/index.js';
+import { APPROVAL_TIMEOUT } from '../../../../src/state-machine/approval/waiting-orders.js';
+import { statementOf, type Order } from '../../../../src/state-machine/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { encode } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';

@@ -1,7 +1,7 @@
 /** What doctor makes of the answer of a production clock. */
 
 import test from 'ava';
-import type { ApprovedLeap } from '../../../../src/authority/model.js';
+import type { ApprovedLeap } from '../../../../src/state-machine/model.js';
 import { profiles } from '../../../../src/clock/core/profile.js';
 import { clockStatus } from '../../../../src/host/timekeeping/status.js';
 import {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
-import { expiryKinds, newExpiry } from '../../../../src/authority/expiry/expiry.js';
-import { SUPPORTED_VERSION } from '../../../../src/authority/state.js';
+import { expiryKinds, newExpiry } from '../../../../src/state-machine/expiry/expiry.js';
+import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import { areas, type Area, type Finding } from '../../../../src/operator/doctor/finding.js';
 import { diagnose } from '../../../../src/operator/doctor/findings.js';
 import type { ClockMessage, StatusMessage } from '../../../../src/rpc/backend.js';

@@ -12,7 +12,7 @@ import { durNs, taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { decodeBracket } from '../../../../src/verify/moment/bracket.js';
 import { readTimeStampToken } from '../../../../src/verify/time-stamp-token.js';
-import { S } from '../../../support/authority/cluster.js';
+import { S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../../support/verify/audited-device.js';
 import { fixture } from '../../../support/verify/fixtures.js';
 import { isOneSentence, taactl, type Ran } from '../../../support/taactl/run.js';

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { contactText, undeliveredFields } from '../../../../cmd/taactl/commands/notice/deliveries.js';
-import type { Contact } from '../../../../src/authority/subscribers/details.js';
+import type { Contact } from '../../../../src/state-machine/subscribers/details.js';
 import type { ListNoticesResponse__Output } from '../../../../src/wire/gen/taa/v1/ListNoticesResponse.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
 import { taactl } from '../../../support/taactl/run.js';

@@ -9,7 +9,7 @@ import {
   requireOffsetsWithin,
   stopLimitWarning,
 } from '../../../../src/operator/orders/policy-gaps.js';
-import { DEFAULT_AUDIT_POLICY } from '../../../../src/authority/policy.js';
+import { DEFAULT_AUDIT_POLICY } from '../../../../src/state-machine/policy.js';
 import { NS_PER_MS, NS_PER_S, durNs } from '../../../../src/time/types.js';
 import { auditPolicyToProto } from '../../../../src/wire/common-mapping.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';

@@ -3,7 +3,7 @@
 import test from 'ava';
 import type { DeviceFindings, RecoveryFindings } from '../../../../src/procedures/recovery/findings.js';
 import { reviewText } from '../../../../cmd/taactl/commands/recovery/text.js';
-import { statementOf } from '../../../../src/authority/orders/index.js';
+import { statementOf } from '../../../../src/state-machine/orders/index.js';
 import { readOutline } from '../../../../src/operator/recovery-file.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { MAX_STATEMENT } from '../../../../src/verify/orders.js';

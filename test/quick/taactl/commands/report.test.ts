@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { encodeRecord, type RecordType } from '../../../../src/authority/records.js';
+import { encodeRecord, type RecordType } from '../../../../src/state-machine/records.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { deriveReport } from '../../../../src/report/derive.js';
 import { scannedLog } from '../../../../src/report/scan.js';

@@ -27,7 +27,7 @@ import {
   type JudgedMoment,
 } from '../../../../src/verify/index.js';
 import { hasGap } from '../../../../src/verify/moment/evidence.js';
-import { clusterId, runOf, S } from '../../../support/authority/cluster.js';
+import { clusterId, runOf, S } from '../../../support/state-machine/cluster.js';
 import {
   audited,
   bracketOf,

@@ -6,7 +6,7 @@ import { taiNs } from '../../../../src/time/types.js';
 import { encodeProofFile, EvidencePool } from '../../../../src/verify/index.js';
 import { endsInLapse } from '../../../../src/verify/moment/audits.js';
 import type { Evidence, PassedAudit } from '../../../../src/verify/moment/evidence.js';
-import { MS, S } from '../../../support/authority/cluster.js';
+import { MS, S } from '../../../support/state-machine/cluster.js';
 import { made } from '../../../support/verify/answer-stories.js';
 import { publishedEvidence } from '../../../support/verify/coverage.js';
 import { RecordingScene } from '../../../support/verify/recording-stories.js';

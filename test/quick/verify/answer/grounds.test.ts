@@ -15,7 +15,7 @@ import {
 } from '../../../../src/verify/index.js';
 import { verifyCoverage } from '../../../../src/auditor/coverage/verify.js';
 import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
-import { MS, S } from '../../../support/authority/cluster.js';
+import { MS, S } from '../../../support/state-machine/cluster.js';
 import { made, thefts, unitKey } from '../../../support/verify/answer-stories.js';
 import { AuditedDevice, DAY } from '../../../support/verify/audited-device.js';
 import { optIn, publishedEvidence } from '../../../support/verify/coverage.js';

@@ -11,7 +11,7 @@ import {
   type JudgedMoment,
 } from '../../../../src/verify/index.js';
 import type { InterlockReport } from '../../../../src/verify/interlock-report.js';
-import { MS, S } from '../../../support/authority/cluster.js';
+import { MS, S } from '../../../support/state-machine/cluster.js';
 import { made } from '../../../support/verify/answer-stories.js';
 import type { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { publishedEvidence } from '../../../support/verify/coverage.js';

@@ -13,7 +13,7 @@ import {
   tokenListIn,
   type Certifying,
 } from '../../../../src/verify/token-lists.js';
-import { S } from '../../../support/authority/cluster.js';
+import { S } from '../../../support/state-machine/cluster.js';
 import { runs } from '../../../support/runs.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';

@@ -21,7 +21,7 @@ import {
 } from '../../../../src/verify/index.js';
 import { decodeTokenListsFile, encodeTokenListsFile } from '../../../../src/verify/moment/list-file.js';
 import { decodeProofFile } from '../../../../src/verify/proof/file.js';
-import { MS, S } from '../../../support/authority/cluster.js';
+import { MS, S } from '../../../support/state-machine/cluster.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { made, thefts, unitKey } from '../../../support/verify/answer-stories.js';

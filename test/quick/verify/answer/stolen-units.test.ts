@@ -3,7 +3,7 @@
 import test from 'ava';
 import { newestCertificatesInDoubt } from '../../../../src/auditor/evidence/certificates-in-doubt.js';
 import { pastAudits, type PastAuditQuery } from '../../../../src/auditor/evidence/history-queries.js';
-import { activeStaff } from '../../../../src/authority/orders/release-held.js';
+import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
 import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
 import { generateKey, spkiOf } from '../../../../src/pki/signer.js';

@@ -15,7 +15,7 @@ import {
 } from '../../../../src/verify/index.js';
 import { openMomentFile } from '../../../../src/verify/moment/files.js';
 import { encodeSupplement } from '../../../../src/verify/moment/supplement.js';
-import { S } from '../../../support/authority/cluster.js';
+import { S } from '../../../support/state-machine/cluster.js';
 import { made, reportClockFault } from '../../../support/verify/answer-stories.js';
 import { AuditedDevice, LEASE } from '../../../support/verify/audited-device.js';
 import { fixture } from '../../../support/verify/fixtures.js';

@@ -19,7 +19,7 @@ import {
 } from '../../../../src/verify/index.js';
 import { decodeBracket, encodeBracket } from '../../../../src/verify/moment/bracket.js';
 import { encodeTimeStampRequest } from '../../../../src/verify/token/request.js';
-import { MS, S } from '../../../support/authority/cluster.js';
+import { MS, S } from '../../../support/state-machine/cluster.js';
 import { DAY, instant } from '../../../support/verify/audited-device.js';
 import {
   betweenPasses,

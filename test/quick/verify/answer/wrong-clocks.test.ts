@@ -1,7 +1,7 @@
 /** The doubts about the times that a wrong clock wrote, and the caps on doubts that need no order. */
 
 import test from 'ava';
-import { restoreAuthority } from '../../../../src/authority/authority.js';
+import { restoreAuthority } from '../../../../src/state-machine/authority.js';
 import { encode } from '../../../../src/base/cbor.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
@@ -19,7 +19,7 @@ import { doubtsAfter, NO_DOUBTS } from '../../../../src/verify/doubts/causes.js'
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
 import { judgeMoment } from '../../../../src/verify/moment/index.js';
-import { runOf, S, START } from '../../../support/authority/cluster.js';
+import { runOf, S, START } from '../../../support/state-machine/cluster.js';
 import { audited, bracketOf, made, token } from '../../../support/verify/answer-stories.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import {

@@ -12,9 +12,9 @@ import {
 import { equalBytes } from '../../../../src/base/bytes.js';
 import { nodeVerifier, type SignatureVerifier } from '../../../../src/base/crypto.js';
 import { encodeReceipt } from '../../../../src/verify/log/receipt.js';
-import { statementCodec } from '../../../../src/authority/audits/statements.js';
+import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
-import { Cluster, factsOf, keyOf, sign } from '../../../support/authority/cluster.js';
+import { Cluster, factsOf, keyOf, sign } from '../../../support/state-machine/cluster.js';
 import {
   cluster,
   confirmation,

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { verifyCoverage } from '../../../../src/auditor/coverage/verify.js';
-import { restoreAuthority } from '../../../../src/authority/authority.js';
+import { restoreAuthority } from '../../../../src/state-machine/authority.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { generateKey } from '../../../../src/pki/signer.js';
 import { DAY, MINUTE, NS_PER_S as S, taiNs } from '../../../../src/time/types.js';

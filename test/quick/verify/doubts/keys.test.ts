@@ -12,7 +12,7 @@ import { recordOf } from '../../../../src/verify/log/audit-records.js';
 import { judgeMoment } from '../../../../src/verify/moment/index.js';
 import { isFinalYes, omissions } from '../../../support/answers/evidence.js';
 import { Prng } from '../../../support/simulation/prng.js';
-import { MS, S } from '../../../support/authority/cluster.js';
+import { MS, S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice, LEASE } from '../../../support/verify/audited-device.js';
 import { joinedBehind, KeyStory, replacedWhileAhead } from '../../../support/verify/key-story.js';
 import { faultsOfLog, recordsWith, restart } from '../../../support/verify/wrong-clock-story.js';

@@ -9,7 +9,7 @@ import { lostReports } from '../../../../src/procedures/recovery/lost-reports.js
 import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
 import { amendmentKindOf, type Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
-import { S, typesOf } from '../../../support/authority/cluster.js';
+import { S, typesOf } from '../../../support/state-machine/cluster.js';
 import {
   faultsOfLog,
   periodsOf,

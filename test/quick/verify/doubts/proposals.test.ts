@@ -1,7 +1,7 @@
 /** Doubts that await a decision: what proposes them, how far they reach, and what puts them in force. */
 
 import test from 'ava';
-import { confirmDoubt } from '../../../../src/authority/orders/confirm-doubt.js';
+import { confirmDoubt } from '../../../../src/state-machine/orders/confirm-doubt.js';
 import { bytesOf, concat } from '../../../../src/base/bytes.js';
 import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
 import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
@@ -14,7 +14,7 @@ import { verifyDoubts } from '../../../../src/verify/doubts/file.js';
 import { listedDoubts } from '../../../../src/verify/doubts/proposals.js';
 import type { InterlockReport } from '../../../../src/verify/interlock-report.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
-import { factsOf, MS, S, signedFacts, START } from '../../../support/authority/cluster.js';
+import { factsOf, MS, S, signedFacts, START } from '../../../support/state-machine/cluster.js';
 import { cggtts } from '../../../support/time/transfer-files.js';
 import { AuditedDevice, instant } from '../../../support/verify/audited-device.js';
 import {

@@ -7,7 +7,7 @@ import { correctedPeriod } from '../../../../src/verify/doubts/decisions.js';
 import { amendmentKindOf, OPEN_END } from '../../../../src/verify/doubts/doubt.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
 import { LACKS_CLOCK_HISTORY } from '../../../../src/wire/doubts.js';
-import { S } from '../../../support/authority/cluster.js';
+import { S } from '../../../support/state-machine/cluster.js';
 import { KeyStory } from '../../../support/verify/key-story.js';
 import { faultsOfLog, restart } from '../../../support/verify/wrong-clock-story.js';
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { statementCodec } from '../../../../src/authority/audits/statements.js';
+import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
 import { generateKey, softwareSigner } from '../../../../src/pki/signer.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../../../../src/verify/certificate/bundle.js';

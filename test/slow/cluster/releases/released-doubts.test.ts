@@ -3,9 +3,13 @@
 import test from 'ava';
 import { DAY, durNs, HOUR, MINUTE, taiNs } from '../../../../src/time/types.js';
 import type { Asked } from '../../../../src/verify/index.js';
-import { MS } from '../../../support/authority/cluster.js';
-import { clockChange } from '../../../support/authority/doubt-stories.js';
-import { holdoverCommand, outageCommand, sampleCommand } from '../../../support/authority/outage-story.js';
+import { MS } from '../../../support/state-machine/cluster.js';
+import { clockChange } from '../../../support/state-machine/doubt-stories.js';
+import {
+  holdoverCommand,
+  outageCommand,
+  sampleCommand,
+} from '../../../support/state-machine/outage-story.js';
 import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
 import { audited, bracketOf, made, thefts, token } from '../../../support/verify/answer-stories.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';

@@ -18,7 +18,7 @@ import test, { type ExecutionContext } from 'ava';
 import { decodeKeptSnapshot, encodeKeptSnapshot } from '../../../../src/audit/kept-snapshot.js';
 import { tilesWith } from '../../../../src/audit/tiles.js';
 import { auditDirectory } from '../../../../src/auditor/offline/audit.js';
-import type { BackupMade } from '../../../../src/authority/commands/node-commands.js';
+import type { BackupMade } from '../../../../src/state-machine/commands/node-commands.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { encode } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';

@@ -1,6 +1,6 @@
 /** Clocks that go wrong: those of a TSA, of a node, and the reference. */
 
-import { CommonViewFiles } from '../../../../src/authority/common-view-files.js';
+import { CommonViewFiles } from '../../../../src/state-machine/common-view-files.js';
 import { bytesOf } from '../../../../src/base/bytes.js';
 import { MS, S } from '../../simulation/units.js';
 import { cggtts } from '../../time/transfer-files.js';

@@ -1,6 +1,6 @@
 /** The loss of every site, and the recovery from a backup. */
 
-import { activeStaff } from '../../../../src/authority/orders/release-held.js';
+import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
 import { equalBytes } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { lostReports } from '../../../../src/procedures/recovery/lost-reports.js';

@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto';
 import type { LedgerSnapshot, LedgerOrigin, WitnessState } from '../../../../src/audit/storage.js';
 import type { TreeHead } from '../../../../src/audit/types.js';
-import type { AuthorityEvent } from '../../../../src/authority/api.js';
+import type { AuthorityEvent } from '../../../../src/state-machine/api.js';
 import type { LogBatch } from '../../../../src/raft/storage.js';
 import type { Entry, HardState } from '../../../../src/raft/types.js';
 import { equalBytes, hexOf } from '../../../../src/base/bytes.js';

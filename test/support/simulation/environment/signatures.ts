@@ -2,7 +2,7 @@
  * Signatures for simulated worlds: a keyed hash, a thousand times cheaper than ECDSA. The "public key" is the secret, so that
  * whoever verifies can recompute; nobody in a world forges.
  */
-import type { StatementCodec } from '../../../../src/authority/audits/statements.js';
+import type { StatementCodec } from '../../../../src/state-machine/audits/statements.js';
 import { equalBytes } from '../../../../src/base/bytes.js';
 import { encode } from '../../../../src/base/cbor.js';
 import { decodeMap } from '../../../../src/base/cbor-reader.js';

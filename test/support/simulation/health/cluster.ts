@@ -1,5 +1,5 @@
 /** Three simulated sites. Each has an honest TSA that asks only there, and whose certificates are the truth about that node's service. */
-import { SUPPORTED_VERSION } from '../../../../src/authority/state.js';
+import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import { initialMembership } from '../../../../src/node/membership/initial.js';
 import { LAN_TIMING } from '../../../../src/raft/timing.js';
 import { NodeReach } from '../../../../src/sdk/core/node-reach.js';

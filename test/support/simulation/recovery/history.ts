@@ -2,7 +2,7 @@
  * One history of a cluster: from its birth or from a restore until every site is lost. Each has machines and a network of its own, and the
  * invariants of consensus hold within it.
  */
-import { bootstrapAuthority } from '../../../../src/authority/authority.js';
+import { bootstrapAuthority } from '../../../../src/state-machine/authority.js';
 import { initialMembership } from '../../../../src/node/membership/initial.js';
 import { recoveryEntries } from '../../../../src/node/membership/recovery-entries.js';
 import { toApplicableEntry } from '../../../../src/raft/configuration.js';

@@ -2,11 +2,11 @@
  * A world in which every site is lost and the cluster is restored from an old backup, once or twice. Stops, a rejection, audits and
  * notices follow the backup and are lost. Then people bring the service back, while processes crash and the network fails.
  */
-import type { Authority } from '../../../../src/authority/api.js';
-import type { Order } from '../../../../src/authority/orders/index.js';
-import { activeStaff } from '../../../../src/authority/orders/release-held.js';
-import { HOLD_REASON, isOrderedStop } from '../../../../src/authority/recovery/hold.js';
-import { SUPPORTED_VERSION } from '../../../../src/authority/state.js';
+import type { Authority } from '../../../../src/state-machine/api.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
+import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
+import { HOLD_REASON, isOrderedStop } from '../../../../src/state-machine/recovery/hold.js';
+import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import { equalBytes } from '../../../../src/base/bytes.js';
 import { encode } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';

@@ -1,8 +1,8 @@
 /** What must hold for every audit by token in a world, checked against what the simulated TSA truly did. */
-import type { AuthorityEvent } from '../../../../src/authority/api.js';
-import type { Audit, Judgement, MeasurementFacts } from '../../../../src/authority/model.js';
-import { isRestricting } from '../../../../src/authority/token-audits/evidence.js';
-import { tokenPolicyOf } from '../../../../src/authority/token-audits/policy.js';
+import type { AuthorityEvent } from '../../../../src/state-machine/api.js';
+import type { Audit, Judgement, MeasurementFacts } from '../../../../src/state-machine/model.js';
+import { isRestricting } from '../../../../src/state-machine/token-audits/evidence.js';
+import { tokenPolicyOf } from '../../../../src/state-machine/token-audits/policy.js';
 import { readMeasurementRecord } from '../../../../src/verify/log/audit-records.js';
 import { mayLieBetween } from '../../../../src/verify/moment/audits.js';
 import { readRestrictionNumber } from '../../../../src/verify/moment/restriction.js';

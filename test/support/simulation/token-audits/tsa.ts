@@ -2,8 +2,8 @@
  * A simulated TSA that runs nothing of ours. It answers RFC 3161 requests with real DER and cheap signatures, misbehaves when it is told
  * to, and remembers for each token how wrong its clock truly was.
  */
-import type { Order } from '../../../../src/authority/orders/index.js';
-import { deviceIdOf } from '../../../../src/authority/orders/register-client.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
+import { deviceIdOf } from '../../../../src/state-machine/orders/register-client.js';
 import { bytesOf, concat } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { DerReader, encode, integer, oid, sequence, Tag, utf8String } from '../../../../src/base/der.js';

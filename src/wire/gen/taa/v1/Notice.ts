@@ -8,7 +8,7 @@ export interface Notice {
    */
   'notice'?: (number | string | Long);
   /**
-   * What it is about (src/authority/subscribers/notice-kinds.ts); later releases send further kinds.
+   * What it is about (src/state-machine/subscribers/notice-kinds.ts); later releases send further kinds.
    */
   'topic'?: (string);
   /**
@@ -31,7 +31,7 @@ export interface Notice__Output {
    */
   'notice': (string);
   /**
-   * What it is about (src/authority/subscribers/notice-kinds.ts); later releases send further kinds.
+   * What it is about (src/state-machine/subscribers/notice-kinds.ts); later releases send further kinds.
    */
   'topic': (string);
   /**

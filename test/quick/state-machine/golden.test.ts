@@ -1,0 +1,108 @@
+/**
+ * Golden histories of the released state machine versions: what was committed, and which records and which state came of
+ * it. Every later program must make the same bytes. The releases themselves wrote the files, which are never made anew.
+ * Unless a history states its first version, that is 5 if its name ends in `.raised`, and otherwise the version of its folder.
+ */
+
+import { orderNames } from '../../../src/state-machine/orders/index.js';
+import { readFileSync, readdirSync } from 'node:fs';
+import test from 'ava';
+import { decodeCommand, encodeCommand } from '../../../src/state-machine/commands/commands.js';
+import { recordCatalogue } from '../../../src/state-machine/records.js';
+import { decodeSignedCommand } from '../../../src/state-machine/commands/node-signature.js';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
+import { nodeCommandKinds, nodeCommandSince } from '../../../src/state-machine/commands/node-commands.js';
+import { decode, type CborMap } from '../../../src/base/cbor.js';
+import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../../src/verify/members/recovery.js';
+import { statementCodec } from '../../../src/state-machine/audits/statements.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { decodeGenesis } from '../../../src/verify/genesis.js';
+import { fixture } from '../../support/verify/fixtures.js';
+import { hex } from '../../support/verify/random.js';
+import { bornAt, Cluster, directoryOf } from '../../support/state-machine/cluster.js';
+import { decodeStory, replay } from '../../support/state-machine/recorded-story.js';
+
+const storiesOf = (version: number) =>
+  readdirSync(fixture(`formats/version-${version}`)).map((file) => {
+    const story = decodeStory(readFileSync(fixture(`formats/version-${version}/${file}`)));
+    return [file.replace('.cbor', ''), story, version] as const;
+  });
+const stories = storiesOf(5);
+
+for (const [title, story, version] of [...stories, ...[6, 7, 8, 9].flatMap(storiesOf)]) {
+  test(`at version ${version}, the history ${title} gives the records and the state of its release`, (t) => {
+    const cluster =
+      story.genesis === undefined
+        ? bornAt(story.born ?? (title.endsWith('.raised') ? 5 : version))
+        : new Cluster(decodeGenesis(story.genesis), { verifier: nodeVerifier, statements: statementCodec });
+    replay(cluster, story, (entry) => {
+      // A restart from an image in the middle of the story changes nothing either.
+      if (entry === Math.floor(story.entries.length / 2)) cluster.restart();
+    });
+    const other = cluster.leaves.findIndex(
+      (leaf, i) => hex(leaf) !== hex(story.records[i] ?? new Uint8Array(0)),
+    );
+    t.is(other, -1, `record ${other} is another`);
+    t.is(cluster.leaves.length, story.records.length);
+    t.is(hex(cluster.authority.snapshot()), hex(story.state));
+  });
+}
+
+test('golden commands decode and encode to the same bytes', (t) => {
+  const kinds = new Set<string>();
+  for (const [title, { entries }] of stories) {
+    if (title === 'random') continue;
+    for (const { payload, isConfiguration } of entries) {
+      const decoded = isConfiguration ? null : decodeCommand(payload, SUPPORTED_VERSION);
+      if (decoded?.ok !== true) continue;
+      const { node, nonce, command, happened } = decoded.envelope;
+      t.is(
+        hex(encodeCommand(node, nonce, command, happened)),
+        hex(decodeSignedCommand(payload).payload),
+        command.kind,
+      );
+      kinds.add(command.kind);
+    }
+  }
+  t.deepEqual(
+    [...nodeCommandKinds, 'signed'].filter((kind) => !kinds.has(kind)),
+    nodeCommandKinds.filter((kind) => kind in nodeCommandSince),
+  );
+});
+
+test('the golden records hold one of each of the 39 types that a cluster at version 5 records', (t) => {
+  const types = new Set(
+    stories.flatMap(([, { records }]) => records).map((leaf) => (decode(leaf) as CborMap).get('type')),
+  );
+  t.is(recordCatalogue.filter(({ type }) => types.has(type)).length, types.size, 'each is still known');
+  t.is(types.size, 39);
+});
+
+test('the golden recovery file is read and encodes to the same bytes', (t) => {
+  const file = readFileSync(fixture('formats/recovery.cbor'));
+  const recovery = decodeRecovery(file);
+  t.is(hex(encodeRecovery(recovery)), hex(file));
+  const { act, cluster } = decodeRecoveryOrder(recovery.order.statement);
+  t.deepEqual(
+    { ...act, cluster, incarnation: hex(act.incarnation) },
+    {
+      command: 'recoverCluster',
+      cluster: 'taa.test',
+      node: 'n1',
+      incarnation: hex(directoryOf('n1')),
+      lastIndex: 13,
+      lastTerm: 1,
+      reason: 'the sites of n2 and w1 burnt down',
+    },
+  );
+});
+
+test('the pages about formats name every record type, command and order', (t) => {
+  const evidence = ['reference/formats.md', 'reference/access.md']
+    .map((page) => readFileSync(fixture(`../../docs/${page}`), 'utf8'))
+    .join();
+  const internal = readFileSync(fixture('../../docs/internals/node-formats.md'), 'utf8');
+  for (const name of [...recordCatalogue.map(({ type }) => type), ...orderNames])
+    t.true(evidence.includes(`\`${name}\``), name);
+  for (const name of nodeCommandKinds) t.true(internal.includes(`\`${name}\``), name);
+});

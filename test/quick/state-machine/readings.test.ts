@@ -1,0 +1,28 @@
+/** Who reads what the log holds of others is on record. */
+
+import test from 'ava';
+import { Cluster, clusterId } from '../../support/state-machine/cluster.js';
+import { raised } from '../../support/state-machine/people-story.js';
+
+const reading = (name: string) =>
+  ({
+    kind: 'logRead',
+    identity: `taa://${clusterId}/auditor/${name}`,
+    count: 3,
+    address: '192.0.2.1:7',
+  }) as const;
+
+test('a read access is recorded, with whether the reader was ever registered', (t) => {
+  const cluster = raised(6);
+  const registered = ['audrey', 'eve'].map((name) => {
+    const [record] = cluster.propose('n1', reading(name)).records;
+    t.is(record?.get('count'), 3);
+    return record?.get('registered');
+  });
+  t.deepEqual(registered, [true, false]);
+});
+
+test('read accesses are not recorded before version 6', (t) => {
+  const { accepted, reason } = new Cluster().propose('n1', reading('eve'));
+  t.deepEqual([accepted, reason], [false, 'MALFORMED']);
+});

@@ -1,0 +1,297 @@
+/** A recovery never loosens anything: what apply does at a recovery from version 7 on, and what an auditor demands of it. */
+
+import test from 'ava';
+import { RecoveriesInLog } from '../../../../src/auditor/checks/recoveries.js';
+import type { Order } from '../../../../src/state-machine/orders/index.js';
+import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
+import { firstAuditAt, noticeLeaf, noticeNumber } from '../../../../src/state-machine/recovery/numbers.js';
+import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
+import { taiNs } from '../../../../src/time/types.js';
+import { readRestriction } from '../../../../src/verify/moment/restriction.js';
+import {
+  bornAt,
+  clusterId,
+  factsOf,
+  keyOf,
+  S,
+  sign,
+  typesOf,
+  type Cluster,
+  type Step,
+} from '../../../support/state-machine/cluster.js';
+import { appoint, personKey, recoveryFile } from '../../../support/state-machine/people-story.js';
+
+const DAY = 86_400n * S;
+const YEAR = 365n * DAY;
+
+/** The state of a backup: two devices, of which the first has passed an audit. */
+function backedUp(version = 7) {
+  const cluster = bornAt(version);
+  cluster.configure(['n1', 'n2', 'w1']);
+  const [a, b] = [cluster.device('a'), cluster.device('b')];
+  cluster.measure('n1', factsOf(a, 'a', 1, 0n));
+  cluster.confirm(cluster.audit(a, 1));
+  cluster.issue(cluster.audit(a, 1));
+  return { cluster, a, b };
+}
+
+/** Cluster time stands at the last surviving entry, while the survivor's host knows that `later` has passed. */
+function recover(cluster: Cluster, later = DAY, signers = ['n1', 'n2']): Step {
+  const { now } = cluster;
+  const at = taiNs(now + later);
+  cluster.now = at;
+  const file = recoveryFile(cluster, { signers });
+  cluster.now = now;
+  const version = cluster.authority.stateMachineVersion();
+  const step = cluster.propose('n1', { kind: 'recovery', file, at: version < 7 ? undefined : at });
+  cluster.configure(['n1']);
+  return step;
+}
+
+const releaseOf = ({ authority }: Cluster, ...devices: string[]) =>
+  ({
+    command: 'releaseHeld',
+    recoveredAt: authority.recoveries().at(-1)?.at ?? taiNs(0n),
+    devices,
+    staff: activeStaff(authority.people()),
+    reason: 'checked',
+  }) satisfies Order;
+
+const stopOf = (device: string): Order => ({ command: 'stopClient', device, reason: 'contract ended' });
+
+let requests = 1;
+const audit = (cluster: Cluster, device: string, name: string): CborMap =>
+  cluster
+    .measure('n1', factsOf(device, name, ++requests, 0n))
+    .records.find((record) => record.get('type') === 'measurement') as CborMap;
+const verdictOf = (record: CborMap): unknown => (record.get('judgement') as CborMap).get('verdict');
+
+test('a recovery holds every device from its own time on, until people sign for it', (t) => {
+  const { cluster, a, b } = backedUp();
+  cluster.measure('n1', factsOf(b, 'b', 1, 0n));
+  const step = recover(cluster);
+  t.like(typesOf(step), ['recovery', 'stopOrder', 'stopOrder', 'voided', 'incident']);
+  const stop = readRestriction(step.leaves[1] as Uint8Array, 0);
+  t.like(stop, { kind: 'stopped', number: 1, from: cluster.now + DAY });
+  cluster.restart();
+  t.is(verdictOf(audit(cluster, a, 'a')), 'inconclusive');
+  t.is(cluster.order('ada', { command: 'releaseClient', device: a, reason: '' }).reason, 'DEVICE_HELD');
+  t.is(cluster.order('olga', releaseOf(cluster, a)).reason, 'ROLE_NOT_ALLOWED');
+  t.deepEqual(typesOf(cluster.order('ada', releaseOf(cluster, a))), ['holdRelease', 'stopRelease', 'notice']);
+  t.is(verdictOf(audit(cluster, a, 'a')), 'pass');
+  t.is(verdictOf(audit(cluster, b, 'b')), 'inconclusive');
+  t.is(cluster.order('ada', releaseOf(cluster, a)).reason, 'NOT_HELD');
+  t.is(cluster.order('ada', releaseOf(cluster, b, 'd-0')).reason, 'DEVICE_UNKNOWN');
+  t.true(cluster.order('ada', releaseOf(cluster, a, b, b)).accepted);
+});
+
+test('the end of a hold ends no stop: neither one that survived, nor one that was entered again', (t) => {
+  const { cluster, a, b } = backedUp();
+  cluster.order('olga', stopOf(a));
+  recover(cluster);
+  t.true(cluster.order('olga', stopOf(b)).accepted);
+  t.deepEqual(typesOf(cluster.order('ada', releaseOf(cluster, a, b))), ['holdRelease']);
+  for (const device of [a, b]) {
+    t.like(cluster.authority.device(device), { held: undefined, stop: { reason: 'contract ended' } });
+    t.true(cluster.order('ada', { command: 'releaseClient', device, reason: 'renewed' }).accepted);
+  }
+});
+
+test('an interruption of the service that ends does not end a hold, and one that lasts outlives it', (t) => {
+  const { cluster, a, b } = backedUp();
+  const interrupt = (name: string, until: bigint | null) =>
+    cluster.order('ada', {
+      command: 'suspendService',
+      scope: { of: 'device', name },
+      from: null,
+      until: until === null ? null : taiNs(until),
+      reason: 'power',
+    });
+  t.true(interrupt(a, cluster.now + 10n * S).accepted);
+  t.true(interrupt(b, null).accepted);
+  recover(cluster);
+  cluster.now += 20n * S;
+  t.is(verdictOf(audit(cluster, a, 'a')), 'inconclusive');
+  cluster.order('ada', releaseOf(cluster, a, b));
+  t.is(cluster.authority.device(a)?.stop, null);
+  t.like(cluster.authority.device(b)?.stop, { reason: 'power' });
+});
+
+test('new devices are held until the first release after a recovery, and held ones cannot be deregistered', (t) => {
+  const { cluster, b } = backedUp();
+  recover(cluster);
+  t.is(cluster.order('ada', { command: 'deregisterClient', device: b, reason: '' }).reason, 'DEVICE_HELD');
+  cluster.restart();
+  const early = cluster.device('c');
+  t.is(verdictOf(audit(cluster, early, 'c')), 'inconclusive');
+  t.true(cluster.order('ada', releaseOf(cluster, early)).accepted);
+  cluster.restart();
+  t.is(verdictOf(audit(cluster, cluster.device('d'), 'd')), 'pass');
+  const checks = new RecoveriesInLog(cluster.genesis);
+  const records = cluster.leaves.map((leaf) => decode(leaf) as CborMap);
+  t.deepEqual(
+    records.flatMap((record, i) => checks.inspect(i, record.get('type') as string, record) ?? []),
+    [],
+  );
+});
+
+test('a cluster that never knew the time can be recovered, and its state read again', (t) => {
+  const cluster = bornAt(7);
+  const at = taiNs(cluster.now);
+  const recovery = { kind: 'recovery', file: recoveryFile(cluster), at } as const;
+  cluster.now = 0n;
+  t.true(cluster.propose('n1', recovery).accepted);
+  t.notThrows(() => cluster.restart());
+});
+
+test('a release names its recovery and the staff that was confirmed', (t) => {
+  const { cluster, a } = backedUp();
+  t.is(cluster.order('ada', releaseOf(cluster, a)).reason, 'NOT_HELD');
+  const other = backedUp().cluster;
+  recover(other, DAY / 2n);
+  recover(cluster);
+  t.is(cluster.order('ada', releaseOf(other, a)).reason, 'NOT_HELD', 'signed after an earlier restore');
+  const confirmed = releaseOf(cluster, a);
+  cluster.order('ada', appoint('eve', 'admin'));
+  t.is(cluster.order('ada', confirmed).reason, 'STAFF_CHANGED');
+});
+
+for (const version of [6, 7]) {
+  test(`a recovery under version ${version} ends the orders that wait`, (t) => {
+    const { cluster, a } = backedUp(version);
+    cluster.order('ada', appoint('bob', 'admin'));
+    const approvals = { permits: { signatures: 2, roles: ['admin'] } } as const;
+    cluster.order('ada', { command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, approvals } });
+    cluster.order('olga', stopOf(a));
+    const propose = (order: Order) => {
+      const waiting = cluster.order('ada', order).records[0]?.get('waiting') as Uint8Array;
+      return cluster.signed('bob', { command: 'approveOrder', waiting }, { key: personKey('bob') });
+    };
+    const approval = propose({ command: 'releaseClient', device: a, reason: 'rejected in the lost records' });
+    t.false(cluster.authority.approvesEndedOrder(approval.statement));
+    const lapsed = recover(cluster).records.filter((record) => record.get('type') === 'orderLapsed');
+    t.deepEqual(cluster.authority.waitingOrders(), []);
+    if (version === 6) t.true(cluster.authority.approvesEndedOrder(approval.statement), 'nodes refuse it');
+    else {
+      t.is(lapsed[0]?.get('reason'), 'RECOVERY');
+      t.is(cluster.propose('n1', approval).reason, 'ORDER_NOT_WAITING');
+    }
+    const fresh = propose(version === 6 ? appoint('eve', 'admin') : releaseOf(cluster, a));
+    t.false(cluster.authority.approvesEndedOrder(fresh.statement));
+    t.is(cluster.authority.waitingOrders().length, 1, 'a release of a hold takes two signatures, too');
+  });
+}
+
+test('a recovery opens an incident for everybody, and tells them which period is lost', (t) => {
+  const { cluster } = backedUp();
+  const { records } = recover(cluster);
+  const incident = records.find((record) => record.get('type') === 'incident');
+  t.deepEqual([incident?.get('cause'), incident?.get('subscribers')], ['recovery', ['all']]);
+  const notice = records.find((record) => record.get('kind') === 'recordsLost');
+  t.false(notice?.has('subscribers'));
+  const facts = Object.fromEntries(notice?.get('facts') as CborMap);
+  t.deepEqual(facts, { incident: '1', since: cluster.now, until: cluster.now + DAY });
+  t.like(cluster.authority.recoveries(), [{ lostFrom: cluster.now, at: cluster.now + DAY, incident: 1 }]);
+});
+
+test('numbers of audits and notices are above all of an earlier restore of the same backup', (t) => {
+  const firstAfter = (later: bigint) => {
+    const { cluster, a } = backedUp();
+    recover(cluster, later);
+    cluster.order('ada', releaseOf(cluster, a));
+    const leaves = cluster.authority.mailbox('s-1').devices.map(({ leaf }) => leaf);
+    const sequences = [
+      audit(cluster, a, 'a'),
+      audit(cluster, a, 'a'),
+      audit(cluster, cluster.device('c'), 'c'),
+    ];
+    const [first = 0, ...next] = sequences.map((record) => record.get('sequence') as number);
+    t.deepEqual(next, [first + 1, first], 'they count on, and a new device begins there as well');
+    return { audit: first, notice: cluster.authority.noticeNumber(leaves[0] as number) };
+  };
+  const [once, twice] = [firstAfter(DAY), firstAfter(DAY + 3_600n * S)];
+  t.true(once.audit > 1 + 10 * 86_400, 'more than a device can be audited in the lost day');
+  t.is(twice.audit - once.audit, 10 * 3_600);
+  t.is(twice.notice - once.notice, 1_000_000 * 3_600);
+});
+
+test('the first audit after a recovery keeps ten digits, and grows for 55 years', (t) => {
+  const numbers = Array.from({ length: 56 }, (_, years) => firstAuditAt(BigInt(years) * YEAR));
+  t.true(numbers.every((number, i) => number > (numbers[i - 1] ?? 0)));
+  t.true(firstAuditAt(55n * YEAR) > firstAuditAt(55n * YEAR - 2n * S));
+  t.true(firstAuditAt(290n * YEAR) <= 9_900_000_000);
+  t.is(firstAuditAt(-YEAR), firstAuditAt(0n));
+});
+
+test('a device acknowledges a notice by its number, and a notice from before the recovery keeps its own', (t) => {
+  const { cluster, a } = backedUp();
+  cluster.order('olga', stopOf(a));
+  recover(cluster);
+  const owed = () => cluster.authority.mailbox('s-1').devices.map(({ leaf }) => leaf);
+  const [old = 0, lost = 0] = [owed()[0], owed().at(-1)];
+  t.is(cluster.authority.noticeNumber(old), old);
+  const acknowledge = (notice: number): Step => {
+    const statement = encode({ v: 1, cluster: clusterId, notice });
+    const signature = sign(keyOf('a'), statement);
+    return cluster.propose('n1', { kind: 'noticeAcknowledged', device: a, notice, statement, signature });
+  };
+  t.is(acknowledge(lost).reason, 'NOTICE_UNKNOWN', 'that number may have been used in the lost records');
+  const number = cluster.authority.noticeNumber(lost);
+  const [record] = acknowledge(number).records;
+  t.deepEqual([record?.get('notice'), record?.get('number')], [lost, number]);
+  t.deepEqual(owed(), []);
+});
+
+test('every leaf has one notice number, and skipped numbers have no leaf', (t) => {
+  const recoveries = [
+    { leaf: 10, firstNotice: 100 },
+    { leaf: 20, firstNotice: 110 },
+    { leaf: 25, firstNotice: 500 },
+  ];
+  const numbers = Array.from({ length: 130 }, (_, leaf) => noticeNumber(recoveries, leaf));
+  for (let number = 0; number <= 600; number++)
+    t.is(noticeLeaf(recoveries, number), numbers.includes(number) ? numbers.indexOf(number) : null);
+});
+
+test('before version 7 a recovery records what it always did, and its time cannot be stated', (t) => {
+  const { cluster, a } = backedUp(6);
+  const file = recoveryFile(cluster);
+  t.is(cluster.propose('n1', { kind: 'recovery', file, at: taiNs(cluster.now) }).reason, 'MALFORMED');
+  t.deepEqual(typesOf(recover(cluster)), ['recovery']);
+  t.like(cluster.authority.recoveries(), [{ isEnforcedByApply: false, lostFrom: null }]);
+  t.is(cluster.authority.unenforcedRecovery(), cluster.leaves.length - 1);
+  t.is(cluster.order('ada', releaseOf(cluster, a)).reason, 'MALFORMED');
+});
+
+test('from version 7 on a recovery must state its time, before its order expires', (t) => {
+  const { cluster } = backedUp();
+  t.is(cluster.propose('n1', { kind: 'recovery', file: recoveryFile(cluster) }).reason, 'MALFORMED');
+  const at = taiNs(cluster.now + YEAR);
+  t.is(cluster.propose('n1', { kind: 'recovery', file: recoveryFile(cluster), at }).reason, 'EXPIRED');
+});
+
+test('an auditor finds a hold that is incomplete, ended without an order, or a jump that is too far', (t) => {
+  const { cluster, a } = backedUp();
+  recover(cluster);
+  cluster.order('ada', releaseOf(cluster, a));
+  const records = cluster.leaves.map((leaf) => decode(leaf) as CborMap);
+  const findings = (altered: readonly CborMap[]): string => {
+    const checks = new RecoveriesInLog(cluster.genesis);
+    return altered
+      .flatMap((record, i) => checks.inspect(i, record.get('type') as string, record) ?? [])
+      .join();
+  };
+  const first = (type: string) => records.find((record) => record.get('type') === type) as CborMap;
+  const without = (type: string) => records.filter((record) => record !== first(type));
+  t.is(findings(records), '');
+  t.regex(findings(without('stopOrder')), /did not stop every device/);
+  t.regex(findings(without('holdRelease')), /released while it was held/);
+  t.regex(findings(without('recovery')), /held without a recovery/);
+  t.regex(findings([...without('holdRelease'), first('certificate')]), /certified while it was held/);
+  t.regex(findings([...records, first('stopRelease')]), /it was none, or no order/);
+  const further = new Map(first('recovery')).set('firstAudit', 9_000_000_000);
+  t.regex(
+    findings(records.map((record) => (record === first('recovery') ? further : record))),
+    /do not jump/,
+  );
+});

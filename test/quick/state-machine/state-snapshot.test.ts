@@ -1,0 +1,45 @@
+/** The image of the state: what it costs when most of the state is as it was. */
+import test from 'ava';
+import type { AuditSummary } from '../../../src/state-machine/audits/summary.js';
+import { decodeState, encodeState } from '../../../src/state-machine/snapshot.js';
+import { Cluster, clusterId, factsOf, genesisOf } from '../../support/state-machine/cluster.js';
+
+test('the image of the state stays small however many audits a device has had', (t) => {
+  const cluster = new Cluster({ ...genesisOf(), stateMachineVersion: 5 });
+  const device = cluster.device('a');
+  const sizeAfter = (requests: number): number => {
+    for (let request = requests - 19; request <= requests; request++)
+      cluster.measure('n1', factsOf(device, 'a', request, 1_000_000_000n));
+    return cluster.authority.snapshot().length;
+  };
+  const [once, later] = [sizeAfter(20), sizeAfter(40)];
+  t.true(later - once < 1_000, 'what came since took the place of what was remembered');
+  t.true(later < 20_000, `${later} bytes`);
+});
+
+test('a finished audit is encoded once, however many images follow', (t) => {
+  const cluster = new Cluster();
+  const device = cluster.device('a');
+  for (let request = 1; request <= 5; request++) {
+    cluster.measure('n1', factsOf(device, 'a', request, 1_000_000_000n));
+  }
+  const state = decodeState(cluster.authority.snapshot(), genesisOf());
+  const entry = state.devices.get(device);
+  if (entry === undefined) throw new Error('the device is gone');
+  const read: number[] = [];
+  const watched = (audit: AuditSummary): AuditSummary => ({
+    ...audit,
+    get leaf() {
+      read.push(audit.sequence);
+      return audit.leaf;
+    },
+  });
+  entry.recent = entry.recent.map(watched);
+  t.deepEqual(encodeState(state, clusterId), cluster.authority.snapshot());
+  t.deepEqual(read, [1, 2, 3, 4, 5]);
+
+  cluster.measure('n1', factsOf(device, 'a', 6, 1_000_000_000n));
+  entry.recent = [...entry.recent, watched(cluster.audit(device, 6))];
+  encodeState(state, clusterId);
+  t.deepEqual(read, [1, 2, 3, 4, 5, 6]);
+});

@@ -1,0 +1,90 @@
+/** Clusters whose people change, whose state machine is raised, and whose majority is lost. */
+
+import type { Order } from '../../../src/state-machine/orders/index.js';
+import { orderToBeSigned } from '../../../src/verify/orders.js';
+import { OLDEST_VERSION } from '../../../src/state-machine/state.js';
+import { taiNs } from '../../../src/time/types.js';
+import { concat } from '../../../src/base/bytes.js';
+import { sha256 } from '../../../src/base/crypto.js';
+import { nodesOf } from '../../../src/verify/log/checkpoint-policy.js';
+import {
+  encodeRecovery,
+  encodeRecoveryOrder,
+  recoveryToBeSigned,
+} from '../../../src/verify/members/recovery.js';
+import { Cluster, clusterId, directoryOf, runOf, sign, S } from './cluster.js';
+import { text } from '../verify/random.js';
+
+/** DER SubjectPublicKeyInfo of a P-256 key that nobody has: people's keys are looked at before they are accepted. */
+export const personKey = (name: string): Uint8Array =>
+  concat([
+    Uint8Array.from(Buffer.from('3059301306072a8648ce3d020106082a8648ce3d03010703420004', 'hex')),
+    sha256(text(`x of ${name}`)),
+    sha256(text(`y of ${name}`)),
+  ]);
+
+type RoleOf = Extract<Order, { command: 'registerPerson' }>['role'];
+
+export const appoint = (name: string, role: RoleOf): Order => ({
+  command: 'registerPerson',
+  name,
+  role,
+  spki: personKey(name),
+});
+
+/** Every member has started a program that supports this version, and an administrator has raised to it, step by step. */
+export function raised(version = OLDEST_VERSION): Cluster {
+  const cluster = new Cluster();
+  for (const node of ['n1', 'n2', 'w1'])
+    cluster.propose(node, { kind: 'nodeStarted', run: runOf(node), version: '1', supports: version });
+  for (let next = OLDEST_VERSION + 1; next <= version; next++) {
+    cluster.order('ada', { command: 'raiseVersion', version: next });
+  }
+  return cluster;
+}
+
+interface RecoveryOptions {
+  readonly signers: readonly string[];
+  readonly node: string;
+  readonly by: string;
+  readonly cluster: string;
+  readonly lastIndex: number;
+  readonly key: Uint8Array;
+  /** Log keys of others than the signers are used. */
+  readonly forged: boolean;
+}
+
+/** The file of `taad recover` for a cluster of these stories as it stands. */
+export function recoveryFile(cluster: Cluster, options: Partial<RecoveryOptions> = {}): Uint8Array {
+  const { signers = ['n1', 'n2'], node = 'n1', by = 'ada', forged = false } = options;
+  const statement = encodeRecoveryOrder(
+    {
+      cluster: options.cluster ?? clusterId,
+      nonce: cluster.random.bytes(16),
+      expires: taiNs(cluster.now + 60n * S),
+    },
+    {
+      command: 'recoverCluster',
+      node,
+      incarnation: directoryOf(node),
+      lastIndex: options.lastIndex ?? cluster.index,
+      lastTerm: 1,
+      reason: 'the sites of n2 and w1 burnt down',
+    },
+  );
+  const { key = text(`key of ${by}`) } = options;
+  const order = {
+    statement,
+    signature: sign(key, orderToBeSigned(statement)),
+    signer: by,
+    algorithm: 'ecdsa-p256-sha256',
+  };
+  const message = recoveryToBeSigned(statement);
+  const nodes = nodesOf(cluster.authority.checkpointPolicy(cluster.leaves.length + 1));
+  const signatures = signers.map((name) => {
+    const spki = nodes.find((one) => one.name === name)?.spki ?? text('nobody');
+    const half = sign(forged ? text('another key') : spki, message);
+    return { node: name, signature: concat([half, half]) };
+  });
+  return encodeRecovery({ order, signatures });
+}
