@@ -59,7 +59,7 @@ const testsEngines = (file) =>
  */
 const sharedProcesses = {
   'quick state machine': /^test\/quick\/(state-machine|history|notices|practice|register)\//,
-  'quick auditing': /^test\/quick\/(auditor|compliance|report|verify)\//,
+  'quick auditing': /^test\/quick\/(auditor|compliance|documents|report|verify)\//,
   'quick nodes': /^test\/quick\/(node|simulation)\//,
   'quick algorithms': /^test\/quick\/(audit|base|fuzz|histories|raft|time)\//,
   'quick host': /^test\/quick\/(daemon|deploy|files|host|lab|pki)\//,
@@ -73,7 +73,7 @@ const sharedProcesses = {
   'slow simulation': /^test\/slow\/(raft|simulation)\//,
   'slow auditing': /^test\/slow\/auditor\//,
   'slow commands': /^test\/slow\/taactl\//,
-  'slow verification': /^test\/slow\/verify\//,
+  'slow verification': /^test\/slow\/(documents|verify)\//,
   'slow storage': /^test\/slow\/(store|host\/backup)\//,
   'slow clock': /^test\/slow\/clock\//,
   'slow network': /^test\/slow\/(host|node|rpc|sdk)\//,

@@ -27,7 +27,7 @@ import { readTimeStampResponse } from '../../src/verify/token/response.js';
 import { coveredTsa, type CoveredTsa } from '../../test/support/verify/covered-tsa.js';
 import { optIn, publishedEvidence } from '../../test/support/verify/coverage.js';
 import { LongLog } from '../../test/support/verify/long-log.js';
-import { withValidationData } from '../../test/support/verify/pdf-updates.js';
+import { withValidationData } from '../../test/support/documents/pdf-updates.js';
 import { BenchError } from '../support/errors.js';
 import { whenInterrupted } from '../support/interrupt.js';
 import { optionsOf, positive } from '../support/options.js';

@@ -8,7 +8,8 @@ const modules = {
   time: [],
   base: ['time'],
   verify: ['time', 'base'],
-  files: foundation,
+  documents: foundation,
+  files: [...foundation, 'documents'],
   raft: foundation,
   clock: [...foundation, 'files'],
   ntp: [...foundation, 'clock'],
@@ -82,9 +83,10 @@ const modules = {
     'operator',
     'auditor',
   ],
-  'public-pages': [...foundation, 'files', 'daemon'],
+  'public-pages': [...foundation, 'documents', 'files', 'daemon'],
   lab: [
     ...foundation,
+    'documents',
     'files',
     'daemon',
     'sdk',
@@ -125,14 +127,19 @@ const forPrograms = [
   ...Object.keys(modules).filter((name) => !hiddenFromPrograms.includes(name)),
 ];
 
+/** The entry of `taa/verify` exports two modules. It counts as a module that nobody may import, so it opens no way to `documents`. */
+const VERIFY_PACKAGE = 'taa/verify';
+
 /** The agent's program, and the code that it shares with the others, stay as free of a node as its module is. */
 const forParts = {
+  [VERIFY_PACKAGE]: [...foundation, 'documents'],
   'cmd/taa-agent': ['cmd/shared', 'agent', ...modules.agent],
   'cmd/shared': forPrograms.filter((name) => name !== 'host' && name !== 'store'),
 };
 
 /** `raft` for src/raft/log.ts; `cmd/taad` for cmd/taad.ts and for cmd/taad/run.ts. */
 function moduleOf(file) {
+  if (/^src\/verify\/index\.[jt]s$/.test(file)) return VERIFY_PACKAGE;
   const [top, name = ''] = file.replace(/\.[jt]s$/, '').split('/');
   return top === 'src' ? name : `${top}/${name}`;
 }
@@ -141,7 +148,7 @@ export const boundaries = {
   create(context) {
     const file = relative(context.cwd, context.filename).replaceAll(sep, '/');
     const own = moduleOf(file);
-    const allowed = own.startsWith('cmd/') ? (forParts[own] ?? forPrograms) : (modules[own] ?? []);
+    const allowed = forParts[own] ?? (own.startsWith('cmd/') ? forPrograms : (modules[own] ?? []));
     const check = (node) => {
       const specifier = node.source?.value;
       if (typeof specifier !== 'string' || !specifier.startsWith('.')) return;

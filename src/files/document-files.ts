@@ -12,14 +12,8 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join, normalize, sep } from 'node:path';
-import {
-  decodeName,
-  isCadesName,
-  isTokenName,
-  mayBeStampName,
-  namesakeFinder,
-} from '../verify/documents/names.js';
-import type { ByteSource, DocumentFile } from '../verify/documents/source.js';
+import { decodeName, isCadesName, isTokenName, mayBeStampName, namesakeFinder } from '../documents/names.js';
+import type { ByteSource, DocumentFile } from '../documents/source.js';
 import { expandWildcards, hasWildcard } from './wildcards.js';
 
 class DiskFile implements DocumentFile {

@@ -1,7 +1,7 @@
 /** Explains the words of a check to a reader who knows nothing of a TAA. */
 
 import { bilingual, untranslated, type Bilingual, type Section } from '../verify/answer/text.js';
-import { expired, headwords, integrityWords } from '../verify/documents/table.js';
+import { expired, headwords, integrityWords } from '../documents/table.js';
 
 const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: string, ja: string])[] = [
   [

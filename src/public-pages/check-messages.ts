@@ -12,8 +12,8 @@ import {
 } from '../verify/answer/text.js';
 import { MAX_DOUBTS_AGE } from '../verify/answer/findings.js';
 import type { EvidenceSummary } from '../verify/coverage/judge.js';
-import { abridged } from '../verify/documents/record.js';
-import { counted, timeText } from '../verify/documents/table.js';
+import { abridged } from '../documents/record.js';
+import { counted, timeText } from '../documents/table.js';
 import type { VerifiedGenesis } from '../verify/genesis.js';
 import { reportTitle } from './check-report.js';
 import type { Headline } from './markup.js';

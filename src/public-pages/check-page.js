@@ -4,7 +4,7 @@ import { fromBase64 } from '../base/base64.js';
 import { taiFromDate } from '../time/leap-table.js';
 import { DAY_MS } from '../time/types.js';
 import { joinSentences } from '../verify/answer/text.js';
-import { missingListsOf } from '../verify/documents/record.js';
+import { missingListsOf } from '../documents/record.js';
 import {
   checkWords,
   evidenceSection,

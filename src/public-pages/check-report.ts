@@ -21,8 +21,8 @@ import {
   totalsLine,
   totalsOf,
   type CheckRecord,
-} from '../verify/documents/record.js';
-import { isCovered, overallResult, type DocumentResult } from '../verify/documents/rows.js';
+} from '../documents/record.js';
+import { isCovered, overallResult, type DocumentResult } from '../documents/rows.js';
 import {
   countsOf,
   documentCells,
@@ -34,7 +34,7 @@ import {
   resultWord,
   timeText,
   type Cell,
-} from '../verify/documents/table.js';
+} from '../documents/table.js';
 import { legendOf } from './check-legend.js';
 import { sectionMarkup, tag, type Headline, type Markup, type Tag } from './markup.js';
 

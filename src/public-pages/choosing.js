@@ -1,6 +1,6 @@
 // Takes files and folders from the buttons of the page, and from a drop.
 
-import { blobSource } from '../verify/documents/source.js';
+import { blobSource } from '../documents/source.js';
 
 const documentOf = (file) => ({
   name: file.webkitRelativePath || file.name,

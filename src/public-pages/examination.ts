@@ -31,7 +31,7 @@ import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '../ver
 import { decodeReceipt } from '../verify/log/receipt.js';
 import type { OutsideEvidence } from '../verify/answer/anchor-messages.js';
 import { readAnchorsFile } from '../verify/moment/anchors.js';
-import type { TokenVerdict } from '../verify/documents/judge.js';
+import type { TokenVerdict } from '../verify/answer/token-verdict.js';
 import { EvidencePool } from '../verify/proof/pool.js';
 import { readToken, readUnitCertificate } from '../verify/time-stamp-token.js';
 import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';

@@ -1,9 +1,9 @@
 /** The files that a visitor gives to the page. They may be thousands of large documents, so only what may be evidence is read here. */
 
 import { equalBytes, latin1Of } from '../base/bytes.js';
-import { baseName, isEvidenceName, isSkippedName } from '../verify/documents/names.js';
-import { unlessUnreadable } from '../verify/documents/outcomes.js';
-import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../verify/documents/source.js';
+import { baseName, isEvidenceName, isSkippedName } from '../documents/names.js';
+import { unlessUnreadable } from '../documents/outcomes.js';
+import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
 import { MAX_PROOF_BYTES } from '../verify/proof/file.js';
 import { recognise, type FileKind, type GivenFile } from './examination.js';
 

@@ -1,6 +1,6 @@
 // Fetches hourly lists of tokens from the folder of the page. This is the only request that a page ever makes, and only after a click.
 
-import { blobSource } from '../verify/documents/source.js';
+import { blobSource } from '../documents/source.js';
 import { MAX_TOKEN_LISTS_BYTES } from '../verify/moment/list-file.js';
 
 const TIMEOUT_MS = 60_000;

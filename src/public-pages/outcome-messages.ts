@@ -29,9 +29,9 @@ import {
   describeRefusal,
   type AnswerWords,
 } from '../verify/answer/messages.js';
-import { inHolderTerms } from '../verify/documents/holder-terms.js';
-import { outcomes } from '../verify/documents/outcomes.js';
-import { headwords, timeText } from '../verify/documents/table.js';
+import { inHolderTerms } from '../documents/holder-terms.js';
+import { outcomes } from '../documents/outcomes.js';
+import { headwords, timeText } from '../documents/table.js';
 import type { VerifyOutcome, TrustedGenesis } from './examination.js';
 import { inputProblemMessages } from './input-messages.js';
 import { statusAnswer } from './status-messages.js';

@@ -7,7 +7,7 @@ import { sha256 } from '../base/crypto.js';
 import type { Language } from '../base/language.js';
 import { packageVersion } from '../daemon/version.js';
 import { joinSentences } from '../verify/answer/text.js';
-import type { CheckRecord } from '../verify/documents/record.js';
+import type { CheckRecord } from '../documents/record.js';
 import { checkWords } from './check-messages.js';
 import { reportMarkup, reportTitle, resultHeadline } from './check-report.js';
 import type { BuiltIn } from './examination.js';

@@ -1,6 +1,6 @@
 // Shows the record of a check on the page, and lets the visitor print it or save it as CSV.
 
-import { csvOfCheck } from '../verify/documents/csv.js';
+import { csvOfCheck } from '../documents/csv.js';
 import { reportMarkup } from './check-report.js';
 import { element, language, nodeOf } from './drawing.js';
 

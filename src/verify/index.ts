@@ -88,11 +88,12 @@ export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from './dou
 export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from './doubts/file.js';
 
 // Time-stamped documents: whether each token is for its document, and the answer for it.
-export { checkDocuments, documentResults, type CheckOptions } from './documents/check.js';
+export { checkDocuments, documentResults, type CheckOptions } from '../documents/check.js';
 export { evidenceJudge, type EvidenceJudge, type EvidenceSummary } from './coverage/judge.js';
 export { encodeProofFile } from './proof/file.js';
 export { EvidencePool, type AddedEvidence } from './proof/pool.js';
-export { combineJudges, verdictOfMoment, type TokenJudge, type TokenVerdict } from './documents/judge.js';
+export { combineJudges } from '../documents/combine-judges.js';
+export { verdictOfMoment, type TokenJudge, type TokenVerdict } from './answer/token-verdict.js';
 export {
   countRow,
   overallResult,
@@ -103,9 +104,9 @@ export {
   type RowAnswer,
   type StampKind,
   type Totals,
-} from './documents/rows.js';
-export { blobSource, bytesSource, type ByteSource, type DocumentFile } from './documents/source.js';
-export { columnTitles, notJudgedNote, rowCells, totalsText } from './documents/table.js';
+} from '../documents/rows.js';
+export { blobSource, bytesSource, type ByteSource, type DocumentFile } from '../documents/source.js';
+export { columnTitles, notJudgedNote, rowCells, totalsText } from '../documents/table.js';
 
 // Outside time-stamps: since when the audits of an answer have existed, under roots that the caller trusts.
 export {

@@ -1,6 +1,6 @@
 /**
  * Reads the time-stamp tokens (RFC 3161, RFC 5816) of audited TSAs, and checks whether a registered time-stamping unit signed one. Checking
- * the stamped data is left to ./documents.
+ * the stamped data is left to ../documents.
  */
 
 import { builtinLeapTable, taiFromPosixNs } from '../time/leap-table.js';

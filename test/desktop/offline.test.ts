@@ -6,7 +6,7 @@ import test from 'ava';
 import { stampedPdf } from '../../src/lab/rfc3161/sample-pdf.js';
 import { taactl } from '../support/taactl/run.js';
 import { coveredTsa } from '../support/verify/covered-tsa.js';
-import { replaced, requestFor } from '../support/verify/documents.js';
+import { replaced, requestFor } from '../support/documents/documents.js';
 import { asPowerShellWrites, Desktop, isWindows, TAACTL, typed } from './support/desktop.js';
 
 test.serial('the programs run on the system that the tests mean', async (t) => {

@@ -9,7 +9,7 @@ import type { BundleTrust } from '../../verify/certificate/bundle.js';
 import { verifyEvidenceFile, type VerifiedEvidence } from '../../verify/coverage/file.js';
 import { judgeByCoverage } from '../../verify/coverage/judge.js';
 import { dayOf, dueAt } from '../../verify/coverage/statement.js';
-import type { TokenVerdict } from '../../verify/documents/judge.js';
+import type { TokenVerdict } from '../../verify/answer/token-verdict.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import {
   decodeTokenListsFile,

@@ -11,7 +11,7 @@ import {
   verdictOfMoment,
   type TokenJudge,
   type TokenVerdict,
-} from '../../verify/documents/judge.js';
+} from '../../verify/answer/token-verdict.js';
 import { judgeMoment, queryOfToken, readMomentQuery } from '../../verify/moment/index.js';
 import { checkSignature, type TimeStampToken } from '../../verify/time-stamp-token.js';
 import { RpcError } from '../../wire/rpc-error.js';

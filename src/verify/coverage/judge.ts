@@ -18,7 +18,7 @@ import {
   outcomeOf,
   type Outcome,
   type TokenVerdict,
-} from '../documents/judge.js';
+} from '../answer/token-verdict.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
 import { weakestBasis, type Basis, wrongClockBeside } from '../moment/basis.js';
 import { hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-file.js';

@@ -30,7 +30,12 @@ import {
   type VerifiedEvidence,
 } from '../coverage/file.js';
 import { hasStatementFor, judgeByCoverage, summaryOf, type EvidenceSummary } from '../coverage/judge.js';
-import { byPrecedence, unverifiedEvidence, verdictOfMoment, type TokenVerdict } from '../documents/judge.js';
+import {
+  byPrecedence,
+  unverifiedEvidence,
+  verdictOfMoment,
+  type TokenVerdict,
+} from '../answer/token-verdict.js';
 import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';
 import { kindOfEvidence } from '../file-kinds.js';
 import { openMomentFile } from '../moment/files.js';

@@ -15,7 +15,7 @@ import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { taiNs } from '../../../src/time/types.js';
 import { formatUtc } from '../../../src/time/utc-label.js';
 import { decodeBracket } from '../../../src/verify/moment/bracket.js';
-import { bytesSource } from '../../../src/verify/documents/source.js';
+import { bytesSource } from '../../../src/documents/source.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { decodeReceipt } from '../../../src/verify/log/receipt.js';
 import { S } from '../../support/state-machine/cluster.js';

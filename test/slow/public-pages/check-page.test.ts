@@ -16,10 +16,10 @@ import { barriersOf, startBrowser } from '../../support/browser.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
 import { optIn, publishedEvidence } from '../../support/verify/coverage.js';
-import { requestFor } from '../../support/verify/documents.js';
+import { requestFor } from '../../support/documents/documents.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { recordedInvoice } from '../../support/verify/recorded-invoice.js';
-import { zipOf } from '../../support/verify/zip.js';
+import { zipOf } from '../../support/documents/zip.js';
 import { taactl } from '../../support/taactl/run.js';
 
 const TIMEOUT_MS = 100_000;

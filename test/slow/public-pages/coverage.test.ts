@@ -12,7 +12,11 @@ import { commandLine, connection } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
 import { taactl } from '../../support/taactl/run.js';
 import { fixture } from '../../support/verify/fixtures.js';
-import { appendRevision, withAmountChanged, withValidationData } from '../../support/verify/pdf-updates.js';
+import {
+  appendRevision,
+  withAmountChanged,
+  withValidationData,
+} from '../../support/documents/pdf-updates.js';
 
 const TIMEOUT_MS = 300_000;
 const directory = mkdtempSync(join(tmpdir(), 'taa-coverage-'));

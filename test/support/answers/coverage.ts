@@ -5,7 +5,7 @@ import { coverageLogOf } from '../../../src/auditor/coverage/records.js';
 import { doubtsFileFromLog } from '../../../src/auditor/evidence/doubts-from-log.js';
 import { deriveCoverage } from '../../../src/report/coverage/derive.js';
 import { dueAt } from '../../../src/verify/coverage/statement.js';
-import { isCovered } from '../../../src/verify/documents/rows.js';
+import { isCovered } from '../../../src/documents/rows.js';
 import { kindOfEvidence } from '../../../src/verify/file-kinds.js';
 import type { JudgedMoment, TokenVerdict } from '../../../src/verify/index.js';
 import { EvidencePool } from '../../../src/verify/proof/pool.js';

@@ -11,11 +11,11 @@ import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { taiFromDate } from '../../../../src/time/leap-table.js';
 import { trustOfGenesis, type BundleTrust } from '../../../../src/verify/certificate/bundle.js';
 import { MAX_EVIDENCE_BYTES } from '../../../../src/verify/coverage/file.js';
-import { FileEvidence } from '../../../../src/verify/documents/evidence.js';
-import { reworded } from '../../../../src/verify/documents/holder-terms.js';
-import type { TokenJudge } from '../../../../src/verify/documents/judge.js';
-import { trustedTaa, type Circumstances } from '../../../../src/verify/documents/record.js';
-import type { DocumentFile } from '../../../../src/verify/documents/source.js';
+import { FileEvidence } from '../../../../src/documents/evidence.js';
+import { reworded } from '../../../../src/documents/holder-terms.js';
+import type { TokenJudge } from '../../../../src/verify/answer/token-verdict.js';
+import { trustedTaa, type Circumstances } from '../../../../src/documents/record.js';
+import type { DocumentFile } from '../../../../src/documents/source.js';
 import { verifyGenesis, type Genesis } from '../../../../src/verify/genesis.js';
 import { EvidencePool } from '../../../../src/verify/proof/pool.js';
 import {

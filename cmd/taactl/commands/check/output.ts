@@ -15,7 +15,7 @@ import {
   laboratoryCaveat,
   type Bilingual,
 } from '../../../../src/verify/answer/text.js';
-import { csvOfCheck, isCsvOfCheck } from '../../../../src/verify/documents/csv.js';
+import { csvOfCheck, isCsvOfCheck } from '../../../../src/documents/csv.js';
 import {
   byName,
   noteLines,
@@ -23,9 +23,9 @@ import {
   totalsLine,
   totalsOf,
   type CheckRecord,
-} from '../../../../src/verify/documents/record.js';
-import { overallResult } from '../../../../src/verify/documents/rows.js';
-import { withOpenFile } from '../../../../src/verify/documents/source.js';
+} from '../../../../src/documents/record.js';
+import { overallResult } from '../../../../src/documents/rows.js';
+import { withOpenFile } from '../../../../src/documents/source.js';
 import {
   cellText,
   documentCells,
@@ -33,7 +33,7 @@ import {
   isExpired,
   notJudgedNote,
   timeText,
-} from '../../../../src/verify/documents/table.js';
+} from '../../../../src/documents/table.js';
 import {
   printDocument,
   replaceFile,

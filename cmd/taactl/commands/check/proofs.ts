@@ -7,10 +7,10 @@ import { messageOf } from '../../../../src/base/thrown.js';
 import { writeFileAtomically } from '../../../../src/files/atomic-file.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { bilingual, untranslated, type Bilingual } from '../../../../src/verify/answer/text.js';
-import type { CheckedDocument } from '../../../../src/verify/documents/check.js';
-import type { Folder } from '../../../../src/verify/documents/folder.js';
-import { addTo, PROOF_EXTENSION } from '../../../../src/verify/documents/names.js';
-import type { FoundStamp } from '../../../../src/verify/documents/stamp.js';
+import type { CheckedDocument } from '../../../../src/documents/check.js';
+import type { Folder } from '../../../../src/documents/folder.js';
+import { addTo, PROOF_EXTENSION } from '../../../../src/documents/names.js';
+import type { FoundStamp } from '../../../../src/documents/stamp.js';
 import { decodeProofFile, encodeProofFile } from '../../../../src/verify/proof/file.js';
 import type { Evidence, ProofSource } from './evidence.js';
 

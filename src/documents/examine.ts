@@ -1,0 +1,144 @@
+/** Finds the time-stamps in and beside one document, and compares them with it. No evidence is needed for that. */
+
+import { hexOf, latin1Of } from '../base/bytes.js';
+import { revisionComparer } from './pdf/revisions.js';
+import { examineLink, examineStampFile, type Link } from './pairing/detached.js';
+import type { CopyFinder } from './pairing/copies.js';
+import type { Digests } from './pairing/digests.js';
+import { requireFewSignatures } from './limits.js';
+import { isPdfName } from './names.js';
+import { notOpened, outcomeOfError, outcomes, unsupported } from './outcomes.js';
+import { examinePdf, hasPdfHeader } from './pdf/stamps.js';
+import type { Outcome } from './rows.js';
+import {
+  CHUNK_BYTES,
+  readBetween,
+  ReadError,
+  withSource,
+  type ByteSource,
+  type DocumentFile,
+} from './source.js';
+import { readStampFile } from './stamp-file.js';
+import { faultOf, isStamp, type Finding } from './stamp.js';
+
+/** A PDF has its header within this many bytes. */
+const HEAD_BYTES = 1_024;
+
+export interface Examination {
+  readonly file: DocumentFile;
+  readonly links: readonly Link[];
+  /** Asked if there are no `links`. */
+  readonly linksOfCopy?: CopyFinder;
+  /** False if the stamps in the file itself belong to another line. */
+  readonly isSearched: boolean;
+  readonly withHash: boolean;
+}
+
+export interface Examined {
+  readonly findings: readonly Finding[];
+  readonly sha256: string | null;
+  /** The bytes of the document could not be read. */
+  readonly isUnread?: boolean;
+}
+
+/** Never throws, whatever the files hold. */
+export async function examineDocument(
+  { file, links, linksOfCopy, isSearched, withHash }: Examination,
+  digests: Digests,
+): Promise<Examined> {
+  const examineLinks = async (
+    found: readonly Link[],
+    document: Parameters<typeof examineLink>[1],
+  ): Promise<readonly Finding[]> => {
+    const findings: Finding[] = [];
+    for (const link of found) findings.push(...(await examineLink(link, document)));
+    return findings;
+  };
+  try {
+    requireFewSignatures(links.length);
+    return await withSource(file, async (source) => {
+      const found = links.length > 0 ? links : ((await linksOfCopy?.(file, source)) ?? []);
+      const beside = await examineLinks(found, { file, source, digests });
+      const inside = isSearched
+        ? await examineSource(file.name, source).catch((error: unknown) => [outcomeOfError(error)])
+        : [];
+      const findings = [
+        ...beside,
+        ...inside.filter((finding) => !(beside.some(isStamp) && lacksOnlyStamp(finding))),
+      ];
+      return {
+        findings: await withLaterRevisions(findings, source),
+        sha256: withHash ? hexOf(await digests.contentOf(file, source).digest('sha256')) : null,
+      };
+    });
+  } catch (error) {
+    const outcome = outcomeOfError(error);
+    return {
+      findings:
+        links.length > 0 && error instanceof ReadError ? await examineLinks(links, outcome) : [outcome],
+      sha256: null,
+      isUnread: error instanceof ReadError,
+    };
+  }
+}
+
+/** Such a finding does not matter if a stamp covers the file from outside. */
+export const lacksOnlyStamp = (finding: Finding): boolean =>
+  !isStamp(finding) &&
+  (finding === outcomes.notPdf || finding.answer === 'notOpened' || finding.answer === 'unstampedBytes');
+
+/** Also for a stamp that cannot be read, since damaging a stamp must not hide an edit after it. */
+async function withLaterRevisions(
+  findings: readonly Finding[],
+  source: ByteSource,
+): Promise<readonly Finding[]> {
+  let compare: ReturnType<typeof revisionComparer> | undefined;
+  const compared: Finding[] = [];
+  for (const finding of findings) {
+    if (finding.revisionEnd === undefined || faultOf(finding)?.answer === 'altered') compared.push(finding);
+    else
+      compared.push({ ...finding, later: await (compare ??= revisionComparer(source))(finding.revisionEnd) });
+  }
+  return compared;
+}
+
+const containers: readonly (readonly [RegExp, Outcome])[] = [
+  [/\.(eml|emlx|msg|mbox|pst)$/i, notOpened('this e-mail', 'この電子メール')],
+  [/\.zip$/i, notOpened('this ZIP file within another', 'ZIP ファイルの中の ZIP ファイル')],
+  [/\.(7z|rar|lzh|cab|tar|t?gz|bz2|xz|zst|iso)$/i, notOpened('this archive', 'この圧縮ファイル')],
+  [
+    /\.(tsd|m7m)$/i,
+    notOpened('this envelope of a document and its token', '文書とトークンをまとめたこのファイル'),
+  ],
+];
+
+async function examineSource(name: string, source: ByteSource): Promise<readonly Finding[]> {
+  if (isPdfName(name) && (await hasPdfHeader(source))) return examinePdf(source, 0);
+  const stampFile = await readStampFile(name, source);
+  if (stampFile !== null) return examineStampFile(stampFile, outcomes.contentMissing);
+  const text = latin1Of(await readBetween(source, 0, HEAD_BYTES));
+  // Containers, such as tar, may begin with a PDF whose ranges do not count from their start.
+  const headerAt = text.indexOf('%PDF-');
+  if (headerAt === 0 || (headerAt > 0 && isPdfName(name))) return examinePdf(source, headerAt);
+  if (isPdfName(name)) {
+    // The header is stamped too, so damage to it is an alteration.
+    const findings = await examinePdf(source, 0);
+    return findings.every(lacksOnlyStamp) ? [outcomes.notPdf] : findings;
+  }
+  if (
+    text.startsWith('PK\x03\x04') &&
+    (/\.(asic[es]?|sc[es])$/i.test(name) || text.includes('vnd.etsi.asic'))
+  )
+    return [unsupported('ASiC')];
+  if (/^(\xef\xbb\xbf)?\s*</.test(text)) return examineXml(source);
+  return containers.flatMap(([pattern, outcome]) => (pattern.test(name) ? [outcome] : []));
+}
+
+/** A signature stands at the beginning or at the end of its XML file. */
+async function examineXml(source: ByteSource): Promise<readonly Outcome[]> {
+  for (const start of [0, source.size - CHUNK_BYTES]) {
+    const text = new TextDecoder().decode(await readBetween(source, start, start + CHUNK_BYTES));
+    if (/uri\.etsi\.org\/01903|www\.w3\.org\/2000\/09\/xmldsig/.test(text)) return [unsupported('XAdES')];
+  }
+  return [];
+}

@@ -1,0 +1,149 @@
+/** The record of one check: its results and its circumstances. The table, the CSV file, the report and the page are made from it. */
+
+import { hexOf } from '../base/bytes.js';
+import { safeText } from '../base/safe-text.js';
+import type { TaiNs } from '../time/types.js';
+import { bilingual, instant, joinSentences, type Bilingual } from '../verify/answer/text.js';
+import type { VerifiedGenesis } from '../verify/genesis.js';
+import type { CheckedDocument } from './check.js';
+import type { Folder } from './folder.js';
+import { countRow, type CheckRow, type DocumentResult, type Outcome, type Totals } from './rows.js';
+import { counted, isExpired, timeText, totalsAfter } from './table.js';
+
+/** The TAA whose evidence was trusted. */
+export interface TrustedTaa {
+  readonly name: string;
+  /** Of its genesis, in hexadecimal. People know it as the fingerprint of the TAA. */
+  readonly hash: string;
+  readonly laboratory: boolean;
+  /** Unless the user has pinned the genesis, it came with the evidence. */
+  readonly pinned: boolean;
+}
+
+export const trustedTaa = ({ genesis, hash }: VerifiedGenesis, pinned: boolean): TrustedTaa => ({
+  name: genesis.clusterId,
+  hash: hexOf(hash),
+  laboratory: genesis.lab,
+  pinned,
+});
+
+export interface Circumstances {
+  readonly checkedAt: TaiNs;
+  readonly from: TaiNs | null;
+  /** The period ends before this. */
+  readonly until: TaiNs | null;
+  /** Null without evidence. */
+  readonly genesis: TrustedTaa | null;
+  /** The files of evidence that could not be used, by name, with the cause. */
+  readonly refusedEvidence: ReadonlyMap<string, string>;
+}
+
+export interface CheckRecord extends Circumstances {
+  readonly documents: readonly DocumentResult[];
+  /** What lies outside the period. */
+  readonly hidden: { readonly documents: number; readonly stamps: number };
+  /** The names of the files that are neither documents nor evidence. */
+  readonly skipped: readonly string[];
+}
+
+export async function recordCheck(
+  folder: Folder,
+  checked: AsyncIterable<CheckedDocument>,
+  circumstances: Circumstances,
+): Promise<CheckRecord> {
+  const documents: DocumentResult[] = [];
+  const [hidden, skipped] = [{ documents: 0, stamps: 0 }, new Set(folder.skipped)];
+  for (const file of folder.evidence) skipped.delete(file);
+  for await (const { file, stamps, result } of checked) {
+    skipped.delete(file);
+    if (result !== null) documents.push(result);
+    else {
+      hidden.documents++;
+      hidden.stamps += stamps.length;
+    }
+  }
+  return { ...circumstances, documents, hidden, skipped: [...skipped].map(({ name }) => name) };
+}
+
+export function totalsOf(outcomes: readonly Outcome[]): Totals {
+  const totals: Totals = {};
+  for (const outcome of outcomes) countRow(totals, outcome);
+  return totals;
+}
+
+export const byName = (a: DocumentResult, b: DocumentResult): number =>
+  a.file < b.file ? -1 : Number(a.file > b.file);
+
+export const documentCount = ({ documents }: CheckRecord): Bilingual =>
+  bilingual(counted(documents.length, 'document'), `文書 ${documents.length} 件`);
+
+/** A sentence with the date of the oldest evidence; null without evidence. */
+export function knownOnLine({ documents }: CheckRecord): Bilingual | null {
+  const dates = documents.flatMap(({ rows }) => rows.flatMap(({ knownAt }) => knownAt ?? []));
+  if (dates.length === 0) return null;
+  const { en, ja } = timeText(dates.reduce((a, b) => (a < b ? a : b)));
+  return bilingual(`As known on ${en}.`, `${ja}時点の情報に基づきます。`);
+}
+
+export const totalsLine = (record: CheckRecord): Bilingual =>
+  joinSentences(totalsAfter(documentCount(record), totalsOf(record.documents)), knownOnLine(record));
+
+export const hiddenLine = ({ hidden }: CheckRecord): Bilingual | null =>
+  hidden.documents === 0
+    ? null
+    : bilingual(
+        `Outside the period, and not listed: ${counted(hidden.documents, 'document')} with ${counted(hidden.stamps, 'stamp')}.`,
+        `期間外のため表示していない文書は ${hidden.documents} 件（タイムスタンプ ${hidden.stamps} 個）です。`,
+      );
+
+/** No sentence if there is no period. */
+export function periodLines(record: CheckRecord): readonly Bilingual[] {
+  const [first, end] = [record.from, record.until].map((time) => (time === null ? null : instant(time)));
+  return [
+    first && bilingual(`The period begins at ${first.en}.`, `対象期間は ${first.ja}からです。`),
+    end && bilingual(`The period ends before ${end.en}.`, `対象期間は ${end.ja}の直前までです。`),
+    hiddenLine(record),
+  ].filter((line) => line != null);
+}
+
+export const missingListsOf = (rows: readonly CheckRow[]): readonly string[] =>
+  [...new Set(rows.flatMap(({ missingLists }) => missingLists ?? []))].sort();
+
+const MAX_NAMES = 10;
+
+export const abridged = (names: readonly string[]): string =>
+  safeText(names.slice(0, MAX_NAMES).join(', ')) + (names.length > MAX_NAMES ? ', …' : '');
+
+export function noteLines({
+  documents,
+  skipped,
+  checkedAt,
+  refusedEvidence,
+}: CheckRecord): readonly Bilingual[] {
+  const expired = documents.filter((result) => isExpired(result, checkedAt)).length;
+  const lists = abridged(missingListsOf(documents.flatMap(({ rows }) => rows)));
+  return [
+    lists !== '' &&
+      bilingual(
+        `Lists not given: ${lists}. If the TSA publishes them, they are beside its evidence file; otherwise ask it for a proof file.`,
+        `指定されていない一覧：${lists}。公開されていれば、証拠ファイルと同じ場所にあります。なければ、TSA に証明ファイルを請求してください。`,
+      ),
+    expired > 0 &&
+      bilingual(
+        `Warning: for ${counted(expired, 'document')}, the certificate of the newest stamp has expired. Other validators may refuse such a stamp.`,
+        `注意：${expired} 件の文書で、最新のタイムスタンプの証明書が期限切れです。ほかの検証ツールでは無効とされることがあります。`,
+      ),
+    ...[...refusedEvidence].map((entry) => {
+      const [name, cause] = entry.map(safeText);
+      return bilingual(
+        `Warning: ${name} was not used as evidence: ${cause}.`,
+        `注意：${name} は、破損しているか別の TAA のものであるため、証拠として使っていません（${cause}）。`,
+      );
+    }),
+    skipped.length > 0 &&
+      bilingual(
+        `Skipped ${counted(skipped.length, 'file')}, since system files, requests and the like are not documents: ${abridged(skipped)}`,
+        `文書ではない ${skipped.length} ファイル（システムファイル、タイムスタンプ要求など）は対象外としました：${abridged(skipped)}`,
+      ),
+  ].filter((line) => line !== false);
+}

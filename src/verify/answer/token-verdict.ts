@@ -1,0 +1,160 @@
+/** The answer for one token in short, as a check of documents asks it of the evidence. */
+
+import type { PosixSeconds } from '../../base/calendar.js';
+import { builtinLeapTable } from '../../time/leap-table.js';
+import type { TaiNs } from '../../time/types.js';
+import { answerOfRefusal, type Answer, type Judged, type Missing } from '../answer/answer.js';
+import { qualifiersOf, type Grounds } from '../answer/basis-messages.js';
+import { missingNames, settlementOf } from '../answer/findings-messages.js';
+import { momentReason } from '../answer/messages.js';
+import { refusalReason } from '../answer/refusal-messages.js';
+import { bilingual, joinClauses, wholeSecond, type Bilingual } from '../answer/text.js';
+import { tsaNameIn } from '../answer/tsa-name.js';
+import type { Basis } from '../moment/basis.js';
+import { countsRestrictions } from '../moment/facts.js';
+import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
+import type { RecordAnswer } from '../moment/recording.js';
+import type { TimeStampToken } from '../time-stamp-token.js';
+
+/** The answer for one token, with its reason and the TSA that made it. */
+export interface TokenVerdict {
+  readonly answer: Answer;
+  /** A short clause without a final stop. */
+  readonly reason: Bilingual;
+  readonly tsa: string | null;
+  readonly device: string | null;
+  readonly knownAt: TaiNs | null;
+  /** What a yes or a provisional answer rests on. */
+  readonly basis?: Basis;
+  /** Since when the token is on record. */
+  readonly recordedAt?: TaiNs;
+  /** From when on new evidence can show the record of a new token, or settle a provisional answer. */
+  readonly askAgainAt?: TaiNs;
+  /** It is in doubt only by a proposal, about which people have yet to decide. */
+  readonly awaitsDecision?: true;
+  /** When the newest doubt in force about a wrong clock with this key was reported. Only with the basis `sampled`, `hostClock` or `unknown`. */
+  readonly wrongClockReportedAt?: TaiNs;
+  readonly isAccuracyDisproved?: true;
+  /** The token states an accuracy about which its coverage statement is too coarse to decide. A bracket can. */
+  readonly isAccuracyUnchecked?: true;
+  /** When the registered certificate of its unit ends. */
+  readonly certificateEnds?: PosixSeconds;
+  /** The hourly list files that could show its record, and are not given. Empty if no evidence file says that there may be any. */
+  readonly missingLists?: readonly string[];
+}
+
+/** A function that gives `checkDocuments` the answer for each token. */
+export interface TokenJudge {
+  /** Must verify the token's signature. @returns null if no unit in the evidence signed it */
+  (token: TimeStampToken, bytes: Uint8Array): TokenVerdict | null | Promise<TokenVerdict | null>;
+  /** Whether a unit in the evidence signed the token. A slow judge offers this, and is then spared the tokens outside the period. */
+  readonly knowsSigner?: (token: TimeStampToken) => Promise<boolean>;
+}
+
+export const yesReasons = {
+  yes: bilingual('the clock was vouched for', '時計は保証されていました'),
+  yesWithoutInterlock: bilingual('audits vouch for the clock', '時計は監査で保証されていました'),
+} as const;
+
+const unattributed = { tsa: null, device: null, knownAt: null } as const;
+
+export const forgedToken: TokenVerdict = {
+  ...unattributed,
+  answer: 'altered',
+  reason: bilingual('the signature of the token is wrong', 'トークンの署名が正しくありません'),
+};
+
+/** What speaks against a token counts, whichever evidence shows it. Otherwise the evidence that shows the most counts. */
+const precedence: readonly Answer[] = [
+  'altered',
+  'no',
+  'inDoubt',
+  'yesWithoutInterlock',
+  'yes',
+  'provisional',
+  'notShown',
+];
+
+export const byPrecedence = (a: TokenVerdict, b: TokenVerdict): number =>
+  precedence.indexOf(a.answer) - precedence.indexOf(b.answer);
+
+export const unverifiedEvidence = ({ en, ja }: Bilingual, answer: Answer = 'notShown'): TokenVerdict => ({
+  ...unattributed,
+  answer,
+  reason: bilingual(
+    `the evidence does not verify: ${en.replace(/\.$/, '')}`,
+    `証拠を検証できません：${ja.replace(/。$/, '')}`,
+  ),
+});
+
+/** Shortens the result of `judgeMoment` for a token to what fits a row. */
+export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerdict {
+  if (!judged.ok)
+    return unverifiedEvidence(refusalReason(judged), answerOfRefusal(judged.codes) ?? 'notShown');
+  const { device, knownAt, signer, missing } = judged;
+  const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
+  return {
+    ...outcomeOf(judged, judged.covered ? coveredReason(judged, finalOn(judged)) : momentReason(judged)),
+    tsa: tsaNameIn(judged),
+    device,
+    knownAt,
+    ...(isUnsettled && { askAgainAt: settlementOf(judged) }),
+    ...(signer?.registered === true && { certificateEnds: signer.unit.notAfter }),
+  };
+}
+
+/** Null for audits of early versions, whose answer no later evidence makes final. */
+function finalOn(judged: JudgedMoment): TaiNs | null {
+  const { withoutInterlock, inForce } = judged;
+  return withoutInterlock || (inForce !== null && countsRestrictions(inForce)) ? settlementOf(judged) : null;
+}
+
+export type Outcome = Omit<TokenVerdict, keyof typeof unattributed>;
+
+/** What a row says about an answer, whether it comes from a bracket or from a coverage statement. */
+export function outcomeOf(judged: Grounds & Pick<Judged, 'doubts'>, reason: Bilingual): Outcome {
+  const { answer, basis, record, doubts, disprovedAccuracy, wrongClock } = judged;
+  return {
+    answer,
+    reason: joinClauses(reason, ...qualifiersOf(judged)),
+    ...(basis !== null && { basis }),
+    ...(wrongClock && { wrongClockReportedAt: wrongClock.reported }),
+    ...(answer === 'inDoubt' && doubts.awaitsDecision && { awaitsDecision: true }),
+    ...((disprovedAccuracy?.stated ?? 0n) > 0n && { isAccuracyDisproved: true }),
+    ...(record && recordFields(record)),
+  };
+}
+
+function recordFields(record: RecordAnswer): Partial<Outcome> {
+  if (record.recorded) return { recordedAt: record.since };
+  if (record.because === 'LIST_NOT_GIVEN') return { missingLists: [] };
+  return record.askAgainAt === undefined ? {} : { askAgainAt: record.askAgainAt };
+}
+
+/** The reason of a yes or a provisional answer. @param finalOn from when on new evidence can make the answer final */
+export function coveredReason(
+  { missing, withoutInterlock, doubts }: Pick<Judged, 'missing' | 'withoutInterlock' | 'doubts'>,
+  finalOn: TaiNs | null = null,
+): Bilingual {
+  if (missing.length === 0) return yesReasons[withoutInterlock ? 'yesWithoutInterlock' : 'yes'];
+  const { en, ja } =
+    doubts.isStale === true && missing.length === 1
+      ? bilingual(
+          'the list of doubts is more than seven days old, so get newer evidence',
+          '疑義の一覧が 7 日以上前のものです。新しい証拠を入手してください',
+        )
+      : awaitedReason(missing, finalOn);
+  return withoutInterlock ? bilingual(`by spot checks; ${en}`, `${ja}（抜き取り検査）`) : { en, ja };
+}
+
+function awaitedReason(missing: readonly Missing[], finalOn: TaiNs | null): Bilingual {
+  if (missing.every((one) => one === 'doubts'))
+    return bilingual(`awaits ${missingNames.doubts.en}`, `${missingNames.doubts.ja}を待っています`);
+  if (finalOn === null || !(missing.includes('settlement') || missing.includes('nextAudit')))
+    return bilingual(
+      'a final answer needs more evidence from the TAA',
+      '確定には、TAA からの追加の証拠が必要です',
+    );
+  const { en, ja } = wholeSecond(finalOn, builtinLeapTable);
+  return bilingual(`final on ${en}, with newer evidence`, `${ja}以降の新しい証拠で確定します`);
+}
