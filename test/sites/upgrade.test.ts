@@ -70,7 +70,7 @@ test.serial('three sites run the last release', async (t) => {
   await authority.carry('cluster/taactl/yamada', '.', office, '.config/taactl');
   await Promise.all(sites.map(startByHand));
   await untilReady();
-  t.deepEqual(await versions(), ['0.4.0', '0.4.0', '0.4.0']);
+  t.deepEqual(await versions(), ['0.5.0', '0.5.0', '0.5.0']);
   await install(office, await currentPackage('taad'));
 });
 
@@ -94,7 +94,7 @@ test.serial('the role stops no node while another one is not ready', async (t) =
   t.not(refused.code, 0);
   t.regex(refused.output, /fukuoka is not ready/);
   t.deepEqual(await startTimes(), before);
-  t.deepEqual(await versions(), ['0.4.0', '0.4.0', '0.4.0']);
+  t.deepEqual(await versions(), ['0.5.0', '0.5.0', '0.5.0']);
 });
 
 test.serial('the role stops no node without an answer of the leader', async (t) => {
@@ -167,8 +167,12 @@ test.serial('the next run upgrades one node at a time, and does not raise the ve
   const current = (await office.run('taactl --version')).trim();
   t.deepEqual(await versions(), [current, current, current]);
   t.deepEqual(await Promise.all(sites.map(readyz)), ['ok', 'ok', 'ok']);
-  t.regex(await outputOf('taactl node list'), /^state machine +version 8; every member knows 10/m);
+  t.regex(await outputOf('taactl node list'), /^state machine +version 9; every member knows 10/m);
   await office.run('taactl audit verify');
+});
+
+test.serial('the upgraded nodes keep their ledgers in LevelDB', async (t) => {
+  for (const site of sites) t.regex(await site.run('sudo cat /var/lib/taad/identity'), /^engine leveldb$/m);
 });
 
 const timeOf = async (site: Machine, property: string): Promise<number> =>
@@ -189,7 +193,7 @@ test.serial('a mistake in the settings stops no node', async (t) => {
 
 test.serial('the role refuses an older package, and a node of another name', async (t) => {
   await writeInventory({ taad_package: await office.receive(await releasedPackage()) });
-  t.regex((await playbook()).output, /holds taad \w+ 0\.4\.0.* but this site needs .* or newer/);
+  t.regex((await playbook()).output, /holds taad \w+ 0\.5\.0.* but this site needs .* or newer/);
   await writeInventory({ taad_node: 'nagoya' });
   t.regex((await playbook()).output, /has the node osaka, but the inventory says nagoya/);
 });

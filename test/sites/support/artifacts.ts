@@ -55,10 +55,10 @@ const packageIn = (folder: string): string =>
   join(folder, readdirSync(folder).find((name) => name.endsWith('.deb')) ?? 'no package');
 
 export async function releasedPackage(): Promise<string> {
-  const folder = await cached(RELEASES[8], async (destination) => {
+  const folder = await cached(RELEASES[9], async (destination) => {
     const source = join(destination, 'source');
     const unpack = 'mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3" && cp -a "$1/node_modules" "$3"';
-    await run(bash(unpack, checkout, RELEASES[8], source));
+    await run(bash(unpack, checkout, RELEASES[9], source));
     await pack(source, destination);
     rmSync(source, { recursive: true });
   });
