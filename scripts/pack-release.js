@@ -20,7 +20,7 @@ Writes taa-VERSION.tgz to DIR, by default the current directory. On Debian or Ub
   --deb            a Debian package
   --image          a container image, as an archive for "podman load" or "docker load"
   --node FOLDER    the Node that both bring along: an unpacked archive from nodejs.org; by default the one that runs this
-Both contain RocksDB, whose first compilation takes about 15 minutes of one processor, and needs g++, make and python3.
+Both contain RocksDB, whose first compilation takes 10 to 30 minutes of one processor, and needs g++, make and python3.
   --prebuilt-rocksdb  takes the binary of the npm package instead, for a trial. That binary loads only under Node 20
 With --agent, each of the three is taa-agent, the program beside a TSA, and not the node.`;
 const { values, positionals } = readCommandLine(usage, {

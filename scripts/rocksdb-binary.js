@@ -92,7 +92,7 @@ export function addCompiledRocksdb(packageFolder, options) {
     for (const tool of ['make', 'python3']) versionOf(tool);
     // Before the compilation, so that a cache that cannot be written costs no time.
     mkdirSync(dirname(cached), { recursive: true });
-    console.error(`Compiling RocksDB, which takes about 15 minutes of one processor. ${cached} keeps it.`);
+    console.error(`Compiling RocksDB, which takes 10 to 30 minutes of one processor. ${cached} keeps it.`);
     const work = mkdtempSync(join(tmpdir(), 'taa-rocksdb-'));
     try {
       copyWhole(compileIn(work, options), cached);

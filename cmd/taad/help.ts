@@ -122,7 +122,7 @@ const installation = [
     summary: 'Compile RocksDB for this version of Node.js',
     details:
       'The Debian package and the image contain RocksDB already. Other installations have a prebuilt RocksDB that works only under Node.js 20. ' +
-      'Compiling takes about 15 minutes, and needs npm, g++, make and python3. The result is kept in ~/.cache/taa for later releases. ' +
+      'Compiling takes 10 to 30 minutes, and needs npm, g++, make and python3. The result is kept in ~/.cache/taa for later releases. ' +
       'Run it as the user who installed taad.',
     options: [
       {

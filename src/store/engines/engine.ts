@@ -148,7 +148,7 @@ function unavailable(engine: DiskEngine): StoreError {
     'ENGINE_UNAVAILABLE',
     `the ${packages[engine]} package does not load under Node ${process.version} on ${process.platform}-${process.arch}`,
     engine === 'rocksdb'
-      ? `Use the Debian package, which contains RocksDB, or read a backup, which needs no engine. Or run the command under Node 20, ${underNode20('COMMAND')}, or build the package for this Node: taad build-rocksdb (about 15 minutes, needs a C++ compiler). A node needs none of these: without \`store.engine: rocksdb\` in its configuration it takes LevelDB, and a ledger that is in RocksDB moves`
+      ? `Use the Debian package, which contains RocksDB, or read a backup, which needs no engine. Or run the command under Node 20, ${underNode20('COMMAND')}, or build the package for this Node: taad build-rocksdb (10 to 30 minutes, needs a C++ compiler). A node needs none of these: without \`store.engine: rocksdb\` in its configuration it takes LevelDB, and a ledger that is in RocksDB moves`
       : 'Install the program again; classic-level has binaries for every platform that Node supports',
   );
 }
