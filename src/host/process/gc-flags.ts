@@ -18,8 +18,8 @@ const SMALL_HEAPS = ['--heap-growing-percent=30', '--semi-space-growth-factor=1'
 const LARGE_HEAPS = ['--heap-growing-percent=300', '--semi-space-growth-factor=2'];
 /** Less than this in a second is no transfer. */
 const TRANSFER_BYTES = 128 << 10;
-/** About 65 audits a second. */
-const HEAVY_RECORDS_PER_SECOND = 200;
+/** About 33 audits a second. Collecting small heaps takes a further 4 % of the processor time, which a node at this rate may lack. */
+const HEAVY_RECORDS_PER_SECOND = 100;
 /** Records beyond that rate which are still no heavy load, such as those of 100 TSAs that connect at once. */
 const BURST_RECORDS = 500;
 const QUIET_SECONDS = 30;

@@ -68,7 +68,7 @@ test('heaps may grow from the first second of a heavy load until it has ended, b
   t.deepEqual(flagsAfter(100, 5_000), []);
   t.deepEqual(flagsAfter(10, 60), []);
   t.deepEqual(flagsAfter(30, 60), usualGcFlags('20.0.0'));
-  t.deepEqual(flagsAfter(10, 300), messageGcFlags('20.0.0'), '100 audits a second are a heavy load');
+  t.deepEqual(flagsAfter(15, 150), messageGcFlags('20.0.0'), '50 audits a second are a heavy load');
 });
 
 test('garbage is collected early from the first second of a transfer until it has ended', (t) => {
