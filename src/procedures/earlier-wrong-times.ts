@@ -16,7 +16,7 @@ import { DATING_TOLERANCE } from '../verify/certificate/dating.js';
 import { concernsDevice, covers, intersects, type Doubt } from '../verify/doubts/doubt.js';
 import { runsAfter } from '../verify/doubts/failure-runs.js';
 import type { ClusterOrigin, UnitClock } from '../verify/doubts/written-times.js';
-import { hasFeature, introducesFeature } from '../verify/features.js';
+import { firstVersionWith, introducesFeature, type Feature } from '../verify/features.js';
 import { verifyGenesis } from '../verify/genesis.js';
 import { recordOf } from '../verify/log/audit-records.js';
 import { unitCertificatesIn } from '../verify/moment/units.js';
@@ -33,7 +33,7 @@ export interface EarlierWrongTimes {
   readonly until: TaiNs;
 }
 
-/** `withLease` is for people to judge: the log does not say whether such a device checked each token. */
+/** `withLease` is for people to judge: the log does not say whether a token left such a device unchecked. */
 export type ByAuditMethod<T> = Readonly<Record<'byToken' | 'withLease', readonly T[]>>;
 
 export async function fetchEarlierWrongTimes(
@@ -60,53 +60,70 @@ export async function earlierWrongTimes(
   known: readonly Doubt[],
 ): Promise<ByAuditMethod<EarlierWrongTimes>> {
   const found = { byToken: [] as EarlierWrongTimes[], withLease: [] as EarlierWrongTimes[] };
-  const [raised, record] =
-    (await recordsOf(log, { type: 'versionRaised' })).findLast(([, one]) =>
-      (['wrongTimeDoubts', 'lastingDoubts'] as const).some((feature) =>
-        introducesFeature(fieldsOf('versionRaised', one).version, feature),
-      ),
-    ) ?? [];
-  if (raised === undefined || record === undefined) return found;
-  const { version = 0, time = 0n } = fieldsOf('versionRaised', record);
-  const auditsOf = async (device: string, failed: boolean) =>
+  const raises = await recordsOf(log, { type: 'versionRaised' });
+  const auditsOf = async (device: string, { time }: Raise, failed: boolean) =>
     await pastAudits(
       log,
       { device, period: { from: 0n, to: time + DATING_TOLERANCE }, failed },
       () => undefined,
     );
-  const unknownIn = (
-    records: readonly NumberedRecord[],
+  const unknownOf = (
+    runs: readonly EarlierWrongTimes[],
+    raise: Raise,
     isKnownBy: (doubt: Doubt, run: EarlierWrongTimes) => boolean,
   ) =>
-    runsIn(records, origin, version).filter(
+    runs.filter(
       (run) =>
-        run.leaf < raised &&
+        run.leaf < raise.leaf &&
         !known.some(
           (doubt) =>
             doubt.cause === 'wrongTime' && concernsDevice(doubt, run.device) && isKnownBy(doubt, run),
         ),
     );
-  for (const device of devices.byToken) {
-    // The state machine has taken over the runs that were open at the raise.
-    const extended = (await recordsOf(log, { type: 'wrongTime', device }))
-      .filter(([leaf]) => leaf > raised)
-      .map(([, one]) => fieldsOf('wrongTime', one).doubt);
-    const records = await tokenRecords(log, device, await auditsOf(device, false));
-    found.byToken.push(
-      ...unknownIn(
-        records,
-        (doubt, run) =>
-          extended.includes(run.leaf) ||
-          covers(doubt, run) ||
-          covers(doubt.amendment?.original ?? doubt, run),
-      ),
-    );
-  }
-  for (const device of hasFeature(version, 'lastingDoubts') ? devices.withLease : [])
-    for (const series of consecutive(await auditsOf(device, true)))
-      found.withLease.push(...unknownIn(await uncheckedFailures(log, series), intersects));
+  const forTokens = lastRaise(raises, ['wrongTimeDoubts', 'lastingDoubts']);
+  if (forTokens !== null)
+    for (const device of devices.byToken) {
+      // The state machine has taken over the runs that were open at the raise.
+      const extended = (await recordsOf(log, { type: 'wrongTime', device }))
+        .filter(([leaf]) => leaf > forTokens.leaf)
+        .map(([, one]) => fieldsOf('wrongTime', one).doubt);
+      const records = await tokenRecords(log, device, await auditsOf(device, forTokens, false));
+      found.byToken.push(
+        ...unknownOf(
+          runsIn(records, origin, forTokens.version),
+          forTokens,
+          (doubt, run) =>
+            extended.includes(run.leaf) ||
+            covers(doubt, run) ||
+            covers(doubt.amendment?.original ?? doubt, run),
+        ),
+      );
+    }
+  const forLeases = lastRaise(raises, ['lastingDoubts', 'openLeaseRuns']);
+  if (forLeases !== null)
+    for (const device of devices.withLease)
+      for (const series of consecutive(await auditsOf(device, forLeases, true))) {
+        // Without the passes, only the rule of version 9 gives a run an end.
+        const runs = runsIn(await uncheckedFailures(log, series), origin, firstVersionWith.lastingDoubts);
+        found.withLease.push(...unknownOf(runs, forLeases, intersects));
+      }
   return found;
 }
+
+interface Raise {
+  readonly leaf: number;
+  readonly version: number;
+  readonly time: bigint;
+}
+
+/** The last raise to a version that brought one of these features. */
+const lastRaise = (raises: readonly NumberedRecord[], features: readonly Feature[]): Raise | null =>
+  raises
+    .map(([leaf, record]): Raise => {
+      const { version = 0, time = 0n } = fieldsOf('versionRaised', record);
+      return { leaf, version, time };
+    })
+    .findLast(({ version }) => features.some((feature) => introducesFeature(version, feature))) ?? null;
 
 function runsIn(
   records: readonly NumberedRecord[],

@@ -197,6 +197,11 @@ export class TsaClient {
     this.#handle({ kind: 'tokenFault', fault: checkFault(fault) });
   }
 
+  /** Requests the next audit at once. Call it when `interlockReport` stops stating a wrong probe, because that audit ends the doubt. */
+  auditNow(): void {
+    this.#handle({ kind: 'auditNow' });
+  }
+
   /**
    * Reports that tokens were withheld for a wrong time. It causes no doubt. Each call replaces the previous one, and is on record once
    * `lastWrongTokens` of `deviceState` has reached its `at`. It is not stored.

@@ -148,6 +148,11 @@ export function checkOptions(options: ConnectOptions): CheckedOptions {
   };
 }
 
+const areBounds = (bounds: InterlockReport['probedOffset']): boolean =>
+  bounds === undefined ||
+  ([bounds.low, bounds.high].every((bound) => bound === BigInt.asIntN(64, bound)) &&
+    bounds.low <= bounds.high);
+
 /** The program's function is called in the middle of an audit. If it fails, nothing is stated, which claims the least. */
 function interlockReportOf({
   interlockReport,
@@ -161,8 +166,7 @@ function interlockReportOf({
     try {
       const report = interlockReport();
       const hasFlags = [report.probed, report.records].every((flag) => typeof flag === 'boolean');
-      const { low, high } = report.probedOffset ?? { low: 0n, high: 0n };
-      const hasBounds = [low, high].every((bound) => bound === BigInt.asIntN(64, bound)) && low <= high;
+      const hasBounds = [report.probedOffset, report.wrongProbe].every(areBounds);
       return hasFlags && hasBounds && interlockChecks.includes(report.checks) ? report : undefined;
     } catch {
       return undefined;

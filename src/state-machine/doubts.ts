@@ -37,7 +37,7 @@ import {
 } from '../verify/doubts/doubt.js';
 import { changedFailingKeys, keyHolderBody, readKeyHolder } from '../verify/doubts/key-holders.js';
 import { readMeasuredError } from '../verify/doubts/measured-error.js';
-import type { UnitClock } from '../verify/doubts/written-times.js';
+import type { UnitClock, WrittenTimes } from '../verify/doubts/written-times.js';
 import { DoubtTree, encodeDoubtLists, MAX_DOUBTS } from '../verify/doubts/lists.js';
 import { isOfSameClock, MAX_PROPOSED_EACH } from '../verify/doubts/caps.js';
 import { runsAfter } from '../verify/doubts/failure-runs.js';
@@ -157,17 +157,34 @@ const recordAt = (context: ApplyContext, leaf: LeafIndex): CborMap =>
 
 /** Puts in doubt the times that a wrong clock wrote. Call it for each record that `runsAfter` reads, in the entry that made it. */
 export function doubtWrittenTimes(context: ApplyContext, entry: DeviceState, leaf: LeafIndex): void {
-  const { unitClocks = [] } = entry.device;
   const record = recordAt(context, leaf);
-  const { clocks, records } = runsAfter(unitClocks, leaf, record, context.genesis, context.state.version);
-  if (clocks !== unitClocks) entry.device = { ...entry.device, unitClocks: clocks };
   const isAudit = commonOf(record).type === 'measurement';
-  for (const fields of records)
+  for (const fields of advanceRuns(context, entry, leaf, record))
     updateDoubts(
       context,
       context.record('wrongTime', fields),
       isAudit && fields.ongoing && fields.doubt !== leaf,
     );
+}
+
+/** Puts in doubt the period of a `tokenFault`, and the run that follows from it. Subscribers hear only of the result. */
+export function doubtReportedTimes(context: ApplyContext, entry: DeviceState, leaf: LeafIndex): void {
+  for (const fields of advanceRuns(context, entry, leaf, recordAt(context, leaf)))
+    context.record('wrongTime', fields);
+  updateDoubts(context, leaf);
+}
+
+/** @returns the `wrongTime` records that must follow this record */
+function advanceRuns(
+  { genesis, state }: ApplyContext,
+  entry: DeviceState,
+  leaf: LeafIndex,
+  record: CborMap,
+): readonly WrittenTimes[] {
+  const { unitClocks = [] } = entry.device;
+  const { clocks, records } = runsAfter(unitClocks, leaf, record, genesis, state.version);
+  if (clocks !== unitClocks) entry.device = { ...entry.device, unitClocks: clocks };
+  return records;
 }
 
 const clocksOf = ({ devices }: State, [doubt]: readonly Doubt[]): readonly UnitClock[] =>

@@ -302,7 +302,7 @@ export interface Device {
   readonly stop: Stop | null;
   /** Set while the device has not been released since the last recovery (from version 7 on). */
   readonly held?: true | undefined;
-  /** Only for a device that is audited by token (from version 8 on). */
+  /** For a device that is audited by token (from version 8 on), or one with a lease whose clock was seen wrong. */
   readonly unitClocks?: readonly UnitClock[];
   readonly lastSequence: number;
   /** From version 8 on: what the device has reported last (./audits/device-reports.ts). */

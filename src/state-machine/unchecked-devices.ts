@@ -1,17 +1,32 @@
-/** What the state tells src/verify/doubts/lease-runs.ts about a device from which tokens could leave unchecked. */
+/** What the state tells src/verify/doubts/lease-runs.ts and open-lease-runs.ts about a device from which tokens could leave unchecked. */
 
 import { NS_PER_S } from '../time/types.js';
+import type { TokenFault } from '../verify/device-reports.js';
 import { hasFeature } from '../verify/features.js';
 import type { InterlockReport } from '../verify/interlock-report.js';
+import { REPORT_MARGIN } from '../verify/doubts/measured-error.js';
+import { max, min } from '../verify/doubts/written-times.js';
 import type { ApplyContext } from './apply-context.js';
 import { leasesOf } from './audits/leases.js';
 import { memberInForce } from './members/members.js';
-import type { Audit, Judgement } from './model.js';
+import type { Audit, Device, Judgement } from './model.js';
 import type { RecordFields } from './records.js';
 import { policyFor, type DeviceState } from './state.js';
+import { hasUnitThatDoesNotRecord } from './units.js';
 
 export const checksEachToken = (report: InterlockReport | null | undefined): boolean =>
   report?.checks === 'token' || report?.checks === 'clock';
+
+/**
+ * Whether a token of a wrong clock could leave this device with a lease, and look like a right one. That each token is checked is only the
+ * device's own statement, so from version 10 on it counts only where a token needs its record.
+ * @param statements of the device about its checks
+ */
+const isUnchecked = (version: number, device: Device, statements: readonly Device['interlock'][]): boolean =>
+  device.tokenAudit === undefined &&
+  leasesOf(device).until !== 0n &&
+  (!statements.every(checksEachToken) ||
+    (hasFeature(version, 'openLeaseRuns') && hasUnitThatDoesNotRecord(device)));
 
 /**
  * The field `unchecked` of a measurement. The device's statement at its previous audit counts too, because it may have been restarted
@@ -22,20 +37,38 @@ export function uncheckedField(
   { state, node }: ApplyContext,
   { device, recent }: DeviceState,
   { verdict }: Judgement,
-  interlock: InterlockReport | null | undefined,
+  interlock: Device['interlock'],
 ): Pick<RecordFields<'measurement'>, 'unchecked'> {
+  const isWrong = verdict === 'fail' || interlock?.wrongProbe !== undefined;
+  if (!isWrong || !hasFeature(state.version, 'lastingDoubts')) return {};
+  if (!isUnchecked(state.version, device, [interlock, device.interlock])) return {};
   const { until } = leasesOf(device);
-  if (verdict !== 'fail' || !hasFeature(state.version, 'lastingDoubts')) return {};
-  if (device.tokenAudit !== undefined || until === 0n || [interlock, device.interlock].every(checksEachToken))
-    return {};
   const last = recent.findLast(({ outcome }) => outcome?.kind === 'certified');
   const byLease = until - (last?.policy ?? policyFor(state.policy, device)).lease;
   // An earlier, longer lease may outlast that of the last certificate, whose measurement preceded its record.
   const byRecord = last === undefined ? byLease : last.deadline - last.policy.voidAfter - NS_PER_S;
   const site = memberInForce(state, node)?.site ?? '';
-  return { unchecked: { since: byLease < byRecord ? byLease : byRecord, until, site } };
+  return { unchecked: { since: min(byLease, byRecord), until, site } };
+}
+
+/**
+ * The field `unchecked` of a `tokenFault`. A program may also report a fault that ended long ago, which says nothing about its clock now.
+ * An agent without the gate reports the times that the clock wrote, and any other device the true times at which it was wrong.
+ */
+export function uncheckedFieldOfReport(
+  { state, time }: ApplyContext,
+  device: Device,
+  { at, from, until, offset }: TokenFault,
+): Pick<RecordFields<'tokenFault'>, 'unchecked'> {
+  if (!hasFeature(state.version, 'openLeaseRuns') || until < at + min(offset, 0n)) return {};
+  if (!isUnchecked(state.version, device, [device.interlock])) return {};
+  const since = device.interlock?.checks === 'hostClock' ? from - (offset - REPORT_MARGIN) : from;
+  return { unchecked: { since: max(0n, min(since, min(at, time))), at: min(at, time) } };
 }
 
 /** Spares the audits of a sound device with a lease, which are nearly all, from decoding their records again. */
 export const mayChangeRun = ({ device }: DeviceState, { judgement }: Audit): boolean =>
-  device.tokenAudit !== undefined || judgement.verdict === 'fail' || (device.unitClocks ?? []).length > 0;
+  device.tokenAudit !== undefined ||
+  judgement.verdict === 'fail' ||
+  device.interlock?.wrongProbe !== undefined ||
+  (device.unitClocks ?? []).length > 0;

@@ -91,6 +91,12 @@ const includesKey = (keys: readonly Uint8Array[], key: Uint8Array): boolean =>
 const hasOneOf = ({ units }: Device, keys: readonly Uint8Array[]): boolean =>
   units?.certificates.some(({ key, isIssuer }) => !isIssuer && includesKey(keys, key)) === true;
 
+/** A list from before version 8 is known only by its hash, and none of its units records. */
+export const hasUnitThatDoesNotRecord = ({ units, standing }: Device): boolean =>
+  units === undefined
+    ? standing?.units != null
+    : keysOf(units.certificates).some((key) => !includesKey(units.recording ?? [], key));
+
 /** The other devices that a device with these certificates is linked to by shared keys, also through a third device. */
 function groupOf(
   { devices }: State,

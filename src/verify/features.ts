@@ -93,6 +93,8 @@ export const firstVersionWith = {
   availabilityReports: 10,
   /** A doubt about a wrong clock follows the key to every device that holds it. */
   keyDoubts: 10,
+  /** A wrong clock of a device with a lease stays in doubt until it is shown right, also behind a gate, unless all its units record. */
+  openLeaseRuns: 10,
   /** People state true times when they correct the doubt about a measured wrong clock. */
   trueTimeCorrections: 10,
   /** The level of a comparison follows the difference that it proves. */
@@ -103,7 +105,7 @@ export const firstVersionWith = {
   nodeFindings: 10,
   /** The time for the record of a token does not run while the cluster certifies no device. */
   outageGrace: 10,
-  /** A device states the error that its probes found in the TSA's clock. */
+  /** A device states the error that its probes found in the TSA's clock, within the limit or beyond it. */
   probedOffsets: 10,
   /** A node may have a frequency standard, which carries its clock through an outage of the reference. */
   frequencyStandards: 10,

@@ -25,27 +25,30 @@ export interface InterlockReport {
    * nothing else could disprove the accuracy that the tokens state. It is sent from state machine version 10 on.
    */
   readonly probedOffset?: { readonly low: bigint; readonly high: bigint };
+  /**
+   * The same bounds, from a probe that has shown the clock outside the limit until probes have confirmed it again. Meanwhile a passed audit
+   * of the host does not end the doubt about that clock. It is sent from state machine version 10 on.
+   */
+  readonly wrongProbe?: { readonly low: bigint; readonly high: bigint };
 }
+
+const readBounds = (bounds: CborReader) => ({ low: bounds.int64('low'), high: bounds.int64('high') });
 
 /** @throws CborError */
 export const readInterlockReport = (reader: CborReader): InterlockReport => ({
   checks: reader.oneOf('checks', interlockChecks),
   probed: reader.bool('probed'),
   records: reader.bool('records'),
-  ...(reader.has('probedOffset') && {
-    probedOffset: reader.map('probedOffset', (offset) => ({
-      low: offset.int64('low'),
-      high: offset.int64('high'),
-    })),
-  }),
+  ...(reader.has('probedOffset') && { probedOffset: reader.map('probedOffset', readBounds) }),
+  ...(reader.has('wrongProbe') && { wrongProbe: reader.map('wrongProbe', readBounds) }),
 });
 
 export const isSameReport = (a: InterlockReport, b: InterlockReport | null): boolean =>
   b !== null && equalBytes(encode({ ...a }), encode({ ...b }));
 
 /** What a cluster needs to accept this report. */
-export const featureOfReport = ({ probedOffset }: InterlockReport): Feature =>
-  probedOffset === undefined ? 'interlockReports' : 'probedOffsets';
+export const featureOfReport = ({ probedOffset, wrongProbe }: InterlockReport): Feature =>
+  (probedOffset ?? wrongProbe) === undefined ? 'interlockReports' : 'probedOffsets';
 
 /** The report in a `measurement` record or in decoded readings; null if there is none that this program understands. Never throws. */
 export function interlockIn(record: CborMap): InterlockReport | null {

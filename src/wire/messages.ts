@@ -203,7 +203,7 @@ export type SessionResponse =
   /** The proof that an order has distrusted a root of the genesis. */
   | { readonly kind: 'rootDistrusted'; readonly proof: Uint8Array }
   | { readonly kind: 'probe'; readonly request: number; readonly nonce: Uint8Array }
-  /** `takesInterlock`: the readings may include the report of what the client checks. `takesProbedOffset`: with that field. */
+  /** `takesInterlock`: the readings may include the report of what the client checks. `takesProbedOffset`: with its offsets. */
   | {
       readonly kind: 'readingsRequest';
       readonly request: number;

@@ -11,6 +11,7 @@
 
 import { HOUR, MINUTE, NS_PER_S, clamp } from '../../time/types.js';
 import type { TokenFault } from '../../verify/device-reports.js';
+import type { InterlockReport } from '../../verify/interlock-report.js';
 import { ReportedTimes, abs, max, min, spanOf, toInt64 } from './faults.js';
 import { MAX_PROBES, ProbeSchedule } from './probe-schedule.js';
 import { CLOSING_TIME, isNearLeapSecond, type Open } from './status.js';
@@ -41,6 +42,8 @@ export interface ProbingState {
   readonly trustedAt: bigint | null;
   /** While closed: what the last wrong probe has shown. */
   readonly error?: OffsetBounds | undefined;
+  /** While closed: a round has confirmed the clock since, and the agent only waits for the reported times to pass. */
+  readonly isConfirmed?: true;
   readonly trialSince?: bigint | undefined;
   readonly budgetFullAt?: bigint;
 }
@@ -53,6 +56,11 @@ export type RoundResult = 'good' | 'consistent' | 'wrong' | 'undecided' | 'faile
 
 export const confirmsClock = (result: RoundResult | null): boolean =>
   result === 'good' || result === 'consistent';
+
+export const wrongProbeField = ({ error, isConfirmed }: ProbingState): Pick<InterlockReport, 'wrongProbe'> =>
+  error === undefined || isConfirmed === true
+    ? {}
+    : { wrongProbe: { low: toInt64(error.low), high: toInt64(error.high) } };
 
 interface Round extends OffsetBounds {
   readonly beganAt: bigint;
@@ -145,7 +153,7 @@ export class TsaProbing {
       this.#state = { isClosed: false, trustedAt: round.beganAt };
       this.#lastWrongAt = null;
       this.#reported.clockAgrees();
-    }
+    } else if (confirmsClock(result)) this.#state = { ...this.#state, isConfirmed: true };
     if (result === null) return null;
     if (!this.isClosed) this.#usualResponseTime = round.responseTime;
     this.#endRound(result, after, { low: round.low, high: round.high });

@@ -19,7 +19,7 @@ import {
   tokenFindings,
 } from '../core/findings.js';
 import { OtherProgramWatch } from '../core/other-program.js';
-import { confirmsClock, type ProbingState } from '../core/probing.js';
+import { confirmsClock, wrongProbeField, type ProbingState } from '../core/probing.js';
 import { reportsAfter, type WaitingReports } from '../core/reports.js';
 import { signerProblemOf } from '../core/signers.js';
 import {
@@ -97,6 +97,7 @@ export class TokenMonitor {
       probed: confirmsClock(this.#tsa.lastRound),
       records: this.status.recording !== null,
       ...probedOffsetField(this.#tsa.probed),
+      ...(this.#settings.hasProbes && wrongProbeField(this.probing)),
     };
   }
 
@@ -141,7 +142,10 @@ export class TokenMonitor {
         ...this.#reports,
         laterWrongTokens: sumOfWrongTokens(this.#reports.laterWrongTokens ?? null, wrongTokens),
       };
+    const [before, after] = [wrongProbeField(this.probing), wrongProbeField(condition.probing)];
     this.#tsa = condition;
+    // Only an audit ends the doubt about a wrong probe, and new tokens are in doubt until then.
+    if (before.wrongProbe !== undefined && after.wrongProbe === undefined) this.#ports.client.auditNow();
     if (fault !== null) this.#addFault(fault, 'a probe found the TSA');
     this.refresh();
   }

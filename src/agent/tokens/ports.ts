@@ -49,7 +49,13 @@ export interface TokenStore {
 
 export type MonitorClient = Pick<
   TsaClient,
-  'announceUnits' | 'deviceState' | 'reportTokenFault' | 'reportWrongTokens' | 'secondSite' | 'tokenLog'
+  | 'announceUnits'
+  | 'auditNow'
+  | 'deviceState'
+  | 'reportTokenFault'
+  | 'reportWrongTokens'
+  | 'secondSite'
+  | 'tokenLog'
 >;
 
 export interface MonitorPorts {

@@ -29,6 +29,7 @@ import { runsAfter } from '../../verify/doubts/failure-runs.js';
 import { listedProposals } from '../../verify/doubts/proposals.js';
 import { interlockIn } from '../../verify/interlock-report.js';
 import { unitCertificatesIn, withoutIssuers } from '../../verify/moment/units.js';
+import { recordingKeysIn } from '../../verify/token-lists.js';
 import { checksEachToken } from '../../state-machine/unchecked-devices.js';
 import { sha256 } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
@@ -143,7 +144,26 @@ export class DoubtChecks {
     const misstated = hasFeature(this.found.version, 'keyDoubts')
       ? this.#followKeys(leaf, record, type, device)
       : this.#followUnits(leaf, record, type, device);
-    return omission ?? misstated ?? (type === 'measurement' ? uncheckedFault(record) : null);
+    return omission ?? misstated ?? (type === 'measurement' ? this.#uncheckedFault(record, device) : null);
+  }
+
+  /** Without the field `unchecked`, a failure would cause no doubt. A device that never had a lease has issued nothing. */
+  #uncheckedFault(record: CborMap, device: string): string | null {
+    const { judgement, lapse } = fieldsOf('measurement', record);
+    if (
+      judgement?.verdict !== 'fail' ||
+      record.has('tokenAudit') ||
+      record.has('unchecked') ||
+      lapse?.since === 0n
+    )
+      return null;
+    if (!checksEachToken(interlockIn(record)))
+      return 'the audit failed and the device does not check each token, but the record does not say so';
+    const recording = recordingKeysIn(record).map((key) => hexOf(key));
+    const keys = this.found.recorded?.holders?.find((holder) => holder.device === device)?.keys ?? [];
+    return keys.some(({ key, removed }) => removed === undefined && !recording.includes(key))
+      ? 'the audit failed and a unit of the device does not record its tokens, but the record does not say so'
+      : null;
   }
 
   /** What the entry that has just ended should have recorded, and did not. */
@@ -333,16 +353,6 @@ function statesTimes(record: CborMap, expected: WrittenTimes | undefined): boole
     hasField(record, 'measured', measured && { ...measured }) &&
     (Object.keys(values) as (keyof typeof values)[]).every((key) => stated[key] === values[key])
   );
-}
-
-/** Without the field `unchecked`, a failure would cause no doubt. A device that never had a lease has issued nothing. */
-function uncheckedFault(record: CborMap): string | null {
-  const fields = fieldsOf('measurement', record);
-  if (fields.judgement?.verdict !== 'fail' || record.has('tokenAudit') || record.has('unchecked'))
-    return null;
-  return checksEachToken(interlockIn(record)) || fields.lapse?.since === 0n
-    ? null
-    : 'the audit failed and the device does not check each token, but the record does not say so';
 }
 
 const isRootOf = (record: DoubtRootRecord, { root, size }: Pick<DoubtTree, 'root' | 'size'>): boolean =>

@@ -12,6 +12,7 @@ import { bestSample } from '../../state-machine/audits/verdict.js';
 import { equalBytes } from '../../base/bytes.js';
 import { durNs, NS_PER_MS, NS_PER_S, type ClockReading, type DurNs } from '../../time/types.js';
 import { isMeasurementSigned, probeNonce, interlockOfReadings } from '../../verify/device-statements.js';
+import { featureOfReport } from '../../verify/interlock-report.js';
 import type { SessionRequest, SessionResponse } from '../../wire/messages.js';
 import type { Environment } from '../environment.js';
 import { faultOfReadings } from './statement-faults.js';
@@ -128,7 +129,9 @@ export class ClientMeasurement {
     const prober = { node, run, seed: this.#seed };
     const isSigned = isMeasurementSigned(cluster, facts, prober, [this.#client.spki], env.verifier);
     const [report, { takesInterlock, takesProbedOffset }] = [interlockOfReadings(statement), this.#client];
-    const isReadable = report === null || (report.probedOffset ? takesProbedOffset === true : takesInterlock);
+    const isReadable =
+      report === null ||
+      (featureOfReport(report) === 'probedOffsets' ? takesProbedOffset === true : takesInterlock);
     if (!isSigned) this.end('READINGS_NOT_SIGNED', faultOfReadings(cluster, facts, prober));
     else if (!isReadable) this.end('READINGS_NOT_SIGNED', '"interlock" has more than ReadingsRequest allows');
     else this.end(facts);

@@ -143,6 +143,7 @@ export type ClientEvent =
       readonly signerProblem: SignerProblem | null;
     }
   | { readonly kind: 'tokenFault'; readonly fault: TokenFault }
+  | { readonly kind: 'auditNow' }
   /** Replaces the previous one. */
   | { readonly kind: 'wrongTokens'; readonly report: WrongTokens }
   /** What earlier runs left in the journal of tokens, oldest first. It comes once, before the first tick. */

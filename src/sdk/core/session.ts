@@ -257,6 +257,9 @@ export class ClientSession {
       case 'tokenFault':
         this.#reports.addFault(event.fault);
         break;
+      case 'auditNow':
+        this.#schedule.scheduleNow(now);
+        break;
       case 'wrongTokens':
         this.#reports.setWrongTokens(event.report);
         break;

@@ -16,6 +16,9 @@ export interface ProbeReading {
   readonly transmitted: TaiNs;
 }
 
+const boundsBody = (bounds: InterlockReport['probedOffset']) =>
+  bounds && { low: bounds.low, high: bounds.high };
+
 export function readingsStatement(statement: {
   readonly cluster: string;
   readonly device: string;
@@ -33,10 +36,8 @@ export function readingsStatement(statement: {
       checks: interlock.checks,
       probed: interlock.probed,
       records: interlock.records,
-      probedOffset: interlock.probedOffset && {
-        low: interlock.probedOffset.low,
-        high: interlock.probedOffset.high,
-      },
+      probedOffset: boundsBody(interlock.probedOffset),
+      wrongProbe: boundsBody(interlock.wrongProbe),
     },
     readings: readings.map((r) => [r.nonce, r.received, r.transmitted]),
   });

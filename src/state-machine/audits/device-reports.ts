@@ -12,11 +12,12 @@ import { isSignedByOneOf } from '../../verify/device-statements.js';
 import { unitsOf } from '../../verify/moment/units.js';
 import { readUnitCertificate } from '../../verify/time-stamp-token.js';
 import type { ApplyContext } from '../apply-context.js';
-import { updateDoubts } from '../doubts.js';
+import { doubtReportedTimes } from '../doubts.js';
 import type { Device, LastReport } from '../model.js';
 import { accept, refuse, type CommandOutcome, type RefusalReason } from '../refusals.js';
 import { keysInUse, type DeviceState } from '../state.js';
 import { wrongTokensReported } from '../subscribers/alerts.js';
+import { uncheckedFieldOfReport } from '../unchecked-devices.js';
 import { changeDevice } from './sessions.js';
 import { hasFeature, type Feature } from '../../verify/features.js';
 import { hashCount, windowEnd, windowStart } from '../../verify/token-lists.js';
@@ -125,9 +126,10 @@ export function applyDeviceReport(
   const last = { at: report.at, leaf: context.nextLeaf, hour: Number(time / HOUR), count };
   if (report.report === 'tokenFault') {
     const { from, until, offset } = report;
-    context.record('tokenFault', { device, from, until, offset, statement, signature });
+    const unchecked = uncheckedFieldOfReport(context, entry.device, report);
+    context.record('tokenFault', { device, from, until, offset, ...unchecked, statement, signature });
     changeDevice(context, entry, { tokenFault: last });
-    updateDoubts(context, last.leaf);
+    doubtReportedTimes(context, entry, last.leaf);
   } else if (report.report === 'wrongTokens') {
     const { from, until, offset } = report;
     context.record('wrongTokens', { device, from, until, offset, count: report.count, statement, signature });

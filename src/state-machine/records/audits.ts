@@ -40,6 +40,11 @@ const changes = uint('How often the device’s units or group have changed since
 const group = array(
   text('The other devices with which it shares units, directly or through a third one; sorted.'),
 );
+const probedBounds = {
+  low: int64('The least that the clock can have been ahead, in ns.'),
+  high: int64('The most that it can have been ahead, in ns.'),
+};
+
 const recording = array(
   bytes('The SHA-256 of the key of each of its units whose tokens need a `tokenList`.'),
 );
@@ -134,10 +139,17 @@ export const auditRecords = {
         probed: bool('True if the device samples its TSA by token.'),
         records: bool('True if the device records each token.'),
         probedOffset: optional(
-          map('The error of the TSA’s clock, if the device’s last probes proved one within the limit.', {
-            low: int64('The least that the clock can have been ahead, in ns.'),
-            high: int64('The most that it can have been ahead, in ns.'),
-          }),
+          map(
+            'The error of the TSA’s clock, if the device’s last probes proved one within the limit.',
+            probedBounds,
+          ),
+          10,
+        ),
+        wrongProbe: optional(
+          map(
+            'The error of the TSA’s clock beyond the limit, until probes have confirmed the clock again.',
+            probedBounds,
+          ),
           10,
         ),
       }),
@@ -148,11 +160,14 @@ export const auditRecords = {
       8,
     ),
     unchecked: optional(
-      map('Present if the audit failed, and the device is not known to check the time for each token.', {
-        since: int64('When its last certified audit was measured, in TAI ns.'),
-        until: int64('The end of its lease, in TAI ns.'),
-        site: text('The site of the node that measured.'),
-      }),
+      map(
+        'Present if the audit failed or states a wrong probe, and a token with a wrong time could leave unnoticed.',
+        {
+          since: int64('When its last certified audit was measured, in TAI ns.'),
+          until: int64('The end of its lease, in TAI ns.'),
+          site: text('The site of the node that measured.'),
+        },
+      ),
       9,
     ),
     tokenAudit: optional(tokenAudit, 7),

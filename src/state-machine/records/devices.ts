@@ -123,6 +123,16 @@ export const deviceRecords = {
     from: int64('The earliest time that a token concerned can claim, in TAI ns.'),
     until: int64('The latest such time, in TAI ns.'),
     offset: int64('The least error that the device found, in ns; positive if the TSA was ahead.'),
+    unchecked: optional(
+      map(
+        'Present if the clock was still wrong at the report, and further wrong tokens could leave unnoticed.',
+        {
+          since: int64('From when the clock may have been wrong, in TAI ns.'),
+          at: int64('When the device found it wrong, in TAI ns.'),
+        },
+      ),
+      10,
+    ),
     ...signedReport,
   }),
   unitReport: evidence(8, 'A device reported which of its time-stamping units are not registered.', {

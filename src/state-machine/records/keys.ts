@@ -101,9 +101,11 @@ export const keyRecords = {
       ),
     },
   ),
-  wrongTime: evidence(8, 'The times that a TSA’s clock may have written during a run of failed audits.', {
+  wrongTime: evidence(8, 'The times that a TSA’s clock may have written while it was known to be wrong.', {
     device,
-    doubt: uint('The id of the doubt, which is the leaf of the first failed audit of the run.'),
+    doubt: uint(
+      'The id of the doubt, which is usually the leaf of the failed audit or the report that began the run.',
+    ),
     since: int64('The earliest time that the clock may have written, in TAI ns.'),
     until: int64('The latest time that the clock may have written, in TAI ns.'),
     failingSince: int64('From when the clock may have been wrong, in TAI ns.'),

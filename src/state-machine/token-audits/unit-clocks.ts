@@ -6,7 +6,10 @@ import type { UnitClock } from '../../verify/doubts/written-times.js';
 import { MAX_UNITS } from '../../verify/moment/units.js';
 
 export const unitClocksBody = (clocks: readonly UnitClock[] | undefined): readonly CborObject[] | undefined =>
-  clocks?.map((clock) => ({ ...clock, run: clock.run && { ...clock.run } }));
+  clocks?.map((clock) => ({
+    ...clock,
+    run: clock.run && { ...clock.run, reported: clock.run.reported && { ...clock.run.reported } },
+  }));
 
 /** @throws CborError */
 export const readUnitClocks = (device: CborReader): { readonly unitClocks?: readonly UnitClock[] } =>
@@ -30,5 +33,11 @@ const readUnitClock = (clock: CborReader): UnitClock => ({
     isDelayed: run.optionalBool('isDelayed'),
     site: run.optionalText('site'),
     leaseEnd: run.optionalInt64('leaseEnd'),
+    isReported: run.optionalBool('isReported'),
+    reported: run.optionalMap('reported', (period) => ({
+      since: period.int64('since'),
+      until: period.int64('until'),
+    })),
+    failingSince: run.optionalInt64('failingSince'),
   })),
 });

@@ -262,8 +262,12 @@ function afterWrongTime(known: KnownDoubts, record: CborMap, head: Head, version
   const within = (key: string): bigint => clamp(instantIn(record, key) ?? since, since, until);
   const isTooLong = until - since - (within('failingUntil') - within('failingSince')) > MAX_WRONG_TIME_LENGTH;
   if (!hasFeature(version, 'lastingDoubts')) return withWrongTimeOfVersion8(known, head.id, doubt, isTooLong);
-  if (record.get('type') === 'tokenFault') return withReportedTimes(known, doubt, isTooLong);
-  if (record.get('unconfirmed') === true) return withUnconfirmedTimes(known, head.id, doubt, record);
+  if (record.get('type') === 'tokenFault') {
+    // From version 10 on, a proposal outlasts the lease. Only a report that begins or confirms a run covers as much.
+    const replaces = record.has('unchecked') || !hasFeature(version, 'openLeaseRuns');
+    return withReportedTimes(replaces ? withoutUnconfirmed(known, doubt) : known, doubt, isTooLong);
+  }
+  if (record.get('unconfirmed') === true) return withUnconfirmedTimes(known, head.id, doubt, record, version);
   // The clock wrote the first part first.
   const part = isTooLong ? { ...doubt, until: taiNs(since + MAX_WRONG_TIME_LENGTH) } : doubt;
   return withWrongTime(known, head.id, doubt, part);
@@ -277,22 +281,31 @@ function afterWrongTime(known: KnownDoubts, record: CborMap, head: Head, version
  *   proposed by a failed audit   [────────────────]       dropped
  *   reported                           [──────────]       in force
  */
+const withoutUnconfirmed = (known: KnownDoubts, report: Doubt): KnownDoubts =>
+  withoutProposals(known, (other) => other.kind === 'unconfirmed' && isSameFault(other, report));
+
 function withReportedTimes(known: KnownDoubts, doubt: Doubt, isTooLong: boolean): KnownDoubts {
-  const isReplaced = (other: Proposal): boolean => other.kind === 'unconfirmed' && isSameFault(other, doubt);
   const part = isTooLong ? { ...doubt, since: taiNs(doubt.until - MAX_WRONG_TIME_LENGTH) } : doubt;
-  return withWrongTime(withoutProposals(known, isReplaced), doubt.id, doubt, part);
+  return withWrongTime(known, doubt.id, doubt, part);
 }
 
 const isSameFault = (a: Doubt, b: Doubt): boolean => isOfSameClock(a, b) && intersects(a, b);
 
-function withUnconfirmedTimes(known: KnownDoubts, leaf: number, doubt: Doubt, record: CborMap): KnownDoubts {
+function withUnconfirmedTimes(
+  known: KnownDoubts,
+  leaf: number,
+  doubt: Doubt,
+  record: CborMap,
+  version: number,
+): KnownDoubts {
   if (known.doubts.some((other) => isSameDoubt(other, doubt)))
     return withWrongTime(known, leaf, doubt, doubt);
   const passed = instantIn(record, 'failingSince') ?? 0n;
   const isReport = (other: Doubt): boolean =>
     other.reported >= passed && !isWithdrawn(other) && isSameFault(other, doubt);
-  // A TSA that is audited by token reports nothing.
-  if (!record.has('unit') && known.doubts.some(isReport)) return known;
+  // A TSA that is audited by token reports nothing. From version 10 on, a report confirms the run instead.
+  if (!record.has('unit') && !hasFeature(version, 'openLeaseRuns') && known.doubts.some(isReport))
+    return known;
   return proposedUnlessKnown(known, leaf, { ...doubt, kind: 'unconfirmed' });
 }
 

@@ -7,6 +7,7 @@ import type { CborMap } from '../../base/cbor.js';
 import { hasFeature } from '../features.js';
 import type { MeasuredError } from './doubt.js';
 import { afterAuditWithLease } from './lease-runs.js';
+import { afterAuditOfHost, afterReport } from './open-lease-runs.js';
 import { afterDecision, afterDelayedFailure, afterFailingUnits, afterTokenAudit } from './token-runs.js';
 import {
   NO_UNIT,
@@ -45,9 +46,12 @@ function changeOfRuns(
       : unchanged;
   switch (type) {
     case 'measurement':
-      return record.has('tokenAudit')
-        ? afterTokenAudit(clocks, leaf, record, origin)
+      if (record.has('tokenAudit')) return afterTokenAudit(clocks, leaf, record, origin);
+      return hasFeature(version, 'openLeaseRuns')
+        ? afterAuditOfHost(clocks, leaf, record)
         : afterAuditWithLease(clocks, leaf, record);
+    case 'tokenFault':
+      return afterReport(clocks, leaf, record);
     case 'delayedFailure':
       return afterDelayedFailure(clocks, leaf, record, origin);
     case 'failingUnits':

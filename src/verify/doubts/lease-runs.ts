@@ -1,5 +1,5 @@
 /**
- * The times that a device with a lease may have written, from state machine version 9 on. A device is *unchecked* unless it has stated that
+ * The times that a device with a lease may have written, at state machine version 9. A device is *unchecked* unless it has stated that
  * it checks each token, or the clock before each token. Tokens can then leave with a wrong time until the lease ends. A failure is
  * *unconfirmed* while only one site has measured it, because a node can make one up from readings that the device signed earlier.
  *
@@ -70,7 +70,7 @@ interface UncheckedFailure extends ErrorBounds {
   readonly limit: bigint;
 }
 
-function failureIn(record: CborMap, { low, high }: ErrorBounds): UncheckedFailure | null {
+export function failureIn(record: CborMap, { low, high }: ErrorBounds): UncheckedFailure | null {
   const unchecked = mapIn(record, 'unchecked');
   const [began, leaseEnd, site] = [
     instantIn(unchecked, 'since'),

@@ -246,7 +246,7 @@ export function afterFailingUnits(
 /** An order that withdraws the doubt of a run, or gives it an end, ends the run. A further failure begins a new doubt from that order on. */
 export function afterDecision(clocks: readonly UnitClock[], record: CborMap): readonly UnitClock[] {
   const isEnded = ({ run }: UnitClock): boolean =>
-    run !== undefined && run.leaseEnd === undefined && run.doubt === record.get('doubt');
+    run !== undefined && (run.leaseEnd ?? OPEN_END) === OPEN_END && run.doubt === record.get('doubt');
   if (!clocks.some(isEnded) || (instantIn(record, 'until') ?? 0n) >= OPEN_END) return clocks;
   const audited = instantIn(record, 'time') ?? 0n;
   return clocks.flatMap((clock) => {

@@ -58,7 +58,14 @@ export interface FailureRun extends Period {
   readonly isDelayed?: boolean | undefined;
   /** For a device with a lease: the only site that has seen the clock wrong, until a second one has. */
   readonly site?: string | undefined;
+  /** For a device with a lease: until when tokens could leave, which has no end from version 10 on. */
   readonly leaseEnd?: bigint | undefined;
+  /** The device has reported this error itself. */
+  readonly isReported?: boolean | undefined;
+  /** The period of the report whose doubt it has taken over. */
+  readonly reported?: Period | undefined;
+  /** What its records state as `failingSince`, if that is later than `began`. */
+  readonly failingSince?: bigint | undefined;
 }
 
 /** What audits have shown about the clock of one time-stamping unit. Units behind one URL may have a clock each. */

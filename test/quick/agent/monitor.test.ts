@@ -204,3 +204,19 @@ for (const [offsetMs, accuracyMs, isReported, findings] of [
     agent.run(70);
     t.deepEqual([agent.findings, agent.monitor.interlockReport.probedOffset], [[], undefined]);
   });
+
+for (const checks of ['gate', 'probes'] as const)
+  test(`with ${checks}, a wrong probe is stated across a restart until probes confirm the clock, and an audit is then requested`, (t) => {
+    const agent = agentWith(checks);
+    agent.run(5);
+    agent.tsa.offsetMs = -2_000;
+    agent.run(70);
+    agent.restart();
+    const { low = 0n, high = 0n } = agent.monitor.interlockReport.wrongProbe ?? {};
+    t.true(low <= -2_000_000_000n && -2_000_000_000n <= high);
+    agent.run(2);
+    t.is(agent.taa.requestedAudits, 0);
+    agent.tsa.offsetMs = 0;
+    agent.run(20);
+    t.deepEqual([agent.monitor.interlockReport.wrongProbe, agent.taa.requestedAudits], [undefined, 1]);
+  });

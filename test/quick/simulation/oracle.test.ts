@@ -88,6 +88,7 @@ function exceptionIn(scene: Scene): Exception | null | undefined {
 }
 
 const unseen: Scene = { wrongFor: Infinity, obstacle: ['refusal', DAY] };
+const pastGate: Scene = { method: 'agent', maker: 'pastGate' };
 const scenes: readonly (readonly [string, Scene, Exception | null])[] = [
   ['an error between two audits', { wrongFor: 8 * S }, 'unprovedError'],
   ['an error that outlasts an interval, although nobody asked', { wrongFor: 12 * S }, null],
@@ -121,9 +122,14 @@ const scenes: readonly (readonly [string, Scene, Exception | null])[] = [
   ],
   ['an error that is found after eight days', { ...unseen, lastDay: 8 * DAY }, 'undecidedDoubt'],
   ['an error that is found after six days', { ...unseen, lastDay: 6 * DAY }, null],
-  ['a token past the gate', { method: 'agent', maker: 'pastGate' }, 'pastGate'],
-  ['a token of a recording unit past the gate', { method: 'agent', maker: 'pastGate', records: true }, null],
-  ['a TSA that outlasts its lease', { method: 'gateless', maker: 'pastGate', leaseEnd: 40 * S }, 'pastGate'],
+  ['a token past the gate between two audits', { ...pastGate, wrongFor: S }, 'pastGate'],
+  ['a token past the gate with an error that an audit proves', pastGate, null],
+  ['a token of a recording unit past the gate', { ...pastGate, wrongFor: S, records: true }, null],
+  [
+    'a TSA that outlasts its lease with a proved error',
+    { ...pastGate, method: 'gateless', leaseEnd: 40 * S },
+    null,
+  ],
   ['a TSA that is slow to stop', { method: 'gateless', maker: 'pastGate' }, null],
   [
     'a right time with a key that has moved away',

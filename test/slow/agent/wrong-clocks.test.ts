@@ -172,6 +172,27 @@ async function stepOfTheHost(name: string, intervalS: bigint, wrongUntil: string
   await tsa.stopAgent(agent);
 }
 
+/** The host's clock steps back behind a gate, and a client reaches the TSA directly, also after the agent was killed. */
+async function bypassedGate(): Promise<void> {
+  const tsa = await startTsa('bypassed', 3n);
+  const listen = `127.0.0.1:${(await freePorts(1)).join()}`;
+  const settings = { gate: { listen, tsa: tsa.url } };
+  const agent = await tsa.startAgent(settings, true);
+  await tsa.stamp(`http://${listen}`, 'before.txt', 'yes');
+  await sleep(30_000);
+  tsa.setClock('-20');
+  await tsa.stamp(tsa.url, 'past-the-gate.txt', 'inDoubt');
+  await agent.logged('AUDIT_FAILED');
+  await sleep(2_000);
+  agent.child.kill('SIGKILL');
+  await sleep(10_000);
+  await tsa.stamp(tsa.url, 'after-the-lease.txt', 'inDoubt');
+  tsa.setClock('+0');
+  const restarted = await tsa.startAgent(settings, true);
+  await tsa.stamp(`http://${listen}`, 'after.txt', 'yes');
+  await tsa.stopAgent(restarted);
+}
+
 async function slowTsa(): Promise<void> {
   const tsa = await startTsa('slow', 10n, 700);
   const listen = `127.0.0.1:${(await freePorts(1)).join()}`;
@@ -220,7 +241,7 @@ async function refusedProbes(): Promise<void> {
   await tsa.stopAgent(agent);
 }
 
-step('agents report the wrong clocks of five TSAs, and the gate of the slow one opens again', async (t) => {
+step('agents report the wrong clocks of six TSAs, and the gate of the slow one opens again', async (t) => {
   t.timeout(TIMEOUT_MS);
   const options = { directory: join(base, 'cluster'), policy: new Map() };
   cluster = await LabCluster.start({ ...options, sites: ['tokyo', 'osaka'] });
@@ -228,6 +249,7 @@ step('agents report the wrong clocks of five TSAs, and the gate of the slow one 
   await Promise.all([
     stepOfTheHost('failing', 3n, 'AUDIT_FAILED'),
     stepOfTheHost('unaudited', 60n, 'TSA_CLOCK_WRONG'),
+    bypassedGate(),
     slowTsa(),
     wrongFromTheStart(),
     refusedProbes(),
@@ -299,6 +321,12 @@ step('the console doubts the times that wrong clocks wrote', async (t) => {
   }
 });
 
+/** One site has audited the bypassed TSA, so its doubt is only proposed. */
+const otherAnomalies = new Map([
+  ['unprobed', /withheld for a wrong time: [1-9]/],
+  ['bypassed', /await a decision: 1/],
+]);
+
 step('the monthly reports name the wrong clocks', async (t) => {
   t.timeout(TIMEOUT_MS);
   for (const name of identities.keys()) {
@@ -322,12 +350,8 @@ step('the monthly reports name the wrong clocks', async (t) => {
     );
     const text = readFileSync(file, 'utf8').replace(/<[^>]+>/g, ' ');
     const [, anomalies = ''] = /Time anomalies(.*?)Audits/s.exec(text) ?? [];
-    t.regex(
-      anomalies,
-      name === 'unprobed' ? /withheld for a wrong time: [1-9]/ : /wrote wrong times: [1-9]/,
-      name,
-    );
-    t.is(text.includes('wrote wrong times'), name !== 'unprobed', name);
+    t.regex(anomalies, otherAnomalies.get(name) ?? /wrote wrong times: [1-9]/, name);
+    if (name !== 'bypassed') t.is(text.includes('wrote wrong times'), name !== 'unprobed', name);
   }
   await operator('audit', 'verify');
 });

@@ -113,6 +113,12 @@ const keptWholeSeeds = [
   ['a token that is dated after the last lease before a long outage needs no record', 1019],
   ['a stolen key of a stopped device says nothing about the audits of its partner', 668],
   ['a partner that has left the group just after a leap second is left out of the evidence', 1388],
+  [
+    'the doubt about a wrong probe ends when a round confirms the clock, although the agent stays closed',
+    406,
+  ],
+  ['a TSA that reopens after a wrong probe gets its Yes at once', 812],
+  ['a second report of the same error puts no earlier token in doubt', 1710],
 ] as const;
 
 for (const [title, seed] of keptWholeSeeds)

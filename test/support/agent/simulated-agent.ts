@@ -20,6 +20,7 @@ export const idleClient: MonitorClient = {
   deviceState: () => null,
   reportTokenFault: () => undefined,
   reportWrongTokens: () => undefined,
+  auditNow: () => undefined,
   secondSite: () => 'agrees',
   tokenLog: () => ({ isActive: false, waiting: 0, recorded: 0, expired: 0, refusal: null }),
 };
@@ -38,6 +39,7 @@ export class SimulatedAgent {
     hasRecordingUnit: false,
     faults: [] as TokenFault[],
     wrongTokens: [] as WrongTokens[],
+    requestedAudits: 0,
   };
   readonly client: MonitorClient = {
     ...idleClient,
@@ -45,6 +47,7 @@ export class SimulatedAgent {
     deviceState: () => this.#deviceState(),
     reportTokenFault: (fault) => this.#record(this.taa.faults, fault),
     reportWrongTokens: (report) => this.#record(this.taa.wrongTokens, report),
+    auditNow: () => void (this.taa.requestedAudits += 1),
   };
   stored: TokenState | null = null;
   monitor!: TokenMonitor;

@@ -143,6 +143,7 @@ export class Agent {
         announceUnits: (units, signerProblem = null) =>
           sdk.handle({ kind: 'announce', certificates: parseUnits(units), signerProblem }),
         reportTokenFault: (fault) => sdk.handle({ kind: 'tokenFault', fault: checkFault(fault) }),
+        auditNow: () => sdk.handle({ kind: 'auditNow' }),
         reportWrongTokens: (report) => sdk.handle({ kind: 'wrongTokens', report }),
       },
       store: {

@@ -25,6 +25,15 @@ const AHEAD: Traits = {
   ...{ isEndless: true, interval: 5 * S, clockStep: 12 * S },
 };
 
+/** A clock stays a few intervals behind, and clients reach its TSA directly. */
+const BYPASSED: Traits = {
+  ...PLAIN,
+  reactions: ['pastGate'],
+  isEndless: true,
+  interval: 3 * S,
+  clockStep: -9 * S,
+};
+
 export const answerMutants: readonly AnswerMutant[] = [
   {
     id: 'backdated',
@@ -146,7 +155,14 @@ export const answerMutants: readonly AnswerMutant[] = [
     id: 'unwatched-clock',
     bug: 'an agent without the gate reports no disagreement of its clock',
     property: 'no false Yes',
-    traits: { ...PLAIN, method: 'gateless', faults: ['hostClock'], interval: 8 * S, clockStep: -20 * S },
+    traits: {
+      ...PLAIN,
+      method: 'gateless',
+      faults: ['hostClock'],
+      reactions: ['partition'],
+      interval: 8 * S,
+      clockStep: -20 * S,
+    },
     file: 'src/agent/core/clock-watch.js',
     find: 'compare({ clocks, sdk }, reading) {',
     replace: 'compare({ clocks, sdk }, reading) { return null;',
@@ -164,7 +180,7 @@ export const answerMutants: readonly AnswerMutant[] = [
     id: 'short-reach',
     bug: 'a proposed doubt reaches back only two days',
     property: 'no false Yes',
-    traits: { ...PLAIN, method: 'agent', faults: ['unprobedForDays'] },
+    traits: { ...PLAIN, method: 'agent', records: true, faults: ['unprobedForDays'] },
     file: 'src/verify/doubts/proposals.js',
     find: '7n * DAY',
     replace: '2n * DAY',
@@ -305,5 +321,24 @@ export const answerMutants: readonly AnswerMutant[] = [
     file: 'src/node/token-audits/scheduler.js',
     find: 'run?.until === OPEN_END',
     replace: 'false',
+  },
+  {
+    id: 'trusted-gate',
+    bug: 'a failed audit of a device that checks each token causes no doubt, although its unit does not record',
+    property: 'no false Yes',
+    traits: { ...BYPASSED, method: 'sdkOwnClock', faults: ['hostClock'] },
+    file: 'src/state-machine/unchecked-devices.js',
+    find: 'hasUnitThatDoesNotRecord(device)',
+    replace: 'false',
+  },
+  {
+    id: 'host-pass',
+    bug: 'a pass of the host ends the doubt about a TSA whose probes are still wrong',
+    property: 'no false Yes',
+    traits: { ...BYPASSED, method: 'agent', faults: ['tsaClock'] },
+    file: 'src/verify/doubts/open-lease-runs.js',
+    find: 'const error = judgement.verdict',
+    replace:
+      "if (clock?.run && judgement.verdict === 'pass') return { clocks: [], records: [timesOf(clock.run, device, time)] }; const error = judgement.verdict !== 'fail' ? undefined : judgement.verdict",
   },
 ];

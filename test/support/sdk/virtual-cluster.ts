@@ -530,6 +530,7 @@ export class VirtualTsa {
         probed: false,
         records: true,
         probedOffset: { low: 5n, high: 7n },
+        wrongProbe: { low: 8n, high: 9n },
       }),
       verifyList: (proof) => cluster.lists[Number(new TextDecoder().decode(proof)) - 1] ?? null,
       sites: () => new Map([...cluster.nodes.values()].map(({ name, site }) => [name, site])),

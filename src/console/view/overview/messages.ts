@@ -152,7 +152,7 @@ export const messages = bilingual({
       ] as ConcernText,
     },
     lasting: [
-      'A doubt without an end also applies to new tokens. It ends when the unit that failed passes at the same URL. Otherwise state when that clock stopped: ',
+      'A doubt without an end also applies to new tokens. It ends when the clock that failed passes an audit. Otherwise state when that clock stopped: ',
       code('taactl doubt correct'),
     ] as Child,
     proposedDoubts: (count: number): ConcernText => [
@@ -316,7 +316,7 @@ export const messages = bilingual({
       ],
     },
     lasting: [
-      '終期のない疑義は、新しいトークンにも適用されます。不合格になったユニットが同じ URL で合格すると終了します。合格の見込みがなければ、その時計が止まった時刻を指定してください：',
+      '終期のない疑義は、新しいトークンにも適用されます。不合格になった時計が監査に合格すると終了します。合格の見込みがなければ、その時計が止まった時刻を指定してください：',
       code('taactl doubt correct'),
     ],
     proposedDoubts: (count) => [

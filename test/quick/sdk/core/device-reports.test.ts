@@ -27,7 +27,20 @@ test('a cluster of version 8 gets neither the checks nor withheld tokens, and no
 });
 
 test('a cluster of version 10 also gets the error that probes have found', (t) => {
-  t.deepEqual(reportedTo(true, true).interlock?.probedOffset, { low: 5n, high: 7n });
+  t.like(reportedTo(true, true).interlock, {
+    probedOffset: { low: 5n, high: 7n },
+    wrongProbe: { low: 8n, high: 9n },
+  });
+});
+
+test('a program can request the next audit before it is due', (t) => {
+  const { cluster, tsa } = scene();
+  const audits = () => cluster.node('n1').heard.filter(({ kind }) => kind === 'signedReadings').length;
+  run(cluster, S / 2n);
+  tsa.handle({ kind: 'auditNow' });
+  t.is(audits(), 1);
+  run(cluster, S / 4n);
+  t.is(audits(), 2);
 });
 
 test('a cluster of version 9 gets the checks with the first audit, and each report until it is on record', (t) => {

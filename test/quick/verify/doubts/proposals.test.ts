@@ -3,23 +3,21 @@
 import test from 'ava';
 import { confirmDoubt } from '../../../../src/state-machine/orders/confirm-doubt.js';
 import { bytesOf, concat } from '../../../../src/base/bytes.js';
-import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
+import { encode } from '../../../../src/base/cbor.js';
+import { sha256 } from '../../../../src/base/crypto.js';
 import { ConcernLog } from '../../../../src/history/concerns/concern-log.js';
-import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
+import { DAY, HOUR } from '../../../../src/time/types.js';
 import { MAX_UNDECIDED_EACH, MAX_WRONG_TIME_DOUBTS_EACH } from '../../../../src/verify/doubts/caps.js';
 import { doubtsAfter, NO_DOUBTS } from '../../../../src/verify/doubts/causes.js';
 import { doubtsAbout, doubtsAboutList, type Doubt } from '../../../../src/verify/doubts/doubt.js';
-import { verifyDoubts } from '../../../../src/verify/doubts/file.js';
 import { listedDoubts } from '../../../../src/verify/doubts/proposals.js';
-import type { InterlockReport } from '../../../../src/verify/interlock-report.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
-import { factsOf, MS, S, signedFacts, START } from '../../../support/state-machine/cluster.js';
+import { S, START } from '../../../support/state-machine/cluster.js';
 import { cggtts } from '../../../support/time/transfer-files.js';
 import { AuditedDevice, instant } from '../../../support/verify/audited-device.js';
+import { listed, measure, notices } from '../../../support/verify/leased-device.js';
 import {
   faultsOfLog,
-  periodsOf,
   recordsWith,
   reportWrongProbe,
   restart,
@@ -27,47 +25,7 @@ import {
   WrongClockStory,
 } from '../../../support/verify/wrong-clock-story.js';
 
-/** What the device's doubts file holds, in seconds since `start`. */
-async function listed(tsa: AuditedDevice, start: bigint) {
-  const file = verifyDoubts(await tsa.doubtsFile(), tsa.trust, nodeVerifier);
-  if (!file.ok) throw new Error(file.message);
-  return file.doubts.map(
-    (doubt) => `${doubt.proposed ? 'proposed' : 'in force'} ${periodsOf([doubt], start).flat().join(' to ')}`,
-  );
-}
-
 const firstProposal = ({ cluster }: AuditedDevice) => cluster.authority.doubts().proposed?.[0] as Doubt;
-const notices = (tsa: AuditedDevice) =>
-  recordsWith(tsa, 'type', 'notice')
-    .map((leaf) => recordOf(leaf)?.get('kind') as string)
-    .filter((kind) => kind.startsWith('doubt'));
-
-/** An audit ten seconds from now. @param error in seconds */
-function measure(tsa: AuditedDevice, node: string, error: number, checks?: InterlockReport['checks']): void {
-  const { cluster, device, key } = tsa;
-  tsa.wait(10n * S);
-  const [t1, t4, read] = [
-    taiNs(cluster.now - 2n * MS),
-    taiNs(cluster.now),
-    taiNs(cluster.now + BigInt(error) * S),
-  ];
-  const unsigned = {
-    ...factsOf(device, node, cluster.index, 0n, node),
-    samples: [{ t1, t2: read, t3: read, t4 }],
-  };
-  const facts = signedFacts(unsigned, (statement) => statement, node);
-  const interlock = checks && { checks, probed: false, records: false };
-  const clientStatement = encode({
-    ...Object.fromEntries(decode(facts.clientStatement) as CborMap),
-    interlock,
-  });
-  const step = cluster.measure(node, {
-    ...facts,
-    clientStatement,
-    clientSignature: key.signNow(clientStatement),
-  });
-  if (!step.accepted) throw new Error(step.reason);
-}
 
 /** It has a lease from `start` for 180 s. */
 function leased() {

@@ -201,13 +201,13 @@ export class Oracle {
 
   #excuseError(token: Token, error: number): Exception | null {
     const { fault, madeAt, written } = token;
-    if (this.#hasEscapedInterlock(token)) return 'pastGate';
+    const hasEscaped = this.#hasEscapedInterlock(token);
     // Nobody can tell the second 23:59:59 from the first.
     const isOfLeapSecond = this.#facts.isRepeatedSecond(written.from) && madeAt > written.from;
     if (isOfLeapSecond && error < S + this.#description.limit) return 'unprovedError';
-    if (fault === null || error > this.#auditor.toleranceFor(token)) return null;
+    if (!hasEscaped && (fault === null || error > this.#auditor.toleranceFor(token))) return null;
     const proofs = this.#auditor.proofsAgainst(token);
-    if (proofs.length === 0) return 'unprovedError';
+    if (proofs.length === 0) return hasEscaped ? 'pastGate' : 'unprovedError';
     const recorded = Math.min(...proofs.map(({ recordedBy }) => recordedBy ?? Infinity));
     if (recorded === Infinity) return 'unrecordedFailure';
     return written.to < recorded - PROPOSAL_REACH && recorded > this.#facts.proposalsDecidedAt

@@ -26,8 +26,8 @@ function* misdateReadings(world: World): Story {
   facts.lies.push({ from, to: time.now });
   facts.obstacles.push({ kind: 'lyingNode', host: null, from, to: time.now });
   world.disturb({ from, to: time.now });
-  // Where tokens leave unchecked, even a faked failure suspends the times that it names until people decide.
-  if (description.method === 'gateless')
+  // Where tokens can leave unrecorded, even a faked failure suspends the times that it names until people decide.
+  if (description.method !== 'byToken' && !description.records)
     world.disturb({ from: from - Number(shift), to: time.now - Number(shift) });
 }
 

@@ -15,7 +15,7 @@ export interface ReadingsRequest {
    */
   'takesInterlock'?: (boolean);
   /**
-   * That report may include `probedOffset`, as it may from state machine version 10 on.
+   * That report may include `probedOffset` and `wrongProbe`, as it may from state machine version 10 on.
    */
   'takesProbedOffset'?: (boolean);
 }
@@ -33,7 +33,7 @@ export interface ReadingsRequest__Output {
    */
   'takesInterlock': (boolean);
   /**
-   * That report may include `probedOffset`, as it may from state machine version 10 on.
+   * That report may include `probedOffset` and `wrongProbe`, as it may from state machine version 10 on.
    */
   'takesProbedOffset': (boolean);
 }

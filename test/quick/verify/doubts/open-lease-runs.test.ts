@@ -1,0 +1,231 @@
+/** A wrong clock of a device with a lease stays in doubt until it is shown right, unless its tokens need a record. Times are in seconds. */
+
+import test from 'ava';
+import { encode } from '../../../../src/base/cbor.js';
+import { earlierWrongTimes } from '../../../../src/procedures/earlier-wrong-times.js';
+import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
+import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
+import { recordOf } from '../../../../src/verify/log/audit-records.js';
+import { S } from '../../../support/state-machine/cluster.js';
+import { newUnit, unitKeyOf } from '../../../support/state-machine/recording.js';
+import { AuditedDevice } from '../../../support/verify/audited-device.js';
+import { listed, measure, notices } from '../../../support/verify/leased-device.js';
+import { faultsOfLog, periodsOf, recordsWith, restart } from '../../../support/verify/wrong-clock-story.js';
+
+const [plain, recording] = [newUnit('Plain').certificate, newUnit('Recording').certificate];
+
+/** It passes at 0, and has a lease for 180 s. */
+function leased(checks: 'token' | 'clock' | 'hostClock', units = [plain], version = 10) {
+  const tsa = new AuditedDevice(version);
+  const records = units.includes(recording);
+  if (units.length > 0) tsa.units(units, records ? [unitKeyOf(recording)] : undefined);
+  tsa.interlock = { checks, probed: true, records };
+  return { tsa, start: tsa.audit() };
+}
+
+/** A probe finds the clock wrong ten seconds from now. @param period that the agent reports */
+function report(tsa: AuditedDevice, start: bigint, error: number, period: readonly [number, number]): void {
+  tsa.wait(10n * S);
+  const [from, until] = [start + BigInt(period[0]) * S, start + BigInt(period[1]) * S];
+  tsa.sendReport({ report: 'tokenFault', at: tsa.cluster.now, from, until, offset: BigInt(error) * S });
+}
+
+const probed = (error: number) => ({
+  probed: false,
+  wrongProbe: { low: BigInt(error) * S, high: BigInt(error + 1) * S },
+});
+const firstDoubt = ({ cluster }: AuditedDevice) => cluster.authority.doubts().doubts[0] as Doubt;
+
+for (const checks of ['token', 'clock', 'hostClock'] as const)
+  test(`failed audits of a device that checks "${checks}" leave its clock in doubt beyond the lease, until it passes`, async (t) => {
+    const { tsa, start } = leased(checks);
+    measure(tsa, 'n1', -3_000, checks);
+    t.deepEqual(await listed(tsa, start), ['proposed -3000 to Infinity']);
+    measure(tsa, 'n2', -3_000, checks);
+    tsa.wait(970n * S);
+    restart(tsa);
+    t.deepEqual(await listed(tsa, start), ['in force -3000 to Infinity']);
+    measure(tsa, 'n2', 0, checks);
+    t.deepEqual(await listed(tsa, start), ['in force -3000 to -2000']);
+    t.deepEqual(faultsOfLog(tsa), []);
+  });
+
+for (const [which, units, version, doubts] of [
+  ['only units that record', [recording], 10, 0],
+  ['no unit', [], 10, 0],
+  ['a unit that does not record beside one that does', [plain, recording], 10, 1],
+  ['a unit that does not record, at version 9', [plain], 9, 0],
+] as const)
+  test(`a failed audit of a gate with ${which} causes ${doubts} doubts`, async (t) => {
+    const { tsa, start } = leased('token', [...units], version);
+    tsa.audit(-60n * S);
+    t.is((await listed(tsa, start)).length, doubts);
+    t.deepEqual(faultsOfLog(tsa), []);
+  });
+
+test('passes of the host end no doubt while the device states a wrong probe, and the doubt follows the newest error', async (t) => {
+  const { tsa, start } = leased('token');
+  report(tsa, start, -600, [-10, 11]);
+  t.deepEqual(await listed(tsa, start), ['in force -10 to 10', 'in force -610 to Infinity']);
+  measure(tsa, 'n1', 0, 'token', probed(-600));
+  measure(tsa, 'n1', 0, 'token', probed(-900));
+  restart(tsa);
+  measure(tsa, 'n1', 0, 'token');
+  t.deepEqual(await listed(tsa, start), ['in force -10 to 10', 'in force -910 to -560']);
+  const { id } = tsa.cluster.authority.doubts().doubts[1] as Doubt;
+  t.is(recordOf(tsa.cluster.leaves[id] as Uint8Array)?.get('type'), 'wrongTime');
+  t.deepEqual(faultsOfLog(tsa), []);
+});
+
+test('the doubt that a gate of release 0.5 has reported stays open until its probes confirm the clock', async (t) => {
+  const { tsa, start } = leased('token');
+  report(tsa, start, 2, [0, 11]);
+  restart(tsa);
+  measure(tsa, 'n1', 0, 'token', { probed: false });
+  t.deepEqual(await listed(tsa, start), ['in force 0 to Infinity']);
+  measure(tsa, 'n1', 0, 'token');
+  t.deepEqual(await listed(tsa, start), ['in force 0 to 30']);
+});
+
+test('a wrong probe behind a gate whose units record puts only the reported period in doubt', async (t) => {
+  const { tsa, start } = leased('token', [recording]);
+  report(tsa, start, -600, [0, 11]);
+  measure(tsa, 'n1', 0, 'token', probed(-600));
+  t.deepEqual(await listed(tsa, start), ['in force 0 to 10']);
+});
+
+test('a wrong probe that only an audit states proposes its doubt, because a node can repeat old readings', async (t) => {
+  const { tsa, start } = leased('token');
+  measure(tsa, 'n1', 0, 'token', probed(-600));
+  t.deepEqual(await listed(tsa, start), ['proposed -600 to Infinity']);
+  t.deepEqual(faultsOfLog(tsa), []);
+});
+
+test('the report of an agent without the gate makes one doubt with one notice, which keeps the reported period', async (t) => {
+  const { tsa, start } = leased('hostClock');
+  report(tsa, start, -60, [-50, 120]);
+  t.deepEqual(notices(tsa), ['doubtRaised']);
+  measure(tsa, 'n1', -60, 'hostClock');
+  t.deepEqual(await listed(tsa, start), ['in force -50 to Infinity']);
+  restart(tsa);
+  measure(tsa, 'n1', 0, 'hostClock');
+  t.deepEqual(await listed(tsa, start), ['in force -50 to 120']);
+  t.deepEqual(faultsOfLog(tsa), []);
+});
+
+test('a further report of nearly the same error leaves the beginning where the agent has put it', (t) => {
+  const { tsa, start } = leased('hostClock');
+  const [from, until] = [start - 60n * S, start + 120n * S];
+  for (const offset of [-60n * S, -60n * S - S / 10n]) {
+    tsa.wait(10n * S);
+    tsa.sendReport({ report: 'tokenFault', at: tsa.cluster.now, from, until, offset });
+  }
+  t.true(from - S / 2n < (firstDoubt(tsa).since ?? 0n));
+});
+
+test('a report confirms the failure that one site has measured', async (t) => {
+  const { tsa, start } = leased('hostClock');
+  measure(tsa, 'n1', -60, 'hostClock');
+  report(tsa, start, -60, [-50, 120]);
+  t.deepEqual(await listed(tsa, start), ['in force -70 to Infinity', 'in force -50 to 120']);
+  t.deepEqual(faultsOfLog(tsa), []);
+});
+
+test('the report of a fault that has ended opens nothing', async (t) => {
+  const { tsa, start } = leased('clock');
+  report(tsa, start, 5, [-1_000, -900]);
+  t.deepEqual(await listed(tsa, start), ['in force -1000 to -900']);
+});
+
+test('the report of a fault that has ended does not stand for a failure that goes on', async (t) => {
+  const { tsa, start } = leased('hostClock');
+  measure(tsa, 'n1', -60, 'hostClock');
+  report(tsa, start, -60, [-100, -50]);
+  t.deepEqual(await listed(tsa, start), ['proposed -60 to Infinity', 'in force -100 to -50']);
+});
+
+test('a device voids no more than twelve hours by a report that it dates back', async (t) => {
+  const { tsa, start } = leased('token');
+  const at = start - 3n * DAY;
+  tsa.sendReport({ report: 'tokenFault', at, from: at, until: at, offset: S });
+  measure(tsa, 'n1', 0, 'token');
+  t.deepEqual(await listed(tsa, start), ['in force -259200 to -216000', 'proposed -259200 to 10']);
+});
+
+test('a pass that was measured before the finding ends nothing', async (t) => {
+  const { tsa, start } = leased('token');
+  report(tsa, start, 2, [0, 11]);
+  measure(tsa, 'n1', 0, 'token', { delay: 15n * S });
+  t.deepEqual(await listed(tsa, start), ['in force 0 to Infinity']);
+});
+
+test('a stopped device ends its doubt by an audit inside the limit', async (t) => {
+  const { tsa, start } = leased('token');
+  for (const node of ['n1', 'n2']) measure(tsa, node, -60, 'token');
+  tsa.order({ command: 'stopClient', device: tsa.device, reason: 'wrong' });
+  measure(tsa, 'n1', 0, 'token');
+  t.deepEqual(await listed(tsa, start), ['in force -60 to -30']);
+});
+
+test('an error of quite another size ends one doubt and begins the next', async (t) => {
+  const { tsa, start } = leased('token');
+  for (const error of [-60, 32_400, 0]) measure(tsa, 'n1', error, 'token');
+  t.deepEqual(await listed(tsa, start), ['proposed -60 to -40', 'proposed 32410 to 32430']);
+  t.deepEqual(faultsOfLog(tsa), []);
+});
+
+test('people end the doubt at a true time, and a later failure begins a new one from their order on', async (t) => {
+  const { tsa, start } = leased('token');
+  for (const node of ['n1', 'n2']) measure(tsa, node, 60, 'token');
+  tsa.wait(980n * S);
+  const { id: doubt, since } = firstDoubt(tsa);
+  tsa.order({
+    command: 'correctDoubt',
+    doubt,
+    since,
+    until: taiNs(start + 100n * S),
+    reason: 'switched off',
+  });
+  measure(tsa, 'n1', 60, 'token');
+  t.deepEqual(await listed(tsa, start), ['in force 60 to 160', 'proposed 1060 to Infinity']);
+  t.deepEqual(faultsOfLog(tsa), []);
+});
+
+test('a host that keeps falling behind is covered with few records', (t) => {
+  const { tsa, start } = leased('token');
+  for (let error = -10; error >= -400; error -= 10) {
+    measure(tsa, 'n1', error, 'token');
+    t.true((tsa.cluster.authority.doubts().proposed?.[0]?.since ?? start) <= start + BigInt(error) * S);
+  }
+  t.true(recordsWith(tsa, 'type', 'wrongTime').length <= 6);
+});
+
+test('a failure after the raise opens the run that version 9 ended with the lease', async (t) => {
+  const { tsa, start } = leased('hostClock', [plain], 9);
+  measure(tsa, 'n1', -60, 'hostClock');
+  tsa.raiseVersion(10);
+  t.deepEqual(await listed(tsa, start), ['proposed -60 to 120']);
+  measure(tsa, 'n1', -60, 'hostClock');
+  t.deepEqual(await listed(tsa, start), ['proposed -60 to Infinity']);
+});
+
+test('after the raise, the failures of a gate that version 9 ignored are listed for people', async (t) => {
+  const { tsa, start } = leased('token', [plain], 9);
+  measure(tsa, 'n1', -600, 'token');
+  tsa.audit();
+  tsa.wait(HOUR);
+  tsa.raiseVersion(10);
+  const devices = { byToken: [], withLease: [tsa.device] };
+  const { withLease } = await earlierWrongTimes(tsa.log(), devices, tsa.genesis, []);
+  t.deepEqual(periodsOf(withLease, start), [[-770, -410]]);
+});
+
+test('an auditor finds a failure behind a gate that was recorded as if every unit recorded', (t) => {
+  const { tsa } = leased('token');
+  measure(tsa, 'n1', -60, 'token');
+  const leaves = tsa.cluster.leaves.map((leaf) => {
+    const record = recordOf(leaf, 'measurement');
+    return record === null ? leaf : encode(new Map([...record].filter(([key]) => key !== 'unchecked')));
+  });
+  t.regex(faultsOfLog(tsa, leaves).join(), /a unit of the device does not record its tokens/);
+});
