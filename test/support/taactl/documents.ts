@@ -38,7 +38,8 @@ export function runInShell(
     );
     chmodSync(path, 0o755);
   }
-  const { status, stdout, stderr } = spawnSync('bash', ['-euo', 'pipefail', '-c', script], {
+  // With a socket as its input, bash takes itself for a remote shell and would read the machine's startup file.
+  const { status, stdout, stderr } = spawnSync('bash', ['--norc', '-euo', 'pipefail', '-c', script], {
     cwd: directory,
     encoding: 'utf8',
     env: { ...process.env, HOME: directory, PATH: `${bin}:${process.env['PATH'] ?? ''}`, ...environment },
