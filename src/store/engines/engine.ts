@@ -79,10 +79,15 @@ function loadsInChild(packageName: string): Promise<boolean> {
   // start.
   const isBuiltHere = existsSync(join(dirname(entry), 'build'));
   if (process.platform === 'linux' && !isBuiltHere) return Promise.resolve(false);
+  return probeModule(process.execPath, entry);
+}
+
+/** False only if a process of this Node has tried to load the module, and failed. */
+export function probeModule(node: string, entry: string): Promise<boolean> {
   const program = 'require(process.argv[1]); process.stdout.write("loaded")';
   return new Promise((resolve) => {
     execFile(
-      process.execPath,
+      node,
       ['-e', program, entry],
       { timeout: PROBE_TIMEOUT_MS, env: { PATH: process.env['PATH'] } },
       (error, stdout) => {
