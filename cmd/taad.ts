@@ -49,6 +49,13 @@ function commandLine() {
   return { ...values, command: positionals.join(' ') };
 }
 
+/** Node queues what a full pipe does not take, and `process.exit` would drop that end of a report. */
+async function exitAfterOutput(code: number): Promise<never> {
+  for (const stream of [process.stdout, process.stderr])
+    if (stream.writableLength > 0) await new Promise((resolve) => stream.write('', resolve));
+  process.exit(code);
+}
+
 async function main(): Promise<void> {
   // By default SIGUSR1 opens Node's debugger to every user of this host, and this process holds decrypted keys.
   process.on('SIGUSR1', () => undefined);
@@ -63,7 +70,7 @@ async function main(): Promise<void> {
   }
   const tool = Object.hasOwn(tools, first) ? tools[first] : undefined;
   // Exit explicitly, because a laboratory may leave connections and timers behind.
-  if (tool !== undefined) process.exit(await tool(rest));
+  if (tool !== undefined) return exitAfterOutput(await tool(rest));
   const { command, config, recovery, 'check-config': checked, ...asked } = commandLine();
   if (asked.version === true) {
     process.stdout.write(`${version}\n`);

@@ -21,3 +21,14 @@ for (const [name, path] of Object.entries(bin)) {
     t.is(ran.stdout, `${version}\n`, ran.error?.message ?? ran.stderr);
   });
 }
+
+test('taad ends a command only when a slow reader has got all its output', (t) => {
+  // The module stands for a long report, and the refused option ends the command at once.
+  const report = 'data:text/javascript,process.stdout.write("x".repeat(1e6))';
+  const script = '"$0" --import "$1" "$2" build-rocksdb --unknown | (sleep 3; wc -c)';
+  const taad = join(root, bin['taad'] ?? '');
+  t.is(
+    Number(spawnSync('sh', ['-c', script, process.execPath, report, taad], { encoding: 'utf8' }).stdout),
+    1e6,
+  );
+});
