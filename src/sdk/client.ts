@@ -203,8 +203,8 @@ export class TsaClient {
   }
 
   /**
-   * Reports that tokens were withheld for a wrong time. It causes no doubt. Each call replaces the previous one, and is on record once
-   * `lastWrongTokens` of `deviceState` has reached its `at`. It is not stored.
+   * Reports that tokens were withheld for a wrong time. Unless all units record, the report proposes a doubt. Each call replaces the
+   * previous one, and is on record once `lastWrongTokens` of `deviceState` has reached its `at`. The report is not stored.
    * @throws SdkError OPTIONS_INVALID
    */
   reportWrongTokens(report: WrongTokens): void {

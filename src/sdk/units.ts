@@ -38,9 +38,17 @@ export function checkFault({ at, from, until, offset }: TokenFault): TokenFault 
 }
 
 /** @throws SdkError OPTIONS_INVALID */
-export function checkWrongTokens({ count, ...fault }: WrongTokens): WrongTokens {
-  if (Number.isSafeInteger(count) && count >= 1) return { ...checkFault(fault), count };
-  throw new SdkError('OPTIONS_INVALID', '`count` must be a whole number from 1');
+export function checkWrongTokens({ count, clock, ...fault }: WrongTokens): WrongTokens {
+  if (!Number.isSafeInteger(count) || count < 1)
+    throw new SdkError('OPTIONS_INVALID', '`count` must be a whole number from 1');
+  if (clock === undefined) return { ...checkFault(fault), count };
+  const { from, low, high } = clock;
+  if ([from, low, high].every(isInt64) && low <= high)
+    return { ...checkFault(fault), count, clock: { from, low, high } };
+  throw new SdkError(
+    'OPTIONS_INVALID',
+    '`clock` needs `from`, `low` and `high` as bigints of 64 bits, with `low` not above `high`',
+  );
 }
 
 /** One malformed entry would fail the write of all tokens in its group. @throws SdkError OPTIONS_INVALID */

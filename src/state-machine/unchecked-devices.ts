@@ -1,7 +1,7 @@
 /** What the state tells src/verify/doubts/lease-runs.ts and open-lease-runs.ts about a device from which tokens could leave unchecked. */
 
 import { NS_PER_S } from '../time/types.js';
-import type { TokenFault } from '../verify/device-reports.js';
+import { wrongClockOf, type TokenFault, type WrongTokens } from '../verify/device-reports.js';
 import { hasFeature } from '../verify/features.js';
 import type { InterlockReport } from '../verify/interlock-report.js';
 import { REPORT_MARGIN } from '../verify/doubts/measured-error.js';
@@ -64,6 +64,18 @@ export function uncheckedFieldOfReport(
   if (!isUnchecked(state.version, device, [device.interlock])) return {};
   const since = device.interlock?.checks === 'hostClock' ? from - (offset - REPORT_MARGIN) : from;
   return { unchecked: { since: max(0n, min(since, min(at, time))), at: min(at, time) } };
+}
+
+/** The field `unchecked` of a `wrongTokens`. */
+export function uncheckedFieldOfWrongTokens(
+  { state, time }: ApplyContext,
+  device: Device,
+  report: WrongTokens,
+): Pick<RecordFields<'wrongTokens'>, 'unchecked'> {
+  if (!hasFeature(state.version, 'openLeaseRuns')) return {};
+  if (!isUnchecked(state.version, device, [device.interlock])) return {};
+  const [{ from, low, high }, at] = [wrongClockOf(report), min(report.at, time)];
+  return { unchecked: { since: max(0n, min(min(from, report.from), at)), at, low, high } };
 }
 
 /** Spares the audits of a sound device with a lease, which are nearly all, from decoding their records again. */

@@ -5,7 +5,7 @@
 
 import { encode, CborError } from '../base/cbor.js';
 import { readStatement } from './device-statements.js';
-import type { CborReader } from '../base/cbor-reader.js';
+import { orNull, type CborReader } from '../base/cbor-reader.js';
 import { HASH_BYTES } from './log/merkle.js';
 
 /** The most certificates that a device announces at a time. */
@@ -37,7 +37,19 @@ export interface UnitReport {
   readonly signerProblem?: SignerProblem | undefined;
 }
 
-/** The gate withheld tokens for their wrong times, and no probe could confirm the fault. It causes no doubt, because none of them left. */
+/** What withheld tokens show about the TSA's clock. */
+export interface WrongClock {
+  /** From when it may have been wrong: since probes last confirmed it, or since the previous withheld token. */
+  readonly from: bigint;
+  /** The bounds of its error over all these tokens, in nanoseconds. */
+  readonly low: bigint;
+  readonly high: bigint;
+}
+
+/**
+ * The gate withheld tokens for their wrong times, and no probe could confirm the fault. None of them left, but others may have left past the
+ * gate. From state machine version 10 on, the report therefore proposes a doubt, unless all units of the device record their tokens.
+ */
 export interface WrongTokens {
   readonly at: bigint;
   /** The true times at which the first and the last of them were withheld. */
@@ -46,7 +58,13 @@ export interface WrongTokens {
   /** The largest error that was proven, in nanoseconds; positive if the TSA was ahead. */
   readonly offset: bigint;
   readonly count: number;
+  /** It is sent from state machine version 10 on. */
+  readonly clock?: WrongClock | undefined;
 }
+
+/** Of a report without `clock`, only its own period and error are known. */
+export const wrongClockOf = ({ clock, from, offset }: WrongTokens): WrongClock =>
+  clock ?? { from, low: offset, high: offset };
 
 /** Tokens that the device has let out (./token-lists.ts). */
 export interface TokenList {
@@ -74,8 +92,10 @@ export interface SignedDeviceReport {
   readonly body: Uint8Array;
 }
 
-export const encodeDeviceReport = (cluster: string, device: string, report: DeviceReport): Uint8Array =>
-  encode({ v: 1, cluster, device, ...report });
+export function encodeDeviceReport(cluster: string, device: string, report: DeviceReport): Uint8Array {
+  const clock = 'clock' in report ? report.clock : undefined;
+  return encode({ v: 1, cluster, device, ...report, clock: clock && { ...clock } });
+}
 
 /** Null if the statement is malformed, or was made for another cluster or device. Never throws. */
 export function decodeDeviceReport(
@@ -104,7 +124,7 @@ function readReport(reader: CborReader): DeviceReport {
     case 'tokenFault':
       return { report, at, ...readFault(reader) };
     case 'wrongTokens':
-      return { report, at, ...readFault(reader), count: reader.uint('count') };
+      return { report, at, ...readFault(reader), count: reader.uint('count'), ...readWrongClock(reader) };
     case 'tokenList':
       return {
         report,
@@ -128,6 +148,18 @@ const readFault = (reader: CborReader): Omit<TokenFault, 'at'> => ({
   until: reader.int64('until'),
   offset: reader.int64('offset'),
 });
+
+/** Version 9 accepts a statement whatever this field holds, so a malformed one counts as absent. */
+function readWrongClock(reader: CborReader): Pick<WrongTokens, 'clock'> {
+  const clock = orNull(() =>
+    reader.map('clock', (map) => ({
+      from: map.int64('from'),
+      low: map.int64('low'),
+      high: map.int64('high'),
+    })),
+  );
+  return clock === null || clock.low > clock.high ? {} : { clock };
+}
 
 function readHashes(reader: CborReader): Uint8Array {
   const hashes = reader.bytes('hashes', { min: HASH_BYTES, max: MAX_LIST_HASHES * HASH_BYTES });

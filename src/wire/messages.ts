@@ -115,6 +115,8 @@ export interface DeviceStateMessage {
   readonly takesReports: boolean;
   /** True from state machine version 9 on. */
   readonly takesWrongTokens?: boolean | undefined;
+  /** A report of withheld tokens may include `clock`. True from state machine version 10 on. */
+  readonly takesWrongClock?: boolean | undefined;
   /** The date of the device's last report of withheld tokens. */
   readonly lastWrongTokens?: TaiNs | undefined;
   /** Present if the cluster takes token lists, as it does from the device's first recording unit on. */

@@ -97,6 +97,7 @@ export const { toProto: responseToProto, fromProto: responseFromProto } = field.
       lastFault: field.instant,
       takesReports: field.flag,
       takesWrongTokens: field.laterScalar(field.flag, false),
+      takesWrongClock: field.laterScalar(field.flag, false),
       lastWrongTokens: field.laterScalar(field.instant, taiNs(0n)),
       tokenLog: field.later(
         field.message<TokenLogTerms>({

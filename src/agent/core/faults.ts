@@ -1,7 +1,7 @@
 /** Turns what the agent has seen of wrong clocks into few reports, because the TAA limits their number. No time is ever left out. */
 
 import { HOUR, NS_PER_S, clamp } from '../../time/types.js';
-import type { TokenFault, WrongTokens } from '../../verify/device-reports.js';
+import { wrongClockOf, type TokenFault, type WrongTokens } from '../../verify/device-reports.js';
 
 /** As many as the TAA records in an hour. */
 const MAX_WAITING_FAULTS = 12;
@@ -33,15 +33,17 @@ export function withFault(waiting: readonly TokenFault[], fault: TokenFault): re
   return [...waiting.filter((other) => other !== nearest), { ...fault, ...spanOf(nearest, fault) }];
 }
 
-export const sumOfWrongTokens = (earlier: WrongTokens | null, later: WrongTokens): WrongTokens =>
-  earlier === null
-    ? later
-    : {
-        at: later.at,
-        ...spanOf(earlier, later),
-        offset: abs(earlier.offset) > abs(later.offset) ? earlier.offset : later.offset,
-        count: earlier.count + later.count,
-      };
+export function sumOfWrongTokens(earlier: WrongTokens | null, later: WrongTokens): WrongTokens {
+  if (earlier === null) return later;
+  const [a, b] = [wrongClockOf(earlier), wrongClockOf(later)];
+  return {
+    at: later.at,
+    ...spanOf(earlier, later),
+    offset: abs(earlier.offset) > abs(later.offset) ? earlier.offset : later.offset,
+    count: earlier.count + later.count,
+    clock: { from: min(a.from, b.from), low: min(a.low, b.low), high: max(a.high, b.high) },
+  };
+}
 
 /** The times that were reported about one clock whose tokens nobody checks. A lasting fault is reported ever further in advance. */
 export class ReportedTimes {

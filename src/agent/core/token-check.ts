@@ -5,7 +5,7 @@ import type { SignatureVerifier } from '../../base/crypto.js';
 import type { TokenFault, WrongTokens } from '../../verify/device-reports.js';
 import type { TimeStampRequest } from '../../verify/token/request.js';
 import type { ProbedClock } from './accuracy.js';
-import { sumOfWrongTokens, toInt64 } from './faults.js';
+import { max, min, sumOfWrongTokens, toInt64 } from './faults.js';
 import {
   TsaProbing,
   confirmsClock,
@@ -15,7 +15,7 @@ import {
 } from './probing.js';
 import { SignerCheck, type SignerSighting, type SignerVerdict } from './signers.js';
 import type { Open } from './status.js';
-import { contradiction, readResponse, type Token } from './tokens.js';
+import { contradiction, offsetBounds, readResponse, type OffsetBounds, type Token } from './tokens.js';
 
 export interface TokenCheckSettings extends ProbingSettings {
   /** Withhold every token whose signer is not known to be a valid registered unit. */
@@ -90,16 +90,7 @@ export class TokenCheck {
     if (this.probing.isClosed || wasClosed) return { outcome: 'closedMeanwhile' };
     const offset = contradiction(token, before, after);
     if (offset !== null) {
-      const at = after.time.earliest;
-      this.#wrongTokenAt = at;
-      this.#wrongTokens = sumOfWrongTokens(this.#wrongTokens, {
-        at,
-        from: at,
-        until: at,
-        offset: toInt64(offset),
-        count: 1,
-      });
-      this.probing.suspect();
+      this.#noteWrongToken(after.time.earliest, offset, offsetBounds(token, before, after));
       return { outcome: 'wrongTime', offset };
     }
     const { revision } = this.signers;
@@ -107,6 +98,15 @@ export class TokenCheck {
     // A probe asks for the certificate, which the client's token may lack.
     if (this.signers.revision !== revision) this.probing.suspect();
     return this.#requiresUnit && verdict !== 'registered' ? { outcome: 'wrongSigner', verdict } : null;
+  }
+
+  #noteWrongToken(at: bigint, offset: bigint, { low, high }: OffsetBounds): void {
+    const lastSeen = max(this.probing.state.trustedAt ?? at, this.#wrongTokenAt ?? 0n);
+    const clock = { from: min(lastSeen, at), low: toInt64(low), high: toInt64(high) };
+    const token = { at, from: at, until: at, offset: toInt64(offset), count: 1, clock };
+    this.#wrongTokenAt = at;
+    this.#wrongTokens = sumOfWrongTokens(this.#wrongTokens, token);
+    this.probing.suspect();
   }
 
   /**

@@ -8,7 +8,7 @@ import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, parse } from '../../base/cbor-reader.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
-import { decodeDeviceReport, encodeDeviceReport } from '../../verify/device-reports.js';
+import { decodeDeviceReport, encodeDeviceReport, type DeviceReport } from '../../verify/device-reports.js';
 import {
   isMeasurementSigned,
   isNoticeSigned,
@@ -138,8 +138,10 @@ export class DevicesInLog {
       (spki) => !isList || equalBytes(sha256(spki), reader.bytes('key')),
     );
     const recorded = Object.fromEntries(names.map((name) => [name, record.get(name)]));
+    // Not with the statement itself, in which the nodes ignore unknown fields.
+    const encoded = (report: DeviceReport): Uint8Array => encodeDeviceReport(this.clusterId, device, report);
     return signed?.report === type &&
-      equalBytes(encodeDeviceReport(this.clusterId, device, { ...signed, ...recorded }), statement) &&
+      equalBytes(encoded({ ...signed, ...recorded }), encoded(signed)) &&
       isSignedByOneOf(keys, statement, reader.bytes('signature'), nodeVerifier)
       ? null
       : `${device} did not sign the ${type} that ${reader.text('node')} recorded`;

@@ -185,6 +185,7 @@ function deviceStateOf(
     lastFault: taiNs(tokenFault?.at ?? 0n),
     takesReports: hasFeature(version, 'deviceReports'),
     takesWrongTokens: hasFeature(version, 'interlockReports'),
+    takesWrongClock: hasFeature(version, 'openLeaseRuns'),
     lastWrongTokens: wrongTokens && taiNs(wrongTokens.at),
     tokenLog: tokenLog && {
       units: recording.map(({ der }) => der),

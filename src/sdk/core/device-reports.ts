@@ -99,7 +99,7 @@ export class DeviceReports {
   }
 
   #sendFaults(
-    { lastFault, takesWrongTokens = false, lastWrongTokens }: DeviceStateMessage,
+    { lastFault, takesWrongTokens = false, takesWrongClock = false, lastWrongTokens }: DeviceStateMessage,
     send: Send,
   ): void {
     const waiting = this.#faults.filter(({ at }) => at > lastFault);
@@ -108,7 +108,8 @@ export class DeviceReports {
     if (fault !== undefined)
       send({ report: 'tokenFault', ...(takesWrongTokens ? fault : cutToAnHourAhead(fault)) });
     if (takesWrongTokens && wrong !== null && wrong.at > (lastWrongTokens ?? 0n))
-      send({ report: 'wrongTokens', ...wrong });
+      // `audit verify` of release 0.5 would take the further field for a forgery.
+      send({ report: 'wrongTokens', ...wrong, ...(!takesWrongClock && { clock: undefined }) });
   }
 
   #sendUnits(recorded: DeviceStateMessage, time: TaiNs, send: Send): void {

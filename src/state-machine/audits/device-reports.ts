@@ -12,12 +12,12 @@ import { isSignedByOneOf } from '../../verify/device-statements.js';
 import { unitsOf } from '../../verify/moment/units.js';
 import { readUnitCertificate } from '../../verify/time-stamp-token.js';
 import type { ApplyContext } from '../apply-context.js';
-import { doubtReportedTimes } from '../doubts.js';
+import { doubtReportedTimes, doubtWrittenTimes } from '../doubts.js';
 import type { Device, LastReport } from '../model.js';
 import { accept, refuse, type CommandOutcome, type RefusalReason } from '../refusals.js';
 import { keysInUse, type DeviceState } from '../state.js';
 import { wrongTokensReported } from '../subscribers/alerts.js';
-import { uncheckedFieldOfReport } from '../unchecked-devices.js';
+import { uncheckedFieldOfReport, uncheckedFieldOfWrongTokens } from '../unchecked-devices.js';
 import { changeDevice } from './sessions.js';
 import { hasFeature, type Feature } from '../../verify/features.js';
 import { hashCount, windowEnd, windowStart } from '../../verify/token-lists.js';
@@ -132,8 +132,10 @@ export function applyDeviceReport(
     doubtReportedTimes(context, entry, last.leaf);
   } else if (report.report === 'wrongTokens') {
     const { from, until, offset } = report;
-    context.record('wrongTokens', { device, from, until, offset, count: report.count, statement, signature });
+    const fields = { count: report.count, ...uncheckedFieldOfWrongTokens(context, entry.device, report) };
+    context.record('wrongTokens', { device, from, until, offset, ...fields, statement, signature });
     changeDevice(context, entry, { wrongTokens: last });
+    doubtWrittenTimes(context, entry, last.leaf);
     wrongTokensReported(context, device, last.leaf, report);
   } else {
     const { details, signerProblem } = report;

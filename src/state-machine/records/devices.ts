@@ -147,6 +147,15 @@ export const deviceRecords = {
     until: int64('When the last of them was withheld, in TAI ns.'),
     offset: int64('The largest error that the device proved, in ns; positive if the TSA was ahead.'),
     count: uint('How many tokens it withheld.'),
+    unchecked: optional(
+      map('Present if tokens of that clock could leave unnoticed, because a unit does not record.', {
+        since: int64('From when the clock may have been wrong, in TAI ns.'),
+        at: int64('When the device made the report, in TAI ns.'),
+        low: int64('The lower bound of the error of the clock, in ns.'),
+        high: int64('The upper bound of that error, in ns.'),
+      }),
+      10,
+    ),
     ...signedReport,
   }),
   tokenList: evidence(9, 'A device listed tokens that it let out; their hashes are in `statement`.', {

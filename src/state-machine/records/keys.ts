@@ -118,7 +118,9 @@ export const keyRecords = {
       9,
     ),
     unconfirmed: optional(
-      bool('True if it rests on the word of one site, and so only proposes the doubt.'),
+      bool(
+        'True if it rests on the word of one site, or on tokens that a gate withheld, and so only proposes the doubt.',
+      ),
       9,
     ),
     measured,

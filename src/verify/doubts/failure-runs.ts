@@ -7,7 +7,7 @@ import type { CborMap } from '../../base/cbor.js';
 import { hasFeature } from '../features.js';
 import type { MeasuredError } from './doubt.js';
 import { afterAuditWithLease } from './lease-runs.js';
-import { afterAuditOfHost, afterReport } from './open-lease-runs.js';
+import { afterAuditOfHost, afterReport, afterWrongTokens } from './open-lease-runs.js';
 import { afterDecision, afterDelayedFailure, afterFailingUnits, afterTokenAudit } from './token-runs.js';
 import {
   NO_UNIT,
@@ -52,6 +52,8 @@ function changeOfRuns(
         : afterAuditWithLease(clocks, leaf, record);
     case 'tokenFault':
       return afterReport(clocks, leaf, record);
+    case 'wrongTokens':
+      return afterWrongTokens(clocks, leaf, record);
     case 'delayedFailure':
       return afterDelayedFailure(clocks, leaf, record, origin);
     case 'failingUnits':

@@ -12,6 +12,7 @@
 
 import type { CborMap } from '../../base/cbor.js';
 import { measurementIn } from '../log/audit-records.js';
+import { MAX_ERROR } from './measured-error.js';
 import { instantIn, mapIn } from './record-fields.js';
 import {
   areFarApart,
@@ -79,9 +80,14 @@ export function failureIn(record: CborMap, { low, high }: ErrorBounds): Unchecke
   ];
   if (began === null || leaseEnd === null || typeof site !== 'string') return null;
   const limit = instantIn(mapIn(record, 'policy'), 'limit') ?? 0n;
-  // The bounds are stored as 64-bit integers, and the clock may be centuries off.
-  const most = 1n << 62n;
-  return { began, leaseEnd, site, limit, low: max(low - limit, -most), high: min(high + limit, most) };
+  return {
+    began,
+    leaseEnd,
+    site,
+    limit,
+    low: max(low - limit, -MAX_ERROR),
+    high: min(high + limit, MAX_ERROR),
+  };
 }
 
 /** Null if the failure says nothing about the time of the lease. */

@@ -19,7 +19,7 @@ import { instantIn, storable } from './record-fields.js';
 /** A report states only the least error. This covers the digits that `genTime` leaves out, and the round trip of the probe. */
 export const REPORT_MARGIN = 2n * NS_PER_S;
 /** The bounds are stored as 64-bit integers, and a clock may be centuries off. */
-const MAX_ERROR = 1n << 62n;
+export const MAX_ERROR = 1n << 62n;
 
 /** @throws CborError */
 export const readMeasuredError = (reader: CborReader): MeasuredError => ({

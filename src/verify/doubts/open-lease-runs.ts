@@ -1,8 +1,9 @@
 /**
  * The times that a device with a lease may have written, from state machine version 10 on. A token of a unit that does not record may have
  * left past the gate, or after the lease, and nothing tells it from the others. A *finding* is a failed audit, an audit in which the device
- * states a wrong probe, or the device's report of a clock that is wrong at present. A *run* lasts from a finding until the clock is *shown
- * right*: by a later audit inside the limit that states no wrong probe. As in ./lease-runs.ts, the audits of one site only propose a doubt.
+ * states a wrong probe, or the device's report of a clock that is wrong at present or of tokens that it withheld. A *run* lasts from a finding
+ * until the clock is *shown right*: by a later audit inside the limit that states no wrong probe. As in ./lease-runs.ts, the audits of one
+ * site only propose a doubt.
  *
  * Invariant: a clock that was seen wrong counts as wrong until it is shown right, or until people end the doubt. No lease ends a run.
  *
@@ -17,7 +18,7 @@ import { clamp } from '../../time/types.js';
 import { integerOf, measurementIn, type MeasurementRecord } from '../log/audit-records.js';
 import { OPEN_END } from './doubt.js';
 import { failureIn } from './lease-runs.js';
-import { measuredErrorIn, REPORT_MARGIN } from './measured-error.js';
+import { MAX_ERROR, measuredErrorIn, REPORT_MARGIN } from './measured-error.js';
 import { instantIn, listOf, mapIn, storable } from './record-fields.js';
 import {
   areFarApart,
@@ -107,6 +108,31 @@ export function afterReport(clocks: readonly UnitClock[], leaf: number, record: 
     ...(isWritten && { reported }),
   };
   return afterFinding(clock, { device, run, seen, time, limit: REPORT_MARGIN });
+}
+
+/** Stands in a run for the only witness, in place of a site. No site can have this name. */
+const WITHHELD_TOKENS = '(withheld tokens)';
+
+/** A client's token may come from a cache, so withheld tokens only propose a doubt, until a probe or an audit finds an error too. */
+export function afterWrongTokens(clocks: readonly UnitClock[], leaf: number, record: CborMap): ClockChange {
+  const [unchecked, device, time] = [
+    mapIn(record, 'unchecked'),
+    record.get('device'),
+    instantIn(record, 'time'),
+  ];
+  if (unchecked === null || time === null || typeof device !== 'string') return { clocks, records: [] };
+  const field = (name: string): bigint =>
+    clamp<bigint>(instantIn(unchecked, name) ?? 0n, -MAX_ERROR, MAX_ERROR);
+  const run = {
+    doubt: leaf,
+    began: field('since'),
+    low: field('low') - REPORT_MARGIN,
+    high: field('high') + REPORT_MARGIN,
+    failingSince: time,
+    isReported: true,
+    site: WITHHELD_TOKENS,
+  };
+  return afterFinding(clocks[0], { device, run, seen: field('at'), time, limit: REPORT_MARGIN });
 }
 
 function afterFinding(clock: UnitClock | undefined, finding: Finding): ClockChange {

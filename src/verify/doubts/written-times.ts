@@ -56,7 +56,7 @@ export interface FailureRun extends Period {
   readonly isRemoved?: boolean | undefined;
   /** It began with a `delayedFailure` record. */
   readonly isDelayed?: boolean | undefined;
-  /** For a device with a lease: the only site that has seen the clock wrong, until a second one has. */
+  /** For a device with a lease: the only witness of the wrong clock, usually a site, until there is a second one. */
   readonly site?: string | undefined;
   /** For a device with a lease: until when tokens could leave, which has no end from version 10 on. */
   readonly leaseEnd?: bigint | undefined;

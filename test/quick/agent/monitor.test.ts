@@ -129,7 +129,7 @@ test('a restart lets a stopped TSA run on trial, which is reported unless probes
   }
 });
 
-test('wrong tokens without an answered probe are all counted on record, and neither close the gate nor cause a doubt', (t) => {
+test('wrong tokens without an answered probe are all counted on record, and do not close the gate', (t) => {
   const agent = agentWith('gate');
   Object.assign(agent.tsa, { offsetMs: 1_400, answersProbes: false });
   for (let i = 0; i < 106; i++) {
@@ -145,6 +145,25 @@ test('wrong tokens without an answered probe are all counted on record, and neit
   );
   agent.tsa.offsetMs = 0;
   t.deepEqual([agent.stamp(), agent.taa.faults], ['granted', []]);
+});
+
+test('reports of withheld tokens reach back to the last probe without a gap, and bound each error', (t) => {
+  const agent = agentWith('gate');
+  agent.run(1);
+  agent.tsa.answersProbes = false;
+  agent.run(100);
+  for (const offsetMs of [-60_000, 5_000, -600_000]) {
+    agent.tsa.offsetMs = offsetMs;
+    agent.stamp();
+    agent.run(10);
+  }
+  agent.restart();
+  agent.run(300);
+  const seconds = (ns = 0n) => Math.round(Number(ns) / 1e10) * 10;
+  const [first, second] = agent.taa.wrongTokens;
+  t.is(seconds((first?.from ?? 0n) - (first?.clock?.from ?? 0n)), 100);
+  t.is(second?.clock?.from, first?.until);
+  t.deepEqual([second?.clock?.low, second?.clock?.high].map(seconds), [-600, 10]);
 });
 
 test('an old token is not reported if a probe then finds the clock right', (t) => {

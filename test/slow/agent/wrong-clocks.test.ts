@@ -231,14 +231,19 @@ async function refusedProbes(): Promise<void> {
   const tsa = await startTsa('unprobed', 10n);
   const listen = `127.0.0.1:${(await freePorts(1)).join()}`;
   const agent = await tsa.startAgent({ gate: { listen, tsa: tsa.url, probe: { path: '/password' } } }, false);
-  tsa.setClock('+5');
+  await sleep(22_000);
+  tsa.setClock('-20');
+  await tsa.stamp(tsa.url, 'past-the-gate.txt', 'inDoubt');
   await until('a withheld token', async () => {
     await post(`http://${listen}`, queryFor('withheld'));
     return agent.events.some(({ code }) => code === 'TOKEN_TIME_WRONG');
   });
   tsa.setClock('+0');
-  await tsa.stamp(`http://${listen}`, 'after.txt', 'yes');
   await tsa.stopAgent(agent);
+  const probing = await tsa.startAgent({ gate: { listen, tsa: tsa.url } }, false);
+  await sleep(12_000);
+  await tsa.stamp(`http://${listen}`, 'after.txt', 'yes');
+  await tsa.stopAgent(probing);
 }
 
 step('agents report the wrong clocks of six TSAs, and the gate of the slow one opens again', async (t) => {
@@ -321,7 +326,7 @@ step('the console doubts the times that wrong clocks wrote', async (t) => {
   }
 });
 
-/** One site has audited the bypassed TSA, so its doubt is only proposed. */
+/** One site has audited the bypassed TSA, and no probe has seen the other one, so their doubts are only proposed. */
 const otherAnomalies = new Map([
   ['unprobed', /withheld for a wrong time: [1-9]/],
   ['bypassed', /await a decision: 1/],

@@ -341,4 +341,13 @@ export const answerMutants: readonly AnswerMutant[] = [
     replace:
       "if (clock?.run && judgement.verdict === 'pass') return { clocks: [], records: [timesOf(clock.run, device, time)] }; const error = judgement.verdict !== 'fail' ? undefined : judgement.verdict",
   },
+  {
+    id: 'withheld-tokens',
+    bug: 'tokens that the gate withheld while probes were refused cause no doubt',
+    property: 'no false Yes',
+    traits: { ...BYPASSED, method: 'agent', faults: ['refusal', 'tsaClock'] },
+    file: 'src/verify/doubts/failure-runs.js',
+    find: 'return afterWrongTokens(clocks, leaf, record);',
+    replace: 'return unchanged;',
+  },
 ];

@@ -9,12 +9,12 @@ import { S, run } from '../../../support/sdk/virtual-cluster.js';
 function reportedTo(takesWrongTokens: boolean, takesProbedOffset = false) {
   const { cluster, tsa } = scene();
   const [node, at] = [cluster.node('n1'), taiNs(cluster.truth)];
-  node.deviceState = { takesWrongTokens };
+  node.deviceState = { takesWrongTokens, takesWrongClock: takesProbedOffset };
   node.takesProbedOffset = takesProbedOffset;
   const fault = { at, from: at, until: at + 9n * HOUR, offset: 9n * HOUR };
   const wrong = { at, from: at - S, until: at, offset: S, count: 106 };
   tsa.handle({ kind: 'tokenFault', fault });
-  tsa.handle({ kind: 'wrongTokens', report: wrong });
+  tsa.handle({ kind: 'wrongTokens', report: { ...wrong, clock: { from: at - HOUR, low: S, high: 2n * S } } });
   run(cluster, S);
   const readings = node.heard.find((message) => message.kind === 'signedReadings');
   return { cluster, tsa, fault, wrong, interlock: readings && interlockOfReadings(readings.statement) };
@@ -26,8 +26,10 @@ test('a cluster of version 8 gets neither the checks nor withheld tokens, and no
   t.deepEqual(cluster.reports, [{ report: 'tokenFault', ...fault, until: fault.at + HOUR }]);
 });
 
-test('a cluster of version 10 also gets the error that probes have found', (t) => {
-  t.like(reportedTo(true, true).interlock, {
+test('a cluster of version 10 also gets the errors that probes and withheld tokens have shown', (t) => {
+  const { cluster, interlock } = reportedTo(true, true);
+  t.like(cluster.reports[1], { clock: { low: S, high: 2n * S } });
+  t.like(interlock, {
     probedOffset: { low: 5n, high: 7n },
     wrongProbe: { low: 8n, high: 9n },
   });

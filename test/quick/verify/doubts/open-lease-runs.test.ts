@@ -4,6 +4,7 @@ import test from 'ava';
 import { encode } from '../../../../src/base/cbor.js';
 import { earlierWrongTimes } from '../../../../src/procedures/earlier-wrong-times.js';
 import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
+import type { WrongClock } from '../../../../src/verify/device-reports.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
 import { S } from '../../../support/state-machine/cluster.js';
@@ -228,4 +229,60 @@ test('an auditor finds a failure behind a gate that was recorded as if every uni
     return record === null ? leaf : encode(new Map([...record].filter(([key]) => key !== 'unchecked')));
   });
   t.regex(faultsOfLog(tsa, leaves).join(), /a unit of the device does not record its tokens/);
+});
+
+/** The gate withholds a token ten seconds from now, and its probes are refused. */
+function withhold(tsa: AuditedDevice, error: number, clock?: WrongClock): void {
+  tsa.wait(10n * S);
+  const [at, offset] = [tsa.cluster.now, BigInt(error) * S];
+  tsa.sendReport({ report: 'wrongTokens', at, from: at, until: at, offset, count: 1, clock });
+}
+
+test('withheld tokens propose the times that the clock wrote since its last probe, until probes confirm it again', async (t) => {
+  const { tsa, start } = leased('token');
+  withhold(tsa, -600, { from: start - 100n * S, low: -900n * S, high: -600n * S });
+  restart(tsa);
+  measure(tsa, 'n1', 0, 'token', { probed: false });
+  withhold(tsa, -600);
+  t.deepEqual(await listed(tsa, start), ['proposed -1000 to Infinity']);
+  t.deepEqual(notices(tsa), ['doubtProposed']);
+  measure(tsa, 'n1', 0, 'token');
+  t.deepEqual(await listed(tsa, start), ['proposed -1000 to -560']);
+  t.deepEqual(faultsOfLog(tsa), []);
+});
+
+for (const [which, units, version, doubts] of [
+  ['a unit that does not record', [plain], 10, ['proposed -590 to Infinity']],
+  ['only units that record', [recording], 10, []],
+  ['a unit that does not record, at version 9', [plain], 9, []],
+] as const)
+  test(`tokens that a gate of release 0.5 with ${which} has withheld cause ${doubts.length} doubts`, async (t) => {
+    const { tsa, start } = leased('token', [...units], version);
+    withhold(tsa, -600);
+    t.deepEqual(await listed(tsa, start), [...doubts]);
+    t.deepEqual(faultsOfLog(tsa), []);
+  });
+
+test('a wrong probe confirms the doubt that withheld tokens have proposed', async (t) => {
+  const { tsa, start } = leased('token');
+  withhold(tsa, -600);
+  report(tsa, start, -600, [0, 21]);
+  t.deepEqual(await listed(tsa, start), ['in force -600 to Infinity', 'in force 0 to 20']);
+  t.deepEqual(faultsOfLog(tsa), []);
+});
+
+test('a report whose `clock` is malformed counts as one without it, also for an auditor', async (t) => {
+  const { tsa, start } = leased('token');
+  withhold(tsa, -600, { from: 0n, low: S, high: -S });
+  t.deepEqual(await listed(tsa, start), ['proposed -590 to Infinity']);
+  t.deepEqual(faultsOfLog(tsa), []);
+});
+
+test('a withheld token of the year 9999 leaves a state that can be stored', async (t) => {
+  const { tsa, start } = leased('token');
+  const most = (1n << 63n) - 1n;
+  withhold(tsa, 600, { from: start, low: -most, high: most });
+  restart(tsa);
+  t.is((await listed(tsa, start)).length, 1);
+  t.deepEqual(faultsOfLog(tsa), []);
 });

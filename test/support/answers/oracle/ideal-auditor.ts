@@ -70,6 +70,7 @@ const ROUND_TRIP = 35 * MS;
 const DRIFT = 0.001;
 /** The agent compares its clock twice in this time, and probes this long after a client's token was wrong. */
 const REACTION = S;
+const WITHHELD_TOKENS_EVERY = 300 * S;
 const SYNC = 100 * MS;
 const MAX_TOKENS = 10;
 const STEP = 250 * MS;
@@ -81,6 +82,8 @@ export interface Proof extends Period {
   readonly error: number;
   /** When it is on record at the latest; null if the world may have destroyed it. */
   readonly recordedBy: number | null;
+  /** The gate withheld a client's token, and probes were refused. Each token that passed the gate had a check of its own. */
+  readonly isWithheldToken?: true;
 }
 
 export class IdealAuditor {
@@ -97,12 +100,13 @@ export class IdealAuditor {
   }
 
   /** The proofs of the error that the clock had when it dated the token. A clock that drifts on has a larger error than was proved. */
-  proofsAgainst({ fault, madeAt, written, unit }: Token): readonly Proof[] {
+  proofsAgainst({ fault, madeAt, written, unit, maker }: Token): readonly Proof[] {
     if (fault === null) return [];
     const proofs = this.#proofs.get(fault) ?? this.#prove(fault);
     this.#proofs.set(fault, proofs);
     const size = Math.abs(fault.errorAt(madeAt));
     return proofs
+      .filter(({ isWithheldToken }) => isWithheldToken !== true || maker === 'pastGate')
       .filter(
         (proof) =>
           unit.key === fault.host.unitAt(proof.from).key || !this.#hasLapsed(proof, fault.host, written),
@@ -201,9 +205,34 @@ export class IdealAuditor {
     const onWire = this.#facts.exchanges
       .filter((exchange) => exchange.token.fault === fault && this.#isContradiction(exchange))
       .flatMap(({ by, token, ...period }) =>
-        by === 'gate' ? inWindow('probe', period.to, REACTION) : [proof(by, period, token.madeAt)],
+        by === 'gate'
+          ? [...inWindow('probe', period.to, REACTION), ...this.#proveWithoutProbe(token, period)]
+          : [proof(by, period, token.madeAt)],
       );
     return [...scheduled, ...onWire, ...this.#proveWhileStopped(fault, [...scheduled, ...onWire], inWindow)];
+  }
+
+  /** A withheld token is reported once the probe that follows it is refused, but at most every five minutes. */
+  #proveWithoutProbe({ host, fault, madeAt }: Token, { from, to }: Period): readonly Proof[] {
+    const found = { from, to: to + REACTION + S };
+    const isRefused = this.#facts.obstacles.some(
+      (obstacle) => obstacle.kind === 'refusal' && obstacle.from <= from && found.to <= obstacle.to,
+    );
+    if (fault === null || !isRefused || !this.#isPossible('probe', host, found, 'refusal')) return [];
+    const before = { from: from - WITHHELD_TOKENS_EVERY, to: from };
+    const mayHaveReported =
+      this.#facts.exchanges.some(
+        ({ by, token, ...period }) =>
+          by === 'gate' && token.fault !== null && token.fault !== fault && overlap(period, before),
+      ) ||
+      (['falseTime', 'lyingNode', 'leapSecond'] as const).some((kind) =>
+        this.#facts.hasObstacle(kind, host, before),
+      );
+    const wait = mayHaveReported ? WITHHELD_TOKENS_EVERY : 0;
+    const recordedBy = this.recordedBy('reports', host, { from, to: found.to + wait });
+    return [
+      { by: 'probe', ...found, error: Math.abs(fault.errorAt(madeAt)), recordedBy, isWithheldToken: true },
+    ];
   }
 
   /** Once a token has proved a clock wrong, its unit is sampled in spite of a stop. */

@@ -39,6 +39,10 @@ export interface DeviceState {
    * Present if the cluster takes token lists, as it does from the device's first recording unit on.
    */
   'tokenLog'?: (_taa_v1_TokenLogTerms | null);
+  /**
+   * A report of withheld tokens may include `clock`, as it may from state machine version 10 on.
+   */
+  'takesWrongClock'?: (boolean);
 }
 
 /**
@@ -77,4 +81,8 @@ export interface DeviceState__Output {
    * Present if the cluster takes token lists, as it does from the device's first recording unit on.
    */
   'tokenLog': (_taa_v1_TokenLogTerms__Output | null);
+  /**
+   * A report of withheld tokens may include `clock`, as it may from state machine version 10 on.
+   */
+  'takesWrongClock': (boolean);
 }
