@@ -1,0 +1,30 @@
+/** The host of a virtual machine can take a processor away for longer than an election timeout. No load inside the machine is then to blame. */
+
+import { existsSync, readFileSync } from 'node:fs';
+
+/** A leader may pause for 250 ms (src/raft/timing.ts), and needs some of that time for its own work. */
+const LONG_PAUSE_MS = 150;
+const TICK_MS = 10;
+const SAMPLE_EVERY_MS = 200;
+
+/** For each processor, how long the host has kept it from running: the field `steal` of proc_stat(5). */
+const stolenMs = (): number[] =>
+  existsSync('/proc/stat')
+    ? (readFileSync('/proc/stat', 'latin1').match(/^cpu\d.*/gm) ?? []).map(
+        (line) => Number(line.split(' ')[8]) * TICK_MS,
+      )
+    : [];
+
+/** @returns whether the host took a processor away for so long during `action` that an election proves nothing */
+export async function isPausedDuring(action: () => Promise<void>): Promise<boolean> {
+  let [last, isPaused] = [stolenMs(), false];
+  const sample = (): void => {
+    const now = stolenMs();
+    isPaused ||= now.some((ms, cpu) => ms - (last[cpu] ?? ms) >= LONG_PAUSE_MS);
+    last = now;
+  };
+  const timer = setInterval(sample, SAMPLE_EVERY_MS);
+  await action().finally(() => clearInterval(timer));
+  sample();
+  return isPaused;
+}
