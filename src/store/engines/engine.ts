@@ -89,7 +89,8 @@ export function probeModule(node: string, entry: string): Promise<boolean> {
     execFile(
       node,
       ['-e', program, entry],
-      { timeout: PROBE_TIMEOUT_MS, env: { PATH: process.env['PATH'] } },
+      // `node -e` looks for a package.json in its directory. Under `sudo -u`, the present one may be a home that it cannot read.
+      { cwd: dirname(entry), timeout: PROBE_TIMEOUT_MS, env: { PATH: process.env['PATH'] } },
       (error, stdout) => {
         // An abort happens at once. A timeout, or a process that could not be started (its code is a name such as EAGAIN), shows only
         // that the host is busy, and must not cause the ledger to move.
