@@ -107,5 +107,6 @@ export function addCompiledRocksdb(packageFolder, options) {
 /** Asks in a process of its own, since a binary that does not suit this Node aborts it. */
 export const rocksdbLoads = (node, packageFolder) =>
   spawnSync(node, ['-e', 'require(process.argv[1]); process.stdout.write("loaded")', packageFolder], {
+    cwd: packageFolder,
     encoding: 'utf8',
   }).stdout === 'loaded';
