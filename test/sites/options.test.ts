@@ -48,6 +48,8 @@ function firewall(): readonly string[] {
   };
   const rows = guideText('operator.md').matchAll(/^\| `listen\.(\w+)`(?: \((.+?)\))?.*\| (.+) \|$/gm);
   const opened = [...rows].flatMap(([, listener = '', protocols = 'TCP', audience = '']) => {
+    // No machine of the test is a Prometheus.
+    if (listener === 'metrics') return [];
     const from = senders[audience]?.map(({ address }) => address).join(', ');
     return protocols
       .split(' and ')
