@@ -10,7 +10,7 @@ import { EarlierClocks, earlierClockRecordTypes } from '../verify/doubts/earlier
 import { instantIn } from '../verify/doubts/record-fields.js';
 import type { ClusterOrigin } from '../verify/doubts/written-times.js';
 import { introducesFeature } from '../verify/features.js';
-import { recordsAt, recordsOf, type Log, type NumberedRecord } from './earlier-wrong-times.js';
+import { recordsAt, recordsOf, type Log, type NumberedRecord } from './past-records.js';
 
 /** @returns null if the log was never raised to that version */
 export async function missingClockHistory(

@@ -1,12 +1,11 @@
 /**
  * Finds the times that wrong clocks wrote under earlier state machine versions, by applying the rules of the present one to the failed audits
- * of that time. Apply cannot read the log, so people add these doubts.
+ * and the reports of that time. Apply cannot read the log, so people add these doubts.
  */
 
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
-import { pastAudits, pastRecords } from '../auditor/evidence/history-queries.js';
+import { pastAudits } from '../auditor/evidence/history-queries.js';
 import { fieldsOf } from '../state-machine/records/index.js';
-import type { CborMap, CborValue } from '../base/cbor.js';
 import { nodeVerifier, sha256 } from '../base/crypto.js';
 import type { Connection } from '../client/connection.js';
 import { listDoubts } from '../client/doubts.js';
@@ -18,16 +17,21 @@ import { runsAfter } from '../verify/doubts/failure-runs.js';
 import type { ClusterOrigin, UnitClock } from '../verify/doubts/written-times.js';
 import { firstVersionWith, introducesFeature, type Feature } from '../verify/features.js';
 import { verifyGenesis } from '../verify/genesis.js';
-import { recordOf } from '../verify/log/audit-records.js';
 import { unitCertificatesIn } from '../verify/moment/units.js';
-
-export type Log = Parameters<typeof pastAudits>[0] & Pick<LogReader, 'body'>;
-type AuditRow = Awaited<ReturnType<typeof pastAudits>>[number];
-export type NumberedRecord = readonly [leaf: number, record: CborMap];
+import { timesOfEarlierReports } from './earlier-reports.js';
+import {
+  recordsAt,
+  recordsOf,
+  withFields,
+  type AuditRow,
+  type Log,
+  type NumberedRecord,
+} from './past-records.js';
 
 export interface EarlierWrongTimes {
   readonly device: string;
-  /** The leaf of the first failed audit. */
+  readonly finding: 'failed audit' | 'report';
+  /** The leaf of the first finding. */
   readonly leaf: number;
   readonly since: TaiNs;
   readonly until: TaiNs;
@@ -92,10 +96,7 @@ export async function earlierWrongTimes(
         ...unknownOf(
           runsIn(records, origin, forTokens.version),
           forTokens,
-          (doubt, run) =>
-            extended.includes(run.leaf) ||
-            covers(doubt, run) ||
-            covers(doubt.amendment?.original ?? doubt, run),
+          (doubt, run) => extended.includes(run.leaf) || hasCovered(doubt, run),
         ),
       );
     }
@@ -107,8 +108,19 @@ export async function earlierWrongTimes(
         const runs = runsIn(await uncheckedFailures(log, series), origin, firstVersionWith.lastingDoubts);
         found.withLease.push(...unknownOf(runs, forLeases, intersects));
       }
+  const forReports = lastRaise(raises, ['openLeaseRuns']);
+  if (forReports !== null)
+    for (const device of devices.withLease) {
+      const runs = await timesOfEarlierReports(log, device, forReports.leaf, origin);
+      // The doubt about its reported period always intersects the run of a `tokenFault`.
+      found.withLease.push(...unknownOf(runs, forReports, hasCovered));
+    }
   return found;
 }
+
+/** What people have narrowed since is not listed again. */
+const hasCovered = (doubt: Doubt, run: EarlierWrongTimes): boolean =>
+  covers(doubt, run) || covers(doubt.amendment?.original ?? doubt, run);
 
 interface Raise {
   readonly leaf: number;
@@ -136,26 +148,15 @@ function runsIn(
     const after = runsAfter(clocks, leaf, record, origin, version);
     clocks = after.clocks;
     for (const { device, doubt, since, until } of after.records)
-      runs.set(doubt, { device, leaf: doubt, since: taiNs(since), until: taiNs(until) });
+      runs.set(doubt, {
+        device,
+        finding: 'failed audit',
+        leaf: doubt,
+        since: taiNs(since),
+        until: taiNs(until),
+      });
   }
   return [...runs.values()];
-}
-
-export async function recordsOf(
-  log: Log,
-  filter: { readonly type: string; readonly device?: string },
-): Promise<readonly NumberedRecord[]> {
-  const end = await log.size();
-  const found = await pastRecords(log, { filter, start: 0, end, limit: end, newest: false }, () => undefined);
-  return found.map(({ index, leaf }) => [index, recordOf(leaf) ?? new Map()]);
-}
-
-export async function recordsAt(log: Log, audits: Iterable<AuditRow>): Promise<NumberedRecord[]> {
-  const records: NumberedRecord[] = [];
-  for (const audit of audits)
-    for await (const { leaf } of log.leaves(audit.leaf, audit.leaf + 1))
-      records.push([audit.leaf, recordOf(leaf) ?? new Map()]);
-  return records;
 }
 
 /** Enough passes on either side of a failure to include each of a few units, or to show that one is gone. */
@@ -207,13 +208,6 @@ async function uncheckedFailures(log: Log, series: readonly AuditRow[]): Promise
     failures.filter((_, i) => (failures[i - 1]?.recorded ?? 0n) <= recorded + lease),
   );
   const end = fieldsOf('measurement', records.at(-1)?.[1] ?? new Map()).lapse?.since;
-  const unchecked = withFields(new Map(), {
-    since: (end ?? recorded) - lease,
-    until: end ?? recorded + lease,
-    site: '',
-  });
+  const unchecked = { since: (end ?? recorded) - lease, until: end ?? recorded + lease, site: '' };
   return end === 0n ? [] : records.map(([leaf, record]) => [leaf, withFields(record, { unchecked })]);
 }
-
-const withFields = (record: CborMap, fields: Readonly<Record<string, CborValue>>): CborMap =>
-  new Map([...record, ...Object.entries(fields)]);

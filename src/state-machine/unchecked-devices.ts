@@ -1,10 +1,11 @@
 /** What the state tells src/verify/doubts/lease-runs.ts and open-lease-runs.ts about a device from which tokens could leave unchecked. */
 
 import { NS_PER_S } from '../time/types.js';
-import { wrongClockOf, type TokenFault, type WrongTokens } from '../verify/device-reports.js';
+import type { TokenFault, WrongTokens } from '../verify/device-reports.js';
 import { hasFeature } from '../verify/features.js';
 import type { InterlockReport } from '../verify/interlock-report.js';
 import { REPORT_MARGIN } from '../verify/doubts/measured-error.js';
+import { PROPOSAL_REACH } from '../verify/doubts/proposals.js';
 import { max, min } from '../verify/doubts/written-times.js';
 import type { ApplyContext } from './apply-context.js';
 import { leasesOf } from './audits/leases.js';
@@ -51,30 +52,58 @@ export function uncheckedField(
   return { unchecked: { since: min(byLease, byRecord), until, site } };
 }
 
-/**
- * The field `unchecked` of a `tokenFault`. A program may also report a fault that ended long ago, which says nothing about its clock now.
- * An agent without the gate reports the times that the clock wrote, and any other device the true times at which it was wrong.
- */
-export function uncheckedFieldOfReport(
-  { state, time }: ApplyContext,
+const hasOpenRuns = ({ state }: ApplyContext, device: Device): boolean =>
+  hasFeature(state.version, 'openLeaseRuns') && isUnchecked(state.version, device, [device.interlock]);
+
+/** The field `unchecked` of a `tokenFault`. */
+export const uncheckedFieldOfReport = (
+  context: ApplyContext,
   device: Device,
+  report: TokenFault,
+): Pick<RecordFields<'tokenFault'>, 'unchecked'> =>
+  hasOpenRuns(context, device) ? wrongClockOfFault(report, context.time, device.interlock) : {};
+
+/** The field `unchecked` of a `wrongTokens`. */
+export const uncheckedFieldOfWrongTokens = (
+  context: ApplyContext,
+  device: Device,
+  report: WrongTokens,
+): Pick<RecordFields<'wrongTokens'>, 'unchecked'> =>
+  hasOpenRuns(context, device) ? wrongClockOfWithheld(report, context.time, device.wrongTokens?.at) : {};
+
+/**
+ * A program may also report a fault that ended long ago, which says nothing about its clock now. An agent without the gate reports the times
+ * that the clock wrote, and any other device the true times at which it was wrong.
+ * @param time of the report's record
+ * @param interlock what the device stated in its last audit
+ */
+export function wrongClockOfFault(
   { at, from, until, offset }: TokenFault,
+  time: bigint,
+  interlock: InterlockReport | null | undefined,
 ): Pick<RecordFields<'tokenFault'>, 'unchecked'> {
-  if (!hasFeature(state.version, 'openLeaseRuns') || until < at + min(offset, 0n)) return {};
-  if (!isUnchecked(state.version, device, [device.interlock])) return {};
-  const since = device.interlock?.checks === 'hostClock' ? from - (offset - REPORT_MARGIN) : from;
+  if (until < at + min(offset, 0n)) return {};
+  const since = interlock?.checks === 'hostClock' ? from - (offset - REPORT_MARGIN) : from;
   return { unchecked: { since: max(0n, min(since, min(at, time))), at: min(at, time) } };
 }
 
-/** The field `unchecked` of a `wrongTokens`. */
-export function uncheckedFieldOfWrongTokens(
-  { state, time }: ApplyContext,
-  device: Device,
+/**
+ * An agent of release 0.5 does not say when it last saw the clock right, and nothing else bounds that time. Its report therefore reaches
+ * back to its previous report, or as far as any proposal counts before people decide.
+ * @param time of the report's record
+ * @param previous the date of the device's previous report of withheld tokens
+ */
+export function wrongClockOfWithheld(
   report: WrongTokens,
+  time: bigint,
+  previous = 0n,
 ): Pick<RecordFields<'wrongTokens'>, 'unchecked'> {
-  if (!hasFeature(state.version, 'openLeaseRuns')) return {};
-  if (!isUnchecked(state.version, device, [device.interlock])) return {};
-  const [{ from, low, high }, at] = [wrongClockOf(report), min(report.at, time)];
+  const { from, low, high } = report.clock ?? {
+    from: max(previous, report.from - PROPOSAL_REACH),
+    low: report.offset,
+    high: report.offset,
+  };
+  const at = min(report.at, time);
   return { unchecked: { since: max(0n, min(min(from, report.from), at)), at, low, high } };
 }
 

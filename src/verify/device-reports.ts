@@ -62,10 +62,6 @@ export interface WrongTokens {
   readonly clock?: WrongClock | undefined;
 }
 
-/** Of a report without `clock`, only its own period and error are known. */
-export const wrongClockOf = ({ clock, from, offset }: WrongTokens): WrongClock =>
-  clock ?? { from, low: offset, high: offset };
-
 /** Tokens that the device has let out (./token-lists.ts). */
 export interface TokenList {
   /** It must be later than that of the device's previous list, so a list that is sent again is signed again. */

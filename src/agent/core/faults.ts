@@ -1,7 +1,7 @@
 /** Turns what the agent has seen of wrong clocks into few reports, because the TAA limits their number. No time is ever left out. */
 
 import { HOUR, NS_PER_S, clamp } from '../../time/types.js';
-import { wrongClockOf, type TokenFault, type WrongTokens } from '../../verify/device-reports.js';
+import type { TokenFault, WrongTokens } from '../../verify/device-reports.js';
 
 /** As many as the TAA records in an hour. */
 const MAX_WAITING_FAULTS = 12;
@@ -35,13 +35,15 @@ export function withFault(waiting: readonly TokenFault[], fault: TokenFault): re
 
 export function sumOfWrongTokens(earlier: WrongTokens | null, later: WrongTokens): WrongTokens {
   if (earlier === null) return later;
-  const [a, b] = [wrongClockOf(earlier), wrongClockOf(later)];
+  const [a, b] = [earlier.clock, later.clock];
   return {
     at: later.at,
     ...spanOf(earlier, later),
     offset: abs(earlier.offset) > abs(later.offset) ? earlier.offset : later.offset,
     count: earlier.count + later.count,
-    clock: { from: min(a.from, b.from), low: min(a.low, b.low), high: max(a.high, b.high) },
+    // What an agent of release 0.5 has stored lacks `clock`. The cluster then assumes the worst.
+    ...(a &&
+      b && { clock: { from: min(a.from, b.from), low: min(a.low, b.low), high: max(a.high, b.high) } }),
   };
 }
 

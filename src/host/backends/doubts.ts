@@ -37,7 +37,7 @@ interface Outcome {
 }
 
 interface Node {
-  readonly authority: Pick<Authority, 'doubts' | 'device' | 'stateMachineVersion'>;
+  readonly authority: Pick<Authority, 'doubts' | 'device' | 'devices' | 'stateMachineVersion'>;
   readonly nodeCommands: { doubtRoot(done: (outcome: Outcome) => void): void };
 }
 
@@ -87,9 +87,15 @@ export class NodeDoubtsBackend implements DoubtsBackend {
   get warnings(): readonly string[] {
     const known = this.known();
     const { unknownUntil = null, awaitsReview, proposed = [], doubts = [] } = known ?? {};
+    // Under version 9, a failed audit behind a gate and a withheld token left no doubt.
+    const wasFoundWrong =
+      known?.historyUnknownUntil !== undefined &&
+      this.#node.authority
+        .devices()
+        .some(({ standing, wrongTokens }) => (standing?.lastFailure ?? 0) > 0 || wrongTokens !== undefined);
     return [
       ...(unknownUntil === null ? [] : [DOUBTS_NOT_ENTERED]),
-      ...(known !== null && lacksClockHistory(known) ? [LACKS_CLOCK_HISTORY] : []),
+      ...(wasFoundWrong || (known !== null && lacksClockHistory(known)) ? [LACKS_CLOCK_HISTORY] : []),
       ...(awaitsReview === true ? [AWAITS_REVIEW] : []),
       ...(proposed.length === 0 ? [] : [proposedDoubtsText(proposed.length)]),
       ...openDoubtsAdvice(doubts),

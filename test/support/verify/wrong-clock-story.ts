@@ -1,6 +1,7 @@
 /** A TSA that is audited by token every ten seconds, and whose clock goes wrong. */
 
 import { RecordChecks } from '../../../src/auditor/checks/record-checks.js';
+import { NodeDoubtsBackend } from '../../../src/host/backends/doubts.js';
 import { restoreAuthority } from '../../../src/state-machine/authority.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { encodeDeviceReport, type DeviceReport } from '../../../src/verify/device-reports.js';
@@ -136,3 +137,14 @@ export function periodsOf(doubts: readonly DoubtPeriod[], start: bigint): readon
     time === OPEN_END ? Infinity : 10 * Math.round(Number(((time ?? 0n) - start) / S) / 10) + 0;
   return doubts.map(({ since, until }) => [rounded(since), rounded(until)]);
 }
+
+const unused = (): never => {
+  throw new Error('a list needs no log');
+};
+
+/** What a node says about the doubts of this cluster. */
+export const doubtsBackendOf = ({ cluster }: AuditedDevice): NodeDoubtsBackend =>
+  new NodeDoubtsBackend(
+    { authority: cluster.authority, nodeCommands: { doubtRoot: unused } },
+    { checkpoint: unused, inclusionProof: unused, body: unused },
+  );

@@ -284,7 +284,7 @@ const enter = command(
   {
     summary: "Add the doubts that only the log shows to the cluster's list",
     details:
-      'These are, for example, the doubts from before state machine version 7, and who held which key before version 10. It also lists the failed audits from before version 9 that people must decide on.',
+      'These are, for example, the doubts from before state machine version 7, and who held which key before version 10. It also lists the earlier failed audits and reports of wrong clocks that people must decide on.',
     examples: ['taactl doubt enter --dry-run'],
   },
   (sub) => withDryRun(sub),
@@ -294,8 +294,8 @@ const enter = command(
       earlier: await fetchEarlierWrongTimes(connection),
       leap: await approvedLeapTable(connection),
     }));
-    const commandFor = ({ device, leaf, since, until }: EarlierWrongTimes): string =>
-      `taactl doubt add --device ${device} --since ${formatUtc(since, leap)} --until ${formatEnd(until, leap)} --reason 'failed audit at leaf ${leaf}'`;
+    const commandFor = ({ device, finding, leaf, since, until }: EarlierWrongTimes): string =>
+      `taactl doubt add --device ${device} --since ${formatUtc(since, leap)} --until ${formatEnd(until, leap)} --reason '${finding} at leaf ${leaf}'`;
     const [toAdd, candidates] = [earlier.byToken.map(commandFor), earlier.withLease.map(commandFor)];
     if (next === null && toAdd.length + candidates.length > 0) {
       // A candidate may rightly stay as it is for ever.
@@ -309,7 +309,7 @@ const enter = command(
             toAdd,
           ),
           ...section(
-            'These devices failed audits before they stated what they check. Add the doubt if one was then an agent without the gate:',
+            'These clocks were found wrong under an earlier state machine version. Add the doubt if the device then had a unit that does not record:',
             candidates,
           ),
         ].join('\n'),

@@ -7,12 +7,20 @@ import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
 import type { WrongClock } from '../../../../src/verify/device-reports.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
+import { LACKS_CLOCK_HISTORY } from '../../../../src/wire/doubts.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { newUnit, unitKeyOf } from '../../../support/state-machine/recording.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { listed, measure, notices } from '../../../support/verify/leased-device.js';
-import { faultsOfLog, periodsOf, recordsWith, restart } from '../../../support/verify/wrong-clock-story.js';
+import {
+  doubtsBackendOf,
+  faultsOfLog,
+  periodsOf,
+  recordsWith,
+  restart,
+} from '../../../support/verify/wrong-clock-story.js';
 
+const WEEK = 604_800;
 const [plain, recording] = [newUnit('Plain').certificate, newUnit('Recording').certificate];
 
 /** It passes at 0, and has a lease for 180 s. */
@@ -35,6 +43,12 @@ const probed = (error: number) => ({
   probed: false,
   wrongProbe: { low: BigInt(error) * S, high: BigInt(error + 1) * S },
 });
+async function listedForPeople(tsa: AuditedDevice) {
+  const { doubts, proposed = [] } = tsa.cluster.authority.doubts();
+  const devices = { byToken: [], withLease: [tsa.device] };
+  return (await earlierWrongTimes(tsa.log(), devices, tsa.genesis, [...doubts, ...proposed])).withLease;
+}
+
 const firstDoubt = ({ cluster }: AuditedDevice) => cluster.authority.doubts().doubts[0] as Doubt;
 
 for (const checks of ['token', 'clock', 'hostClock'] as const)
@@ -216,9 +230,7 @@ test('after the raise, the failures of a gate that version 9 ignored are listed 
   tsa.audit();
   tsa.wait(HOUR);
   tsa.raiseVersion(10);
-  const devices = { byToken: [], withLease: [tsa.device] };
-  const { withLease } = await earlierWrongTimes(tsa.log(), devices, tsa.genesis, []);
-  t.deepEqual(periodsOf(withLease, start), [[-770, -410]]);
+  t.deepEqual(periodsOf(await listedForPeople(tsa), start), [[-770, -410]]);
 });
 
 test('an auditor finds a failure behind a gate that was recorded as if every unit recorded', (t) => {
@@ -252,7 +264,7 @@ test('withheld tokens propose the times that the clock wrote since its last prob
 });
 
 for (const [which, units, version, doubts] of [
-  ['a unit that does not record', [plain], 10, ['proposed -590 to Infinity']],
+  ['a unit that does not record', [plain], 10, [`proposed ${10 - WEEK} to Infinity`]],
   ['only units that record', [recording], 10, []],
   ['a unit that does not record, at version 9', [plain], 9, []],
 ] as const)
@@ -265,7 +277,7 @@ for (const [which, units, version, doubts] of [
 
 test('a wrong probe confirms the doubt that withheld tokens have proposed', async (t) => {
   const { tsa, start } = leased('token');
-  withhold(tsa, -600);
+  withhold(tsa, -600, { from: start + 10n * S, low: -600n * S, high: -600n * S });
   report(tsa, start, -600, [0, 21]);
   t.deepEqual(await listed(tsa, start), ['in force -600 to Infinity', 'in force 0 to 20']);
   t.deepEqual(faultsOfLog(tsa), []);
@@ -274,7 +286,7 @@ test('a wrong probe confirms the doubt that withheld tokens have proposed', asyn
 test('a report whose `clock` is malformed counts as one without it, also for an auditor', async (t) => {
   const { tsa, start } = leased('token');
   withhold(tsa, -600, { from: 0n, low: S, high: -S });
-  t.deepEqual(await listed(tsa, start), ['proposed -590 to Infinity']);
+  t.deepEqual(await listed(tsa, start), [`proposed ${10 - WEEK} to Infinity`]);
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
@@ -286,3 +298,85 @@ test('a withheld token of the year 9999 leaves a state that can be stored', asyn
   t.is((await listed(tsa, start)).length, 1);
   t.deepEqual(faultsOfLog(tsa), []);
 });
+
+test('a further report of a gate of release 0.5 reaches back only to its previous report', async (t) => {
+  const { tsa, start } = leased('token');
+  withhold(tsa, -600);
+  tsa.order({
+    command: 'withdrawDoubt',
+    doubt: tsa.cluster.authority.doubts().proposed?.[0]?.id ?? 0,
+    reason: 'a cache',
+  });
+  tsa.wait(HOUR);
+  withhold(tsa, -600);
+  t.deepEqual(periodsOf(tsa.cluster.authority.doubts().proposed ?? [], start), [[-590, Infinity]]);
+});
+
+test('after the raise, the tokens that were withheld under version 9 are listed for people, until they have added the doubt', async (t) => {
+  const { tsa, start } = leased('token', [plain], 9);
+  const leaf = tsa.cluster.leaves.length;
+  for (let i = 0; i < 2; i++) withhold(tsa, -600);
+  measure(tsa, 'n1', 0, 'token', { probed: false });
+  measure(tsa, 'n1', 0, 'token');
+  measure(tsa, 'n1', 0, 'token');
+  t.deepEqual(await listedForPeople(tsa), []);
+  tsa.raiseVersion(10);
+  const found = await listedForPeople(tsa);
+  t.deepEqual(periodsOf(found, start), [[-590 - WEEK, -560]]);
+  t.like(found, [{ finding: 'report', leaf }]);
+  for (const { device, since, until } of found)
+    tsa.order({ command: 'addDoubt', device, since, until, reason: 'withheld tokens' });
+  t.deepEqual(await listedForPeople(tsa), []);
+});
+
+test('an earlier report is listed without an end until probes have confirmed the clock, however many audits later', async (t) => {
+  const { tsa, start } = leased('token', [plain], 9);
+  withhold(tsa, -600);
+  tsa.raiseVersion(10);
+  for (let i = 0; i < 40; i++) measure(tsa, 'n1', 0, 'token', { probed: false });
+  t.deepEqual(periodsOf(await listedForPeople(tsa), start), [[-590 - WEEK, Infinity]]);
+  measure(tsa, 'n1', 0, 'token');
+  t.deepEqual(periodsOf(await listedForPeople(tsa), start), [[-590 - WEEK, -180]]);
+});
+
+for (const [checks, period, expected] of [
+  ['token', [-10, 11], [[-610, -580]]],
+  ['hostClock', [-600, -585], [[-600, -580]]],
+  ['hostClock', [-600, -400], []],
+  ['clock', [-1_000, -900], []],
+] as const)
+  test(`after the raise, a report of ${period.join(' to ')} by a device that checks "${checks}" leaves ${expected.length} periods for people`, async (t) => {
+    const { tsa, start } = leased(checks, [plain], 9);
+    report(tsa, start, -600, period);
+    measure(tsa, 'n1', 0, checks);
+    tsa.raiseVersion(10);
+    t.deepEqual(periodsOf(await listedForPeople(tsa), start), expected);
+  });
+
+test('earlier reports of quite different errors are listed apart, and those of version 10 not at all', async (t) => {
+  const { tsa, start } = leased('token', [plain], 9);
+  report(tsa, start, -600, [0, 11]);
+  report(tsa, start, 32_400, [10, 21]);
+  measure(tsa, 'n1', 0, 'token');
+  tsa.raiseVersion(10);
+  const devices = { byToken: [], withLease: [tsa.device] };
+  withhold(tsa, 60);
+  const { withLease } = await earlierWrongTimes(tsa.log(), devices, tsa.genesis, []);
+  t.deepEqual(periodsOf(withLease, start), [
+    [-600, -580],
+    [32_410, 32_430],
+  ]);
+});
+
+for (const [what, happen, warnings] of [
+  ['withheld tokens', (tsa: AuditedDevice) => withhold(tsa, -600), [LACKS_CLOCK_HISTORY]],
+  ['a failed audit', (tsa: AuditedDevice) => measure(tsa, 'n1', -600, 'token'), [LACKS_CLOCK_HISTORY]],
+  ['only passes', (tsa: AuditedDevice) => measure(tsa, 'n1', 0, 'token'), []],
+] as const)
+  test(`after the raise, ${what} of a gate under version 9 cause ${warnings.length} requests for doubt enter`, (t) => {
+    const { tsa } = leased('token', [plain], 9);
+    happen(tsa);
+    t.deepEqual(doubtsBackendOf(tsa).warnings, []);
+    tsa.raiseVersion(10);
+    t.deepEqual(doubtsBackendOf(tsa).warnings, [...warnings]);
+  });

@@ -2,14 +2,13 @@
 
 import test from 'ava';
 import { encode } from '../../../../src/base/cbor.js';
-import { NodeDoubtsBackend } from '../../../../src/host/backends/doubts.js';
 import { correctedPeriod } from '../../../../src/verify/doubts/decisions.js';
 import { amendmentKindOf, OPEN_END } from '../../../../src/verify/doubts/doubt.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
 import { LACKS_CLOCK_HISTORY } from '../../../../src/wire/doubts.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { KeyStory } from '../../../support/verify/key-story.js';
-import { faultsOfLog, restart } from '../../../support/verify/wrong-clock-story.js';
+import { doubtsBackendOf, faultsOfLog, restart } from '../../../support/verify/wrong-clock-story.js';
 
 /** It passes from 0 to 90 s, gives no verdict for 100 s, and fails at 200, 210 and 220 s. It is 330 s now. */
 function failed(error: number, version = 10): KeyStory {
@@ -109,21 +108,11 @@ test('two true times in the wrong order, and an end in the future, are refused',
   t.is(refusalOf(story, { until: 9000 }), 'DOUBT_NOT_ALLOWED');
 });
 
-function backendOf({ source }: KeyStory): NodeDoubtsBackend {
-  const unused = (): never => {
-    throw new Error('a list needs no log');
-  };
-  return new NodeDoubtsBackend(
-    { authority: source.cluster.authority, nodeCommands: { doubtRoot: unused } },
-    { checkpoint: unused, inclusionProof: unused, body: unused },
-  );
-}
-
 test('what a node lists foretells the period that a correction puts in force', (t) => {
   const story = new KeyStory(10).audits(10).audits(1, 20).audits(1, 80);
   const foretold = correctedPeriod(
     { since: story.newest.since, until: story.at(120) },
-    backendOf(story).known()?.doubts ?? [],
+    doubtsBackendOf(story.source).known()?.doubts ?? [],
   );
   t.like(story.correct({ until: 120 }).newest, foretold);
 });
@@ -131,10 +120,10 @@ test('what a node lists foretells the period that a correction puts in force', (
 test('a doubt that ended before the raise is corrected only after doubt enter, which nodes ask for', async (t) => {
   const story = failed(60, 9).audits(1);
   story.source.raiseVersion(10);
-  t.deepEqual(backendOf(story).warnings, [LACKS_CLOCK_HISTORY]);
+  t.deepEqual(doubtsBackendOf(story.source).warnings, [LACKS_CLOCK_HISTORY]);
   t.is(refusalOf(story, { until: 300 }), 'DOUBT_NOT_ALLOWED');
   story.source.order((await story.entering()) ?? story.correction({}));
-  t.deepEqual(backendOf(story).warnings, []);
+  t.deepEqual(doubtsBackendOf(story.source).warnings, []);
   t.deepEqual(story.correct({ until: 300 }).periods, [[150, 360]]);
 });
 
