@@ -6,7 +6,7 @@ import test from 'ava';
 import { checkTokens } from '../../../src/agent/check.js';
 import { parseAgentConfig } from '../../../src/agent/config.js';
 import { tokenFindings } from '../../../src/agent/core/findings.js';
-import { withFault } from '../../../src/agent/core/faults.js';
+import { sumOfWrongTokens, withFault } from '../../../src/agent/core/faults.js';
 import { statusAt, type Open } from '../../../src/agent/core/status.js';
 import { TokenCheck } from '../../../src/agent/core/token-check.js';
 import { readResponse, type Token } from '../../../src/agent/core/tokens.js';
@@ -136,6 +136,24 @@ test('faults that cannot be recorded for long are merged, and none is left out',
   t.true(
     faults.every((fault) => waiting.some(({ from, until }) => from <= fault.from && fault.until <= until)),
   );
+});
+
+test('a sum of withheld tokens says when the clock was last right only if each part does', (t) => {
+  const storedByRelease05 = { at: 10n, from: 10n, until: 10n, offset: -5n, count: 2 };
+  const later = {
+    at: 30n,
+    from: 30n,
+    until: 30n,
+    offset: 4n,
+    count: 1,
+    clock: { from: 20n, low: 3n, high: 4n },
+  };
+  const sum = { at: 30n, from: 10n, until: 30n, offset: -5n, count: 3 };
+  t.deepEqual(sumOfWrongTokens(storedByRelease05, later), sum);
+  t.deepEqual(sumOfWrongTokens({ ...storedByRelease05, clock: { from: 1n, low: -6n, high: -5n } }, later), {
+    ...sum,
+    clock: { from: 1n, low: -6n, high: 4n },
+  });
 });
 
 test('a fault and the closed gate outlast restarts until the TAA has the record', async (t) => {
