@@ -112,8 +112,11 @@ export async function earlierWrongTimes(
   if (forReports !== null)
     for (const device of devices.withLease) {
       const runs = await timesOfEarlierReports(log, device, forReports.leaf, origin);
+      const added = (await recordsOf(log, { type: 'doubtAdded', device })).map(([leaf]) => leaf);
       // The doubt about its reported period always intersects the run of a `tokenFault`.
-      found.withLease.push(...unknownOf(runs, forReports, hasCovered));
+      const isKnownBy = (doubt: Doubt, run: EarlierWrongTimes): boolean =>
+        hasCovered(doubt, run) || (added.includes(doubt.id) && runDecidedBy(doubt, runs) === run);
+      found.withLease.push(...unknownOf(runs, forReports, isKnownBy));
     }
   return found;
 }
@@ -121,6 +124,10 @@ export async function earlierWrongTimes(
 /** What people have narrowed since is not listed again. */
 const hasCovered = (doubt: Doubt, run: EarlierWrongTimes): boolean =>
   covers(doubt, run) || covers(doubt.amendment?.original ?? doubt, run);
+
+/** People may add the doubt of a report with a later beginning. Periods can overlap, so one doubt decides only the last run that ends in it. */
+const runDecidedBy = (added: Doubt, runs: readonly EarlierWrongTimes[]): EarlierWrongTimes | undefined =>
+  runs.findLast((run) => hasCovered(added, { ...run, since: run.until }));
 
 interface Raise {
   readonly leaf: number;

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { encode } from '../../../../src/base/cbor.js';
-import { earlierWrongTimes } from '../../../../src/procedures/earlier-wrong-times.js';
+import { earlierWrongTimes, type EarlierWrongTimes } from '../../../../src/procedures/earlier-wrong-times.js';
 import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
 import type { WrongClock } from '../../../../src/verify/device-reports.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
@@ -327,6 +327,30 @@ test('after the raise, the tokens that were withheld under version 9 are listed 
   for (const { device, since, until } of found)
     tsa.order({ command: 'addDoubt', device, since, until, reason: 'withheld tokens' });
   t.deepEqual(await listedForPeople(tsa), []);
+});
+
+for (const decided of [0, 1])
+  test(`a doubt that people add with a later beginning decides earlier report ${decided + 1} of 2, and no other`, async (t) => {
+    const { tsa } = leased('token', [plain], 9);
+    for (let i = 0; i < 2; i++) {
+      withhold(tsa, -600);
+      measure(tsa, 'n1', 0, 'token');
+      tsa.wait(HOUR);
+    }
+    tsa.raiseVersion(10);
+    const found = await listedForPeople(tsa);
+    t.is(found.length, 2);
+    const { device, since, until } = found[decided] as EarlierWrongTimes;
+    tsa.order({ command: 'addDoubt', device, since: taiNs(since + S), until, reason: 'right until then' });
+    t.deepEqual(await listedForPeople(tsa), [found[1 - decided]]);
+  });
+
+test('a doubt that the cluster proposes after the raise decides no earlier report', async (t) => {
+  const { tsa, start } = leased('token', [plain], 9);
+  withhold(tsa, -600);
+  tsa.raiseVersion(10);
+  withhold(tsa, -600);
+  t.deepEqual(periodsOf(await listedForPeople(tsa), start), [[-590 - WEEK, Infinity]]);
 });
 
 test('an earlier report is listed without an end until probes have confirmed the clock, however many audits later', async (t) => {
