@@ -43,19 +43,21 @@ export interface DoubtsOfNode extends ListedDoubts {
   /** With their whole periods. */
   readonly proposed: readonly Doubt[];
   readonly awaitsReview: boolean;
+  readonly lacksClockHistory: boolean;
 }
 
 /** The doubts in the state of a node, without proof. Null while the state machine version is below 7. @throws RpcError */
 export async function listDoubts(connection: Connection): Promise<DoubtsOfNode | null> {
   const listed = (await nullIfUnimplemented(connection.call('ListDoubts', {})))?.value;
   if (listed?.kept !== true) return null;
-  const { doubts, proposed, complete, awaitsReview } = listed;
+  const { doubts, proposed, complete, awaitsReview, lacksClockHistory } = listed;
   const applying = listed.listedProposals.map((one): Doubt => ({ ...doubtOf(one), proposed: true }));
   return {
     doubts: [...doubts.map(doubtOf), ...applying],
     proposed: proposed.map(doubtOf),
     complete,
     awaitsReview,
+    lacksClockHistory,
   };
 }
 

@@ -1,6 +1,6 @@
 /** Lists the doubts of a running cluster, and builds the orders that correct, withdraw or enter them. */
 
-import { isSameDoubt, lacksClockHistory } from '../verify/doubts/causes.js';
+import { isSameDoubt } from '../verify/doubts/causes.js';
 import { clockHistoryBody, isEmptyHistory, type ClockHistory } from '../verify/doubts/clock-history.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { verifyGenesis } from '../verify/genesis.js';
@@ -64,6 +64,7 @@ export async function fetchDoubtListing(
     proposed = [],
     complete = false,
     awaitsReview = false,
+    lacksClockHistory = false,
   } = (await listDoubts(connection)) ?? {};
   const inState = [...withoutProposed(doubts), ...proposed];
   if (connection.isOfSubscriber || inState.some(({ id }) => id === wanted)) {
@@ -76,7 +77,7 @@ export async function fetchDoubtListing(
   if (known === null) return { ...listing, note: DOUBTS_NOT_KEPT };
   if (known.unknownUntil !== null || missing.length > 0) return { ...listing, note: UNKNOWN_DOUBTS };
   if (awaitsReview) return { ...listing, note: AWAITS_REVIEW };
-  return { ...listing, note: lacksClockHistory(known) ? LACKS_CLOCK_HISTORY : null };
+  return { ...listing, note: lacksClockHistory ? LACKS_CLOCK_HISTORY : null };
 }
 
 export function doubtStateOf(doubt: Doubt, { missing, proposed }: DoubtListing): string {

@@ -5,7 +5,7 @@ import type { Authority } from '../../state-machine/api.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { LogBackend } from '../../rpc/backend.js';
 import type { DoubtsBackend } from '../../rpc/doubts.js';
-import { lacksClockHistory } from '../../verify/doubts/causes.js';
+import { lacksClockHistory, type KnownDoubts } from '../../verify/doubts/causes.js';
 import { measuredErrorOf } from '../../verify/doubts/decisions.js';
 import { sourceOf, type Doubt } from '../../verify/doubts/doubt.js';
 import { listedProposals } from '../../verify/doubts/proposals.js';
@@ -80,22 +80,27 @@ export class NodeDoubtsBackend implements DoubtsBackend {
       ...known,
       doubts: known.doubts.map(withNewestError),
       proposed: known.proposed?.map(withNewestError),
+      lacksClockHistory: lacksClockHistory(known) || this.#wasFoundWrongWithoutDoubt(known),
     };
+  }
+
+  /** Under version 9, a failed audit behind a gate and a withheld token left no doubt. */
+  #wasFoundWrongWithoutDoubt({ historyUnknownUntil }: KnownDoubts): boolean {
+    return (
+      historyUnknownUntil !== undefined &&
+      this.#node.authority
+        .devices()
+        .some(({ standing, wrongTokens }) => (standing?.lastFailure ?? 0) > 0 || wrongTokens !== undefined)
+    );
   }
 
   /** For `taactl status`. An order that waited for approval prints nothing when it takes effect, so this is where operators learn of it. */
   get warnings(): readonly string[] {
     const known = this.known();
     const { unknownUntil = null, awaitsReview, proposed = [], doubts = [] } = known ?? {};
-    // Under version 9, a failed audit behind a gate and a withheld token left no doubt.
-    const wasFoundWrong =
-      known?.historyUnknownUntil !== undefined &&
-      this.#node.authority
-        .devices()
-        .some(({ standing, wrongTokens }) => (standing?.lastFailure ?? 0) > 0 || wrongTokens !== undefined);
     return [
       ...(unknownUntil === null ? [] : [DOUBTS_NOT_ENTERED]),
-      ...(wasFoundWrong || (known !== null && lacksClockHistory(known)) ? [LACKS_CLOCK_HISTORY] : []),
+      ...(known?.lacksClockHistory === true ? [LACKS_CLOCK_HISTORY] : []),
       ...(awaitsReview === true ? [AWAITS_REVIEW] : []),
       ...(proposed.length === 0 ? [] : [proposedDoubtsText(proposed.length)]),
       ...openDoubtsAdvice(doubts),

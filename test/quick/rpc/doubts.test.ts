@@ -3,13 +3,16 @@
 import test, { type ExecutionContext } from 'ava';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { NodeDoubtsBackend } from '../../../src/host/backends/doubts.js';
+import { Connection } from '../../../src/client/connection.js';
 import { fetchDoubtsFile, listDoubts } from '../../../src/client/doubts.js';
+import { fetchDoubtListing } from '../../../src/procedures/doubts.js';
 import { verifyDoubts } from '../../../src/verify/doubts/file.js';
+import { LACKS_CLOCK_HISTORY } from '../../../src/wire/doubts.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { MS, registration, runOf, S, START } from '../../support/state-machine/cluster.js';
 import { clockChange } from '../../support/state-machine/doubt-stories.js';
 import { text } from '../../support/verify/random.js';
-import { answerOf, cluster as pki } from '../../support/rpc/fake-node.js';
+import { answerOf, cluster as pki, clusterId } from '../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 
 async function served(t: ExecutionContext, version = 7) {
@@ -82,6 +85,7 @@ test.serial(
       proposed: [],
       complete: false,
       awaitsReview: false,
+      lacksClockHistory: false,
     });
   },
 );
@@ -108,6 +112,31 @@ test.serial(
     t.is(network.proposals, 3);
     world.wait(60n * S);
     t.like(await fetch(), { asOf: world.cluster.now });
+  },
+);
+
+test.serial(
+  'after the raise to version 10, staff alone learn from the list that a withheld token has no doubt yet',
+  async (t) => {
+    const { world, servers } = await served(t);
+    world.order({ command: 'enterDoubts', doubts: [], logSize: world.cluster.leaves.length });
+    for (const version of [8, 9]) world.raiseVersion(version);
+    const at = world.cluster.now;
+    world.sendReport({ report: 'wrongTokens', at, from: at, until: at, offset: -600n * S, count: 1 });
+    servers.node.refuse = () => null;
+    servers.node.backend.admin.genesis = () => world.genesisFile;
+    const endpoints = [{ node: 'n1', address: `127.0.0.1:${servers.servers.ports.administration}` }];
+    const connection = new Connection({
+      cluster: clusterId,
+      endpoints,
+      tls: pki.material('admin', 'alice'),
+    });
+    t.teardown(() => connection.close());
+    const listing = () => fetchDoubtListing({ connection } as never, () => undefined);
+    t.like(await listing(), { doubts: [], note: null });
+    world.raiseVersion(10);
+    t.like(await listing(), { doubts: [], note: LACKS_CLOCK_HISTORY });
+    t.like(await listDoubts(servers.connection), { lacksClockHistory: false });
   },
 );
 

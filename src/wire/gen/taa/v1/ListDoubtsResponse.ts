@@ -27,6 +27,10 @@ export interface ListDoubtsResponse {
    * The part of each proposed doubt that applies meanwhile. Empty while the state machine version is below 9.
    */
   'listedProposals'?: (_taa_v1_Doubt)[];
+  /**
+   * A clock was found wrong, and the history before version 10 has not been entered yet (taactl doubt enter). Only staff are told.
+   */
+  'lacksClockHistory'?: (boolean);
 }
 
 export interface ListDoubtsResponse__Output {
@@ -54,4 +58,8 @@ export interface ListDoubtsResponse__Output {
    * The part of each proposed doubt that applies meanwhile. Empty while the state machine version is below 9.
    */
   'listedProposals': (_taa_v1_Doubt__Output)[];
+  /**
+   * A clock was found wrong, and the history before version 10 has not been entered yet (taactl doubt enter). Only staff are told.
+   */
+  'lacksClockHistory': (boolean);
 }
