@@ -52,7 +52,7 @@ async function served(t: ExecutionContext, version = 7) {
   return { world, servers, network, doubts, fetch };
 }
 
-test.serial('a fetched doubts file is dated now, and without a quorum as of the last root', async (t) => {
+test.serial('a fetched doubts file is up to date, and without a quorum keeps its last date', async (t) => {
   const { world, network, doubts, fetch } = await served(t);
   network.hasQuorum = false;
   await t.throwsAsync(fetch, { message: /no list of doubts is on record/ });
@@ -68,7 +68,7 @@ test.serial('a fetched doubts file is dated now, and without a quorum as of the 
 });
 
 test.serial(
-  'a subscriber is listed its own doubts and those of everybody, without other devices',
+  'a subscriber sees its own doubts and those that concern all devices, but no device of another subscriber',
   async (t) => {
     const { world, servers } = await served(t);
     const { device, rivalDevice } = world;
@@ -91,7 +91,7 @@ test.serial(
 );
 
 test.serial(
-  'callers cannot make the log grow by asking, and still get every new doubt and device at once',
+  'repeated requests for a doubts file do not flood the log, and still show every new doubt and device at once',
   async (t) => {
     const { world, network, doubts, fetch } = await served(t);
     const ask = (device: string, isForStaff: boolean) =>
@@ -116,7 +116,7 @@ test.serial(
 );
 
 test.serial(
-  'after the raise to version 10, staff alone learn from the list that a withheld token has no doubt yet',
+  'after the upgrade to version 10, only staff are told that an earlier withheld token has no doubt yet',
   async (t) => {
     const { world, servers } = await served(t);
     world.order({ command: 'enterDoubts', doubts: [], logSize: world.cluster.leaves.length });

@@ -58,7 +58,7 @@ const fault = (
   happened?: Happened,
 ): Step => cluster.propose('n1', clockChange(cluster.now, from, to, reason), happened);
 
-test('a stolen key of a device is in doubt since the time that was given, and reported at the time of the order', (t) => {
+test('a device’s stolen key is in doubt from the stated time until the report', (t) => {
   const cluster = bornAt(7);
   const device = cluster.device('tsa1');
   const step = cluster.order('sven', { ...revocation(device, 'tsa1'), since: EARLIER });
@@ -86,7 +86,7 @@ test('a stolen key of a device is in doubt since the time that was given, and re
   ]);
 });
 
-test('a key of several devices makes one doubt, and a second report by one person does not shorten it', (t) => {
+test('a stolen key that several devices share raises one doubt, which a second report does not shorten', (t) => {
   const cluster = bornAt(7);
   const [first, second] = [cluster.device('tsa1'), cluster.device('tsa2')];
   cluster.device('tsa3');
@@ -104,7 +104,7 @@ test('a stolen key causes a doubt even if the report dates the theft in the futu
   t.like(doubtsOf(cluster), [{ cause: 'nodeKey', node: 'n1', since: START, until: START }]);
 });
 
-test('the subscriber of a stolen unit is told with the period, and an incident names that subscriber', (t) => {
+test('the theft of a unit notifies only the unit’s subscriber, and opens an incident that names the subscriber', (t) => {
   const cluster = bornAt(7);
   const device = cluster.device('tsa1');
   cluster.order('ada', { ...registration('other'), subscriber: 's-2' });
@@ -124,7 +124,7 @@ test('the subscriber of a stolen unit is told with the period, and an incident n
   );
 });
 
-test('a replaced issuing key puts in doubt only what it could have signed', (t) => {
+test('the theft of a replaced issuing key puts in doubt only the time before the replacement', (t) => {
   const uses = { ...NO_USES, node: 'n1', retired: EARLIER };
   const doubtsAfter = (since: bigint) => {
     const cluster = bornAt(7);
@@ -135,7 +135,7 @@ test('a replaced issuing key puts in doubt only what it could have signed', (t) 
   t.deepEqual(doubtsAfter(EARLIER + S), []);
 });
 
-test('a key whose uses nobody stated makes the findings unknown, unless the cluster knows whose it is', (t) => {
+test('reporting an unknown key as stolen marks the list of doubts incomplete, unless the report states all uses of the key', (t) => {
   const completeAfter = (order: Order): unknown => {
     const cluster = bornAt(7);
     cluster.order('sven', order);
@@ -178,7 +178,7 @@ for (const [from, to, reason, isFault] of transitions)
     );
   });
 
-test('a fault that is recorded late puts in doubt the time before it happened', (t) => {
+test('a clock fault that is recorded late puts in doubt the ten minutes before the fault happened', (t) => {
   const cluster = bornAt(7);
   const at = taiNs(START - DAY);
   cluster.propose('n1', clockChange(at, 'synchronised', 'disrupted', 'disputed'), {
@@ -188,13 +188,13 @@ test('a fault that is recorded late puts in doubt the time before it happened', 
   t.like(doubtsOf(cluster), [{ since: at - 600n * S, until: at, reported: START }]);
 });
 
-test('the reading of a faulty clock lengthens its doubt by ten minutes at most', (t) => {
+test('a faulty clock that reads years ahead lengthens its doubt by ten minutes at most', (t) => {
   const cluster = bornAt(7);
   cluster.propose('n1', clockChange(START + 3650n * DAY, 'synchronised', 'disrupted', 'outvoted'));
   t.like(doubtsOf(cluster), [{ since: START - 600n * S, until: START + 600n * S }]);
 });
 
-test('a doubt from before any clock has served leaves a state that can be read back', (t) => {
+test('a node can restart after a doubt was raised before any clock had served time', (t) => {
   const cluster = bornAt(7);
   cluster.now = 0n;
   fault(cluster, 'acquiring', 'disrupted', 'outvoted');
@@ -203,7 +203,7 @@ test('a doubt from before any clock has served leaves a state that can be read b
   t.notThrows(() => cluster.restart());
 });
 
-test('a fault that goes on is one doubt, and a node cannot fill the list with its faults', (t) => {
+test('a lasting clock fault raises one doubt, and a node’s repeated faults cannot fill the list of doubts', (t) => {
   const cluster = bornAt(7);
   fault(cluster, 'synchronised', 'disrupted', 'innovation');
   fault(cluster, 'disrupted', 'quarantined', 'referenceAnomaly');
@@ -216,7 +216,7 @@ test('a fault that goes on is one doubt, and a node cannot fill the list with it
   t.is(doubtsOf(cluster).at(-1)?.until, taiNs(cluster.now), 'the newest fault is still covered');
 });
 
-test('a recovery puts in doubt the time between the last surviving record and itself', (t) => {
+test('a recovery puts in doubt the time since the last surviving record', (t) => {
   const cluster = bornAt(7);
   const at = taiNs(START + 50n * S);
   const step = cluster.propose('n1', { kind: 'recovery', file: recoveryFile(cluster), at });
@@ -237,7 +237,7 @@ test('stops, suspended keys and entries of the register cause no doubt', (t) => 
   t.deepEqual(doubtsOf(cluster), []);
 });
 
-test('one signature creates a doubt, two correct or withdraw it, and the key stays refused', (t) => {
+test('raising a doubt takes one signature, correcting or withdrawing it takes two, and the stolen key stays refused', (t) => {
   const cluster = bornAt(7);
   cluster.order('ada', appoint('bob', 'admin'));
   cluster.order('ada', appoint('eve', 'admin'));
@@ -309,7 +309,7 @@ test('invalid orders about doubts are refused', (t) => {
   t.regex(refusal(withdrawal), /already withdrawn/);
 });
 
-test('a raised cluster says "unknown" until an order covers the record that raised it', (t) => {
+test('after the upgrade to version 7, the list of doubts is incomplete until `doubt enter` covers the whole earlier log', (t) => {
   const cluster = raised(7);
   const size = cluster.leaves.length;
   const enter = (logSize: number | null) =>
@@ -323,7 +323,7 @@ test('a raised cluster says "unknown" until an order covers the record that rais
   t.is(rootIn(askRoot(bornAt(7)))?.get('complete'), true, 'a cluster born at 7 needs no such order');
 });
 
-test('the dry run of an order to enter doubts knows the size of the log', (t) => {
+test('the dry run of `doubt enter` accepts an order that covers the whole log', (t) => {
   const cluster = raised(7);
   const logSize = cluster.leaves.length;
   const { statement, body, signer } = cluster.signed('ada', { command: 'enterDoubts', doubts: [], logSize });
@@ -333,7 +333,7 @@ test('the dry run of an order to enter doubts knows the size of the log', (t) =>
   );
 });
 
-test('an order that was prepared before an unattributed key does not make the findings complete', (t) => {
+test('`doubt enter` leaves the list incomplete if an unknown key was reported stolen after the order was prepared', (t) => {
   const cluster = raised(7);
   const logSize = cluster.leaves.length;
   cluster.order('sven', report('a unit, perhaps'));
@@ -341,7 +341,7 @@ test('an order that was prepared before an unattributed key does not make the fi
   t.not(cluster.authority.doubts().unknownUntil, null);
 });
 
-test('a root is recorded on request at most once a second, and at once for a new device', (t) => {
+test('a root of the doubts is recorded on request at most once a second, and at once for a new device', (t) => {
   const cluster = bornAt(7);
   cluster.device('tsa1');
   const first = askRoot(cluster);
@@ -360,7 +360,7 @@ test('a root is recorded on request at most once a second, and at once for a new
   t.is(rootIn(askRoot(cluster))?.get('size'), 3);
 });
 
-test('a root is recorded with the first entry of each day', (t) => {
+test('a root of the doubts is recorded once a day without a request', (t) => {
   const cluster = bornAt(7);
   for (let hour = 0; hour <= 72; hour++) {
     cluster.propose('n1', { kind: 'checkpoint' });
@@ -369,7 +369,7 @@ test('a root is recorded with the first entry of each day', (t) => {
   t.is(cluster.steps.filter((step) => rootIn(step) !== undefined).length, 3);
 });
 
-test('version 6 keeps no doubts, and cannot read what version 7 added', (t) => {
+test('a cluster at version 6 keeps no doubts, and refuses the commands and fields of version 7', (t) => {
   const cluster = bornAt(6);
   const device = cluster.device('tsa1');
   const steps = [
@@ -387,7 +387,7 @@ test('version 6 keeps no doubts, and cannot read what version 7 added', (t) => {
   t.deepEqual(doubtsOf(cluster), []);
 });
 
-test('the log alone gives the same doubts as the state, also across a restart', (t) => {
+test('the doubts derived from the log equal the doubts in the state, also after a restart', (t) => {
   const cluster = bornAt(7);
   const device = cluster.device('tsa1');
   cluster.propose('n1', { kind: 'nodeStarted', run: runOf('n1'), version: '1', supports: 7 });
@@ -405,7 +405,7 @@ test('the log alone gives the same doubts as the state, also across a restart', 
   t.deepEqual(found.recorded, { doubts, unknownUntil });
 });
 
-test('subscribers whose devices share a stolen key each hear of their own device only', (t) => {
+test('subscribers whose devices share a stolen key are each notified about their own device only', (t) => {
   const cluster = bornAt(7);
   const first = cluster.device('tsa1');
   cluster.order('ada', { ...registration('other'), subscriber: 's-2', spki: keyOf('tsa1') });

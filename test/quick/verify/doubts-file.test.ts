@@ -67,16 +67,31 @@ const decisions: readonly (readonly [what: string, Doubt, DoubtQuery, isInDoubt:
   ['a certificate at the end of the period', deviceKey, certificate(200), true],
   ['a certificate before the period', deviceKey, certificate(99), false],
   ['a certificate after the key was refused', deviceKey, certificate(201), false],
-  ['any earlier certificate if nobody knows since when', { ...deviceKey, since: null }, certificate(1), true],
+  [
+    'every earlier certificate if the time of the theft is unknown',
+    { ...deviceKey, since: null },
+    certificate(1),
+    true,
+  ],
   ['a certificate of another device', deviceKey, certificate(150, 'n1', 'd-2'), false],
-  ['a moment before the period whose next audit is in it', deviceKey, moment(80, 90, 110), true],
-  ['a moment after the period whose last audit is in it', deviceKey, moment(190, 210, 220), true],
-  ['a certificate of any device by that node', nodeKey, certificate(150, 'n1', 'd-2'), true],
+  ['a moment before the period if the next audit is in the period', deviceKey, moment(80, 90, 110), true],
+  [
+    'a moment after the period if the previous audit is in the period',
+    deviceKey,
+    moment(190, 210, 220),
+    true,
+  ],
+  ['the node’s certificates for any device', nodeKey, certificate(150, 'n1', 'd-2'), true],
   ['a certificate by another node', nodeKey, certificate(150, 'n2'), false],
-  ['a certificate by that node', clockFault, certificate(150), true],
+  ['a certificate by the faulty node', clockFault, certificate(150), true],
   ['a moment in the period between two sound audits', clockFault, moment(90, 150, 210), false],
   ['a certificate in the period', unitKey, certificate(150), false],
-  ['a token in the period between two audits outside it', unitKey, moment(90, 150, 210, STOLEN), true],
+  [
+    'a token in the period, even if both audits are outside the period',
+    unitKey,
+    moment(90, 150, 210, STOLEN),
+    true,
+  ],
   ['a token before the period', unitKey, moment(80, 90, 110, STOLEN), true],
   ['a token that the stolen key signed long after its report', unitKey, moment(900, 950, 990, STOLEN), true],
   ['a token of another unit after the report', unitKey, moment(190, 210, 220, sha256(text('sound'))), false],
@@ -86,11 +101,11 @@ const decisions: readonly (readonly [what: string, Doubt, DoubtQuery, isInDoubt:
 ];
 
 for (const [what, one, query, isInDoubt] of decisions)
-  test(`${one.cause}: ${what} is ${isInDoubt ? '' : 'not '}in doubt`, (t) => {
+  test(`a ${one.cause} doubt ${isInDoubt ? 'applies' : 'does not apply'} to ${what}`, (t) => {
     t.deepEqual(doubtsAbout([one], query), isInDoubt ? [one] : []);
   });
 
-test('a doubt that was withdrawn or moved away no longer applies, and is still shown', (t) => {
+test('a withdrawn or narrowed doubt is still shown for the times that it no longer covers', (t) => {
   const change = { time: taiNs(300n), leaf: 9, original: { since: taiNs(100n), until: taiNs(200n) } };
   const withdrawn: Doubt = { ...deviceKey, amendment: { kind: 'withdrawn', ...change } };
   const corrected: Doubt = { ...deviceKey, since: taiNs(180n), amendment: { kind: 'corrected', ...change } };
@@ -104,7 +119,7 @@ test('a doubt that was withdrawn or moved away no longer applies, and is still s
   t.deepEqual(answers(50), [[], []]);
 });
 
-test('a doubt for which there is no room makes the findings unknown', (t) => {
+test('the list of doubts is marked incomplete when it has no room for a new doubt', (t) => {
   const devices = Array.from({ length: MAX_DOUBTS }, (_, i) => `d-${i}`);
   const full = withDoubts(NO_DOUBTS, 7, [{ ...unitKey, devices }]);
   t.is(full.unknownUntil, null);
@@ -113,7 +128,7 @@ test('a doubt for which there is no room makes the findings unknown', (t) => {
 
 // ---- the tree ------------------------------------------------------------------------------------------------------
 
-test('the tree of lists is that of RFC 6962, for any number of devices', (t) => {
+test('the Merkle tree of the doubt lists follows RFC 6962 for any number of devices', (t) => {
   for (let count = 0; count <= 18; count++) {
     const devices = Array.from({ length: count }, (_, i) => `d-${i}`);
     const tree = new DoubtTree({ seed: new Uint8Array(16), devices, doubts: [deviceKey, recovery] });
@@ -164,7 +179,7 @@ class World extends AuditedDevice {
   }
 }
 
-test('a doubts file proves the doubts of its device and those of everybody, as of its record', async (t) => {
+test('a doubts file proves the doubts about its device and the doubts that concern all devices', async (t) => {
   const world = new World();
   const other = world.register('other');
   world.reportUnit('unit', world.device);
@@ -180,7 +195,7 @@ test('a doubts file proves the doubts of its device and those of everybody, as o
   t.deepEqual(await doubtsFor(other), doubts.slice(1));
 });
 
-test('a doubts file is dated no later than its cosigners, even if cluster time ran ahead', async (t) => {
+test('a doubts file is dated no later than its cosignatures, even if cluster time ran ahead', async (t) => {
   const world = new World();
   world.wait(400n * DAY);
   world.cluster.propose('n1', { kind: 'doubtRoot' });
@@ -207,7 +222,7 @@ test('a doubts file reveals nothing about other devices, not even that their lis
   );
 });
 
-test('an entry cannot be left out of a doubts file, nor a list be exchanged', async (t) => {
+test('a doubts file is refused if a doubt was left out or a list was swapped', async (t) => {
   const world = new World();
   world.cluster.propose('n1', { kind: 'doubtRoot' });
   const empty = decodeDoubtsFile(await world.file());
@@ -232,7 +247,7 @@ test('an entry cannot be left out of a doubts file, nor a list be exchanged', as
   t.like(new World().verify(encodeDoubtsFile(file)), { ok: false }, 'another cluster');
 });
 
-test('no changed or cut doubts file verifies with other contents, and none throws', async (t) => {
+test('a damaged doubts file never verifies with other contents, and never crashes the verifier', async (t) => {
   const world = new World();
   world.reportUnit('unit', world.device);
   world.wait(5n * S);
@@ -249,7 +264,7 @@ test('no changed or cut doubts file verifies with other contents, and none throw
   t.true(honest.ok);
 });
 
-test('a copy of the log says why it has no doubts file, and falls back on its last published root', async (t) => {
+test('a copy of the log gives the last published doubts file, or says why there is no such file', async (t) => {
   const old = new AuditedDevice(6);
   const copy = { ...old.log(), authority: old.cluster.authority, published: old.cluster.leaves.length };
   t.like(await doubtsFileFromLog(copy, old.device), { ok: false, reason: 'NOT_KEPT' });

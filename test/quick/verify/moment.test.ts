@@ -40,7 +40,7 @@ const release = (tsa: AuditedDevice): void =>
   tsa.order({ command: 'releaseClient', device: tsa.device, reason: 'repaired' });
 const later = (time: bigint) => (tsa: AuditedDevice) => tsa.wait(time);
 
-test('two passes vouch for the time between them; permission is the lease, and provisional until no stop can come to light', async (t) => {
+test('two passed audits vouch for the clock between them, and the lease permits issuing, provisionally for two days', async (t) => {
   const soon = await ask(later(MINUTE), 30n * S);
   t.true(soon.judged.covered);
   t.deepEqual(soon.judged.clock, { vouched: true, by: 'bracket', sameSession: true });
@@ -56,7 +56,7 @@ test('two passes vouch for the time between them; permission is the lease, and p
   t.deepEqual(ended.judged.issuing, { permitted: false, because: 'LEASE_ENDED', restriction: null });
 });
 
-test('the last receipt of a stopped device covers no time beyond its lease', async (t) => {
+test('a single receipt covers only the time of its lease', async (t) => {
   const { tsa, first } = await ask(later(MINUTE), 0n);
   const receipt = await receiptFromLog(tsa.log(), tsa.device, 2);
   const at = (after: bigint): JudgedMoment => {
@@ -74,7 +74,7 @@ test('the last receipt of a stopped device covers no time beyond its lease', asy
   t.like(at(-MINUTE), { covered: false, clock: { because: 'NO_AUDIT_BEFORE' } });
 });
 
-test('audits that decided nothing do not break a bracket; a failed one does, and is named', async (t) => {
+test('a voided audit between two passed audits does no harm, but a failed audit does and is named in the answer', async (t) => {
   const undecided = await ask((tsa) => {
     tsa.wait(MINUTE);
     tsa.voidedAudit();
@@ -96,7 +96,7 @@ test('audits that decided nothing do not break a bracket; a failed one does, and
   t.like(alone, { covered: false, failure: { sequence: 3, time: null }, issuing: { permitted: false } });
 });
 
-test('a stop between two passes is named with its reason; before it, the lease counts', async (t) => {
+test('a stop between two passed audits is named with its reason, and the time before the stop stays permitted', async (t) => {
   const story: Story = (tsa) => {
     tsa.wait(MINUTE);
     stop(tsa, 'its room was open');
@@ -122,7 +122,7 @@ test('a stop between two passes is named with its reason; before it, the lease c
   t.like(alone, { covered: false, issuing: { because: 'RESTRICTED_BETWEEN' } });
 });
 
-test('whoever replaces a key and suspends the old one goes on issuing; a stolen key in use ends it', async (t) => {
+test('suspending a device’s key ends the permission to issue only if the device is using that key', async (t) => {
   const suspend =
     (own: boolean): Story =>
     (tsa) => {
@@ -138,7 +138,7 @@ test('whoever replaces a key and suspends the old one goes on issuing; a stolen 
   t.like((await ask(suspend(true), 50n * S)).judged.issuing, { restriction: { kind: 'keySuspended' } });
 });
 
-test('another session may be another clock, and is reported; old audits answer for their lease only', async (t) => {
+test('the answer says when the TSA’s program restarted between two audits, and audits before version 6 cover only their lease', async (t) => {
   const restarted = await ask((tsa) => {
     tsa.wait(MINUTE);
     tsa.restartProgram();
@@ -150,7 +150,7 @@ test('another session may be another clock, and is reported; old audits answer f
   t.like(within.judged, { covered: true, clock: { by: 'lease' }, issuing: { settled: false } });
 });
 
-test('evidence that does not hold is refused: of two devices, altered, or about somebody else', async (t) => {
+test('evidence that is missing, altered, from another log or padded with unrelated records is refused', async (t) => {
   const { tsa, first, bracket } = await ask(later(MINUTE), 30n * S);
   const judge = (...files: readonly Uint8Array[]) =>
     judgeMoment(files, instant(first), tsa.trust, nodeVerifier);
@@ -179,7 +179,7 @@ test('evidence that does not hold is refused: of two devices, altered, or about 
     t.notThrows(() => judge(bracket.with(at, (bracket[at] ?? 0) ^ 1)));
 });
 
-test('a bracket is found in a long log by reading little of it', async (t) => {
+test('the audits around a moment are found without reading most of a long log', async (t) => {
   const tsa = new AuditedDevice();
   let asked = 0n;
   for (let i = 0; i < 400; i++) {
@@ -213,7 +213,7 @@ async function judged(
   return answer;
 }
 
-test('a stop that is recorded only after the next audit is found', async (t) => {
+test('a stop counts from the time when it happened, even if it is recorded after the next audit', async (t) => {
   for (const version of [5, 6]) {
     const tsa = new AuditedDevice(version);
     const first = tsa.audit();
@@ -237,7 +237,7 @@ test('a stop that is recorded only after the next audit is found', async (t) => 
   }
 });
 
-test('a node that never knew the time cannot say when it stopped a TSA: nobody is called permitted then', async (t) => {
+test('a stop by a node that never knew the time counts from two days before its record', async (t) => {
   const tsa = new AuditedDevice();
   const first = tsa.audit();
   tsa.wait(10n * S);
@@ -263,7 +263,7 @@ test('a planned stop on the next day does not keep the answer provisional', asyn
   t.deepEqual((await judged(tsa, first + 30n * S)).issuing, { permitted: true, settled: true });
 });
 
-test('a cluster of before version 6 numbers no stops, but they count', async (t) => {
+test('a stop also counts in a cluster before version 6, which does not number its stops', async (t) => {
   const tsa = new AuditedDevice(5);
   const first = tsa.audit();
   tsa.wait(10n * S);
@@ -276,7 +276,7 @@ test('a cluster of before version 6 numbers no stops, but they count', async (t)
   t.true((await judged(tsa, first + 5n * S)).issuing.permitted);
 });
 
-test('whoever leaves out the record of a failed audit gains nothing: later ones name it', async (t) => {
+test('leaving a failed audit out of the evidence does not hide the failure, because later audits name it', async (t) => {
   const tsa = new AuditedDevice(6, 4n * 3600n * S);
   const first = tsa.audit();
   tsa.wait(MINUTE);
@@ -325,7 +325,7 @@ test('permission begins with the certificate, not with the measurement', async (
   t.like(alone, { issuing: { because: 'NOT_YET_CERTIFIED' } });
 });
 
-test('while a certificate is on its way, the one before it permits', async (t) => {
+test('the previous certificate permits issuing until the next certificate is signed', async (t) => {
   const tsa = new AuditedDevice();
   tsa.audit();
   tsa.wait(MINUTE);
@@ -340,7 +340,7 @@ test('while a certificate is on its way, the one before it permits', async (t) =
   );
 });
 
-test('a failure after the lease takes nothing from the time within it, and many failures hide no stop', async (t) => {
+test('failed audits and a stop after the end of a lease do not affect a moment within the lease', async (t) => {
   const tsa = new AuditedDevice();
   const first = tsa.audit();
   tsa.wait(3600n * S);
@@ -358,7 +358,7 @@ test('a failure after the lease takes nothing from the time within it, and many 
   });
 });
 
-test('the instant of a failed measurement gets no, although its record is later', async (t) => {
+test('the moment of a failed measurement gets No, although the audit is recorded slightly later', async (t) => {
   for (const hasPassed of [false, true]) {
     const tsa = new AuditedDevice(8);
     if (hasPassed) tsa.audit();
@@ -369,7 +369,7 @@ test('the instant of a failed measurement gets no, although its record is later'
   }
 });
 
-test('a device that was never passed still has evidence: its failed audit', async (t) => {
+test('a device that never passed an audit gets an answer that names its failed audit', async (t) => {
   const tsa = new AuditedDevice();
   const failed = tsa.audit(FAILS);
   t.like(await judged(tsa, failed + MINUTE), {
@@ -383,7 +383,7 @@ test('a device that was never passed still has evidence: its failed audit', asyn
   t.like(await judged(never, never.cluster.now), { covered: false, clock: { because: 'NO_AUDIT_BEFORE' } });
 });
 
-test('a cluster that went on with one member twice, from the same log, has two logs in which numbers repeat', (t) => {
+test('evidence counts as coming from one log only if it names the same recoveries', (t) => {
   const recovered = (node: string, lastIndex: number) => ({
     checkpoint: bytesOf(`of ${node} at ${lastIndex}`),
     recoveries: [{ version: 2, node, lastIndex, reason: 'fire', orderedBy: 'ada', allowedBy: ['n1', 'n3'] }],

@@ -56,7 +56,7 @@ const stories: Readonly<Record<string, (tsa: AuditedDevice) => void>> = {
     tsa.audit(700_000_000n);
     tsa.wait(50n * S);
   },
-  'it was stopped': (tsa) => {
+  'the TSA was stopped': (tsa) => {
     const { device } = tsa;
     tsa.wait(50n * S);
     tsa.order({ command: 'stopClient', device, reason: 'drill' });
@@ -197,7 +197,7 @@ for (const [title, [answer, basis, , tell]] of Object.entries(confirmedStories))
     t.deepEqual(await answerToProof(t, settledScene(tell, 11), 0n), { answer, basis });
   });
 
-needsPython('the second verifier needs the doubts of each host from after the settlement', async (t) => {
+needsPython('the second verifier gives a final Yes only with recent doubts of every host', async (t) => {
   t.timeout(120_000);
   const scene = new RecordingScene(11);
   const { brackets, early, inTime } = await filesAroundSettlement(scene);
@@ -207,14 +207,14 @@ needsPython('the second verifier needs the doubts of each host from after the se
   t.like(await answerWith(inTime), { answer: 'yes' });
 });
 
-needsPython('the second verifier answers although the files of a former partner are given', async (t) => {
+needsPython('the second verifier gives Yes even with the files of a former partner host', async (t) => {
   t.timeout(120_000);
   const scene = new RecordingScene(11);
   t.like(await answerToProof(t, scene, 0n, await filesWithFormerPartner(scene)), { answer: 'yes' });
 });
 
 needsPython(
-  'the second verifier names the newest wrong clock in force beside a Yes that rests on sampling',
+  'the second verifier names the newest doubt in force about the clock beside a Yes for a TSA without the gate',
   async (t) => {
     t.timeout(120_000);
     const scene = new RecordingScene(10);

@@ -84,7 +84,7 @@ function findings(
   return [...ofLeaves, ...[...ofBodies, ...checks.finalFaults()].map(({ detail }) => detail)];
 }
 
-test('the doubts of version 6 are found in the log, and one order enters them', async (t) => {
+test('doubts from version 6 are found in the log, and one order enters all of them', async (t) => {
   const world = upgraded();
   const reported = START + 10n * S;
   t.deepEqual(findings(world), [], 'to say "unknown" is no fault');
@@ -103,7 +103,7 @@ test('the doubts of version 6 are found in the log, and one order enters them', 
   t.is(orderToEnter(await readLog(world), world.cluster.leaves.length), null);
 });
 
-test('an order that leaves out a doubt is found, until another one enters it', async (t) => {
+test('an auditor reports a doubt that `doubt enter` left out, until another order enters the doubt', async (t) => {
   const world = upgraded();
   const order = await nextOrder(world);
   world.order({ ...order, doubts: order.doubts.slice(1) });
@@ -112,7 +112,7 @@ test('an order that leaves out a doubt is found, until another one enters it', a
   t.deepEqual(findings(world), []);
 });
 
-test('a doubt that was entered with a shorter period, or without a cause, is found until people sign for it', async (t) => {
+test('an auditor reports a doubt that was entered too short or without a cause, until people correct or withdraw the doubt', async (t) => {
   const world = upgraded();
   const order = await nextOrder(world);
   const [first, ...rest] = order.doubts as [Doubt, ...Doubt[]];
@@ -126,13 +126,13 @@ test('a doubt that was entered with a shorter period, or without a cause, is fou
   t.deepEqual(findings(world), []);
 });
 
-test('a report that conceals the unit of a device is found', (t) => {
+test('an auditor detects a report of a stolen key that conceals the device which used the key', (t) => {
   const { world, unit } = withUnit(7);
   world.order(report(unit, { uses: { units: [], node: null, retired: null } }));
   t.regex(findings(world).join(), /causes a doubt that the cluster does not list/);
 });
 
-test('a report by an older taactl is "unknown" until its doubt is entered', async (t) => {
+test('a stolen key that an older taactl reported is no fault in the log, and its doubt can be entered later', async (t) => {
   const { world, unit } = withUnit(7);
   world.order(report(unit));
   t.deepEqual(findings(world), []);
@@ -143,7 +143,7 @@ test('a report by an older taactl is "unknown" until its doubt is entered', asyn
   });
 });
 
-test('the doubt of a unit that was taken out before its report ends there', async (t) => {
+test('the doubt about a unit that was removed before its theft was reported ends at the removal', async (t) => {
   const { world, unit } = withUnit(6);
   world.units([unitCertificate(generateKey('ecdsa-p256'))]);
   const retired = world.cluster.now;
@@ -154,7 +154,7 @@ test('the doubt of a unit that was taken out before its report ends there', asyn
   ]);
 });
 
-test('more doubts than one order holds are entered by several, and only the last makes the list complete', async (t) => {
+test('200 earlier doubts are entered in two orders, and only the second makes the list complete', async (t) => {
   const world = new AuditedDevice(6);
   for (let i = 0; i < 200; i++) {
     world.wait(S);
@@ -168,7 +168,7 @@ test('more doubts than one order holds are entered by several, and only the last
   t.deepEqual([doubts.length, unknownUntil], [200, null]);
 });
 
-test('a recovery of version 6 is in doubt until cluster time moved again, and no longer than its order lived', (t) => {
+test('the doubt about a recovery under version 6 ends when cluster time moves again, or at the latest when the order expires', (t) => {
   const untilAfter = (pause: bigint): readonly unknown[] => {
     const cluster = bornAt(6);
     cluster.propose('n1', { kind: 'recovery', file: recoveryFile(cluster) });
@@ -183,7 +183,7 @@ test('a recovery of version 6 is in doubt until cluster time moved again, and no
   t.deepEqual(untilAfter(900n * S), [['recovery', START, START + 60n * S]]);
 });
 
-test('an issuing key from the genesis is recognised after it was replaced', (t) => {
+test('the theft of an issuing key from the genesis raises a doubt even after the key was replaced', (t) => {
   const cluster = bornAt(6);
   const found = new DoubtsInLog([{ id: 'n1', issuingKey: keyOf('old') }]);
   const certificate = unitCertificate(generateKey('ecdsa-p256'));
@@ -211,7 +211,7 @@ const forgeries: readonly (readonly [string, (lists: DoubtLists) => DoubtLists])
 ];
 
 for (const [what, forge] of forgeries)
-  test(`a root of the doubts that ${what} is found`, (t) => {
+  test(`an auditor detects a root of the doubts that ${what}`, (t) => {
     const world = new AuditedDevice(7);
     world.order({ command: 'revokeCredential', device: world.device, spki: world.key.spki, reason: '' });
     const { leaves, steps } = world.cluster;
@@ -232,7 +232,7 @@ for (const [what, forge] of forgeries)
     t.deepEqual(findings(world, forged({ root, size })), wrong, 'also beside the true body');
   });
 
-test('a root that repeats outdated lists, or hides that findings are unknown, is found', (t) => {
+test('an auditor detects a root of the doubts that repeats outdated lists or falsely claims to be complete', (t) => {
   const world = new AuditedDevice(7);
   const { cluster, device, key } = world;
   const [outdated] = cluster.propose('n1', { kind: 'doubtRoot' }).leaves as [Uint8Array];

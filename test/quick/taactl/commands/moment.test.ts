@@ -59,7 +59,7 @@ async function evidence(name: string, between: (tsa: AuditedDevice) => void) {
   };
 }
 
-test('a receipt alone answers provisionally within its lease, and asks for the next audit beyond it', async (t) => {
+test('a single receipt gives Provisional within its lease, and asks for the next audit for a later moment', async (t) => {
   const { measured, first, next, verify } = await evidence('lease', (tsa) => tsa.wait(600n * S));
   const within = await verify(first, '--at', label(measured + 60n * S));
   t.is(within.code, 0, within.err);
@@ -83,7 +83,7 @@ test('a receipt alone answers provisionally within its lease, and asks for the n
   t.deepEqual([expired.code, expired.out.slice(0, 10)], [6, 'Not shown:'], 'nothing was altered');
 });
 
-test('a time-stamp token is judged with the bracket: its signer, when it was made, and the permission', async (t) => {
+test('`cert verify --token` checks the token’s signer, the clock and the permission to issue against a bracket', async (t) => {
   const { bracket, first, next, verify, file } = await evidence('token', (tsa) => tsa.wait(60n * S));
   const judged = await verify(bracket, '--token', tokenFile);
   t.is(judged.code, 0, judged.out + judged.err);
@@ -114,7 +114,7 @@ test('a time-stamp token is judged with the bracket: its signer, when it was mad
   }
 });
 
-test('a stop and a failed audit are named with when they were', async (t) => {
+test('`cert verify` names a stop or a failed audit together with its time', async (t) => {
   const stopped = await evidence('stopped', (tsa) => {
     const { device } = tsa;
     tsa.wait(10n * S);
@@ -138,7 +138,7 @@ test('a stop and a failed audit are named with when they were', async (t) => {
 });
 
 opensslTest(
-  'what is exported is verified by OpenSSL alone, with the command that is printed, also when its certificates have expired',
+  'the printed OpenSSL command verifies an exported audit certificate, even after the X.509 certificates have expired',
   async (t) => {
     const { tsa, first } = await evidence('export', (story) => story.wait(60n * S));
     const base = join(directory, 'exported');
@@ -168,7 +168,7 @@ test('the answer names the wider of the audits’ limits, and the measured offse
   t.regex(ran.out, /^audit after .*TSA - UTC in \[\+1199\.\d+ s, \+1200\.\d+ s\], limit 3600 s$/m);
 });
 
-test('evidence from before version 6 never settles, and says so', async (t) => {
+test('`cert verify` explains that audits before version 6 cannot rule out a stop that was recorded late', async (t) => {
   const tsa = new AuditedDevice(5);
   const first = tsa.audit();
   tsa.wait(60n * S);

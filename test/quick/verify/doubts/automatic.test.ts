@@ -32,7 +32,7 @@ function doubtedThrice(version: number) {
   return { tsa, query: { device: tsa.device, certificates: [], moment: instant(start).at } };
 }
 
-test('only a doubt that people added applies to a confirmed token, and every doubt applies to another token', async (t) => {
+test('a confirmed token is affected only by doubts that people added, and any other token by every doubt', async (t) => {
   const { tsa, query } = doubtedThrice(11);
   const doubts = await listed(tsa);
   t.deepEqual(kindsOf(doubtsAbout(doubts, query)), ['automatic', 'automatic proposal', 'unmarked']);
@@ -41,7 +41,7 @@ test('only a doubt that people added applies to a confirmed token, and every dou
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('the raise to version 11 marks the earlier doubts', async (t) => {
+test('an upgrade to version 11 marks the earlier doubts from audits and reports as automatic', async (t) => {
   const { tsa } = doubtedThrice(10);
   t.deepEqual(kindsOf(await listed(tsa)), ['unmarked', 'unmarked proposal', 'unmarked']);
   restart(tsa);
@@ -50,7 +50,7 @@ test('the raise to version 11 marks the earlier doubts', async (t) => {
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('a decision of people leaves an automatic doubt marked, and an added doubt unmarked', async (t) => {
+test('correcting or withdrawing a doubt does not change whether the doubt counts as automatic', async (t) => {
   const { tsa, query } = doubtedThrice(11);
   const [reported, proposed, added] = (await listed(tsa)) as [Doubt, Doubt, Doubt];
   tsa.order({ command: 'withdrawDoubt', doubt: reported.id, reason: 'no token left' });
@@ -62,14 +62,14 @@ test('a decision of people leaves an automatic doubt marked, and an added doubt 
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('a doubt that is too long is marked both in force and as a proposal', async (t) => {
+test('both parts of a doubt that is too long, the one in force and the proposed one, are marked as automatic', async (t) => {
   const tsa = new AuditedDevice(11);
   const start = tsa.audit();
   reportWrongProbe(tsa, start - DAY, start, 0n);
   t.deepEqual(kindsOf(await listed(tsa)), ['automatic', 'automatic proposal']);
 });
 
-test('a reported period that looks like a marker is listed like any other', async (t) => {
+test('a doubt is listed normally even if its period looks like the marker for automatic doubts', async (t) => {
   const tsa = new AuditedDevice(11);
   const year2000 = 946_684_832n * S;
   tsa.audit();

@@ -54,7 +54,7 @@ const lastJudgement = ({ cluster, device }: AuditedDevice) =>
 const hasIncident = ({ cluster }: AuditedDevice): boolean =>
   cluster.leaves.some((leaf) => Buffer.from(leaf).includes('doubtProposed'));
 
-test('a standby that boots with a wrong clock after days puts only the time since its boot in doubt, and needs no person', async (t) => {
+test('a standby host that boots with a wrong clock is in doubt only since the boot, and nobody has to decide', async (t) => {
   const { tsa, partner } = pair();
   partner.audit();
   tsa.wait(2n * DAY);
@@ -74,7 +74,7 @@ for (const [which, host] of [
   ['that states a negative uptime', { uptime: -HOUR }],
   ['with an agent of release 0.6', undefined],
 ] as const)
-  test(`the doubt about a host ${which} begins at its last pass`, async (t) => {
+  test(`the doubt about a host ${which} begins at the last passed audit`, async (t) => {
     const { tsa, start } = leased();
     tsa.wait(HOUR);
     audit(tsa, -60, host && { host });
@@ -96,7 +96,7 @@ for (const [version, records, doubts] of [
   [11, true, []],
   [10, false, []],
 ] as const)
-  test(`at version ${version}, a host that joins a ${records ? 'recording' : 'plain'} key and fails its first audit gives its partner ${doubts.length} doubts`, async (t) => {
+  test(`at version ${version}, a new host that fails its first audit ${doubts.length > 0 ? 'puts' : 'does not put'} its partner in doubt if their shared unit ${records ? 'records' : 'does not record'} tokens`, async (t) => {
     const { tsa, partner, start } = pair(version, records);
     restart(tsa);
     audit(partner, -60, { records });
@@ -104,7 +104,7 @@ for (const [version, records, doubts] of [
     t.deepEqual(faultsOfLog(tsa), []);
   });
 
-test('the doubt about a host that was registered before the raise and never passed begins at the raise', async (t) => {
+test('the doubt about a host that never passed an audit begins no earlier than the upgrade to version 11', async (t) => {
   const { tsa, partner, start } = pair(10);
   tsa.wait(HOUR);
   tsa.raiseVersion(11);
@@ -113,7 +113,7 @@ test('the doubt about a host that was registered before the raise and never pass
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('on a slow link, an interval outside the limit raises a doubt, and only one wholly inside ends it', async (t) => {
+test('on a slow link, a measurement outside the limit raises a doubt, and only a measurement wholly inside ends the doubt', async (t) => {
   const { tsa, start } = leased();
   audit(tsa, -60, { roundTrip: SLOW, host: admitting(-60) });
   t.is(lastJudgement(tsa).verdict, 'fail');
@@ -125,7 +125,7 @@ test('on a slow link, an interval outside the limit raises a doubt, and only one
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('at version 10, a slow link neither raises nor ends a doubt', async (t) => {
+test('at version 10, a measurement over a slow link neither raises nor ends a doubt', async (t) => {
   const { tsa, start } = leased(10);
   audit(tsa, -60, { roundTrip: SLOW });
   t.deepEqual(await listed(tsa, start), []);
@@ -140,7 +140,7 @@ for (const [which, facts] of [
   ['a disputed node', { peers: 'disagree' }],
   ['a node that may have missed a leap second', { leap: 'doubtful' }],
 ] as const)
-  test(`${which} neither raises nor ends a doubt`, async (t) => {
+  test(`a measurement by ${which} neither raises nor ends a doubt`, async (t) => {
     const { tsa, start } = leased();
     audit(tsa, -60, { roundTrip: SLOW, facts });
     t.deepEqual(await listed(tsa, start), []);
@@ -152,11 +152,16 @@ for (const [which, facts] of [
 const wrongProbe = { low: -60n * S, high: -59n * S };
 for (const [which, error, options, state] of [
   ['a wrong probe', 0, { wrongProbe }, 'in force'],
-  ['a wrong probe, in readings that the node misdates', -60, { wrongProbe }, 'proposed'],
-  ['a smaller error than the node states', -60, { host: admitting(-3) }, 'proposed'],
-  ['an error the other way', 60, { host: admitting(-60) }, 'proposed'],
+  ['a wrong probe, but the node misdates the readings', -60, { wrongProbe }, 'proposed'],
+  ['a smaller error than the node measured', -60, { host: admitting(-3) }, 'proposed'],
+  ['an error in the opposite direction', 60, { host: admitting(-60) }, 'proposed'],
   ['an error within the limit', -1, { host: admitting(0) }, 'proposed'],
-  ['an error, in readings from before its last pass', -60, { host: admitting(-60), delay: HOUR }, 'proposed'],
+  [
+    'an error in readings that are older than its last passed audit',
+    -60,
+    { host: admitting(-60), delay: HOUR },
+    'proposed',
+  ],
 ] as const)
   test(`a doubt is ${state} if the device admits ${which}`, async (t) => {
     const { tsa, start } = leased();
@@ -165,14 +170,14 @@ for (const [which, error, options, state] of [
     t.deepEqual(faultsOfLog(tsa), []);
   });
 
-test('an admission puts in force what one site has proposed', async (t) => {
+test('a proposed doubt comes into force when the device admits the error', async (t) => {
   const { tsa, start } = leased();
   audit(tsa, -60);
   audit(tsa, -60, { host: admitting(-60) });
   t.deepEqual(await listed(tsa, start), ['in force -60 to Infinity']);
 });
 
-test('an admitted error beyond the cap of its device is only proposed', (t) => {
+test('a device that has reached its cap of doubts gets only a proposed doubt, even if it admits the error', (t) => {
   const { tsa } = leased();
   for (let i = 0; i <= MAX_WRONG_TIME_DOUBTS_EACH; i++)
     for (const error of [-60, 0]) audit(tsa, error, { host: error === 0 ? {} : admitting(error, S) });
@@ -180,7 +185,7 @@ test('an admitted error beyond the cap of its device is only proposed', (t) => {
   t.deepEqual([doubts.length, proposed?.length], [MAX_WRONG_TIME_DOUBTS_EACH, 1]);
 });
 
-test('a cluster of version 10 refuses readings with a report about the host, as its older nodes do', (t) => {
+test('a cluster at version 10 refuses clock readings that state the host’s uptime, as older nodes do', (t) => {
   t.throws(() => audit(leased(10).tsa, 0, { host: { uptime: S } }), { message: 'NOT_SIGNED_BY_DEVICE' });
 });
 
@@ -192,7 +197,7 @@ const withUnchecked = ({ cluster }: AuditedDevice, change: (unchecked: CborMap) 
       : leaf;
   });
 
-test('an auditor finds an admission that the device did not sign, and a first failure that was recorded without its doubt', (t) => {
+test('an auditor detects a forged admission of an error, and a failed first audit whose doubt was left out', (t) => {
   const { tsa, partner } = pair();
   audit(partner, -60);
   const admitted = withUnchecked(tsa, (unchecked) => new Map([...unchecked, ['admitted', true]]));

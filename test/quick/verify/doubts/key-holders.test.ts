@@ -17,7 +17,7 @@ function removalsAfter(...records: readonly (readonly [time: number, key: number
   return (key: number): bigint | undefined => removals.get(hexOf(keyOf(key)));
 }
 
-test('a key keeps the time of its removal when the device changes its keys again', (t) => {
+test('the time at which a key was removed stays the same when the device changes its keys again', (t) => {
   t.deepEqual([1, 2, 3].map(removalsAfter([100, 1], [200, 2], [300, 3])), [200n, 300n, undefined]);
 });
 

@@ -41,13 +41,13 @@ test('the tokens of a host that joins with a wrong clock are in doubt, although 
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a cluster at version 9 keeps a doubt with the device that failed', (t) => {
+test('at version 9, a doubt applies only to the device that failed the audit', (t) => {
   const { story, second } = joinedBehind(9);
   t.deepEqual(story.newest.devices, [second.device]);
   t.deepEqual(recordsWith(story.source, 'type', 'heldKeys'), []);
 });
 
-test('what an agent reports is in doubt for the host that had the unit before the pair existed', async (t) => {
+test('an agent’s report of a wrong clock also puts in doubt the host that had the unit before the agent joined', async (t) => {
   const story = new KeyStory(10).audits(40);
   report(story, addAgent(story, 'agent'), 90, 150);
   story.audits(1).settleAll();
@@ -56,7 +56,7 @@ test('what an agent reports is in doubt for the host that had the unit before th
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a report concerns the keys that its device had earlier and gets later', (t) => {
+test('a reported wrong clock also puts in doubt the holders of the device’s earlier and later keys', (t) => {
   const story = new KeyStory(10).audits(10);
   const [agent, later] = [addAgent(story, 'agent'), story.addHost('later')];
   agent.units([createUnit('Next', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 }).certificate]);
@@ -68,7 +68,7 @@ test('a report concerns the keys that its device had earlier and gets later', (t
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a subscriber who registers the former unit of another cannot put its tokens in doubt by a report', async (t) => {
+test('a subscriber cannot put another subscriber’s tokens in doubt by registering the old unit and reporting a wrong clock', async (t) => {
   const story = new KeyStory(10).audits(10).removeUnit();
   const stranger = addAgent(story, 'stranger', 's-2');
   report(story, stranger, 30, 60);
@@ -76,7 +76,7 @@ test('a subscriber who registers the former unit of another cannot put its token
   t.is(await story.settleAll().answerOf(43, story.tsa), 'yesWithoutInterlock');
 });
 
-test('a wrong token puts the device of another subscriber in doubt, whose file and notice name no foreign device', async (t) => {
+test('a doubt follows the key to another subscriber, whose doubts file and notices do not name the failed device', async (t) => {
   const { story, sound } = replacedWhileAhead(10, 's-2');
   const file = verifyDoubts(await story.source.doubtsFile(sound.device), story.source.trust, nodeVerifier);
   t.deepEqual(
@@ -89,7 +89,7 @@ test('a wrong token puts the device of another subscriber in doubt, whose file a
   t.false(ofHeir.some((notice) => notice.includes(story.tsa.device)));
 });
 
-test('a host that gave the key up before the wrong times inherits nothing, until a correction reaches back to it', (t) => {
+test('a host that gave up the key before a doubt begins is spared, until a correction extends the doubt to its time', (t) => {
   const story = new KeyStory(10).audits(10).removeUnit();
   const next = story.addHost('next');
   story.giveUnit(next).rounds(20, [next, 0]).rounds(1, [next, -60]);
@@ -98,7 +98,7 @@ test('a host that gave the key up before the wrong times inherits nothing, until
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a host that gave the key up before the wrong times gives their tokens no final Yes, whatever is left out of its evidence', async (t) => {
+test('a token in doubt gets no final Yes from the evidence of the key’s previous host, whatever is left out', async (t) => {
   const story = new KeyStory(10).audits(10).removeUnit();
   const next = story.addHost('next');
   story.giveUnit(next).rounds(3, [next, 0]).rounds(1, [next, -10]).settleAll();
@@ -128,7 +128,7 @@ test('the tokens of a host that ran ahead stay in doubt when a sound host takes 
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a doubt stays open while any device has the key, and then reaches to the last removal plus the error', (t) => {
+test('a doubt stays open until the key is removed from the last device, and ends at that time plus the clock’s error', (t) => {
   const story = new KeyStory(10).audits(10);
   const partner = story.addHost('partner');
   story.giveUnit(partner).audits(3, 90).removeUnit().rounds(5, [partner, 0]);
@@ -137,7 +137,7 @@ test('a doubt stays open while any device has the key, and then reaches to the l
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a clock that is behind is in doubt until the removal itself, because it may go on to write that time', (t) => {
+test('the doubt about a clock that is behind lasts until the unit is removed', (t) => {
   t.deepEqual(new KeyStory(10).audits(10).audits(3, -60).removeUnit().periods, [[30, 130]]);
 });
 
@@ -150,7 +150,7 @@ test('a device that is deregistered no longer keeps the doubt of its key open', 
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('the caps count a doubt once, against the device that failed', (t) => {
+test('a doubt about a shared key counts once, against the cap of the device that failed', (t) => {
   const { story, second } = joinedBehind();
   t.is(countOf(story.known.doubts), 1);
   t.like(doubtCapUsage(story.known.doubts).slice(1), [{ holder: second.device, used: 1 }]);
@@ -170,7 +170,7 @@ test('a doubt beyond the cap is proposed for all holders of the key', async (t) 
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a change of units records no root of the doubts unless a doubt changes', (t) => {
+test('a change of units records a new root of the doubts only if a doubt changes', (t) => {
   const story = new KeyStory(10).audits(1);
   const roots = (): number => recordsWith(story.source, 'type', 'doubtRoot').length;
   const before = roots();
@@ -178,7 +178,7 @@ test('a change of units records no root of the doubts unless a doubt changes', (
   t.is(roots(), before);
 });
 
-test('an auditor finds keys that were misstated or left out', (t) => {
+test('an auditor detects a false or missing record of which keys a device holds', (t) => {
   const { source } = replacedWhileAhead().story;
   const faultsWith = (type: string, key: string, value: CborValue): string =>
     faultsOfLog(
@@ -214,7 +214,7 @@ async function enter(story: KeyStory): Promise<void> {
   story.source.order(order);
 }
 
-test('the raise gives an earlier doubt to the devices that share the key', async (t) => {
+test('an upgrade to version 10 extends an earlier doubt to the devices that share the key', async (t) => {
   const { story } = joinedBehind(9);
   t.is(await story.answerOf(153, story.tsa), 'provisional');
   story.source.raiseVersion(10);
@@ -222,7 +222,7 @@ test('the raise gives an earlier doubt to the devices that share the key', async
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('doubt enter restores the times that a removal cut, for the host that has the key since', async (t) => {
+test('`doubt enter` extends a doubt that ended with the removal of a unit to the unit’s next host', async (t) => {
   const { story, sound } = replacedWhileAhead(9, 's-2');
   story.source.raiseVersion(10);
   t.deepEqual(story.periods, [
@@ -240,7 +240,7 @@ test('doubt enter restores the times that a removal cut, for the host that has t
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('doubt enter adds the error to a removal, and leaves a withdrawn doubt and a chosen end alone', async (t) => {
+test('`doubt enter` extends a doubt past the unit’s removal by the clock’s error, unless people withdrew or ended the doubt', async (t) => {
   const periodsAfter = async (decide: (story: KeyStory) => void) => {
     const story = new KeyStory(9).audits(10).audits(1, 30).audits(2, 90).removeUnit();
     decide(story);
@@ -256,7 +256,7 @@ test('doubt enter adds the error to a removal, and leaves a withdrawn doubt and 
   t.deepEqual(await periodsAfter((story) => story.correct({ since: 100, until: 110 })), [[100, 110]]);
 });
 
-test('doubt enter supplies a holder from before the raise, whom a later failure concerns', async (t) => {
+test('`doubt enter` extends a new doubt to a host that held the key before the upgrade', async (t) => {
   const story = new KeyStory(9).audits(20).removeUnit();
   const next = story.addHost('next');
   story.giveUnit(next).source.raiseVersion(10);
@@ -268,7 +268,7 @@ test('doubt enter supplies a holder from before the raise, whom a later failure 
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('an order without the history leaves it due, and an auditor finds one that omits a part', async (t) => {
+test('`doubt enter` stays due until the history of keys and clocks is entered, and an auditor detects an incomplete history', async (t) => {
   const { story } = replacedWhileAhead(9);
   const { source } = story;
   source.raiseVersion(10);
@@ -281,7 +281,7 @@ test('an order without the history leaves it due, and an auditor finds one that 
   t.deepEqual(faultsOfLog(source), []);
 });
 
-test('a history that is too long for one order is entered by several', async (t) => {
+test('a long history of wrong clocks is entered in several orders', async (t) => {
   const story = new KeyStory(9);
   const agent = addAgent(story, 'agent');
   for (let i = 0; i < 150; i++) {

@@ -43,7 +43,7 @@ test('the tokens that a wrong TSA makes after it was stopped are in doubt', asyn
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('raising the version extends a run that is still open, and tells the subscriber', async (t) => {
+test('an upgrade extends the doubt about a clock that is still wrong, and notifies the subscriber', async (t) => {
   const story = stoppedWhileBehind(8);
   t.is(await story.answer(195), 'provisional');
   story.source.raiseVersion(9);
@@ -52,7 +52,7 @@ test('raising the version extends a run that is still open, and tells the subscr
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('raising the version only proposes the further time of a run that people have withdrawn', (t) => {
+test('after people withdrew a doubt, an upgrade only proposes a new doubt about the clock that is still wrong', (t) => {
   const story = failing(8);
   story.source.order({ command: 'withdrawDoubt', doubt: firstDoubt(story).id, reason: 'nothing issued' });
   story.source.raiseVersion(9);
@@ -60,7 +60,7 @@ test('raising the version only proposes the further time of a run that people ha
 });
 
 for (const version of [8, 9])
-  test(`only a pass at the same URL ends a doubt that began under version ${version}`, (t) => {
+  test(`only a passed audit at the same URL ends a doubt that began under version ${version}`, (t) => {
     const story = failing(version);
     if (version === 8) story.source.raiseVersion(9);
     setUrl(story, 'https://standby.example/');
@@ -71,7 +71,7 @@ for (const version of [8, 9])
     t.deepEqual(faultsOfLog(story.source), []);
   });
 
-test('a doubt outlasts the passes of another unit, and holds whenever its own unit is registered', (t) => {
+test('passed audits of another unit do not end a doubt, and registering the failed unit again reopens the doubt', (t) => {
   const story = failing();
   const both = [story.tsa.unit.certificate, other.certificate];
   story.tsa.units(both);
@@ -88,7 +88,7 @@ test('a doubt outlasts the passes of another unit, and holds whenever its own un
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a new unit that fails is in doubt since the last pass of its predecessor, and not of a retired unit', (t) => {
+test('the doubt about a new unit begins at the last passed audit of the unit that it replaced', (t) => {
   const story = new WrongClockStory(9).audits(1);
   const next = createUnit('Next', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });
   for (const [unit, error] of [
@@ -102,7 +102,7 @@ test('a new unit that fails is in doubt since the last pass of its predecessor, 
   t.deepEqual(story.periods, [[3_550, Infinity]]);
 });
 
-test('a failure after people have ended a doubt begins a new one', (t) => {
+test('a failed audit raises a new doubt after people have ended the previous doubt', (t) => {
   const story = failing();
   const { id, since } = firstDoubt(story);
   story.source.order({
@@ -119,7 +119,7 @@ test('a failure after people have ended a doubt begins a new one', (t) => {
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a pass ends a doubt that people have confirmed without an end', (t) => {
+test('a passed audit ends an open doubt that people have confirmed', (t) => {
   const story = failing();
   const { id, since, until } = firstDoubt(story);
   story.source.order({ command: 'correctDoubt', doubt: id, since, until, reason: 'true' });
@@ -127,7 +127,7 @@ test('a pass ends a doubt that people have confirmed without an end', (t) => {
   t.is(amendmentKindOf(firstDoubt(story)), 'confirmed');
 });
 
-test('a clock that keeps falling behind is covered with few records', (t) => {
+test('the doubt about a TSA’s clock that keeps falling behind grows with only a few records', (t) => {
   const story = new WrongClockStory(9).audits(1);
   for (let error = -2; error >= -40; error -= 2) {
     story.audits(1, error);
@@ -136,7 +136,7 @@ test('a clock that keeps falling behind is covered with few records', (t) => {
   t.true(recordsWith(story.source, 'type', 'wrongTime').length <= 5);
 });
 
-test('a clock that is a day behind voids twelve hours and proposes the rest, until it passes', (t) => {
+test('a clock that is a day behind puts twelve hours in doubt, and the rest is proposed until the clock passes an audit', (t) => {
   const story = new WrongClockStory(9).audits(1).audits(1, -86_400);
   t.deepEqual([story.periods, story.proposed], [[[-86_400, -43_200]], [[-86_400, Infinity]]]);
   t.deepEqual([story.audits(1).periods, story.proposed], [[[-86_400, -86_380]], []]);
@@ -155,13 +155,13 @@ function delayed(meanwhile: (story: WrongClockStory) => unknown, offset = -60n *
 }
 const outage = ({ source }: WrongClockStory): void => source.wait(HOUR);
 
-test('a failure from the spool is an ordinary audit while its checkpoint is recent', (t) => {
+test('a failed audit that is recorded a few seconds late counts as an ordinary audit', (t) => {
   const { story, step } = delayed(() => undefined);
   t.true(typesOf(step).includes('measurement'));
   t.deepEqual([story.periods, story.proposed], [[[20, Infinity]], []]);
 });
 
-test('a failure that waited on disk proposes its own time, and spares the passes since', async (t) => {
+test('a failed audit that is recorded minutes late proposes a doubt about its own time, and spares later tokens', async (t) => {
   const { story } = delayed((one) => one.audits(20));
   t.deepEqual([story.periods, story.proposed], [[], [[10, 130]]]);
   story.settle();
@@ -169,12 +169,12 @@ test('a failure that waited on disk proposes its own time, and spares the passes
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a failure that waited on disk reaches to the first audit after an outage', (t) => {
+test('the doubt from a failed audit that is recorded late lasts until the first audit after an outage', (t) => {
   const { story } = delayed((one) => [outage(one), one.audits(5)]);
   t.deepEqual(story.proposed, [[10, 3_710]]);
 });
 
-test('the next failure puts the doubt of a delayed one in force', (t) => {
+test('the proposed doubt from a late record comes into force when the next audit fails too', (t) => {
   const { story } = delayed(outage);
   restart(story.source);
   t.deepEqual(story.proposed, [[30, Infinity]]);
@@ -182,7 +182,7 @@ test('the next failure puts the doubt of a delayed one in force', (t) => {
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a failure is recorded although its unit was removed meanwhile', (t) => {
+test('a failed audit is recorded late even if the unit has been removed meanwhile', (t) => {
   const { story } = delayed(({ tsa }) => tsa.units([other.certificate]));
   t.deepEqual(story.proposed, [[30, 110]]);
   t.deepEqual(faultsOfLog(story.source), []);
@@ -198,7 +198,7 @@ function delayedSigner(meanwhile: (story: WrongClockStory) => unknown, margin = 
   return story;
 }
 
-test('a wrong signer that waited on disk takes the yes from the time around it, and from no other', async (t) => {
+test('a wrong signer that is recorded late puts only the time around it in doubt', async (t) => {
   const story = delayedSigner(() => undefined).audits(1);
   t.deepEqual([story.periods, story.proposed], [[], [[70, 130]]]);
   story.settle();
@@ -207,18 +207,18 @@ test('a wrong signer that waited on disk takes the yes from the time around it, 
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a doubt that covers only a part of its time does not hide a delayed wrong signer', (t) => {
+test('a wrong signer that is recorded late gets its own doubt, even if another doubt covers part of that time', (t) => {
   t.deepEqual(delayedSigner((story) => story.audits(1, -180).audits(1)).proposed, [[70, 130]]);
 });
 
-test('whatever date a node gives a wrong signer, it suspends neither old times nor future ones', async (t) => {
+test('a node cannot put old or future tokens in doubt by misdating a wrong signer', async (t) => {
   const story = delayedSigner(({ source }) => source.wait(8n * DAY), 1_000n * DAY).audits(10);
   story.settle();
   for (const time of [103, 8 * 86_400 + 353]) t.is(await story.answer(time), 'yesWithoutInterlock');
   t.is(await story.answer(8 * 86_400 + 313), 'inDoubt');
 });
 
-test('only a failure with signed tokens of the device may be delayed', (t) => {
+test('an audit is accepted late only if it failed and the device signed its tokens', (t) => {
   t.is(delayed(outage, 0n).step.reason, 'POLICY_CHANGED');
   const { story, facts } = delayed(outage);
   for (const wrong of [
@@ -231,7 +231,7 @@ test('only a failure with signed tokens of the device may be delayed', (t) => {
     );
 });
 
-test('an auditor finds a lasting doubt that was weakened, or ended without a reason', (t) => {
+test('an auditor detects an open doubt that was weakened, or ended without a reason', (t) => {
   const { source, tsa } = failing();
   tsa.units([tsa.unit.certificate, other.certificate]);
   tsa.fail('TSA_TIMEOUT');
@@ -248,7 +248,7 @@ test('an auditor finds a lasting doubt that was weakened, or ended without a rea
   t.regex(faultsWith('failingUnits', 'type', 'logRead'), /failing units of .* should have been recorded/);
 });
 
-test('failures that version 8 ended too early or ignored are listed, until people have added them', async (t) => {
+test('failed audits that got no full doubt under version 8 are listed until people add the doubts', async (t) => {
   const story = failing(8);
   const { source, tsa } = story;
   setUrl(story, 'https://standby.example/');
@@ -269,7 +269,7 @@ test('failures that version 8 ended too early or ignored are listed, until peopl
   t.deepEqual(await listed(), { byToken: [], withLease: [] });
 });
 
-test('a doubt that a recovery has lost is entered again with the end that a pass gave it', (t) => {
+test('a doubt that a recovery has lost is entered again with its latest known end', (t) => {
   const story = failing();
   const [open, ended] = [firstDoubt(story), firstDoubt(story.audits(1))];
   const lost = (doubts: Doubt[], known: Doubt[]) =>

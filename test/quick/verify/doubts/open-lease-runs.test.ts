@@ -52,7 +52,7 @@ async function listedForPeople(tsa: AuditedDevice) {
 const firstDoubt = ({ cluster }: AuditedDevice) => cluster.authority.doubts().doubts[0] as Doubt;
 
 for (const checks of ['token', 'clock', 'hostClock'] as const)
-  test(`failed audits of a device that checks "${checks}" leave its clock in doubt beyond the lease, until it passes`, async (t) => {
+  test(`a device that checks "${checks}" and fails its audits stays in doubt beyond its lease, until an audit passes`, async (t) => {
     const { tsa, start } = leased(checks);
     measure(tsa, 'n1', -3_000, checks);
     t.deepEqual(await listed(tsa, start), ['proposed -3000 to Infinity']);
@@ -71,14 +71,14 @@ for (const [which, units, version, doubts] of [
   ['a unit that does not record beside one that does', [plain, recording], 10, 1],
   ['a unit that does not record, at version 9', [plain], 9, 0],
 ] as const)
-  test(`a failed audit of a gate with ${which} causes ${doubts} doubts`, async (t) => {
+  test(`a failed audit raises ${doubts === 0 ? 'no' : 'a'} doubt if the gate has ${which}`, async (t) => {
     const { tsa, start } = leased('token', [...units], version);
     tsa.audit(-60n * S);
     t.is((await listed(tsa, start)).length, doubts);
     t.deepEqual(faultsOfLog(tsa), []);
   });
 
-test('passes of the host end no doubt while the device states a wrong probe, and the doubt follows the newest error', async (t) => {
+test('a doubt stays open and grows with the error while probes are wrong, even if the host’s clock passes its audits', async (t) => {
   const { tsa, start } = leased('token');
   report(tsa, start, -600, [-10, 11]);
   t.deepEqual(await listed(tsa, start), ['in force -10 to 10', 'in force -610 to Infinity']);
@@ -109,14 +109,14 @@ test('a wrong probe behind a gate whose units record puts only the reported peri
   t.deepEqual(await listed(tsa, start), ['in force 0 to 10']);
 });
 
-test('a wrong probe that only an audit states proposes its doubt, because a node can repeat old readings', async (t) => {
+test('a wrong probe that is stated in an audit but never reported only proposes a doubt', async (t) => {
   const { tsa, start } = leased('token');
   measure(tsa, 'n1', 0, 'token', probed(-600));
   t.deepEqual(await listed(tsa, start), ['proposed -600 to Infinity']);
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('the report of an agent without the gate makes one doubt with one notice, which keeps the reported period', async (t) => {
+test('the report of an agent without the gate raises one doubt for the reported period, with one notice', async (t) => {
   const { tsa, start } = leased('hostClock');
   report(tsa, start, -60, [-50, 120]);
   t.deepEqual(notices(tsa), ['doubtRaised']);
@@ -128,7 +128,7 @@ test('the report of an agent without the gate makes one doubt with one notice, w
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('a further report of nearly the same error leaves the beginning where the agent has put it', (t) => {
+test('a second report of nearly the same error does not move the beginning of the doubt', (t) => {
   const { tsa, start } = leased('hostClock');
   const [from, until] = [start - 60n * S, start + 120n * S];
   for (const offset of [-60n * S, -60n * S - S / 10n]) {
@@ -138,7 +138,7 @@ test('a further report of nearly the same error leaves the beginning where the a
   t.true(from - S / 2n < (firstDoubt(tsa).since ?? 0n));
 });
 
-test('a report confirms the failure that one site has measured', async (t) => {
+test('a device’s report puts in force the doubt that one site has proposed', async (t) => {
   const { tsa, start } = leased('hostClock');
   measure(tsa, 'n1', -60, 'hostClock');
   report(tsa, start, -60, [-50, 120]);
@@ -146,20 +146,20 @@ test('a report confirms the failure that one site has measured', async (t) => {
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('the report of a fault that has ended opens nothing', async (t) => {
+test('the report of a fault that has ended raises a doubt for the reported period only', async (t) => {
   const { tsa, start } = leased('clock');
   report(tsa, start, 5, [-1_000, -900]);
   t.deepEqual(await listed(tsa, start), ['in force -1000 to -900']);
 });
 
-test('the report of a fault that has ended does not stand for a failure that goes on', async (t) => {
+test('the report of a fault that has ended does not confirm the proposed doubt about a current fault', async (t) => {
   const { tsa, start } = leased('hostClock');
   measure(tsa, 'n1', -60, 'hostClock');
   report(tsa, start, -60, [-100, -50]);
   t.deepEqual(await listed(tsa, start), ['proposed -60 to Infinity', 'in force -100 to -50']);
 });
 
-test('a device voids no more than twelve hours by a report that it dates back', async (t) => {
+test('a backdated report of a device puts at most twelve hours in doubt, and the rest is only proposed', async (t) => {
   const { tsa, start } = leased('token');
   const at = start - 3n * DAY;
   tsa.sendReport({ report: 'tokenFault', at, from: at, until: at, offset: S });
@@ -167,14 +167,14 @@ test('a device voids no more than twelve hours by a report that it dates back', 
   t.deepEqual(await listed(tsa, start), ['in force -259200 to -216000', 'proposed -259200 to 10']);
 });
 
-test('a pass that was measured before the finding ends nothing', async (t) => {
+test('a passed audit does not end a doubt if it was measured before the fault was found', async (t) => {
   const { tsa, start } = leased('token');
   report(tsa, start, 2, [0, 11]);
   measure(tsa, 'n1', 0, 'token', { delay: 15n * S });
   t.deepEqual(await listed(tsa, start), ['in force 0 to Infinity']);
 });
 
-test('a stopped device ends its doubt by an audit inside the limit', async (t) => {
+test('an audit inside the limit ends the doubt about a stopped device', async (t) => {
   const { tsa, start } = leased('token');
   for (const node of ['n1', 'n2']) measure(tsa, node, -60, 'token');
   tsa.order({ command: 'stopClient', device: tsa.device, reason: 'wrong' });
@@ -182,14 +182,14 @@ test('a stopped device ends its doubt by an audit inside the limit', async (t) =
   t.deepEqual(await listed(tsa, start), ['in force -60 to -30']);
 });
 
-test('an error of quite another size ends one doubt and begins the next', async (t) => {
+test('a very different clock error ends one doubt and begins another', async (t) => {
   const { tsa, start } = leased('token');
   for (const error of [-60, 32_400, 0]) measure(tsa, 'n1', error, 'token');
   t.deepEqual(await listed(tsa, start), ['proposed -60 to -40', 'proposed 32410 to 32430']);
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('people end the doubt at a true time, and a later failure begins a new one from their order on', async (t) => {
+test('after people state when a wrong clock stopped, a later failed audit proposes a new doubt from the time of their order', async (t) => {
   const { tsa, start } = leased('token');
   for (const node of ['n1', 'n2']) measure(tsa, node, 60, 'token');
   tsa.wait(980n * S);
@@ -206,7 +206,7 @@ test('people end the doubt at a true time, and a later failure begins a new one 
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('a host that keeps falling behind is covered with few records', (t) => {
+test('the doubt about a host that keeps falling behind grows with only a few records', (t) => {
   const { tsa, start } = leased('token');
   for (let error = -10; error >= -400; error -= 10) {
     measure(tsa, 'n1', error, 'token');
@@ -215,7 +215,7 @@ test('a host that keeps falling behind is covered with few records', (t) => {
   t.true(recordsWith(tsa, 'type', 'wrongTime').length <= 6);
 });
 
-test('a failure after the raise opens the run that version 9 ended with the lease', async (t) => {
+test('a failed audit after the upgrade to version 10 reopens a doubt that had ended with the lease', async (t) => {
   const { tsa, start } = leased('hostClock', [plain], 9);
   measure(tsa, 'n1', -60, 'hostClock');
   tsa.raiseVersion(10);
@@ -224,7 +224,7 @@ test('a failure after the raise opens the run that version 9 ended with the leas
   t.deepEqual(await listed(tsa, start), ['proposed -60 to Infinity']);
 });
 
-test('after the raise, the failures of a gate that version 9 ignored are listed for people', async (t) => {
+test('after the upgrade to version 10, earlier failed audits of a gate are listed as missing doubts', async (t) => {
   const { tsa, start } = leased('token', [plain], 9);
   measure(tsa, 'n1', -600, 'token');
   tsa.audit();
@@ -233,7 +233,7 @@ test('after the raise, the failures of a gate that version 9 ignored are listed 
   t.deepEqual(periodsOf(await listedForPeople(tsa), start), [[-770, -410]]);
 });
 
-test('an auditor finds a failure behind a gate that was recorded as if every unit recorded', (t) => {
+test('an auditor detects a failed audit whose record falsely claims that all units record their tokens', (t) => {
   const { tsa } = leased('token');
   measure(tsa, 'n1', -60, 'token');
   const leaves = tsa.cluster.leaves.map((leaf) => {
@@ -250,7 +250,7 @@ function withhold(tsa: AuditedDevice, error: number, clock?: WrongClock): void {
   tsa.sendReport({ report: 'wrongTokens', at, from: at, until: at, offset, count: 1, clock });
 }
 
-test('withheld tokens propose the times that the clock wrote since its last probe, until probes confirm it again', async (t) => {
+test('withheld tokens propose a doubt from the last good probe until the next good probe', async (t) => {
   const { tsa, start } = leased('token');
   withhold(tsa, -600, { from: start - 100n * S, low: -900n * S, high: -600n * S });
   restart(tsa);
@@ -268,7 +268,7 @@ for (const [which, units, version, doubts] of [
   ['only units that record', [recording], 10, []],
   ['a unit that does not record, at version 9', [plain], 9, []],
 ] as const)
-  test(`tokens that a gate of release 0.5 with ${which} has withheld cause ${doubts.length} doubts`, async (t) => {
+  test(`tokens withheld by a gate of release 0.5 propose ${doubts.length === 0 ? 'no' : 'a'} doubt if the gate has ${which}`, async (t) => {
     const { tsa, start } = leased('token', [...units], version);
     withhold(tsa, -600);
     t.deepEqual(await listed(tsa, start), [...doubts]);
@@ -283,14 +283,14 @@ test('a wrong probe confirms the doubt that withheld tokens have proposed', asyn
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('a report whose `clock` is malformed counts as one without it, also for an auditor', async (t) => {
+test('the cluster and an auditor both ignore a malformed `clock` field in a report of withheld tokens', async (t) => {
   const { tsa, start } = leased('token');
   withhold(tsa, -600, { from: 0n, low: S, high: -S });
   t.deepEqual(await listed(tsa, start), [`proposed ${10 - WEEK} to Infinity`]);
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('a withheld token of the year 9999 leaves a state that can be stored', async (t) => {
+test('a node can restart after a gate reports a withheld token with the largest possible error', async (t) => {
   const { tsa, start } = leased('token');
   const most = (1n << 63n) - 1n;
   withhold(tsa, 600, { from: start, low: -most, high: most });
@@ -299,7 +299,7 @@ test('a withheld token of the year 9999 leaves a state that can be stored', asyn
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('a further report of a gate of release 0.5 reaches back only to its previous report', async (t) => {
+test('the doubt from a second report by a gate of release 0.5 reaches back only to the first report', async (t) => {
   const { tsa, start } = leased('token');
   withhold(tsa, -600);
   tsa.order({
@@ -312,7 +312,7 @@ test('a further report of a gate of release 0.5 reaches back only to its previou
   t.deepEqual(periodsOf(tsa.cluster.authority.doubts().proposed ?? [], start), [[-590, Infinity]]);
 });
 
-test('after the raise, the tokens that were withheld under version 9 are listed for people, until they have added the doubt', async (t) => {
+test('after the upgrade to version 10, tokens that were withheld earlier are listed until people add the doubt', async (t) => {
   const { tsa, start } = leased('token', [plain], 9);
   const leaf = tsa.cluster.leaves.length;
   for (let i = 0; i < 2; i++) withhold(tsa, -600);
@@ -330,7 +330,7 @@ test('after the raise, the tokens that were withheld under version 9 are listed 
 });
 
 for (const decided of [0, 1])
-  test(`a doubt that people add with a later beginning decides earlier report ${decided + 1} of 2, and no other`, async (t) => {
+  test(`adding a shorter doubt for earlier report ${decided + 1} of 2 takes only that report off the list of missing doubts`, async (t) => {
     const { tsa } = leased('token', [plain], 9);
     for (let i = 0; i < 2; i++) {
       withhold(tsa, -600);
@@ -345,7 +345,7 @@ for (const decided of [0, 1])
     t.deepEqual(await listedForPeople(tsa), [found[1 - decided]]);
   });
 
-test('a doubt that the cluster proposes after the raise decides no earlier report', async (t) => {
+test('an earlier report stays on the list of missing doubts when the cluster proposes a new doubt after the upgrade', async (t) => {
   const { tsa, start } = leased('token', [plain], 9);
   withhold(tsa, -600);
   tsa.raiseVersion(10);
@@ -353,7 +353,7 @@ test('a doubt that the cluster proposes after the raise decides no earlier repor
   t.deepEqual(periodsOf(await listedForPeople(tsa), start), [[-590 - WEEK, Infinity]]);
 });
 
-test('an earlier report is listed without an end until probes have confirmed the clock, however many audits later', async (t) => {
+test('an earlier report is listed with an open end until probes confirm the clock, however many audits pass', async (t) => {
   const { tsa, start } = leased('token', [plain], 9);
   withhold(tsa, -600);
   tsa.raiseVersion(10);
@@ -369,7 +369,7 @@ for (const [checks, period, expected] of [
   ['hostClock', [-600, -400], []],
   ['clock', [-1_000, -900], []],
 ] as const)
-  test(`after the raise, a report of ${period.join(' to ')} by a device that checks "${checks}" leaves ${expected.length} periods for people`, async (t) => {
+  test(`after the upgrade, ${expected.length === 0 ? 'no' : 'a'} doubt is missing for a device that checks "${checks}" and reported a wrong clock from ${period.join(' s to ')} s`, async (t) => {
     const { tsa, start } = leased(checks, [plain], 9);
     report(tsa, start, -600, period);
     measure(tsa, 'n1', 0, checks);
@@ -377,7 +377,7 @@ for (const [checks, period, expected] of [
     t.deepEqual(periodsOf(await listedForPeople(tsa), start), expected);
   });
 
-test('earlier reports of quite different errors are listed apart, and those of version 10 not at all', async (t) => {
+test('earlier reports of very different errors are listed as separate missing doubts, and reports after the upgrade are left out', async (t) => {
   const { tsa, start } = leased('token', [plain], 9);
   report(tsa, start, -600, [0, 11]);
   report(tsa, start, 32_400, [10, 21]);
@@ -395,9 +395,9 @@ test('earlier reports of quite different errors are listed apart, and those of v
 for (const [what, happen, warnings] of [
   ['withheld tokens', (tsa: AuditedDevice) => withhold(tsa, -600), [LACKS_CLOCK_HISTORY]],
   ['a failed audit', (tsa: AuditedDevice) => measure(tsa, 'n1', -600, 'token'), [LACKS_CLOCK_HISTORY]],
-  ['only passes', (tsa: AuditedDevice) => measure(tsa, 'n1', 0, 'token'), []],
+  ['only passed audits', (tsa: AuditedDevice) => measure(tsa, 'n1', 0, 'token'), []],
 ] as const)
-  test(`after the raise, ${what} of a gate under version 9 cause ${warnings.length} requests for doubt enter`, (t) => {
+  test(`after the upgrade to version 10, nodes ${warnings.length === 0 ? 'do not ask' : 'ask'} for "doubt enter" if a gate had ${what} before`, (t) => {
     const { tsa } = leased('token', [plain], 9);
     happen(tsa);
     t.deepEqual(doubtsBackendOf(tsa).warnings, []);

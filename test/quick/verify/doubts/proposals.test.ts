@@ -34,7 +34,7 @@ function leased() {
   return { tsa, start: tsa.audit() };
 }
 
-test('the failures that one site measures propose a doubt, a second site puts it in force, and a pass trims it', async (t) => {
+test('failed audits at one site propose a doubt, a second site puts the doubt in force, and a passed audit shortens it', async (t) => {
   const { tsa, start } = leased();
   for (let i = 0; i < 3; i++) measure(tsa, 'n1', -60);
   t.deepEqual(await listed(tsa, start), ['proposed -60 to 120']);
@@ -47,7 +47,7 @@ test('the failures that one site measures propose a doubt, a second site puts it
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('a second site that finds quite another error confirms nothing', async (t) => {
+test('a second site does not confirm a proposed doubt if it measures a very different error', async (t) => {
   const { tsa, start } = leased();
   measure(tsa, 'n1', -86_400);
   measure(tsa, 'n2', -60);
@@ -60,7 +60,7 @@ for (const [before, now, doubts] of [
   ['hostClock', 'hostClock', 1],
   ['hostClock', 'token', 1],
 ] as const)
-  test(`a failure of a device that checked ${before} and checks ${now} proposes ${doubts} doubts`, async (t) => {
+  test(`a failed audit proposes ${doubts === 0 ? 'no' : 'a'} doubt if the device checked "${before}" before and checks "${now}" now`, async (t) => {
     const { tsa, start } = leased();
     measure(tsa, 'n1', 0, before);
     measure(tsa, 'n1', -60, now);
@@ -68,7 +68,7 @@ for (const [before, now, doubts] of [
     t.deepEqual(faultsOfLog(tsa), []);
   });
 
-test('what a clock does without a lease adds no doubt', async (t) => {
+test('at version 9, failed audits of a device without a lease add no doubt', async (t) => {
   const tsa = new AuditedDevice(9);
   measure(tsa, 'n1', -60);
   const start = tsa.audit();
@@ -89,7 +89,7 @@ for (const first of ['report', 'failure'])
     t.deepEqual(faultsOfLog(tsa), []);
   });
 
-test('the report of an earlier fault does not stand for a new one', async (t) => {
+test('the report of an earlier fault does not confirm the proposed doubt about a new fault', async (t) => {
   const { tsa, start } = leased();
   reportWrongProbe(tsa, start - 10n * S, start, 0n);
   tsa.wait(20n * S);
@@ -98,7 +98,7 @@ test('the report of an earlier fault does not stand for a new one', async (t) =>
   t.deepEqual(await listed(tsa, start), ['in force -10 to 0', 'proposed -40 to 140']);
 });
 
-test('a proposal reaches seven days back, and one signature puts the older times in force', async (t) => {
+test('a proposed doubt applies seven days back, and one signature puts its whole period in force', async (t) => {
   const { tsa, start } = leased();
   const { cluster, keyed } = tsa;
   reportWrongProbe(tsa, start - 10n * DAY, start, 0n);
@@ -114,7 +114,7 @@ test('a proposal reaches seven days back, and one signature puts the older times
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('a proposal of version 8 enters the lists and the concerns when the version is raised', async (t) => {
+test('a doubt proposed under version 8 appears in doubts files and as an open concern after the upgrade', async (t) => {
   const tsa = new AuditedDevice(8);
   const start = tsa.audit();
   reportWrongProbe(tsa, start - DAY, start, 0n);
@@ -128,7 +128,7 @@ test('a proposal of version 8 enters the lists and the concerns when the version
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
-test('a failure beyond the cap of its device takes the yes away until people withdraw it', async (t) => {
+test('a doubt that is proposed because the device has reached its cap gives In doubt until people withdraw the doubt', async (t) => {
   const story = new WrongClockStory(9).audits(1);
   for (let i = 0; i < MAX_WRONG_TIME_DOUBTS_EACH; i++) story.audits(1, 2).audits(1);
   story.audits(10).audits(2, -60).audits(1).settle();
@@ -143,7 +143,7 @@ test('a failure beyond the cap of its device takes the yes away until people wit
   t.deepEqual(notices(story.source).slice(-3), ['doubtProposed', 'doubtCorrected', 'doubtWithdrawn']);
 });
 
-test('proposals spare the gaps between them, and a clock without room for more is in doubt from then on', (t) => {
+test('the times between proposed doubts stay free of doubt until the device has too many proposals', (t) => {
   const room = MAX_WRONG_TIME_DOUBTS_EACH + MAX_UNDECIDED_EACH;
   const days = Array.from({ length: room + 3 }, (_, day) => START + BigInt(day) * DAY);
   const known = days.reduce(
@@ -211,7 +211,7 @@ test('a common view proposes one doubt for the hours in which most satellites pr
   }
 });
 
-test('withheld tokens cause no doubt, and people are told of them once a day', async (t) => {
+test('at version 9, withheld tokens raise no doubt, and people are notified at most once a day', async (t) => {
   const { tsa, start } = leased();
   for (const pause of [S, HOUR, DAY]) {
     tsa.wait(pause);
@@ -226,7 +226,7 @@ test('withheld tokens cause no doubt, and people are told of them once a day', a
   t.deepEqual(await listed(tsa, start), []);
 });
 
-test('a list of tokens is void only if it was recorded while the key that signed it was in doubt', (t) => {
+test('a token list is in doubt only if it was recorded while its signing key was in doubt', (t) => {
   const [stolen, other] = [Uint8Array.of(1), Uint8Array.of(2)];
   const record = {
     type: 'credential',

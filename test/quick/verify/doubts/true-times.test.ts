@@ -22,19 +22,44 @@ const refusalOf = (story: KeyStory, ...given: Parameters<KeyStory['correction']>
   story.source.cluster.propose('n1', story.source.signed(story.correction(...given))).reason;
 
 const corrections = [
-  ['the end of a clock that was ahead is later by its error', 60, { until: 300 }, [150, 360]],
-  ['the end of a clock that was behind is the stated one', -60, { until: 300 }, [30, 300]],
-  ['the beginning of a clock that was behind is earlier by its error', -60, { since: 150 }, [90, Infinity]],
-  ['the beginning of a clock that was ahead is the stated one', 60, { since: 170 }, [170, Infinity]],
-  ['an end before the last failure keeps what was written at that failure', 60, { until: 120 }, [150, 280]],
   [
-    'a beginning after the first failure keeps what was written at that failure',
+    'the doubt about a clock that was ahead ends at the stated time plus the error',
+    60,
+    { until: 300 },
+    [150, 360],
+  ],
+  ['the doubt about a clock that was behind ends at the stated time', -60, { until: 300 }, [30, 300]],
+  [
+    'the doubt about a clock that was behind begins at the stated time minus the error',
+    -60,
+    { since: 150 },
+    [90, Infinity],
+  ],
+  ['the doubt about a clock that was ahead begins at the stated time', 60, { since: 170 }, [170, Infinity]],
+  [
+    'a doubt still covers the last failed audit if people state an earlier end',
+    60,
+    { until: 120 },
+    [150, 280],
+  ],
+  [
+    'a doubt still covers the first failed audit if people state a later beginning',
     -60,
     { since: 300 },
     [140, Infinity],
   ],
-  ['a period beside all failures grows to hold them', -60, { since: 10, until: 20 }, [-50, 160]],
-  ['measured times are cleared if the order says so', 60, { until: 200, clearsMeasured: true }, [150, 200]],
+  [
+    'a corrected period that misses all failed audits is widened to cover them',
+    -60,
+    { since: 10, until: 20 },
+    [-50, 160],
+  ],
+  [
+    'a correction can exclude the times of failed audits if the order expressly says so',
+    60,
+    { until: 200, clearsMeasured: true },
+    [150, 200],
+  ],
 ] as const;
 
 for (const [title, error, ends, period] of corrections)
@@ -45,7 +70,7 @@ for (const [title, error, ends, period] of corrections)
     t.deepEqual(faultsOfLog(story.source), []);
   });
 
-test('the last tokens of a host that was switched off while ahead are in doubt under its successor', async (t) => {
+test('the last tokens of a host that was switched off while ahead stay in doubt when another host takes over the unit', async (t) => {
   const story = failed(60);
   const next = story.addHost('next');
   story.correct({ until: 330 }).giveUnit(next).removeUnit().rounds(10, [next, 0]).settleAll();
@@ -53,34 +78,34 @@ test('the last tokens of a host that was switched off while ahead are in doubt u
   t.is(await story.answerOf(403, next), 'yesWithoutInterlock');
 });
 
-test('a cluster at version 9 takes the stated times as they are, and knows no flag', (t) => {
+test('at version 9, a correction takes the stated times literally, and `--clear-measured` is refused', (t) => {
   const story = failed(60, 9);
   t.not(refusalOf(story, { until: 300, clearsMeasured: true }), '');
   t.deepEqual(story.correct({ until: 300 }).periods, [[150, 300]]);
 });
 
-test('an error that grew without a new record counts, also for a correction after a withdrawal', (t) => {
+test('a correction adds the largest measured error, even after the doubt was withdrawn', (t) => {
   const story = new KeyStory(10).audits(10).audits(1, 20).audits(1, 80);
   story.source.order({ command: 'withdrawDoubt', doubt: story.newest.id, reason: 'nothing issued' });
   t.deepEqual(story.correct({ until: 120 }).periods, [[110, 200]]);
   t.deepEqual(faultsOfLog(story.source), []);
 });
 
-test('a second correction widens only the end that it states, and brings back nothing that people have cleared', (t) => {
+test('a second correction changes only the stated end, and does not restore times that people have cleared', (t) => {
   const story = failed(-60).correct({ since: 150 }).correct({ until: 300 });
   t.deepEqual(story.periods, [[90, 300]]);
   story.correct({ until: 100, clearsMeasured: true });
   t.deepEqual(story.correct({ until: 95 }).periods, [[90, 100]]);
 });
 
-test('confirming a doubt changes neither end', (t) => {
+test('confirming a doubt does not change its period', (t) => {
   const story = failed(60).audits(1);
   const { since, until } = story.newest;
   t.like(story.correct({}).newest, { since, until });
   t.is(amendmentKindOf(story.newest), 'confirmed');
 });
 
-test('once people have stated when a removed clock stopped, its key is free for another host', (t) => {
+test('once people have stated when a wrong clock stopped, another host can use the key without a new doubt', (t) => {
   const periodsAfter = (ends: Parameters<KeyStory['correction']>[0]) => {
     const story = failed(60).removeUnit().correct(ends);
     return story.giveUnit(story.addHost('next')).periods;
@@ -89,7 +114,7 @@ test('once people have stated when a removed clock stopped, its key is free for 
   t.deepEqual(periodsAfter({}).at(-1), [330, Infinity]);
 });
 
-test('the error that an agent reported widens a correction, and a doubt that people added has none', (t) => {
+test('a correction adds the error that an agent reported, and adds nothing to a doubt that people added', (t) => {
   const story = new KeyStory(10);
   const { source } = story;
   source.wait(1000n * S);
@@ -102,13 +127,13 @@ test('the error that an agent reported widens a correction, and a doubt that peo
   t.deepEqual(faultsOfLog(source), []);
 });
 
-test('two true times in the wrong order, and an end in the future, are refused', (t) => {
+test('a correction is refused if its period ends before it begins, or ends in the future', (t) => {
   const story = failed(60).audits(1);
   t.is(refusalOf(story, { since: 300, until: 200 }), 'DOUBT_NOT_ALLOWED');
   t.is(refusalOf(story, { until: 9000 }), 'DOUBT_NOT_ALLOWED');
 });
 
-test('what a node lists foretells the period that a correction puts in force', (t) => {
+test('the preview of a correction shows the period that the correction puts in force', (t) => {
   const story = new KeyStory(10).audits(10).audits(1, 20).audits(1, 80);
   const foretold = correctedPeriod(
     { since: story.newest.since, until: story.at(120) },
@@ -117,7 +142,7 @@ test('what a node lists foretells the period that a correction puts in force', (
   t.like(story.correct({ until: 120 }).newest, foretold);
 });
 
-test('a doubt that ended before the raise is corrected only after doubt enter, which nodes ask for', async (t) => {
+test('a doubt that ended before the upgrade can be corrected only after `doubt enter`, and nodes ask for that order', async (t) => {
   const story = failed(60, 9).audits(1);
   story.source.raiseVersion(10);
   t.deepEqual(doubtsBackendOf(story.source).warnings, [LACKS_CLOCK_HISTORY]);
@@ -127,7 +152,7 @@ test('a doubt that ended before the raise is corrected only after doubt enter, w
   t.deepEqual(story.correct({ until: 300 }).periods, [[150, 360]]);
 });
 
-test('a run that is open at the raise is corrected by its error at once', (t) => {
+test('a doubt that is open during the upgrade can be corrected without `doubt enter`', (t) => {
   const story = failed(60, 9);
   story.source.raiseVersion(10);
   t.deepEqual(story.correct({ until: 300 }).periods, [[150, 360]]);
@@ -143,7 +168,7 @@ test('an auditor finds a correction that was not widened by the measured error',
   t.regex(faultsOfLog(source, leaves).join(), /does not follow from the measured error/);
 });
 
-test('a stopped TSA that falls further behind is in doubt for that much earlier, until it is seen right', (t) => {
+test('the doubt about a stopped TSA grows when its clock falls further behind, and ends when the clock is right', (t) => {
   const story = new KeyStory(10).audits(20).audits(1, -20);
   story.source.order({ command: 'stopClient', device: story.tsa.device, reason: 'wrong' });
   t.true((story.audits(1, -130).newest.since ?? OPEN_END) < story.at(190 - 130));

@@ -25,7 +25,7 @@ function errorsFoundMs(...offsetsMs: readonly number[]): readonly bigint[] {
   return periods.map(({ offset }) => offset / NS_PER_MS);
 }
 
-test('an epoch of a common view is wrong only if more than half of its satellites say so', (t) => {
+test('a common view proves the reference wrong only if more than half of the satellites show the error', (t) => {
   t.deepEqual(errorsFoundMs(0, 50), []);
   t.deepEqual(errorsFoundMs(0, 50, 0, 60), []);
   t.deepEqual(errorsFoundMs(0, 50, 70, 60), [50n]);

@@ -66,7 +66,7 @@ test.serial('the released verifier gives no final answer while a recovery awaits
 
 for (const version of [7, 8] as const)
   test.serial(
-    `the verifier of version ${version} doubts a proposal without an end, and accepts earlier tokens`,
+    `the verifier of version ${version} answers In doubt during an open proposed doubt, and accepts earlier tokens`,
     async (t) => {
       t.timeout(900_000);
       const story = new WrongClockStory(9).audits(10).settle();
@@ -108,7 +108,7 @@ for (const [ending, offset, answer] of [
   );
 
 for (const version of [7, 8, 9, 10] as const)
-  test.serial(`the verifier of version ${version} reads past automatic markers`, async (t) => {
+  test.serial(`the verifier of version ${version} applies doubts marked as automatic`, async (t) => {
     const story = new WrongClockStory(11).audits(10).audits(2, -60).audits(2).settle();
     const answers = [];
     for (const second of [13, 45]) {

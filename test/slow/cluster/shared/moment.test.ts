@@ -43,7 +43,7 @@ async function passed(sequence: number): Promise<void> {
     await new Promise((resolve) => setTimeout(resolve, 100));
 }
 
-test.serial('one file of evidence gives a court one answer about a moment', async (t) => {
+test.serial('a real token verifies offline, and gets In doubt once its unit is stolen', async (t) => {
   const admin = commandLine(cluster);
   makeUnit();
   const registeredAt = new Date().toISOString();
