@@ -24,7 +24,7 @@ test('the criteria show an expired certificate, the age of its key, and a cap th
   t.regex(text, /^S4 amber the cluster has 3277 of at most 4096 devices/m);
 });
 
-test('the criteria state the lifetime of keys, and turn amber and red as a key reaches it', async (t) => {
+test('the criteria state the lifetime of keys, turn amber 60 days before a key is due, and turn red when the key is overdue', async (t) => {
   const story = new Story();
   const [{ facts, find }, { time }] = [await story.look(), await story.table()];
   for (const kind of ['tlsKey', 'ntpKey'] as const)

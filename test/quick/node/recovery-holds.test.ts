@@ -39,7 +39,7 @@ function recovered(version: number) {
 }
 
 for (const version of [5, 6]) {
-  test(`under version ${version} a device is held until its signed release, and a new one is not held`, (t) => {
+  test(`under version ${version}, a recovery holds each existing device until people release it, and holds no new device`, (t) => {
     const { cluster, device, order, start } = recovered(version);
     const running = start();
     const other = cluster.device('b');
@@ -52,7 +52,7 @@ for (const version of [5, 6]) {
   });
 }
 
-test('the end of an interruption releases a device without a signature for it, and so ends no hold', (t) => {
+test('a device stays held after a recovery when an interruption of the service ends', (t) => {
   const { cluster, device, start } = recovered(6);
   const scope = { of: 'all', name: '' } as const;
   const interruption: Order = {
@@ -69,7 +69,7 @@ test('the end of an interruption releases a device without a signature for it, a
   t.true(start().isHeld(device));
 });
 
-test('a node that lacks the records holds a device until it has them', (t) => {
+test('a node treats a device as held until the node has fetched the record of the release', (t) => {
   const { device, order, ledger, start } = recovered(6);
   order('stopClient');
   order('releaseClient');

@@ -9,7 +9,7 @@ import { answerOf, cluster, clusterId, endOf, startFake, until } from '../../sup
 
 const LIFE_S = 6;
 
-test('calls and streams end when the caller’s certificate expires, except those of nodes', async (t) => {
+test('calls and streams end when the caller’s certificate expires, unless the caller is a node', async (t) => {
   const { node, client } = await startFake(t);
   const notAfter = nowSeconds() + LIFE_S;
   const brief = (role: Role, name: string) => cluster.material(role, name, { notAfter });
@@ -39,7 +39,7 @@ test('calls and streams end when the caller’s certificate expires, except thos
   );
 });
 
-test('a certificate that is valid for years ends no stream today', async (t) => {
+test('a stream stays open if the caller’s certificate is valid for ten more years', async (t) => {
   let ended = false;
   const giveUp = whenExpired(nowSeconds() + 10 * 365 * 86_400, () => {
     ended = true;

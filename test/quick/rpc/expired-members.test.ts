@@ -114,13 +114,13 @@ test.serial('a member with an expired certificate is let back in, and the expiry
 });
 
 const strangers: readonly (readonly [what: string, tls: TlsMaterial])[] = [
-  ['another key than the one that is known', keyOf('n2')(ended)],
-  ['the certificate of a foreign authority', keyOf('n2', testCluster())(valid)],
-  ['the name of another node', keyOf('n3')(ended)],
-  ['a certificate of a client', { ...cluster.material('client', 'n2', ended) }],
+  ['an expired certificate for an unknown key', keyOf('n2')(ended)],
+  ['a certificate from a foreign CA', keyOf('n2', testCluster())(valid)],
+  ['an expired certificate of another node', keyOf('n3')(ended)],
+  ['an expired certificate of a client', { ...cluster.material('client', 'n2', ended) }],
 ];
 for (const [what, tls] of strangers) {
-  test.serial(`a node is refused that comes with an expired certificate and ${what}`, async (t) => {
+  test.serial(`a node is refused if it presents ${what}`, async (t) => {
     const ports = await twoPorts();
     const key1 = keyOf('n1')(valid);
     const n1 = await startNode(t, { name: 'n1', ports, tls: key1, met: [['n2', keyOf('n2')(ended)]] });
@@ -132,7 +132,7 @@ for (const [what, tls] of strangers) {
 }
 
 test.serial(
-  'a certificate is renewed without a restart: peers learn the new key, clients meet the new certificate',
+  'peers and clients get a node’s renewed certificate and new key without a restart of the node',
   async (t) => {
     const ports = await twoPorts();
     const n1 = await startNode(t, { name: 'n1', ports, tls: keyOf('n1')(valid) });
@@ -179,7 +179,7 @@ test.serial(
   },
 );
 
-test.serial('clients and people need a valid certificate, also where members do not', async (t) => {
+test.serial('a person with an expired certificate is refused, even on the port for peers', async (t) => {
   const ports = await twoPorts();
   const n1 = await startNode(t, { name: 'n1', ports, tls: keyOf('n1')(valid) });
   const admin = cluster.material('admin', 'yamada', ended);

@@ -5,7 +5,7 @@ import { huntMutant } from '../../support/simulation/mutant-table.js';
 import { recoveryMutants } from '../../support/simulation/recovery/mutants.js';
 import { runWorld } from '../../support/simulation/world.js';
 
-test('a campaign has worlds of every version, raises them, and restores backups under each', (t) => {
+test('the simulated worlds start at every version, upgrade, and restore backups under every version', (t) => {
   const worlds = Array.from({ length: 1000 }, (_, seed) => describeSeed(seed));
   const versionsOf = (some: typeof worlds): number[] =>
     [...new Set(some.map(({ born }) => born))].sort((a, b) => a - b);
@@ -18,11 +18,11 @@ test('a campaign has worlds of every version, raises them, and restores backups 
   t.deepEqual(versionsOf(worlds.filter(({ restores }) => restores !== undefined)), [5, 6, 7, 8, 9, 10, 11]);
 });
 
-test('no certificate is sent before the second member is attested (seed 4)', (t) => {
+test('after a recovery, no certificate is sent until a second member is attested (seed 4)', (t) => {
   t.is(runWorld(describeRecovery(4)).violation, null);
 });
 
-test('two overlapping bursts of loss end, and a new member joins in time (seed 2000125)', (t) => {
+test('a new member joins in time after two overlapping bursts of packet loss (seed 2000125)', (t) => {
   t.is(runWorld(describeSeed(2000125)).violation, null);
 });
 
@@ -44,7 +44,7 @@ const firstSeeds: Readonly<Record<string, number>> = {
 };
 
 for (const mutant of recoveryMutants) {
-  test.serial(`${mutant.invariant} fires if ${mutant.bug}`, async (t) => {
+  test.serial(`the simulator reports a violation of ${mutant.invariant} if ${mutant.bug}`, async (t) => {
     t.timeout(600_000);
     const [found] = await huntMutant(mutant, [firstSeeds[mutant.id] ?? 1]);
     t.is(found?.invariant, mutant.invariant);

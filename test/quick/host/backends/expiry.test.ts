@@ -51,7 +51,7 @@ function crowdedNode(t: ExecutionContext) {
   return { core, call, after };
 }
 
-test('the certificates of a crowd are put on record once it has been admitted', async (t) => {
+test('a node that many clients reach at once records their TLS certificates after admitting the clients', async (t) => {
   const { core, call, after } = crowdedNode(t);
   call('tsa-1');
   call('tsa-2');
@@ -60,7 +60,7 @@ test('the certificates of a crowd are put on record once it has been admitted', 
   t.is(await after(1), 2);
 });
 
-test('a crowd that never ends delays the record of a certificate by five minutes at most', async (t) => {
+test('a node that stays busy admitting clients records their TLS certificates within about five minutes', async (t) => {
   const { call, after } = crowdedNode(t);
   call('tsa-1');
   call('tsa-2');

@@ -107,7 +107,7 @@ async function stage(t: ExecutionContext) {
   return { directory, files, open, append, configuration, genesis, keyOf, ordered };
 }
 
-test('after a wrong signature of a recovery file, the member signs again or the signature is taken out', async (t) => {
+test('a wrong signature in a recovery file can be replaced or removed', async (t) => {
   const { configuration, genesis, keyOf, ordered } = await stage(t);
   const path = await ordered(['osaka']);
   const read = () => decodeRecovery(new Uint8Array(readFileSync(path)));
@@ -182,7 +182,7 @@ test('an invalid recovery is refused with its reason, and writes nothing', async
   await refused('RECOVERY_STALE', good, /it ends at 6/);
 });
 
-test('a recovery writes its record and configuration after the end of the log, in a new term, once', async (t) => {
+test('a recovery appends its record and the new membership to the log in a new term, and cannot be repeated', async (t) => {
   const { open, configuration, ordered } = await stage(t);
   const path = await ordered(['tokyo', 'fukuoka']);
   t.regex(await recover(configuration('tokyo'), path), /goes on alone after entry 5, in term 4/);
@@ -217,7 +217,7 @@ test('a recovery writes its record and configuration after the end of the log, i
   await store.close();
 });
 
-test('no recovery is written that nobody could verify, at whatever version of the state machine', (t) => {
+test('`taad recover` refuses a recovery that verifiers would reject, at versions 5 and 6 alike', (t) => {
   for (const version of [5, 6]) {
     const { fixture, genesis, cluster, order } = keyedCluster(version);
     cluster.configure(['n1', 'n2', 'n3']);

@@ -27,7 +27,7 @@ test('a node warns of its certificates from 60 days before they expire', (t) => 
   ]);
 });
 
-test('the journal names the node from 60 days on daily, raises an alarm at 30, and in the last week every hour', (t) => {
+test('a node logs a daily warning from 60 days before its certificate expires, an alarm from 30 days, and hourly in the last week', (t) => {
   const told: string[] = [];
   let hour = 0;
   const teller = new CertificateExpiryReporter(() => endsOn(hour / 24).slice(0, 1), {

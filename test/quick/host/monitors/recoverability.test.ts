@@ -34,12 +34,12 @@ test('the key copies of former and standby members are neither counted nor named
   t.regex(statusWarnings(['osaka']).join(), /no copy is on record/);
 });
 
-test('the key copies of a quorum of present members end the warnings', (t) => {
+test('the warnings about key copies end when a quorum of the current members has copied its keys', (t) => {
   t.deepEqual(statusWarnings(['tokyo', 'osaka-2']), []);
   t.is(tooFewCopiesWarning(current, ['tokyo', 'osaka-2']), null);
 });
 
-test('once a backup is on record, each voter whose keys are missing says so, until a quorum has copied theirs', (t) => {
+test('after the first backup, each voting node without a copy of its keys warns until a quorum has copies', (t) => {
   const complaining = (keysCopied: Readonly<Record<string, boolean>>): readonly string[] => {
     const authority = {
       membership: () => ({ current }),

@@ -92,7 +92,7 @@ function setUp(stateMachineVersion = 8, signatures = 1) {
   };
 }
 
-test('a certificate warns from 60 days before its end until its holder presents the renewal', (t) => {
+test('the cluster warns from 60 days before a certificate expires until the holder connects with the renewed certificate', (t) => {
   const { cluster, present, upload, warnings, exported, list } = setUp();
   const [first, second] = [
     certificateOf('client/tsa', tsaKey, 0, 365),
@@ -117,14 +117,14 @@ test('a certificate warns from 60 days before its end until its holder presents 
   );
 });
 
-test('a holder that first connects with an older certificate than the uploaded one is warned about', (t) => {
+test('the cluster warns when a holder first connects with an older certificate than the uploaded renewal', (t) => {
   const { present, upload, warnings } = setUp();
   upload(certificateOf('client/tsa', tsaKey, 310, 735));
   present(certificateOf('client/tsa', tsaKey, 0, 365));
   t.regex(warnings('tsa', 311), /has been renewed/);
 });
 
-test('an upload is refused for another root, name, role, key or purpose, or a shorter life', (t) => {
+test('an uploaded certificate is refused if its root, name, role, key or purpose is wrong, or if it expires sooner', (t) => {
   const { present, upload } = setUp();
   present(certificateOf('admin/bea', personKey, 0, 1095));
   for (const certificate of [
@@ -153,7 +153,7 @@ const exclusions: Readonly<Record<string, (device: string) => Order>> = {
 };
 
 for (const [title, orderFor] of Object.entries(exclusions))
-  test(`${title} is neither exported nor renewed`, (t) => {
+  test(`the certificate of ${title} is neither exported nor renewed`, (t) => {
     const { cluster, device, present, upload, exported } = setUp();
     const order = orderFor(device);
     const [name, key] = 'name' in order ? ['admin/bea', personKey] : ['client/tsa', tsaKey];
@@ -164,7 +164,7 @@ for (const [title, orderFor] of Object.entries(exclusions))
     t.is(upload(certificateOf(name, key, 310, 735)).reason, 'CERTIFICATE_NOT_ALLOWED');
   });
 
-test('only a member of the genesis itself reports its new TLS key, and the old one is not renewed', (t) => {
+test('only a founding node itself can report its new TLS key, and the certificate of the old key is then not renewed', (t) => {
   const { present, upload, list } = setUp();
   const [old, next] = [newKey(), newKey()];
   present(certificateOf('node/n1', old, 0, 365));
@@ -174,7 +174,7 @@ test('only a member of the genesis itself reports its new TLS key, and the old o
   t.deepEqual(list().find(({ kind }) => kind === 'node')?.key, sha256(next));
 });
 
-test('a subscriber is told once at each stage before its certificate ends', (t) => {
+test('a subscriber is notified 60, 30 and 7 days before its certificate expires, and once afterwards', (t) => {
   const { present, noticesOn } = setUp();
   present(certificateOf('client/tsa', tsaKey, 0, 365));
   const days = [305, 306, 307, 336, 350, 359, 366, 400];
@@ -184,7 +184,7 @@ test('a subscriber is told once at each stage before its certificate ends', (t) 
   );
 });
 
-test('the end of a unit is announced, and an ended unit with a successor is silent', (t) => {
+test('the cluster warns before a unit’s certificate expires, but not about an expired unit that has a successor', (t) => {
   const { cluster, device, warnings, noticesOn } = setUp();
   const units = [200, 500].map(
     (days) => createUnit('unit', { notBefore: born, notAfter: day(days) }).certificate,
@@ -202,7 +202,7 @@ test('the end of a unit is announced, and an ended unit with a successor is sile
   t.deepEqual(noticesOn(441), ['unitCertificateEnds']);
 });
 
-test('issuing certificates, the last root, and administrators who never connected are announced', (t) => {
+test('the cluster warns of expiring issuing certificates, an expiring last root, and administrators who never connected', (t) => {
   const { warnings } = setUp();
   const rootDays = (own.authority.certificate.notAfter - born) / DAY_S;
   t.is(warnings('issuing', 670) + warnings('root', rootDays - 60) + warnings('person', 200), '');
@@ -211,7 +211,7 @@ test('issuing certificates, the last root, and administrators who never connecte
   t.regex(warnings('person', 400), /no certificate is on record for admin\/ada, admin\/bea/);
 });
 
-test('the list warns while the loss of one more administrator would be final', (t) => {
+test('the cluster warns while losing one more administrator would leave too few to approve orders', (t) => {
   const { cluster, warnings } = setUp();
   t.is(warnings('approvers', 0), '');
   cluster.order('ada', { command: 'suspendPerson', name: 'bea', reason });
@@ -229,7 +229,7 @@ test('the list warns while the loss of one more administrator would be final', (
   t.is(strictWarnings('approvers', 0), '');
 });
 
-test('a cap warns from 80 % on, and suspended keys count', (t) => {
+test('the cluster warns when a cap is 80 % full, and counts suspended keys towards the cap', (t) => {
   const { cluster, device, warnings } = setUp();
   const addKey = (n: number) =>
     cluster.order('ada', { command: 'addCredential', device, spki: keyOf(`key ${n}`) });
@@ -250,7 +250,7 @@ const keyLife = (days: bigint): Order => ({
   change: { audit: {}, keyLife: durNs(days * DAY) },
 });
 
-test('a TLS key is due after five years however often it was renewed, until it is replaced', (t) => {
+test('a TLS key is due for replacement after five years, however often its certificate was renewed', (t) => {
   const { present, warnings } = setUp();
   present(certificateOf('node/n1', otherKey, 0, 365));
   present(certificateOf('node/n1', otherKey, 1700, 2100));
@@ -261,7 +261,7 @@ test('a TLS key is due after five years however often it was renewed, until it i
   t.is(warnings('tlsKey', 1827), '');
 });
 
-test('the policy sets the lifetime of keys from version 9 on, to at least 90 days', (t) => {
+test('from version 9 on, the policy can set the lifetime of keys to 90 days or more', (t) => {
   for (const [version, days, isAccepted] of [
     [8, 90n, false],
     [9, 89n, false],
@@ -275,7 +275,7 @@ test('the policy sets the lifetime of keys from version 9 on, to at least 90 day
   }
 });
 
-test('the NTP keys of a device are as old as the oldest, and one of unknown age is as old as the cluster', (t) => {
+test('a device’s NTP keys are due by the age of the oldest key, and a key of unknown age counts as old as the cluster', (t) => {
   const { cluster, device, list, noticesOn, warnings } = setUp(9);
   const since = () =>
     list()
@@ -308,7 +308,7 @@ test('the NTP keys of a device are as old as the oldest, and one of unknown age 
   );
 });
 
-test('a leap-second list is listed only if it ends before leap seconds do', (t) => {
+test('the expiry of a leap-second list is shown only if the list expires before leap seconds are abolished', (t) => {
   const { cluster } = setUp();
   const listedEnds = (end: string): readonly number[] =>
     cluster.authority

@@ -66,7 +66,7 @@ const audit = (cluster: Cluster, device: string, name: string): CborMap =>
     .records.find((record) => record.get('type') === 'measurement') as CborMap;
 const verdictOf = (record: CborMap): unknown => (record.get('judgement') as CborMap).get('verdict');
 
-test('a recovery holds every device from its own time on, until people sign for it', (t) => {
+test('a recovery holds every device until an administrator releases the device', (t) => {
   const { cluster, a, b } = backedUp();
   cluster.measure('n1', factsOf(b, 'b', 1, 0n));
   const step = recover(cluster);
@@ -85,7 +85,7 @@ test('a recovery holds every device from its own time on, until people sign for 
   t.true(cluster.order('ada', releaseOf(cluster, a, b, b)).accepted);
 });
 
-test('the end of a hold ends no stop: neither one that survived, nor one that was entered again', (t) => {
+test('releasing a held device does not lift a stop that was ordered before or after the recovery', (t) => {
   const { cluster, a, b } = backedUp();
   cluster.order('olga', stopOf(a));
   recover(cluster);
@@ -97,7 +97,7 @@ test('the end of a hold ends no stop: neither one that survived, nor one that wa
   }
 });
 
-test('an interruption of the service that ends does not end a hold, and one that lasts outlives it', (t) => {
+test('a hold outlasts the end of an interruption, and an ongoing interruption outlasts the end of a hold', (t) => {
   const { cluster, a, b } = backedUp();
   const interrupt = (name: string, until: bigint | null) =>
     cluster.order('ada', {
@@ -117,7 +117,7 @@ test('an interruption of the service that ends does not end a hold, and one that
   t.like(cluster.authority.device(b)?.stop, { reason: 'power' });
 });
 
-test('new devices are held until the first release after a recovery, and held ones cannot be deregistered', (t) => {
+test('after a recovery, new devices are held until people first release a device, and a held device cannot be deregistered', (t) => {
   const { cluster, b } = backedUp();
   recover(cluster);
   t.is(cluster.order('ada', { command: 'deregisterClient', device: b, reason: '' }).reason, 'DEVICE_HELD');
@@ -135,7 +135,7 @@ test('new devices are held until the first release after a recovery, and held on
   );
 });
 
-test('a cluster that never knew the time can be recovered, and its state read again', (t) => {
+test('a cluster that never knew the time can be recovered and restarted', (t) => {
   const cluster = bornAt(7);
   const at = taiNs(cluster.now);
   const recovery = { kind: 'recovery', file: recoveryFile(cluster), at } as const;
@@ -144,7 +144,7 @@ test('a cluster that never knew the time can be recovered, and its state read ag
   t.notThrows(() => cluster.restart());
 });
 
-test('a release names its recovery and the staff that was confirmed', (t) => {
+test('an order to release held devices is refused if it was signed for another recovery, or if the staff has changed since', (t) => {
   const { cluster, a } = backedUp();
   t.is(cluster.order('ada', releaseOf(cluster, a)).reason, 'NOT_HELD');
   const other = backedUp().cluster;
@@ -157,7 +157,7 @@ test('a release names its recovery and the staff that was confirmed', (t) => {
 });
 
 for (const version of [6, 7]) {
-  test(`a recovery under version ${version} ends the orders that wait`, (t) => {
+  test(`a recovery under version ${version} cancels the orders that await approval`, (t) => {
     const { cluster, a } = backedUp(version);
     cluster.order('ada', appoint('bob', 'admin'));
     const approvals = { permits: { signatures: 2, roles: ['admin'] } } as const;
@@ -182,7 +182,7 @@ for (const version of [6, 7]) {
   });
 }
 
-test('a recovery opens an incident for everybody, and tells them which period is lost', (t) => {
+test('a recovery opens an incident and tells all subscribers which period is lost', (t) => {
   const { cluster } = backedUp();
   const { records } = recover(cluster);
   const incident = records.find((record) => record.get('type') === 'incident');
@@ -194,7 +194,7 @@ test('a recovery opens an incident for everybody, and tells them which period is
   t.like(cluster.authority.recoveries(), [{ lostFrom: cluster.now, at: cluster.now + DAY, incident: 1 }]);
 });
 
-test('numbers of audits and notices are above all of an earlier restore of the same backup', (t) => {
+test('a second restore of the same backup uses higher audit and notice numbers than the first restore', (t) => {
   const firstAfter = (later: bigint) => {
     const { cluster, a } = backedUp();
     recover(cluster, later);
@@ -215,7 +215,7 @@ test('numbers of audits and notices are above all of an earlier restore of the s
   t.is(twice.notice - once.notice, 1_000_000 * 3_600);
 });
 
-test('the first audit after a recovery keeps ten digits, and grows for 55 years', (t) => {
+test('the first audit number after a recovery has at most ten digits, and keeps growing for 55 years', (t) => {
   const numbers = Array.from({ length: 56 }, (_, years) => firstAuditAt(BigInt(years) * YEAR));
   t.true(numbers.every((number, i) => number > (numbers[i - 1] ?? 0)));
   t.true(firstAuditAt(55n * YEAR) > firstAuditAt(55n * YEAR - 2n * S));
@@ -223,7 +223,7 @@ test('the first audit after a recovery keeps ten digits, and grows for 55 years'
   t.is(firstAuditAt(-YEAR), firstAuditAt(0n));
 });
 
-test('a device acknowledges a notice by its number, and a notice from before the recovery keeps its own', (t) => {
+test('a notice from before a recovery keeps its number, and a later notice is acknowledged only by its new number', (t) => {
   const { cluster, a } = backedUp();
   cluster.order('olga', stopOf(a));
   recover(cluster);
@@ -242,7 +242,7 @@ test('a device acknowledges a notice by its number, and a notice from before the
   t.deepEqual(owed(), []);
 });
 
-test('every leaf has one notice number, and skipped numbers have no leaf', (t) => {
+test('each notice number belongs to one record, and the numbers that a recovery skipped belong to no record', (t) => {
   const recoveries = [
     { leaf: 10, firstNotice: 100 },
     { leaf: 20, firstNotice: 110 },
@@ -253,7 +253,7 @@ test('every leaf has one notice number, and skipped numbers have no leaf', (t) =
     t.is(noticeLeaf(recoveries, number), numbers.includes(number) ? numbers.indexOf(number) : null);
 });
 
-test('before version 7 a recovery records what it always did, and its time cannot be stated', (t) => {
+test('before version 7, a recovery writes only its own record, and the fields and orders of version 7 are refused', (t) => {
   const { cluster, a } = backedUp(6);
   const file = recoveryFile(cluster);
   t.is(cluster.propose('n1', { kind: 'recovery', file, at: taiNs(cluster.now) }).reason, 'MALFORMED');
@@ -263,14 +263,14 @@ test('before version 7 a recovery records what it always did, and its time canno
   t.is(cluster.order('ada', releaseOf(cluster, a)).reason, 'MALFORMED');
 });
 
-test('from version 7 on a recovery must state its time, before its order expires', (t) => {
+test('from version 7 on, a recovery is refused if it states no time or if its order has expired', (t) => {
   const { cluster } = backedUp();
   t.is(cluster.propose('n1', { kind: 'recovery', file: recoveryFile(cluster) }).reason, 'MALFORMED');
   const at = taiNs(cluster.now + YEAR);
   t.is(cluster.propose('n1', { kind: 'recovery', file: recoveryFile(cluster), at }).reason, 'EXPIRED');
 });
 
-test('an auditor finds a hold that is incomplete, ended without an order, or a jump that is too far', (t) => {
+test('an auditor detects a device that a recovery did not hold, a release without an order, and audit numbers that jump too far', (t) => {
   const { cluster, a } = backedUp();
   recover(cluster);
   cluster.order('ada', releaseOf(cluster, a));

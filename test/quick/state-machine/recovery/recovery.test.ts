@@ -88,7 +88,7 @@ test('a recovery needs an administrator’s order, and the log keys of a checkpo
   t.is(cluster.propose('n1', { kind: 'recovery', file: new Uint8Array(9) }).reason, 'MALFORMED');
 });
 
-test('a standby that survives alone votes from then on', (t) => {
+test('a standby that is the only survivor becomes a voting member', (t) => {
   const cluster = new Cluster();
   cluster.configure(['n1', 'n2', 'w1']);
   cluster.order('ada', { command: 'addNode', member: memberOf('s1', 'sapporo', 'standby') });
@@ -114,7 +114,7 @@ test('applying a recovery file a second time does nothing', (t) => {
   t.is(cluster.propose('n1', { kind: 'recovery', file }).reason, 'RECOVERY_NOT_ALLOWED');
 });
 
-test('a recovery supersedes a change of members that is unfinished or not attested', (t) => {
+test('a recovery works even while a change of members is unfinished or not yet attested', (t) => {
   const pending = new Cluster();
   pending.configure(['n1', 'n2', 'w1']);
   pending.order('ada', { command: 'addNode', member: memberOf('n3', 'nagoya') });
@@ -205,7 +205,7 @@ test('a recovered cluster’s state survives a snapshot', (t) => {
   }
 });
 
-test('a recovery file is read as it was written, and says whose keys it lacks', (t) => {
+test('a recovery file with too few signatures is reported with the number of keys and sites needed', (t) => {
   const cluster = new Cluster();
   const recovery = decodeRecovery(recoveryFile(cluster, { signers: ['n1'] }));
   const policy = policyOfMembership(cluster.authority.membership().current);

@@ -35,7 +35,7 @@ const devices = [
 ];
 const namesOf = (some: readonly { readonly name: string }[]): string[] => some.map(({ name }) => name);
 
-test('--all releases only devices without a known restriction, and a name overrides only a lost receipt', (t) => {
+test('`--all` skips devices with a lost restriction or a waiting release, and naming a device overrides only a lost receipt', (t) => {
   const all = planRelease(findings(7, devices), null, 'checked');
   t.deepEqual(namesOf(all.released), ['plain', 'begun', 'stopped']);
   t.deepEqual(namesOf(all.skipped), ['obeying', 'restricted', 'waiting']);
@@ -46,7 +46,7 @@ test('--all releases only devices without a known restriction, and a name overri
   ]);
 });
 
-test('before version 7 a release is a stop and its release, and never ends a stop that people ordered', (t) => {
+test('before version 7, a held device is released by a stop and a release, and a stop that people ordered stays in force', (t) => {
   const { orders } = planRelease(findings(6, devices), null, 'checked');
   t.deepEqual(
     orders.map((order) => `${order.command} ${'device' in order ? order.device : ''}`),
@@ -54,7 +54,7 @@ test('before version 7 a release is a stop and its release, and never ends a sto
   );
 });
 
-test('the most devices that a cluster can have are released by orders that fit into statements', (t) => {
+test('4,096 held devices are released by orders that each stay within the size limit', (t) => {
   const many = Array.from({ length: 4_096 }, (_, i) => held(String(i).padStart(16, '0')));
   const { orders } = planRelease(findings(7, many), null, 'checked');
   t.is(
@@ -68,7 +68,7 @@ test('the most devices that a cluster can have are released by orders that fit i
     );
 });
 
-test('a lost stop behind an older one that stands does not keep the hold from ending, and is explained', (t) => {
+test('a device with a lost stop is released from its hold if an older stop is still in force, and the review says so', (t) => {
   const both = findings(7, [held('both', { stop: 'older', lostStop: { order: '7', reason: 'newer' } })]);
   t.deepEqual(namesOf(planRelease(both, null, 'checked').released), ['both']);
   t.regex(reviewText(both), /both: it obeys a lost stop, and an older one stands/);
@@ -90,13 +90,13 @@ test('an outline from a survivor whose clock is ahead is refused', (t) => {
   });
 });
 
-test('what a device reports is shown, but never becomes part of a printed command', (t) => {
+test('the review shows the text that a device reports, but never puts that text into a suggested command', (t) => {
   const lines = reviewText(findings(7, devices)).split('\n');
   t.true(lines.some((line) => line.includes('reboot')));
   t.false(lines.some((line) => line.includes('taactl') && line.includes('reboot')));
 });
 
-test('a review is confirmed without any device, but not while a lost report is missing', (t) => {
+test('a review can be confirmed with no device to release, but only after every lost report is entered again', (t) => {
   t.like(planRelease(findings(8, []), null, 'checked').orders, [{ command: 'releaseHeld' }]);
   t.regex(reviewText(findings(8, [])), /taactl recovery release --all/);
   const lostReports = [

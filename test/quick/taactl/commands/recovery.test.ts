@@ -39,7 +39,7 @@ test.before(async (t) => {
   writeFileSync(file('outline.yaml'), OUTLINE);
 });
 
-test('a recovery file is replaced as a whole, and stays private', async (t) => {
+test('signing or withdrawing a signature replaces the recovery file atomically, and only the owner can read the file', async (t) => {
   const recovery = file('recovery.taa');
   const ordered = await order(file('outline.yaml'), recovery);
   t.is(ordered.code, 0, ordered.err);
@@ -78,7 +78,7 @@ test('a mistyped --keys is refused, and makes no directory', async (t) => {
   t.false(existsSync(file('typo')));
 });
 
-test('a file that is not an outline is refused as such, whether or not it is YAML', async (t) => {
+test('`recovery order` refuses a file that is not an outline, and says how to get an outline', async (t) => {
   for (const [name, text] of [
     ['other.yaml', 'cluster: a.example\n'],
     ['bad.yaml', 'cluster: [a\n  }'],
@@ -91,7 +91,7 @@ test('a file that is not an outline is refused as such, whether or not it is YAM
   }
 });
 
-test('the administrator is warned of a survivor that lacks old records before any key is fetched', async (t) => {
+test('`recovery order` warns if the survivor lacks old records', async (t) => {
   writeFileSync(file('gap.yaml'), `${OUTLINE}lacksHistory: up to 512 of the first 1300 records\n`);
   const { code, err } = await order(file('gap.yaml'), file('gap.taa'));
   t.is(code, 0);
