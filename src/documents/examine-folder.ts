@@ -28,7 +28,10 @@ interface Options {
   readonly onProgress?: (filesDone: number, fileCount: number) => void;
 }
 
-/** Every file that was asked about is yielded, is a stamp file of one that is, is skipped, or is among the contents of a stamped ZIP file. */
+/**
+ * Yields one result for each document that is not skipped. Stamp files and the contents of a stamped ZIP file appear within that result.
+ * A file in the ZIP file gets a result too if it has a stamp of its own.
+ */
 export async function* examineFolder(
   { files, skipped, zips, containers }: Folder,
   { withHashes = false, onProgress }: Options,

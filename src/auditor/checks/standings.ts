@@ -55,7 +55,7 @@ export class StandingsInLog {
     this.standings.set(device, { ...standing, restrictions: next });
     return fieldsOf('stopOrder', record).restriction === next
       ? null
-      : `the ${type} is restriction ${next} of ${device}, and says otherwise`;
+      : `this ${type} record is restriction ${next} of ${device}, but does not state that number`;
   }
 
   #measured(device: string, standing: RecordedDeviceHistory, record: CborMap): string | null {
@@ -72,7 +72,7 @@ export class StandingsInLog {
       return `the measurement is not restriction ${restriction} of ${device}, as it says`;
     return said !== null && isSame(said, standing)
       ? null
-      : `the ${commonOf(record).type} says otherwise than the log how ${device} stood: failures, restrictions or units`;
+      : `the failures, restrictions or units of ${device} in this ${commonOf(record).type} record differ from the earlier records`;
   }
 }
 

@@ -51,7 +51,7 @@ export class TokenListsInLog {
     }
     if (type === 'certificate' && known.certifiedAt !== null) known.certifiedAt = timeOf(record);
     if ((type === 'measurement' || type === 'standing') && !this.#followUnits(known, record))
-      return `the ${type} says otherwise than the log which units of ${device} record their tokens`;
+      return `this ${type} record and the earlier records disagree on which units of ${device} record their tokens`;
     return type === 'tokenList' ? listFault(known, this.certifying, record, leaseEnd, version) : null;
   }
 

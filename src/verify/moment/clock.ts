@@ -83,7 +83,7 @@ export function judgeClock(
   unitKey: Uint8Array | null,
 ): { readonly answer: ClockAnswer; readonly failure: FailedAudit | null } {
   const { before, after, rollOver } = around;
-  // Nothing shows that a unit was really retired. If it was not, an audit up to the settlement would have found its error.
+  // A TSA may keep signing with its old key after a roll-over. So every later failed audit counts, not only those before `after`.
   const failure = failureBetween(evidence, before, rollOver === 'from' ? null : after);
   const failed = (audit: FailedAudit) => ({
     answer: {

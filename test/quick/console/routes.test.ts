@@ -109,7 +109,7 @@ test.serial(
 );
 
 test.serial(
-  'with roots, a subscriber sees the outside time-stamp on its evidence, and gets its file',
+  'the evidence page shows and offers the anchor when TSA root certificates are configured',
   async (t) => {
     const [anchored, service] = [new TwoSubscribers(7), 'https://outside.example/'];
     const unit = createUnit('Outside', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });

@@ -79,7 +79,7 @@ export function summaryText(findings: RecoveryFindings): string {
         : `go on at ${recovery.firstAudit}`,
     ],
     ...(findings.awaitsReview
-      ? [['answers', 'provisional at best, until the first release confirms this review'] as const]
+      ? [['answers', 'no token gets a final Yes until you run taactl recovery release'] as const]
       : []),
     ...findings.lostReports.map(({ description }) => ['LOST REPORT', description] as const),
     ...limited(

@@ -94,7 +94,7 @@ test('the auditor of a log finds a false number of a certificate, lapse, change 
     const at = records.findLastIndex((record) => record.get('type') === type);
     t.regex(
       faults(records.with(at, new Map(records[at]).set(field, value))).join(),
-      /contradicts the log|says otherwise/,
+      /contradicts the log|differ from the earlier records/,
       field,
     );
   }
