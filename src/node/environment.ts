@@ -112,7 +112,7 @@ export interface LogEvent {
 
 /**
  * Logs events that the operator should see now, such as alarms and refusals to serve. Their records are in the audit log. A warning or
- * alarm is also a finding in the node's status, so use a `CheckAlarm`, or give the code a lifetime in src/host/findings/codes.ts.
+ * alarm is also a finding in the node's status, so declare its code in src/diagnosis.
  */
 export interface Logger {
   notify(event: LogEvent): void;

@@ -1,8 +1,9 @@
-/** Computes the overview's health verdict and concerns from the nodes' answers. */
+/** Makes the overview from the diagnosis of `taactl doctor`, the states of the TSAs, and what the log holds open. */
 
 import { evidenceGaps } from '../../state-machine/audits/conditions.js';
 import type { Device } from '../../client/device-summary.js';
-import { explainReason } from '../../wire/reasons.js';
+import type { Finding } from '../../operator/doctor/finding.js';
+import { diagnose, linkStateOf } from '../../operator/doctor/findings.js';
 import type { ClockLimits } from '../view/clock-state.js';
 import { alertStates, gapToTell, kindsOf, stateToTell } from '../view/devices.js';
 import type { Matter } from '../view/matters.js';
@@ -15,7 +16,7 @@ import type {
   NamedDevices,
   Link,
   Member,
-  NodeMessage,
+  FindingGroup,
   Overview,
   Verdict,
 } from '../view/overview/api.js';
@@ -70,26 +71,31 @@ export function assess(
   const leader =
     [best, ...survey.seen.map(({ status }) => status)].find((view) => view.leader !== '')?.leader ?? null;
   const links = staff && linksOf(members, survey.seen);
+  const findings = staff === null ? [] : findingsOf(survey, staff);
+  const groups = (state: Finding['state']): readonly FindingGroup[] =>
+    grouped(findings.filter((each) => each.state === state));
   const concerns: readonly Concern[] = [
-    ...(staff !== null && leader === null ? [{ kind: 'noLeader' } as const] : []),
-    ...survey.silent.map(({ node }) => ({ kind: 'silent', node }) as const),
-    ...(staff === null ? [] : clusterConcerns(survey, links ?? [], staff, leader !== null)),
+    ...[...groups('problem'), ...groups('notChecked')].map(
+      (group) => ({ kind: 'finding', ...group }) as const,
+    ),
+    ...(staff?.interruptions.map(({ reason }) => ({ kind: 'interrupted', reason }) as const) ??
+      survey.silent.map(({ node }) => ({ kind: 'silent', node }) as const)),
     ...deviceConcerns(devices, own?.matters ?? []),
     ...(staff === null || staff.waitingOrders === 0
       ? []
       : [{ kind: 'orders', count: staff.waitingOrders } as const]),
-    ...(staff?.expiries ?? []).map(expiryConcern),
     ...('matters' in known ? ownConcerns(known) : recordedConcerns(known)),
   ];
   const byToken = devices.filter((device) => device.byToken).length;
   const inState = (wanted: Device['state']): number => devices.filter(({ state }) => state === wanted).length;
   return {
-    ...{ leader, members, links },
-    // Notes do not change the verdict.
-    concerns: [...concerns, ...(staff === null ? [] : notesOf(survey))],
+    ...{ leader, members, links, concerns, notes: groups('note') },
     now: now === 0n ? null : label(now),
     laboratory: best.laboratory,
-    verdict: 'matters' in known ? ownVerdictOf(concerns, known) : verdictOf(survey, concerns, known),
+    verdict:
+      'matters' in known
+        ? ownVerdictOf(concerns, known)
+        : verdictOf(survey, leader, findings, concerns, known),
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
     limits: staff?.limits ?? null,
     devices: { all: devices.length - byToken - inState('audited'), issuing: inState('certified') },
@@ -105,15 +111,23 @@ function ownVerdictOf(concerns: readonly Concern[], { onlyDoubts }: SubscriberOv
   return onlyDoubts && concerns.every(({ kind }) => kind === 'matter') ? 'ownDoubts' : 'ownAttention';
 }
 
-function verdictOf({ seen }: Survey, concerns: readonly Concern[], staff: StaffOverviewFacts): Verdict {
-  const has = (kind: Concern['kind']): boolean => concerns.some((concern) => concern.kind === kind);
-  if (has('noLeader')) return 'noMajority';
+function verdictOf(
+  { seen }: Survey,
+  leader: string | null,
+  findings: readonly Finding[],
+  concerns: readonly Concern[],
+  staff: StaffOverviewFacts,
+): Verdict {
+  const has = (wanted: string): boolean => findings.some(({ code }) => code === wanted);
+  if (leader === null) return 'noMajority';
   if (!seen.some(({ clock }) => servesTime(clock))) return 'noTime';
   if (staff.interruptions.some(({ scope }) => scope === 'all')) return 'interrupted';
-  if (seen.some(({ status }) => status.warningSubjects.includes('SERVICE_LOST'))) return 'notServed';
+  if (has('SERVICE_LOST')) return 'notServed';
   if (!seen.some(({ clock }) => clock.state === 'CLOCK_STATE_SYNCHRONISED')) return 'holdover';
-  if (has('fragile')) return 'fragile';
+  // Also as a note, because "all is well" promises that any site may fail.
+  if (has('criticalSites')) return 'fragile';
   if (concerns.length === 0) return 'well';
+  if (concerns.every((each) => each.kind === 'finding' && each.state === 'notChecked')) return 'unchecked';
   // A doubt can stay for years, and must not hide that something new needs a person.
   return !staff.doubts.isLasting && concerns.every(({ kind }) => kind === 'doubts') ? 'doubts' : 'attention';
 }
@@ -128,115 +142,54 @@ function membersOf(survey: Survey): readonly Member[] {
 }
 
 function linksOf(members: readonly Member[], seen: readonly SurveyedNode[]): readonly Link[] {
+  const heard = (by: string, from: string): readonly Link['state'][] =>
+    seen.flatMap(({ node, status }) => (node === by ? linkStateOf(status, from) : []));
   return members.flatMap(({ name: a }, i) =>
     members.slice(i + 1).map(({ name: b }): Link => {
-      const heard = seen.flatMap((own) =>
-        own.node === a ? hears(own, b) : own.node === b ? hears(own, a) : [],
-      );
-      return { between: [a, b], state: heard.includes(false) ? 'down' : heard.length > 0 ? 'up' : 'unknown' };
+      const states = [...heard(a, b), ...heard(b, a)];
+      const state = (['down', 'up'] as const).find((each) => states.includes(each)) ?? 'unknown';
+      return { between: [a, b], state };
     }),
   );
 }
 
-/** Evidence of whether a node hears `other`. Raft links only the leader to its followers; clock comparisons link all pairs. */
-function hears({ status, clock }: SurveyedNode, other: string): readonly boolean[] {
-  const followers = status.role === 'RAFT_ROLE_LEADER' ? status.nodes : [];
-  return [
-    ...followers.filter(({ node }) => node === other).map(({ recentlyActive }) => recentlyActive),
-    ...(status.leader === other ? [true] : []),
-    ...clock.clockPeers
-      .filter(({ name, silent, answered }) => name === other && (silent || answered !== '0'))
-      .map(({ silent }) => !silent),
-  ];
-}
-
-function clusterConcerns(
-  survey: Survey,
-  links: readonly Link[],
-  staff: StaffOverviewFacts,
-  isLed: boolean,
-): readonly Concern[] {
-  const { seen, silent, best } = survey;
-  const answers = (name: string): boolean => seen.some(({ node }) => node === name);
-  const isAsked = (name: string): boolean => answers(name) || silent.some(({ node }) => node === name);
-  return [
-    // A node that is down is reported once, and not again for each of its links.
-    ...links
-      .filter(({ state, between }) => state === 'down' && between.every(answers))
-      .map(({ between }) => ({ kind: 'cut', between }) as const),
-    ...(isLed && best.criticalSites.length > 0
-      ? [{ kind: 'fragile', sites: best.criticalSites } as const]
-      : []),
-    ...clockConcerns(seen, staff.limits),
-    ...groupSimilarMessages(
-      'impaired',
-      seen.flatMap((own) => impairmentsOf(own, isLed)),
-    ),
-    ...groupSimilarMessages(
-      'warning',
-      seen
-        .flatMap(({ node, status }) => status.warnings.map((says) => ({ node, says })))
-        .filter(({ says }) => !staff.restatedWarnings.includes(says)),
-    ),
-    ...best.nodes
-      .filter(({ node }) => !isAsked(node))
-      .map(({ node }) => ({ kind: 'notAsked', node }) as const),
-    ...staff.interruptions.map(({ reason }) => ({ kind: 'interrupted', reason }) as const),
-  ];
-}
-
-const notesOf = ({ seen }: Survey): readonly Concern[] =>
-  groupSimilarMessages(
-    'note',
-    seen.flatMap(({ node, status }) => status.notes.map(({ message }) => ({ node, says: message }))),
+/** A node that is down is told once, and not again for each of its links and for all that it leaves unchecked. */
+function findingsOf({ seen, silent }: Survey, staff: StaffOverviewFacts): readonly Finding[] {
+  const statuses = [...seen.map(({ node, status }) => ({ node, value: status })), ...silent];
+  const clocks = seen.map(({ node, clock }) => ({ node, value: clock }));
+  const followsFromSilence = ({ state, area, names }: Finding): boolean =>
+    (state === 'notChecked' || area === 'links') && silent.some(({ node }) => names.includes(node));
+  return diagnose({ statuses, clocks, expiry: staff.expiries }).filter(
+    (finding) => !followsFromSilence(finding) && !staff.restatedWarnings.includes(finding.message),
   );
-
-function groupsOf<T>(
-  items: readonly T[],
-  keyOf: (item: T) => string,
-): readonly (readonly [key: string, items: readonly T[]])[] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
-  return [...groups];
 }
 
-function clockConcerns(seen: readonly SurveyedNode[], limits: ClockLimits | null): readonly Concern[] {
-  const clocks = seen.map(({ node, clock }) => ({ node, ...clockNowOf(clock) }));
-  const uncertain = clocks
-    .filter(
-      ({ state, bound }) =>
-        state === 'synchronised' && bound !== null && limits !== null && bound > limits.alarm,
-    )
-    .map(({ node }) => node);
-  return [
-    ...groupsOf(clocks, ({ state }) => state)
-      .filter(([state]) => state !== 'synchronised')
-      .map(([state, group]): Concern =>
-        state === 'holdover'
-          ? { kind: 'holdover', clocks: group }
-          : { kind: 'clock', state, nodes: group.map(({ node }) => node) },
-      ),
-    ...(uncertain.length === 0 ? [] : [{ kind: 'uncertain', nodes: uncertain } as const]),
-  ];
-}
+const distinct = (texts: readonly string[]): readonly string[] => [...new Set(texts)];
 
-/** A node's impairments, except those that another concern already reports. */
-function impairmentsOf({ node, status, clock }: SurveyedNode, isLed: boolean): readonly NodeMessage[] {
-  const isReported = (reason: string): boolean =>
-    (!isLed && reason === 'NO_QUORUM') || (clockNowOf(clock).bound === null && reason.startsWith('CLOCK_'));
-  return status.impairments
-    .filter((reason) => !isReported(reason))
-    .map((reason) => ({ node, says: explainReason(reason, status.impairmentDetails) }));
-}
+const grouped = (findings: readonly Finding[]): readonly FindingGroup[] =>
+  groupsOf(findings, ({ title }) => title.en).map((group) => {
+    const [{ state, title, remedy, declared }] = group;
+    const told = group.filter(({ detail }) => detail !== '');
+    return {
+      ...{ state, title, remedy, isOfClocks: declared.area === 'clocks' },
+      codes: distinct(group.map(({ code }) => code)),
+      names: distinct(group.flatMap(({ names }) => names)),
+      details: groupsOf(told, ({ detail }) => detail).map((same) => ({
+        nodes: distinct(same.flatMap(({ node }) => node ?? [])),
+        says: same[0].detail,
+      })),
+    };
+  });
 
-/** Makes one concern for all nodes whose messages differ only in the node name and in numbers. */
-const groupSimilarMessages = (
-  kind: 'impaired' | 'warning' | 'note',
-  sayings: readonly NodeMessage[],
-): readonly Concern[] =>
-  groupsOf(sayings, ({ node, says }) =>
-    (node === '' ? says : says.replaceAll(node, '')).replace(/[-+]?\d[\d.,]*( ?[mun]?s\b)?/g, ''),
-  ).map(([, group]) => ({ kind, sayings: group }));
+function groupsOf<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] {
+  const groups = new Map<string, [T, ...T[]]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return [...groups.values()];
+}
 
 const asConcern = (matter: Matter): Concern => ({ kind: 'matter', matter });
 
@@ -299,17 +252,3 @@ const deviceConcerns = (devices: readonly Device[], matters: readonly Matter[]):
       ...named(devices.filter((one) => gapToTell(one) === gap)),
     })),
   ].filter(({ count }) => count > 0);
-
-function expiryConcern({ urgency, problem, advice, commands }: ExpiryWarning): Concern {
-  const capitalised = (text: typeof problem) => ({
-    ...text,
-    en: text.en.charAt(0).toUpperCase() + text.en.slice(1),
-  });
-  return {
-    kind: 'expiry',
-    isUrgent: urgency !== 'soon',
-    problem: capitalised(problem),
-    advice: capitalised(advice),
-    commands,
-  };
-}

@@ -22,7 +22,7 @@ import type { NodeCore } from '../../node/node.js';
 import { suspicions } from '../../node/membership/participant-monitor.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import { fetchingNotes, lastCopyWarnings } from '../monitors/history-copies.js';
-import { recoverabilityWarnings } from '../monitors/recoverability.js';
+import { ownBackupGaps, recoverabilityWarnings } from '../monitors/recoverability.js';
 import { expiryWarnings, type CertificateExpiry } from '../keys/certificate-expiry.js';
 import { clockStatus } from '../timekeeping/status.js';
 import { requireUnexpiredIssuer } from './expiry.js';
@@ -62,7 +62,7 @@ export interface NodeBackendOptions {
   readonly leapList: () => LeapTable;
   readonly certificateEnds: () => readonly CertificateExpiry[];
   readonly expiry: ExpiryBackend;
-  readonly roots: { readonly warnings: readonly string[] };
+  readonly roots: { readonly warnings: readonly string[]; readonly notes?: readonly string[] };
   readonly alarms: Pick<AlarmAges, 'ages'>;
   readonly findings: FindingBoard;
   readonly findingFile: Pick<FindingFile, 'flush'>;
@@ -144,6 +144,7 @@ export class NodeBackendAdapter {
   findings(): readonly ShownFinding[] {
     const { certificateEnds, disk, backups, peers, clocks, notices, findings } = this.#options;
     const { progress, rebuildSpace, history, ntp, links, criteriaNotes } = this.#options;
+    const gaps = ownBackupGaps(this.#core.authority, this.#core.options.node);
     const warnings = {
       // The leader goes on ignoring such a member after a person has dismissed the finding.
       member: findings.active('MEMBER_SUSPECT').length > 0 ? [] : suspicions(this.#core.raft.status()),
@@ -155,6 +156,7 @@ export class NodeBackendAdapter {
       link: [...peers.warnings, ...links.warnings],
       clock: clocks.warnings,
       backup: backups.warnings,
+      BACKUP_NOT_RESUMED: gaps.warnings,
       notice: notices.warnings,
       register: this.#register.warnings,
       doubt: this.#doubts.warnings,
@@ -165,6 +167,8 @@ export class NodeBackendAdapter {
       clock: clocks.notes ?? [],
       criteria: criteriaNotes(),
       FETCHING_HISTORY: fetchingNotes(this.#core),
+      BACKUP_ELSEWHERE: gaps.notes,
+      ONE_ROOT_LEFT: this.#options.roots.notes ?? [],
     };
     return joinFindings({ warnings, notes }, findings.shown, this.impairments());
   }

@@ -1,10 +1,12 @@
 /**
  * The logger of a node. It forwards every event to the journal, and remembers the warnings and alarms that stand, so that nothing the node
- * knows to be wrong reaches only the journal. ./codes.ts says how long each stands.
+ * knows to be wrong reaches only the journal. src/diagnosis declares how long each stands.
  */
 
 import type { LogEvent, Logger } from '../../node/environment.js';
-import { lifetimeOf } from './codes.js';
+import { declarationOf } from '../../diagnosis/catalogue.js';
+import { check, type Lifetime } from '../../diagnosis/declaration.js';
+import { HOUR_MS } from '../../time/types.js';
 
 export interface ActiveFinding {
   readonly code: string;
@@ -42,15 +44,23 @@ interface Entry extends ActiveFinding {
 /** `taactl status` stays readable when a thousand devices have the same fault. */
 const MAX_SHOWN_PER_CODE = 5;
 
+const lifetimeOf = (code: string): Lifetime => declarationOf(code)?.lifetime ?? check;
+
+const isAlwaysNote = (code: string): boolean => declarationOf(code)?.severity === 'note';
+
 function isDismissible(code: string): boolean {
   const lifetime = lifetimeOf(code);
-  if (lifetime.kind === 'kept') return !lifetime.isNote;
-  return lifetime.kind === 'untilCalledOff' ? lifetime.isDismissible : lifetime.kind !== 'shownBy';
+  if (lifetime.kind === 'kept') return !isAlwaysNote(code);
+  return lifetime.kind === 'event' || (lifetime.kind === 'check' && !lifetime.endsByItself);
 }
 
-function isAlwaysNote(code: string): boolean {
+/** Asks for a dismissal only where the finding would otherwise stay after its cause is removed. */
+function endingOf(code: string): string {
   const lifetime = lifetimeOf(code);
-  return 'isNote' in lifetime && lifetime.isNote;
+  const dismiss = `run taactl doctor --dismiss ${code} --reason TEXT`;
+  if (lifetime.kind === 'event' && !isAlwaysNote(code))
+    return `. This finding ends ${lifetime.durationMs / HOUR_MS} h after the last such event; to end it sooner, ${dismiss}`;
+  return 'endsByItself' in lifetime && !lifetime.endsByItself ? `. Once this is dealt with, ${dismiss}` : '';
 }
 
 export class FindingBoard implements Logger {
@@ -76,7 +86,7 @@ export class FindingBoard implements Logger {
   notify({ severity, code, message, about = '', isNote = false, data = [] }: BoardEvent): void {
     this.#journal.notify({ severity, code, message });
     const lifetime = lifetimeOf(code);
-    if (lifetime.kind === 'shownBy') return;
+    if (!['check', 'kept', 'event'].includes(lifetime.kind)) return;
     const entries = this.#entries.get(code) ?? new Map<string, Entry>();
     if (severity === 'info') {
       if (!entries.delete(about)) return;
@@ -96,7 +106,7 @@ export class FindingBoard implements Logger {
     return [...this.#entries.keys()].flatMap((code) => {
       const all = this.#current(code).map((entry) => ({
         subject: code,
-        message: this.#sentenceOf(entry),
+        message: `${code}: ${entry.message}${endingOf(code)}`,
         isNote: entry.isNote,
       }));
       const rest = all.splice(MAX_SHOWN_PER_CODE);
@@ -127,11 +137,6 @@ export class FindingBoard implements Logger {
     const lifetime = lifetimeOf(code);
     const since = lifetime.kind === 'event' ? this.#now() - lifetime.durationMs : -Infinity;
     return [...(this.#entries.get(code)?.values() ?? [])].filter(({ raisedMs }) => raisedMs > since);
-  }
-
-  #sentenceOf({ code, message }: Entry): string {
-    const ending = `. Once this is dealt with, run taactl doctor --dismiss ${code} --reason TEXT`;
-    return `${code}: ${message}${isDismissible(code) ? ending : ''}`;
   }
 
   #save(): void {

@@ -1,6 +1,7 @@
 /** Joins the findings that stand on the board with those that monitors compute on demand, for the status and the metrics. */
 
 import type { PulledMetrics, Sample } from '../../daemon/pulled-metric.js';
+import { codeIn } from '../../diagnosis/catalogue.js';
 import type { ShownFinding } from './board.js';
 
 /** Sentences with cause and remedy, by subject. */
@@ -11,16 +12,15 @@ const findingsOf = (sentences: Sentences, isNote: boolean): readonly ShownFindin
     texts.map((message) => ({ subject, message, isNote })),
   );
 
-/** A finding of the board is left out if an impairment or a monitor says the same. */
+/** A finding of the board is left out if an impairment or a monitor reports its code. */
 export function joinFindings(
   monitors: { readonly warnings: Sentences; readonly notes: Sentences },
   board: readonly ShownFinding[],
   impairments: readonly string[],
 ): readonly ShownFinding[] {
   const computed = [...findingsOf(monitors.warnings, false), ...findingsOf(monitors.notes, true)];
-  const isRepeated = ({ subject, message }: ShownFinding): boolean =>
-    impairments.includes(subject) || computed.some((other) => message.startsWith(other.message));
-  return [...computed, ...board.filter((finding) => !isRepeated(finding))];
+  const reported = new Set([...impairments, ...computed.map(({ message }) => codeIn(message))]);
+  return [...computed, ...board.filter(({ subject }) => !reported.has(subject))];
 }
 
 export const findingMetrics: PulledMetrics<{ readonly findings?: readonly ShownFinding[] }> = {

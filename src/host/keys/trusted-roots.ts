@@ -1,6 +1,7 @@
 /** Keeps the roots that this node's TLS accepts in step with the replicated state, in which an order can distrust one. */
 
 import { nodeVerifier } from '../../base/crypto.js';
+import { parseCertificate } from '../../base/x509.js';
 import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import type { TlsMaterial } from '../../pki/tls.js';
@@ -26,6 +27,16 @@ export class TrustedRoots {
   /** About the credentials that were last passed to `restrict`. */
   get warnings(): readonly string[] {
     return this.#warnings;
+  }
+
+  /** Only the leader says it, because every node has the same roots. A laboratory needs no second root. */
+  get notes(): readonly string[] {
+    const { options, raft } = this.#core;
+    if (options.genesis.lab || raft.status().role !== 'leader') return [];
+    const valid = this.roots.filter((der) => parseCertificate(der).notAfter > Date.now() / 1000);
+    const message =
+      'ONE_ROOT_LEFT: only one trusted root is left, and none can be added. If its key is lost or stolen, no certificate can be renewed. Keep two copies of that key in safes at different places, and plan a new cluster with two roots';
+    return valid.length === 1 ? [message] : [];
   }
 
   /** Returns the credentials with only the trusted roots, and raises an alarm if the node's own certificate needs another. */

@@ -1,4 +1,4 @@
-/** A recovery, and so every restore, needs the log keys of a quorum. These are the findings while too few copies are on record. */
+/** A recovery, and so every restore, needs the log keys of a quorum. These are the findings while backups or copies of keys are missing. */
 import type { Authority } from '../../state-machine/api.js';
 import type { NodeCore } from '../../node/node.js';
 import { allowsRecovery, votersAmong } from '../backup/keys.js';
@@ -23,6 +23,35 @@ export function recoverabilityWarnings({ signer, authority }: NodeCore): readonl
   return [
     `the log key is lost with its token, and ${shortfall}; keep a spare token elsewhere, and run taad backup with --spare-log-key URI`,
   ];
+}
+
+/**
+ * What this voter lacks although the cluster could be restored. That is a warning if a former member at its site had it, because a new node
+ * takes over neither the backup nor the copy of the keys. Otherwise people may have chosen it, and it is a note.
+ */
+export function ownBackupGaps(
+  authority: KeyRecords,
+  node: string,
+): { readonly warnings: readonly string[]; readonly notes: readonly string[] } {
+  const [{ current }, backups] = [authority.membership(), authority.backups()];
+  const [member, own] = [votersAmong(current, [node])[0], backups.get(node)];
+  if (member === undefined || own?.keysCopied === true || shortfallOf(authority) !== null)
+    return { warnings: [], notes: [] };
+  const lacks = own === undefined ? 'neither a backup nor a copy of its keys' : 'no copy of its keys';
+  const remedy = `${own === undefined ? 'Enable taad-backup.timer, and run' : 'Run'} taad backup there once with --keys-passphrase-file FILE (docs/guides/backup.md)`;
+  const former = current.former.findLast(({ id, site }) => {
+    const made = backups.get(id);
+    return site === member.site && made !== undefined && (own === undefined || made.keysCopied);
+  });
+  return former === undefined
+    ? {
+        warnings: [],
+        notes: [`BACKUP_ELSEWHERE: ${node} has ${lacks}, so a restore needs the other sites. ${remedy}`],
+      }
+    : {
+        warnings: [`BACKUP_NOT_RESUMED: ${node} has ${lacks}, unlike ${former.id} before it. ${remedy}`],
+        notes: [],
+      };
 }
 
 /** The problem of a voter whose keys would help to make the cluster's backups restorable. Null before the first backup. */

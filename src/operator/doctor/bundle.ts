@@ -19,7 +19,9 @@ export function supportBundle(
   findings: readonly Finding[],
 ): object {
   return {
-    findings: findings.map((finding) => pick(finding, 'area', 'node', 'state', 'code')),
+    findings: findings
+      .filter(({ state }) => state !== 'note')
+      .map((finding) => pick(finding, 'area', 'node', 'state', 'code')),
     expiry:
       expiry?.map(({ urgency, entries }) => ({ urgency, kind: entries[0]?.kind, count: entries.length })) ??
       null,

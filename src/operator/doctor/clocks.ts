@@ -1,4 +1,4 @@
-/** The findings and notes of `taactl doctor` about a node's clock and its time sources. */
+/** The findings about a node's clock and its time sources. */
 
 import { enumLabel } from '../../client/answers.js';
 import { boundOf } from '../../client/clocks.js';
@@ -8,7 +8,7 @@ import { MINUTE, NS_PER_MS } from '../../time/types.js';
 import type { GetClockResponse__Output } from '../../wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
 import { describeStandard } from '../standard-text.js';
-import { notChecked, problem, type Finding, type Note } from './finding.js';
+import { found, type Finding } from './finding.js';
 
 type Status = GetStatusResponse__Output;
 
@@ -40,66 +40,51 @@ export function clockFindings(
   { node, nodes }: Pick<Status, 'node' | 'nodes'>,
   clock: GetClockResponse__Output,
 ): readonly Finding[] {
-  const findings: Finding[] = [];
-  const add = (code: string, message: string): number =>
-    findings.push(problem('clocks', node, code, message));
-  const state = enumLabel(clock.state) ?? 'unknown';
   const kind = nodes.find((member) => member.node === node)?.kind;
-  // A witness or a standby needs no clock to be healthy.
-  if (state !== 'synchronised' && !isInBriefHoldover(clock) && kind !== 'witness' && kind !== 'standby')
-    add(
-      'clockState',
-      `its clock is in the state ${state}${describeOutage(clock)}; taactl clock status and taactl clock sources say why`,
-    );
-  for (const { name, verdict } of clock.clockPeers)
-    if (verdict === 'disagree')
-      add(
-        'peerDisagrees',
-        `its clock contradicts that of ${name}; compare their references with taactl clock sources`,
-      );
-  for (const { name, role, address, reach, unanswered, rejected, refusals } of clock.sources) {
-    const denied = refusals.flatMap((refusal) => (refusal.denied ? [refusal.address] : []));
-    // The node's own finding CLOCK_DENIED names the cause, which is not the firewall.
-    if (reach !== 0 || address.split(', ').every((one) => denied.includes(one))) continue;
-    if (unanswered === '0' && rejected === '0')
-      findings.push(
-        notChecked('clocks', node, 'untried', `the source ${name} has not answered yet; ask again later`),
-      );
-    else
-      add(
-        'sourceUnusable',
-        `the source ${name} gave no usable answer to its last queries; check the server${role === 'standard' ? ', that it has the key as an AES-CMAC key,' : ''} and the firewall, and see taactl clock sources`,
-      );
-  }
-  return findings;
+  const { standard } = clock;
+  return [
+    ...(kind === 'witness' ? [] : stateFindings(node, kind, clock)),
+    ...clock.clockPeers
+      .filter(({ verdict }) => verdict === 'disagree')
+      .map(({ name }) => found('peerDisagrees', node, `its clock contradicts that of ${name}`)),
+    ...clock.sources.flatMap((source) => sourceFindings(node, source)),
+    ...(kind === 'witness' || standard === null
+      ? []
+      : [found('standard', node, describeStandard(standard) + describeReserve(clock))]),
+    ...(kind === 'witness' ? [] : [monitorsNote(node, clock)]),
+  ];
 }
 
-/** @param kind the node's kind of membership, if known */
-export function clockNotes(
+function stateFindings(
   node: string,
   kind: string | undefined,
   clock: GetClockResponse__Output,
-): readonly Note[] {
-  if (kind === 'witness') return [];
-  const outlook = isInOutage(clock)
-    ? `${describeOutage(clock)}; it then stops, unless the reference answers again`
-    : ', which passes by itself after a start or a lost packet';
-  const message = `its clock has been in holdover for less than ten minutes${outlook}`;
-  const holdover: readonly Note[] = isInBriefHoldover(clock)
-    ? [{ area: 'clocks', node, code: 'holdover', message }]
-    : [];
-  const standard: readonly Note[] =
-    clock.standard === null
-      ? []
-      : [
-          {
-            area: 'clocks',
-            node,
-            code: 'standard',
-            message: describeStandard(clock.standard) + describeReserve(clock),
-          },
-        ];
-  return [...holdover, ...standard, { area: 'clocks', node, ...monitorsNote(clock) }];
+): readonly Finding[] {
+  if (isInBriefHoldover(clock)) {
+    const outlook = isInOutage(clock) ? `${describeOutage(clock)}; it then stops` : '';
+    return [found('holdover', node, `its clock has been in holdover for less than ten minutes${outlook}`)];
+  }
+  const state = enumLabel(clock.state) ?? 'unknown';
+  // Like a witness, a standby needs no clock to be healthy.
+  if (state === 'synchronised' || kind === 'standby') return [];
+  const name = state === 'holdover' ? 'longHoldover' : state === 'quarantined' ? state : 'clockState';
+  return [found(name, node, `its clock is in the state ${state}${describeOutage(clock)}`)];
+}
+
+function sourceFindings(
+  node: string,
+  source: GetClockResponse__Output['sources'][number],
+): readonly Finding[] {
+  const { name, role, address, reach, unanswered, rejected, refusals } = source;
+  const denied = refusals.flatMap((refusal) => (refusal.denied ? [refusal.address] : []));
+  // The node's own finding CLOCK_DENIED names the cause, which is not the firewall.
+  if (reach !== 0 || address.split(', ').every((one) => denied.includes(one))) return [];
+  if (unanswered === '0' && rejected === '0')
+    return [found('sourceUntried', node, `the source ${name} has not answered yet`)];
+  const hint = role === 'standard' ? ', and may lack the key as an AES-CMAC key' : '';
+  return [
+    found('sourceUnusable', node, `the source ${name} gave no usable answer to its last queries${hint}`),
+  ];
 }
 
 const describeReserve = ({ carriedBy, holdoverLeftNs }: GetClockResponse__Output): string =>
@@ -116,26 +101,35 @@ const isLoopback = (address: string): boolean => address.startsWith('127.') || a
 export function standardsNotes(
   members: Status['nodes'],
   clocks: readonly GetClockResponse__Output[],
-): readonly Note[] {
-  const note = (code: string, message: string): Note => ({ area: 'clocks', node: null, code, message });
+): readonly Finding[] {
   const used = clocks.flatMap(({ node, site, sources }) =>
     sources.flatMap(({ role, address }) => (role === 'standard' ? [{ node, site, address }] : [])),
   );
   const shared = [...new Set(used.map(({ address }) => address))].flatMap((address) => {
     const sites = new Set(used.filter((use) => use.address === address).map(({ site }) => site));
     if (sites.size < 2 || address === '' || isLoopback(address)) return [];
-    const message = `the sites ${[...sites].join(' and ')} read a frequency standard at ${address}; if that is one device, give each site its own, because clocks that drift alike confirm each other`;
-    return [note('sharedStandard', message)];
+    return found(
+      'sharedStandard',
+      null,
+      `the sites ${[...sites].join(' and ')} read a frequency standard at ${address}, which may be one device`,
+    );
   });
   const voters = members.filter(({ kind }) => kind !== 'standby').map(({ node }) => node);
   const without = clocks.filter(({ node, standard }) => standard === null && voters.includes(node));
   if (used.length === 0 || 2 * without.length < voters.length) return shared;
-  const message = `only a minority of the voters has a frequency standard, so no audit would be confirmed in a long outage of the reference; add one to ${without.map(({ node }) => node).join(' or ')}`;
-  return [...shared, note('fewStandards', message)];
+  const names = without.map(({ node }) => node).join(' and ');
+  return [
+    ...shared,
+    found(
+      'fewStandards',
+      null,
+      `only a minority of the voters has a frequency standard, which is missing at ${names}`,
+    ),
+  ];
 }
 
 /** What the monitors that answer would notice of a false reference. */
-function monitorsNote(clock: GetClockResponse__Output): Pick<Note, 'code' | 'message'> {
+function monitorsNote(node: string, clock: GetClockResponse__Output): Finding {
   const heard = clock.sources
     .filter(({ role, authenticated, reach }) => role === 'monitor' && authenticated && reach !== 0)
     // A monitor that answered while the clock had no time was not compared. Half its round trip is the least that it leaves open.
@@ -148,11 +142,9 @@ function monitorsNote(clock: GetClockResponse__Output): Pick<Note, 'code' | 'mes
   const reported =
     alarmNs === null ? '' : `its monitors would report an error of the reference from ${about(alarmNs)}`;
   if (stopNs !== null)
-    return { code: 'monitors', message: `${reported}, and stop the clock from ${about(stopNs)}` };
-  return {
-    code: 'fewMonitors',
-    message:
-      `${reported && `${reported}, but `}a false reference would not stop its clock: that takes authenticated monitors of two named ` +
-      `operators, or of three, and it hears ${heard.length}; add them to clock.sources (docs/guides/time-sources.md)`,
-  };
+    return found('monitors', node, `${reported}, and stop the clock from ${about(stopNs)}`);
+  const detail =
+    `${reported && `${reported}, but `}a false reference would not stop its clock: that takes authenticated monitors of two named ` +
+    `operators, or of three, and it hears ${heard.length}`;
+  return found('fewMonitors', node, detail);
 }

@@ -1,46 +1,42 @@
-/** What `taactl doctor` reports: findings, which decide the state of their area, and notes, which do not. */
+/** One finding of the diagnosis that `taactl doctor`, `taactl status` and the console share. src/diagnosis declares its kind. */
 
-export const areas = [
-  'tsas',
-  'cluster',
-  'links',
-  'clocks',
-  'signers',
-  'disks',
-  'backups',
-  'versions',
-  'expiry',
-  'service',
-] as const;
-export type Area = (typeof areas)[number];
+import { catalogue, wordingOf, type Bilingual, type FindingName } from '../../diagnosis/catalogue.js';
+import type { Area, Declaration, Severity } from '../../diagnosis/declaration.js';
 
 export interface Finding {
   readonly area: Area;
   /** Null if it concerns the whole cluster. */
   readonly node: string | null;
-  readonly state: 'problem' | 'notChecked';
+  readonly state: Severity;
   /** An error reason, the code or subject of a node's warning, or a word of doctor's own. It never holds data of subscribers. */
   readonly code: string;
-  /** Cause and remedy. It may name subscribers. */
+  /** Cause and remedy in English, for a terminal. It may name subscribers. */
   readonly message: string;
+  readonly declared: Declaration;
+  readonly title: Bilingual;
+  readonly remedy: Bilingual;
+  /** What the message says beyond title and remedy; empty if nothing. */
+  readonly detail: string;
+  /** The nodes or sites that it is about. */
+  readonly names: readonly string[];
 }
 
-/** Advice about a state that is deliberate or passes by itself. It changes neither the state nor the exit code. */
-export type Note = Omit<Finding, 'state'>;
-
-export type State = Finding['state'] | 'ok';
+export type State = Exclude<Severity, 'note'> | 'ok';
 
 export const stateOf = (findings: readonly Finding[]): State =>
-  findings.some(({ state }) => state === 'problem') ? 'problem' : findings.length > 0 ? 'notChecked' : 'ok';
+  (['problem', 'notChecked'] as const).find((wanted) => findings.some(({ state }) => state === wanted)) ??
+  'ok';
 
-const findingOf =
-  (state: Finding['state']) =>
-  (area: Area, node: string | null, code: string, message: string): Finding => ({
-    area,
-    node,
-    state,
-    code,
-    message,
-  });
-export const problem = findingOf('problem');
-export const notChecked = findingOf('notChecked');
+/** A finding whose sentence already has its remedy, as those of the nodes do. */
+export const reported = (declared: Declaration, node: string | null, message: string): Finding => ({
+  ...{ area: declared.area, node, state: declared.severity, code: declared.code, message },
+  ...{ declared, ...wordingOf(declared), detail: message, names: node === null ? [] : [node] },
+});
+
+/** @param detail what was found, without a remedy; if empty, the code and the title say it */
+export function found(kind: FindingName | Declaration, node: string | null, detail = ''): Finding {
+  const finding = reported(typeof kind === 'string' ? catalogue[kind] : kind, node, detail);
+  const { code, title, remedy } = finding;
+  const sentences = [detail || `${code}: ${title.en}`, remedy.en.replaceAll('`', '')];
+  return { ...finding, message: sentences.filter(Boolean).join('. ') };
+}

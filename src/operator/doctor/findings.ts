@@ -1,13 +1,13 @@
 /**
- * Sorts what the nodes report into the areas of `taactl doctor`. The nodes do the checking; this file probes
+ * The diagnosis of a cluster, which `taactl doctor`, `taactl status` and the console show. The nodes do the checking; this file probes
  * nothing. Whatever a node did not report is `notChecked`, and never `ok`.
  */
 
+import { catalogue, codeIn, declarationOf, type Bilingual } from '../../diagnosis/catalogue.js';
+import { areas, type Area, type Declaration, type Severity } from '../../diagnosis/declaration.js';
 import { warningLine, type ExpiryWarning } from '../../state-machine/expiry/texts.js';
-import { DAY_S } from '../../time/types.js';
+import { DAY_MS } from '../../time/types.js';
 import { hasFeature } from '../../verify/features.js';
-import type { GetClockResponse__Output } from '../../wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
 import { explainReason } from '../../wire/reasons.js';
 import {
   bestView,
@@ -16,197 +16,131 @@ import {
   type NodeAnswer,
   type StatusAnswer,
 } from '../../client/answers.js';
-import { clockFindings, clockNotes, standardsNotes } from './clocks.js';
-import { areas, notChecked, problem, type Area, type Finding, type Note } from './finding.js';
-import { tsaFindings, tsaNotes } from './tsas.js';
-
-type Status = GetStatusResponse__Output;
+import type { Clock, Status } from '../../client/survey.js';
+import { clockFindings, standardsNotes } from './clocks.js';
+import { found, reported, type Finding } from './finding.js';
+import { tsaFindings } from './tsas.js';
 
 export interface Observations {
   readonly statuses: readonly StatusAnswer[];
-  readonly clocks: readonly NodeAnswer<GetClockResponse__Output>[];
+  readonly clocks: readonly NodeAnswer<Clock>[];
   /** Null if no node has supplied the list. */
   readonly expiry: readonly ExpiryWarning[] | null;
 }
 
-export const viewsOf = (statuses: readonly StatusAnswer[]): readonly Status[] =>
-  statuses.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+export const valuesOf = <T>(answers: readonly NodeAnswer<T>[]): readonly T[] =>
+  answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
 
 /** In the order of the areas. */
 export function diagnose({ statuses, clocks, expiry }: Observations): readonly Finding[] {
-  const views = viewsOf(statuses);
-  const best = bestView(statuses);
-  const unasked = (best?.nodes ?? []).filter(({ node }) => statuses.every((answer) => answer.node !== node));
+  const [views, best] = [valuesOf(statuses), bestView(statuses)];
+  const members = best?.nodes ?? [];
+  const unasked = members.filter(({ node }) => statuses.every((answer) => answer.node !== node));
   const findings = [
     ...statuses.flatMap((answer) => {
       if ('value' in answer) return nodeFindings(answer.value, clocks);
       const { node, error } = answer;
       return [
-        problem('cluster', node, error.reason, error.message),
-        ...unknownAt(node, 'noAnswer', 'the node does not answer'),
+        { ...reported(catalogue.UNREACHABLE, node, error.message), code: error.reason },
+        ...inAreas(silence(node), areas),
       ];
     }),
     ...unasked.flatMap(({ node }) =>
-      unknownAt(
-        node,
-        'notAsked',
-        `add ${node}=HOST:PORT, its administration listener, to --endpoints or the context`,
-      ),
+      inAreas(found('notAsked', node, `the endpoints lack ${node}=HOST:PORT`), areas),
     ),
     ...(best === undefined ? [] : [...tsaFindings(best), ...clusterFindings(best, statuses)]),
-    ...(best?.laboratory === true ? [] : missingBackup(views, statuses.length + unasked.length)),
+    ...standardsNotes(members, valuesOf(clocks)),
+    ...missingBackup(views, statuses.length + unasked.length),
     ...mixedVersions(views),
-    ...(expiry?.map((warning) => problem('expiry', null, 'EXPIRY_DUE', warningLine(warning))) ?? [
-      notChecked('expiry', null, 'noAnswer', 'no node supplies the list of taactl expiry'),
-    ]),
+    ...(expiry?.map(expiryFinding) ??
+      inAreas(found('noAnswer', null, 'no node supplies the list of taactl expiry'), ['expiry'])),
   ];
   return areas.flatMap((area) => findings.filter((finding) => finding.area === area));
 }
 
-export function notesOn({ statuses, clocks }: Observations): readonly Note[] {
-  const best = bestView(statuses);
-  const { nodes: members = [], laboratory = false, criticalSitesByDesign = [] } = best ?? {};
-  const views = viewsOf(statuses);
-  const kindOf = (name: string): string | undefined => members.find(({ node }) => node === name)?.kind;
-  const message = 'no node has made a backup, which a laboratory does not need';
+/** One cause, such as a node that does not answer, may leave many areas unchecked. */
+const inAreas = (finding: Finding, where: readonly Area[]): readonly Finding[] =>
+  where.map((area) => ({ ...finding, area }));
+
+const silence = (node: string): Finding => found('noAnswer', node, 'the node does not answer');
+
+/** A code of a later release is kept. An unknown word may be any text, so it is not repeated. */
+const declaredAs = (subject: string): Declaration =>
+  declarationOf(subject) ?? { ...catalogue.warning, code: /^[A-Z_]+$/.test(subject) ? subject : 'warning' };
+
+/** The subject decides code and area. If the subject is only the word of a monitor, the sentence may name the fault more exactly. */
+function fromNode(node: string, subject: string, message: string, state: Severity): Finding {
+  const general = declaredAs(subject);
+  const exact = declarationOf(codeIn(message) ?? '') ?? general;
+  return { ...reported(exact, node, message), area: general.area, code: general.code, state };
+}
+
+function impairmentFindings({ node, impairments, impairmentDetails }: Status): readonly Finding[] {
+  return impairments.map((reason) => {
+    const details = impairmentDetails.filter((detail) => codeIn(detail) === reason);
+    const declared = declarationOf(reason);
+    return declared !== undefined && details.length === 0
+      ? found(declared, node)
+      : fromNode(node, reason, details.join('; ') || explainReason(reason, []), 'problem');
+  });
+}
+
+/** For how long an alarm that the node has not called off is a problem. Unit: ms. */
+function lifeOfAlarm(code: string): number {
+  const lifetime = declarationOf(code)?.lifetime;
+  if (lifetime?.kind === 'event') return lifetime.durationMs;
+  return lifetime?.kind === 'status' ? 0 : lifetime?.kind === 'check' ? Infinity : DAY_MS;
+}
+
+/** @param shown the node's other findings, which may already say the same */
+const alarmFindings = ({ node, alarms }: Status, shown: readonly Finding[]): readonly Finding[] =>
+  alarms
+    .filter(({ code, ageSeconds }) => 1000 * Number(ageSeconds) < lifeOfAlarm(code))
+    .filter(({ code }) => !shown.some((other) => [other.code, other.declared.code].includes(code)))
+    .map(({ code, ageSeconds }) => {
+      const message = `${code} was raised ${Math.floor(Number(ageSeconds) / 60)} min ago; journalctl -u taad -g ${code} there gives cause and remedy`;
+      return fromNode(node, code, message, 'problem');
+    });
+
+function nodeFindings(status: Status, clocks: Observations['clocks']): readonly Finding[] {
+  const { node, warnings, warningSubjects, notes, links } = status;
+  const clock = clocks.find((answer) => answer.node === node);
+  const problems = [
+    ...impairmentFindings(status),
+    ...warnings.flatMap((message, i) =>
+      links.some((link) => link.problem === message)
+        ? []
+        : fromNode(node, warningSubjects[i] ?? '', message, 'problem'),
+    ),
+  ];
   return [
-    ...(best === undefined ? [] : tsaNotes(best)),
-    ...placementNotes(criticalSitesByDesign),
-    ...views.flatMap(({ node, notes }) =>
-      notes.map((note) => ({ ...classify(note.subject), node, message: note.message })),
-    ),
-    ...clocks.flatMap((answer) =>
-      'value' in answer ? clockNotes(answer.node, kindOf(answer.node), answer.value) : [],
-    ),
-    ...standardsNotes(
-      members,
-      clocks.flatMap((answer) => ('value' in answer ? [answer.value] : [])),
-    ),
-    ...(laboratory ? missingBackup(views, statuses.length) : []).map(({ area, node, code }) => ({
-      area,
-      node,
-      code,
-      message,
-    })),
+    ...problems,
+    ...alarmFindings(status, problems),
+    ...notes.map(({ subject, message }) => fromNode(node, subject, message, 'note')),
+    // A program before release 0.4.0 reports neither its links, alarms, backups and disk, nor what its warnings are about.
+    ...(status.backups.length === 0
+      ? inAreas(
+          found('tooOld', node, 'its program is too old to report this'),
+          areas.filter((area) => area !== 'versions'),
+        )
+      : [...omittedChecks(status), ...linkFindings(status)]),
+    ...(clock !== undefined && 'value' in clock
+      ? clockFindings(status, clock.value)
+      : inAreas(silence(node), ['clocks'])),
   ];
 }
 
-/** People ordered these members, and no repair changes the result. */
-function placementNotes(sites: readonly string[]): readonly Note[] {
-  const message = `the loss of ${sites.join(' or ')} would stop the service, even while every member works; place voters at three sites, two of them of kind full`;
-  return sites.length === 0 ? [] : [{ area: 'cluster', node: null, code: 'criticalSites', message }];
-}
-
-const unknownAt = (node: string, code: string, why: string, where: readonly Area[] = areas): Finding[] =>
-  where.map((area) => notChecked(area, node, code, why));
-
-const UPGRADE = 'its program is too old to report this; upgrade it';
-
-const subjectAreas = new Map<string, Area>([
-  ['member', 'cluster'],
-  ['link', 'links'],
-  ['clock', 'clocks'],
-  ['logKey', 'signers'],
-  ['disk', 'disks'],
-  ['backup', 'backups'],
-  ['certificate', 'expiry'],
-  ['root', 'expiry'],
-  ['notice', 'service'],
-  ['register', 'service'],
-  ['criteria', 'service'],
-  ['doubt', 'service'],
-  ['index', 'service'],
-  ['ntp', 'service'],
-]);
-
-const reasonAreas: readonly (readonly [RegExp, Area])[] = [
-  [/^SERVICE_LOS[ST]/, 'tsas'],
-  [/^(CLOCK|LEAP)_/, 'clocks'],
-  [/^(SIGNER_|SIGNING_|NO_ISSUING_KEY|ISSUING_)/, 'signers'],
-  [/^(DISK|FINDINGS|LEDGER|LOG|SCRUB|SPOOL|STORAGE)_/, 'disks'],
-  [/^LINK_/, 'links'],
-  [/^BACKUP_/, 'backups'],
-  [/^(CERTIFICATE|ROOT|EXPIRY)_/, 'expiry'],
-  [
-    /^(ANCHOR|COMPLIANCE|COVERAGE|FAILURE|HISTORY|NOTICES?|NTP|PRACTICE|REPORT|STAFF|STOP|TSA)(_|$)/,
-    'service',
-  ],
-];
-
-const areaOf = (code: string): Area => reasonAreas.find(([pattern]) => pattern.test(code))?.[1] ?? 'cluster';
-
-/** The subject of a node's warning or note is a code of its journal, or a word. An unknown word may be any text, so it is not repeated. */
-function classify(subject: string): Pick<Finding, 'area' | 'code'> {
-  if (/^[A-Z_]+$/.test(subject)) return { area: areaOf(subject), code: subject };
-  const area = subjectAreas.get(subject);
-  return area === undefined ? { area: 'cluster', code: 'warning' } : { area, code: subject };
-}
-
-/** Alarms about a state that doctor reads afresh, from impairments, warnings or the list of expiries. Without that state they are over. */
-const RECHECKED =
-  /^(NOT_PUBLISHED|NO_QUORUM|CATCHING_UP|LOG_SUSPECT|EXPIRY_DUE|CERTIFICATE_ENDS|ROOT_DISTRUSTED)$/;
-/** Alarms that nothing else shows, and that the node calls off when their check passes. They stand however old they are. */
-const NEVER_STALE = /^PRACTICE_/;
-
-/** An alarm about a single event, such as a forged measurement, is never called off. Like the alert rules, this shows it for a day. */
-function alarmFindings({ node, alarms, impairments, warnings }: Status): readonly Finding[] {
-  const isExplained = (code: string): boolean =>
-    RECHECKED.test(code) ||
-    impairments.includes(code) ||
-    warnings.some((warning) => warning.startsWith(code));
-  return alarms
-    .filter(
-      ({ code, ageSeconds }) => (Number(ageSeconds) < DAY_S || NEVER_STALE.test(code)) && !isExplained(code),
-    )
-    .map(({ code, ageSeconds }) => {
-      const message = `${code} was raised ${Math.floor(Number(ageSeconds) / 60)} min ago; journalctl -u taad -g ${code} there gives cause and remedy`;
-      return problem(areaOf(code), node, code, message);
-    });
-}
-
-function nodeFindings(status: Status, clocks: Observations['clocks']): readonly Finding[] {
-  const { node, impairments, impairmentDetails, warnings, warningSubjects, backups, links } = status;
-  const clock = clocks.find((answer) => answer.node === node);
-  const isOld = backups.length === 0;
+function omittedChecks({ node, diskSizeBytes, supportsVersion }: Status): readonly Finding[] {
+  const lacking = (feature: Parameters<typeof hasFeature>[1], area: Area, what: string): readonly Finding[] =>
+    hasFeature(supportsVersion, feature)
+      ? []
+      : inAreas(found('tooOld', node, `its program does not check that ${what}`), [area]);
   return [
-    ...impairments.map((reason) =>
-      problem(areaOf(reason), node, reason, explainReason(reason, impairmentDetails)),
-    ),
-    ...alarmFindings(status),
-    ...warnings.flatMap((message, i) => {
-      if (links.some((link) => link.problem === message)) return [];
-      const { area, code } = classify(warningSubjects[i] ?? '');
-      return problem(area, node, code, message);
-    }),
-    // An older program reports neither its links, alarms, backups and disk, nor what its warnings are about.
-    ...(isOld
-      ? unknownAt(
-          node,
-          'tooOld',
-          UPGRADE,
-          areas.filter((area) => area !== 'versions'),
-        )
+    ...(diskSizeBytes === '0'
+      ? [found('spaceUnknown', node, 'its volume does not report the free space')]
       : []),
-    ...(!isOld && status.diskSizeBytes === '0'
-      ? [notChecked('disks', node, 'spaceUnknown', 'its volume does not report the free space; use df there')]
-      : []),
-    ...(!isOld && !hasFeature(status.supportsVersion, 'progressChecks')
-      ? [notChecked('disks', node, 'tooOld', 'its program does not check that its writes finish; upgrade it')]
-      : []),
-    ...(!isOld && !hasFeature(status.supportsVersion, 'nodeFindings')
-      ? [
-          notChecked(
-            'backups',
-            node,
-            'tooOld',
-            'its program does not check that the keys were copied; upgrade it',
-          ),
-        ]
-      : []),
-    ...(isOld ? [] : linkFindings(status)),
-    ...(clock !== undefined && 'value' in clock
-      ? clockFindings(status, clock.value)
-      : unknownAt(node, 'noAnswer', 'the node does not answer', ['clocks'])),
+    ...lacking('progressChecks', 'disks', 'its writes finish'),
+    ...lacking('nodeFindings', 'backups', 'the keys were copied'),
   ];
 }
 
@@ -216,40 +150,55 @@ const linkChecks = [
   ['clockDatagrams', 'UDP'],
 ] as const;
 
-function linkFindings({ node, nodes, links }: Status): readonly Finding[] {
-  const peers = nodes.filter((peer) => peer.node !== node);
-  return peers.flatMap(({ node: peer }) => {
-    const link = links.find((each) => each.peer === peer);
-    if (link !== undefined && linkChecks.some(([check]) => link[check] === 'LINK_CHECK_FAILED'))
-      return problem('links', node, 'link', link.problem);
+/** What a node receives from a peer: `down` if a check has failed, and `unknown` until all have passed. */
+export function linkStateOf({ links }: Status, peer: string): 'up' | 'down' | 'unknown' {
+  const link = links.find((each) => each.peer === peer);
+  const results = linkChecks.map(([check]) => link?.[check]);
+  if (results.includes('LINK_CHECK_FAILED')) return 'down';
+  return results.every((result) => result === 'LINK_CHECK_OK') ? 'up' : 'unknown';
+}
+
+function linkFindings(status: Status): readonly Finding[] {
+  const { node, nodes, links } = status;
+  return nodes.flatMap(({ node: peer }) => {
+    const [state, link] = [linkStateOf(status, peer), links.find((each) => each.peer === peer)];
+    if (peer === node || state === 'up') return [];
     const untried = linkChecks.flatMap(([check, name]) => (link?.[check] === 'LINK_CHECK_OK' ? [] : [name]));
-    if (untried.length === 0) return [];
-    const message = `the link from ${peer} has not been tried with ${untried.join(' or ')}; ask again in a minute, or upgrade ${peer} if its program is older`;
-    return notChecked('links', node, 'untried', message);
+    const finding =
+      state === 'down'
+        ? reported(catalogue.link, node, link?.problem ?? '')
+        : found('linkUntried', node, `the link from ${peer} has not been tried with ${untried.join(' or ')}`);
+    return { ...finding, names: [node, peer] };
   });
 }
 
 function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): readonly Finding[] {
+  const { criticalSites, criticalSitesByDesign, membershipProblem, warningSubjects } = best;
+  const critical = (kind: Declaration, names: readonly string[], when = ''): readonly Finding[] =>
+    names.length === 0
+      ? []
+      : [{ ...found(kind, null, `the loss of ${names.join(' or ')} would stop the service${when}`), names }];
+  const byDesign = critical(
+    catalogue.criticalSitesByDesign,
+    criticalSitesByDesign,
+    ', even while every member works',
+  );
   if (!isLeader(best)) {
     const why = explainMissingLeader(best, statuses);
-    return why === null
-      ? [problem('cluster', null, 'NO_QUORUM', explainReason('NO_QUORUM', []))]
-      : [notChecked('cluster', null, 'noLeaderAnswer', why)];
+    return [
+      why === null ? found('NO_QUORUM', null) : reported(catalogue.noLeaderAnswer, null, why),
+      ...byDesign,
+    ];
   }
-  const { criticalSitesByDesign, membershipProblem, warningSubjects } = best;
-  const criticalSites = best.criticalSites.filter((site) => !criticalSitesByDesign.includes(site));
+  const waits = membershipProblem !== '' && !warningSubjects.includes('MEMBERSHIP_NOT_POSSIBLE');
   return [
-    criticalSites.length > 0 &&
-      problem(
-        'cluster',
-        null,
-        'criticalSites',
-        `the loss of ${criticalSites.join(' or ')} would stop the service; repair the nodes, disks, clocks, links and client ports that do not work, or add a site`,
-      ),
-    membershipProblem !== '' &&
-      !warningSubjects.includes('MEMBERSHIP_NOT_POSSIBLE') &&
-      problem('cluster', null, 'membership', `the change of the members waits: ${membershipProblem}`),
-  ].filter((finding) => finding !== false);
+    ...critical(
+      catalogue.criticalSites,
+      criticalSites.filter((site) => !criticalSitesByDesign.includes(site)),
+    ),
+    ...(waits ? [found('membership', null, `the change of the members waits: ${membershipProblem}`)] : []),
+    ...byDesign,
+  ];
 }
 
 /** One node's backup covers the whole log, so a backup is missing only if every member says that it has none. */
@@ -257,13 +206,32 @@ function missingBackup(views: readonly Status[], members: number): readonly Find
   const without = views.filter(({ backups }) =>
     backups.some(({ kind, ageSeconds }) => kind === 'local' && Number(ageSeconds) < 0),
   );
-  const message = 'no node has made a backup; make one, and enable taad-backup.timer (docs/guides/backup.md)';
-  return without.length === members ? [problem('backups', null, 'noBackup', message)] : [];
+  if (without.length < members) return [];
+  const finding = views.some(({ laboratory }) => laboratory)
+    ? found('noBackupInLaboratory', null, 'no node has made a backup, which a laboratory does not need')
+    : found('noBackup', null, 'no node has made a backup');
+  return [{ ...finding, detail: '' }];
 }
 
 function mixedVersions(views: readonly Status[]): readonly Finding[] {
   if (new Set(views.map(({ version }) => version)).size <= 1) return [];
   const programs = views.map(({ node, version }) => `${node} ${version}`).join(', ');
-  const message = `the nodes run different programs (${programs}); finish the upgrade, one node at a time`;
-  return [problem('versions', null, 'mixedVersions', message)];
+  return [found('mixedVersions', null, `the nodes run different programs (${programs})`)];
+}
+
+/** The list of expiries words each of its warnings in both languages. */
+function expiryFinding(warning: ExpiryWarning): Finding {
+  const worded = ({ en, ja }: Bilingual, commands: readonly string[] = []): Bilingual => ({
+    en: [en.charAt(0).toUpperCase() + en.slice(1), ...commands].join(': '),
+    ja: [ja, ...commands].join('：'),
+  });
+  return {
+    ...reported(catalogue.EXPIRY_DUE, null, warningLine(warning)),
+    title: worded(warning.problem),
+    remedy: worded(
+      warning.advice,
+      warning.commands.map((line) => `\`${line}\``),
+    ),
+    detail: '',
+  };
 }

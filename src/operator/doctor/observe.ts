@@ -1,4 +1,4 @@
-/** Asks the nodes for everything that `taactl doctor` sorts. A node that does not answer is part of the result. */
+/** Asks the nodes for everything that the diagnosis needs. A node that does not answer is part of the result. */
 
 import { warningsOf } from '../../state-machine/expiry/texts.js';
 import { bestView } from '../../client/answers.js';

@@ -3,7 +3,7 @@
 import { isLeader } from '../../client/answers.js';
 import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
 import { isUnreachable } from '../../wire/reach-tally.js';
-import { notChecked, type Finding, type Note } from './finding.js';
+import { found, type Finding } from './finding.js';
 
 type Status = GetStatusResponse__Output;
 
@@ -19,34 +19,43 @@ export const untriedNodes = ({ service }: Status): readonly string[] =>
         .filter((counts) => counts.reached === 0 && !isUnreachable(counts, service.connected))
         .map(({ node }) => node);
 
-/** @param best the leader's answer, if there is one */
+/**
+ * A TSA that is switched off, or that may not connect to some site, is its owner's choice, and so only a note.
+ * @param best the leader's answer, if there is one
+ */
 export function tsaFindings(best: Status): readonly Finding[] {
-  if (!isLeader(best))
-    return [notChecked('tsas', null, 'noLeaderAnswer', 'only a leader surely knows which TSAs have a lease')];
-  if (best.service === null)
-    return [notChecked('tsas', best.node, 'tooOld', 'its program does not count the leases; upgrade it')];
-  return untriedNodes(best).map((node) =>
-    notChecked(
-      'tsas',
-      node,
-      'untried',
-      'no TSA reports that it can reach this node; ask again in two minutes, or have the subscribers upgrade their agents and SDKs',
-    ),
-  );
-}
-
-/** A TSA that is switched off, or that may not connect to some site, is its owner's choice. */
-export function tsaNotes(best: Status): readonly Note[] {
   const { service } = best;
-  if (service === null || !isLeader(best)) return [];
+  if (!isLeader(best))
+    return [
+      {
+        ...found('noLeaderAnswer', null, 'only a leader surely knows which TSAs have a lease'),
+        area: 'tsas',
+      },
+    ];
+  if (service === null)
+    return [{ ...found('tooOld', best.node, 'its program does not count the leases'), area: 'tsas' }];
   const { expected, leased, connected, reach } = service;
-  const notes = reach
-    .filter((counts) => isUnreachable(counts, connected))
-    .map(({ node, failed }): Note => {
-      const message = `${failed} of ${connected} connected TSAs cannot reach this node, so it could not take them over; check its listen.clients and the firewalls`;
-      return { area: 'tsas', node, code: 'unreachable', message };
-    });
-  if (leased === expected || best.warningSubjects.includes('SERVICE_LOST')) return notes;
-  const message = `${expected - leased} of ${expected} TSAs may not issue for want of a lease; taactl client list names them`;
-  return [{ area: 'tsas', node: null, code: 'withoutLease', message }, ...notes];
+  return [
+    ...untriedNodes(best).map((node) =>
+      found('nodeUntried', node, 'no TSA reports that it can reach this node'),
+    ),
+    ...(leased === expected || best.warningSubjects.includes('SERVICE_LOST')
+      ? []
+      : [
+          found(
+            'withoutLease',
+            null,
+            `${expected - leased} of ${expected} TSAs may not issue for want of a lease`,
+          ),
+        ]),
+    ...reach
+      .filter((counts) => isUnreachable(counts, connected))
+      .map(({ node, failed }) =>
+        found(
+          'unreachable',
+          node,
+          `${failed} of ${connected} connected TSAs cannot reach this node, so it could not take them over`,
+        ),
+      ),
+  ];
 }

@@ -23,6 +23,9 @@ import type { Client } from '../../../src/wire/gen/taa/v1/Client.js';
 import type { GetClockResponse } from '../../../src/wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse } from '../../../src/wire/gen/taa/v1/GetStatusResponse.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
+import { catalogue } from '../../../src/diagnosis/catalogue.js';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
+import type { Overview } from '../../../src/console/view/overview/api.js';
 import { contradiction } from '../../support/console/world.js';
 
 const { GetStatus, GetClock, ListClients } = serviceDefinition('taa.v1.AdminService');
@@ -40,6 +43,9 @@ const inside: StaffOverviewFacts = {
   disruptions: [],
 };
 
+const OK = 'LINK_CHECK_OK';
+const linkFrom = (peer: string) => ({ peer, connection: OK, largeMessages: OK, clockDatagrams: OK }) as const;
+
 /** A healthy member under the leader tokyo, but for what is given. */
 function seen(node: string, status: GetStatusResponse = {}, clock: GetClockResponse = {}): SurveyedNode {
   const role = node === 'tokyo' ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER';
@@ -50,7 +56,13 @@ function seen(node: string, status: GetStatusResponse = {}, clock: GetClockRespo
     latestTaiNs: String(NOW + 1000n),
   };
   const own: Status = GetStatus.responseDeserialize(
-    GetStatus.responseSerialize({ role, leader: 'tokyo', nodes, ...status }),
+    GetStatus.responseSerialize({
+      ...{ node, role, leader: 'tokyo', nodes, supportsVersion: SUPPORTED_VERSION, diskSizeBytes: '1' },
+      links: names.filter((name) => name !== node).map(linkFrom),
+      backups: [{ kind: 'local', ageSeconds: '60' }],
+      service: {},
+      ...status,
+    }),
   );
   const time: Clock = GetClock.responseDeserialize(
     GetClock.responseSerialize({ now, state: 'CLOCK_STATE_SYNCHRONISED', ...clock }),
@@ -61,41 +73,112 @@ function seen(node: string, status: GetStatusResponse = {}, clock: GetClockRespo
 const silent = (node: string) => ({ node, error: new RpcError('UNREACHABLE') });
 const [fukuoka, osaka, tokyo] = [seen('fukuoka'), seen('osaka'), seen('tokyo')];
 
+/** What needs a person, by the codes of doctor or else by kind. */
+const toldBy = ({ concerns }: Overview): readonly string[] =>
+  concerns.map((concern) => (concern.kind === 'finding' ? concern.codes.join() : concern.kind));
+
+const everyNode = (status: GetStatusResponse) =>
+  surveyOf(
+    names.map((name) => seen(name, status)),
+    [],
+  );
+const NO_BACKUP = [{ kind: 'local', ageSeconds: '-1' }];
+const deafTo = (peer: string, other: string): GetStatusResponse => ({
+  links: [
+    { ...linkFrom(peer), connection: 'LINK_CHECK_FAILED', problem: 'it passes nothing' },
+    linkFrom(other),
+  ],
+});
+
 for (const [story, survey, verdict, kinds] of [
   ['all answer', surveyOf([fukuoka, osaka, tokyo], []), 'well', []],
-  ['one is no endpoint', surveyOf([osaka, tokyo], []), 'attention', ['notAsked']],
+  ['one is no endpoint', surveyOf([osaka, tokyo], []), 'unchecked', ['notAsked']],
+  ['no node has ever made a backup', everyNode({ backups: NO_BACKUP }), 'attention', ['noBackup']],
+  ['a laboratory has no backup', everyNode({ backups: NO_BACKUP, laboratory: true }), 'well', []],
+  [
+    'an upgrade is not finished',
+    surveyOf([seen('fukuoka', { version: '0.5.0' }), osaka, tokyo], []),
+    'attention',
+    ['mixedVersions'],
+  ],
+  [
+    'one site is critical by design',
+    everyNode({ criticalSites: ['tokyo'], criticalSitesByDesign: ['tokyo'] }),
+    'fragile',
+    [],
+  ],
   [
     'one is down',
-    surveyOf([osaka, seen('tokyo', { criticalSites: ['osaka', 'tokyo'] })], [silent('fukuoka')]),
+    surveyOf(
+      [seen('osaka', deafTo('fukuoka', 'tokyo')), seen('tokyo', { criticalSites: ['osaka', 'tokyo'] })],
+      [silent('fukuoka')],
+    ),
     'fragile',
-    ['silent', 'fragile'],
+    ['UNREACHABLE', 'criticalSites'],
   ],
   [
     'two are down',
     surveyOf([seen('osaka', { leader: '', impairments: ['NO_QUORUM'] })], ['fukuoka', 'tokyo'].map(silent)),
     'noMajority',
-    ['noLeader', 'silent', 'silent'],
+    ['NO_QUORUM', 'UNREACHABLE', 'noLeaderAnswer'],
   ],
   [
     'two followers do not hear each other',
-    surveyOf([seen('fukuoka', {}, { clockPeers: [{ name: 'osaka', silent: true }] }), osaka, tokyo], []),
+    surveyOf([seen('fukuoka', deafTo('osaka', 'tokyo')), osaka, tokyo], []),
     'attention',
-    ['cut'],
+    ['link'],
   ],
   [
     'every clock is in quarantine',
     surveyOf(
-      names.map((name) => seen(name, {}, { state: 'CLOCK_STATE_QUARANTINED' })),
+      names.map((name) =>
+        seen(name, { impairments: ['CLOCK_QUARANTINED'] }, { state: 'CLOCK_STATE_QUARANTINED' }),
+      ),
       [],
     ),
     'noTime',
-    ['clock'],
+    ['CLOCK_QUARANTINED,clockState'],
   ],
 ] as const)
   test(`the overview is right when ${story}`, (t) => {
     const found = assess(survey, [], inside);
-    t.deepEqual([found.verdict, found.concerns.map(({ kind }) => kind)], [verdict, [...kinds]]);
+    t.deepEqual([found.verdict, toldBy(found)], [verdict, [...kinds]]);
   });
+
+test('the map of the sites shows a link as down if either end says so', (t) => {
+  const { links } = assess(
+    surveyOf([seen('fukuoka', deafTo('osaka', 'tokyo')), osaka, tokyo], []),
+    [],
+    inside,
+  );
+  t.deepEqual(
+    links?.map(({ state }) => state),
+    ['down', 'up', 'up'],
+  );
+});
+
+test('no warning of a node leaves the overview at "All is well", and each has its remedy in Japanese too', (t) => {
+  for (const [code] of Object.entries(catalogue).filter(([name, declared]) => name === declared.code)) {
+    const shown = assess(everyNode({ warnings: ['so it is'], warningSubjects: [code] }), [], inside);
+    t.not(shown.verdict, 'well', code);
+    t.like(shown.concerns, [{ kind: 'finding', codes: [code] }]);
+  }
+  const failed = everyNode({ warnings: ['BACKUP_FAILED: it is full'], warningSubjects: ['backup'] });
+  t.regex(
+    textOf(overviewView(assess(failed, [], inside), 'ja')),
+    /バックアップが失敗したか.*sudo systemctl start taad-backup.*it is full/s,
+  );
+});
+
+test('the overview shows how far a member has fetched its history, as a note', (t) => {
+  const message = 'FETCHING_HISTORY: 5 of 9 old records have arrived, and about 3 h are left';
+  const fetching = seen('osaka', { notes: [{ subject: 'FETCHING_HISTORY', message }] });
+  const shown = assess(surveyOf([fukuoka, fetching, tokyo], []), [], inside);
+  t.regex(
+    textOf(overviewView(shown, 'en')),
+    /All is well.*Notes.*fetching old records.*osaka.*5 of 9 .* 3 h are left/s,
+  );
+});
 
 function deviceWith(client: Client, isCurrent = true): Device {
   const healthy = {
@@ -188,13 +271,16 @@ test('a lease is not shown as ended if the nodes that answer may be cut off', (t
 
 test('a warning that all nodes give is shown once, even if names and numbers differ', (t) => {
   const warned = names.map((name, i) =>
-    seen(name, { warnings: ['no mail server is set', `the disk of ${name} is ${90 + i} % full`] }),
+    seen(name, {
+      warnings: ['no mail server is set', `the disk of ${name} is ${90 + i} % full`],
+      warningSubjects: ['notice', 'disk'],
+    }),
   );
   const found = assess(surveyOf(warned, []), [], inside);
   const said = textOf(overviewView(found, 'en'));
   t.is(found.concerns.length, 2);
   t.is(said.split('no mail server is set').length, 2);
-  t.regex(said, /Warning from fukuoka, osaka, tokyo.*the disk of tokyo is 92 % full/);
+  t.regex(said, /nearly full, or fails: fukuoka, osaka, tokyo.*the disk of tokyo is 92 % full/);
 });
 
 test('the overview does not say that all is well while doubts, incidents or disruptions are unknown', (t) => {
@@ -366,7 +452,7 @@ test('an outage of the reference is one entry, with the time that each clock has
   t.is(assess(surveyOf(nodes, []), [], inside).concerns.length, 1);
   t.regex(
     said,
-    /runs for a limited time.*fukuoka: Stops in 37 min .*last was 3 h ago.*osaka: Stops in 2 h 30 min.*tokyo: Stops in 2 d /s,
+    /runs for a limited time.*fukuoka.*Stops in 37 min .*last was 3 h ago.*osaka.*Stops in 2 h 30 min.*tokyo.*Stops in 2 d /s,
   );
   t.is(said.split('Stops in').length - 1, 3);
   t.regex(overviewText([...nodes.slice(0, 2), tokyo]), /something needs attention/);
@@ -376,7 +462,7 @@ test('an outage names the clocks that a frequency standard carries', (t) => {
   const carried = (node: string, carriedBy: string): SurveyedNode =>
     seen(node, {}, { state: 'CLOCK_STATE_HOLDOVER', holdoverLeftNs: String(DAY), carriedBy });
   const said = overviewText([carried('fukuoka', 'oscillator'), carried('osaka', 'standard'), tokyo]);
-  t.regex(said, /fukuoka: Stops in 1 d [^.]*osaka: Stops in 1 d [^.]*\. Its frequency standard carries it/);
+  t.regex(said, /Stops in 1 d [^.]*osaka[^.]*Stops in 1 d [^.]*\. Its frequency standard carries it/);
 });
 
 test('the page of the clocks gives the holdover of each clock that serves time', (t) => {

@@ -2,8 +2,9 @@
 
 import { supportBundle } from '../../../../src/operator/doctor/bundle.js';
 import { dismissFindings } from '../../../../src/operator/doctor/dismiss.js';
-import { areas, stateOf } from '../../../../src/operator/doctor/finding.js';
-import { diagnose, notesOn, viewsOf } from '../../../../src/operator/doctor/findings.js';
+import { areas } from '../../../../src/diagnosis/declaration.js';
+import { stateOf } from '../../../../src/operator/doctor/finding.js';
+import { diagnose, valuesOf } from '../../../../src/operator/doctor/findings.js';
 import { observe } from '../../../../src/operator/doctor/observe.js';
 import { CliError, exitCodes } from '../../../../src/client/errors.js';
 import { refuseExisting, writeTogether } from '../../../../src/operator/new-files.js';
@@ -63,7 +64,6 @@ export const doctorCommand = command(
         };
         writeTogether([{ file: bundle, contents: `${JSON.stringify(contents, null, 2)}\n` }]);
       }
-      const notes = notesOn(observations);
       const state = stateOf(findings);
       const states = areas.map(
         (area) => [area, stateOf(findings.filter((each) => each.area === area))] as const,
@@ -72,16 +72,26 @@ export const doctorCommand = command(
         cluster: connection.cluster,
         state,
         areas: Object.fromEntries(states),
-        findings: findings.map((finding) => ({ ...finding })),
-        notes: notes.map((note) => ({ ...note })),
+        findings: findings
+          .filter((each) => each.state !== 'note')
+          .map((each) => ({
+            area: each.area,
+            node: each.node,
+            state: each.state,
+            code: each.code,
+            message: each.message,
+          })),
+        notes: findings
+          .filter((each) => each.state === 'note')
+          .map(({ area, node, code, message }) => ({ area, node, code, message })),
         bundle,
         ...(dismiss === null ? {} : { dismissed: [...dismissed] }),
       };
       const head = dismiss === null ? '' : `${dismiss} is dismissed at ${dismissed.join(', ')}\n\n`;
-      print(session, flags, document, () => head + doctorText(statuses, findings, notes));
+      print(session, flags, document, () => head + doctorText(statuses, findings));
       // If no node has answered, the error decides the exit code, as with every other command.
       const [first] = statuses;
-      if (viewsOf(statuses).length === 0 && first !== undefined && 'error' in first) throw first.error;
+      if (valuesOf(statuses).length === 0 && first !== undefined && 'error' in first) throw first.error;
       if (state !== 'ok')
         session.exitCode = state === 'problem' ? exitCodes.failed : exitCodes.notFullyChecked;
     }),

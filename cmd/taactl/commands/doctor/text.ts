@@ -2,17 +2,12 @@
 
 import { bestView, type StatusAnswer } from '../../../../src/client/answers.js';
 import { backupAges } from '../../../../src/operator/backup-ages.js';
-import {
-  areas,
-  stateOf,
-  type Area,
-  type Finding,
-  type Note,
-} from '../../../../src/operator/doctor/finding.js';
-import { viewsOf } from '../../../../src/operator/doctor/findings.js';
+import { areas, type Area } from '../../../../src/diagnosis/declaration.js';
+import { stateOf, type Finding } from '../../../../src/operator/doctor/finding.js';
+import { valuesOf } from '../../../../src/operator/doctor/findings.js';
 import { leaseSummary } from '../../../../src/operator/doctor/tsas.js';
-import { safeText } from '../../../../src/base/safe-text.js';
 import { renderTable } from '../../../shared/output/table.js';
+import { findingLines } from './lines.js';
 import { stateMachine } from '../node/list.js';
 
 const stateTexts = { ok: 'ok', problem: 'PROBLEM', notChecked: 'not checked' } as const;
@@ -20,7 +15,7 @@ const stateTexts = { ok: 'ok', problem: 'PROBLEM', notChecked: 'not checked' } a
 /** What each area covers, with the figures that the nodes have reported. */
 function subjectsOf(statuses: readonly StatusAnswer[]): Readonly<Record<Area, string>> {
   const best = bestView(statuses);
-  const free = viewsOf(statuses)
+  const free = valuesOf(statuses)
     .filter(({ diskSizeBytes }) => diskSizeBytes !== '0')
     .map(({ node, diskFreeBytes }) => `${node} ${(Number(diskFreeBytes) / 2 ** 30).toFixed(1)} GiB`);
   const ages = (kind: string): string => backupAges(statuses, kind) ?? 'none reported';
@@ -38,11 +33,7 @@ function subjectsOf(statuses: readonly StatusAnswer[]): Readonly<Record<Area, st
   };
 }
 
-export function doctorText(
-  statuses: readonly StatusAnswer[],
-  findings: readonly Finding[],
-  notes: readonly Note[],
-): string {
+export function doctorText(statuses: readonly StatusAnswer[], findings: readonly Finding[]): string {
   const subjects = subjectsOf(statuses);
   const table = renderTable<Area>(
     [
@@ -52,16 +43,7 @@ export function doctorText(
     ],
     areas,
   );
-  // One cause, such as a node that does not answer, may leave many areas unchecked.
-  const lines = new Map<string, readonly Area[]>();
-  for (const wanted of ['problem', 'notChecked'] as const)
-    for (const { area, node, message } of findings.filter(({ state }) => state === wanted)) {
-      const line = safeText(`${node ?? 'cluster'}: ${wanted === 'problem' ? '' : 'not checked: '}${message}`);
-      lines.set(line, [...(lines.get(line) ?? []), area]);
-    }
-  for (const { area, node, message } of notes)
-    lines.set(safeText(`${node ?? 'cluster'}: note: ${message}`), [area]);
-  const below = [...lines].map(
+  const below = [...findingLines(findings)].map(
     ([line, where]) => `[${where.length === areas.length ? 'all' : where.join(', ')}] ${line}\n`,
   );
   return below.length === 0 ? table : `${table}\n${below.join('')}`;

@@ -6,19 +6,17 @@ import { jsonOf } from '../../cli/answers.js';
 import type { Connection } from '../../../../src/client/connection.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { warningLine } from '../../../../src/state-machine/expiry/texts.js';
+import type { Finding } from '../../../../src/operator/doctor/finding.js';
+import { diagnose, valuesOf } from '../../../../src/operator/doctor/findings.js';
+import { observe } from '../../../../src/operator/doctor/observe.js';
+import { findingLines } from '../doctor/lines.js';
 import { fetchExpiryWarnings } from '../../../../src/operator/renewal/list.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { backupAges } from '../../../../src/operator/backup-ages.js';
 import { leaseSummary } from '../../../../src/operator/doctor/tsas.js';
 import { command } from '../../cli/options.js';
 import { exitCodes } from '../../../../src/client/errors.js';
-import {
-  enumLabel,
-  type NodeAnswer,
-  fetchAllStatuses,
-  type StatusAnswer,
-  bestView,
-} from '../../../../src/client/answers.js';
+import { enumLabel, type NodeAnswer, type StatusAnswer, bestView } from '../../../../src/client/answers.js';
 
 /** The preferred site of the leader, if one was ordered. */
 export function preferenceOf({
@@ -45,27 +43,29 @@ export const statusCommand = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
-      const answers = await fetchAllStatuses(connection);
-      const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
-      const best = bestView(answers);
-      if (best !== undefined) connection.preferNode(best.node);
-      const waitingOrders = views.length === 0 ? null : await waitingOrdersOf(connection);
+      const observations = await observe(connection);
+      const { statuses: answers, expiry } = observations;
+      const [best, last] = [bestView(answers), answers.at(-1)];
+      if (best === undefined)
+        throw last !== undefined && 'error' in last ? last.error : new RpcError('UNREACHABLE');
+      connection.preferNode(best.node);
       const document = {
         cluster: connection.cluster,
-        laboratory: best?.laboratory ?? null,
-        leader: best === undefined || best.leader === '' ? null : best.leader,
-        preferredSite: best === undefined || best.preferredSite === '' ? null : best.preferredSite,
-        term: best?.term ?? null,
-        logSize: best?.logSize ?? null,
-        publishedSize: best?.publishedSize ?? null,
-        clusterTimeTaiNs: best?.clusterTimeTaiNs ?? null,
-        waitingOrders,
-        expiry: await expiryLines(connection),
+        laboratory: best.laboratory,
+        leader: best.leader || null,
+        preferredSite: best.preferredSite || null,
+        term: best.term,
+        logSize: best.logSize,
+        publishedSize: best.publishedSize,
+        clusterTimeTaiNs: best.clusterTimeTaiNs,
+        waitingOrders: await waitingOrdersOf(connection),
+        // If no node has supplied the list, one more call tells a program that has none from a failure.
+        expiry: expiry?.map(warningLine) ?? (await expiryLines(connection)),
         nodes: answers.map(answerJson),
       };
-      print(session, flags, document, () => statusTable(document, answers));
+      print(session, flags, document, () => statusTable(document, answers, diagnose(observations)));
       // Only some of the nodes answered.
-      if (views.length < answers.length) session.exitCode = exitCodes.notFullyChecked;
+      if (valuesOf(answers).length < answers.length) session.exitCode = exitCodes.notFullyChecked;
     }),
 );
 
@@ -95,15 +95,15 @@ const backupFields = (answers: readonly StatusAnswer[]): readonly (readonly [str
     return ages === null ? [] : [[title, ages] as const];
   });
 
-export function statusTable(
+function statusTable(
   document: {
     readonly cluster: string;
     readonly leader: string | null;
     readonly laboratory: boolean | null;
     readonly waitingOrders?: number | null;
-    readonly expiry?: readonly string[];
   },
   answers: readonly StatusAnswer[],
+  findings: readonly Finding[],
 ): string {
   const best = bestView(answers);
   const leases = best === undefined ? null : leaseSummary(best);
@@ -141,34 +141,11 @@ export function statusTable(
     ],
     answers,
   );
-  const details = answers.flatMap((answer) =>
-    'value' in answer
-      ? [
-          ...answer.value.impairmentDetails,
-          ...answer.value.warnings,
-          ...answer.value.notes.map(({ message }) => `note: ${message}`),
-        ].map((detail) => `${answer.node}: ${detail}`)
-      : [],
-  );
   const below = [
-    ...details,
-    ...(document.expiry ?? []),
-    ...(best === undefined ? [] : notAsked(best, answers)),
+    ...findingLines(findings.filter(({ declared }) => declared.lifetime.kind !== 'setUp')).keys(),
   ];
   return [head, table, ...(below.length === 0 ? [] : [`${below.join('\n')}\n`])].join('\n');
 }
-
-/** Lists the members that are not among the endpoints, whose failure would otherwise go unnoticed. */
-const notAsked = (
-  { nodes }: GetStatusResponse__Output,
-  answers: readonly StatusAnswer[],
-): readonly string[] =>
-  nodes
-    .filter(({ node }) => answers.every((answer) => answer.node !== node))
-    .map(
-      ({ node }) =>
-        `${node}: not asked; add ${node}=HOST:PORT, its administration listener, to --endpoints or the context`,
-    );
 
 /** A table cell, '-' for a node that did not answer. */
 export const answerCell =

@@ -1,4 +1,5 @@
 import type { EvidenceGap } from '../../../state-machine/audits/conditions.js';
+import type { Severity } from '../../../diagnosis/declaration.js';
 import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
 import type { AlertState, DeviceKinds } from '../devices.js';
@@ -18,31 +19,25 @@ export interface Link {
   readonly state: 'up' | 'down' | 'unknown';
 }
 
-export interface NodeMessage {
-  readonly node: string;
-  /** In the node's own words, which include the remedy. */
-  readonly says: string;
+/** The findings of one kind, which `taactl doctor` prints as a line each. */
+export interface FindingGroup {
+  readonly state: Severity;
+  readonly codes: readonly string[];
+  readonly title: Bilingual<string>;
+  /** Commands and keys stand between backticks. */
+  readonly remedy: Bilingual<string>;
+  /** The nodes or sites that they are about. */
+  readonly names: readonly string[];
+  readonly isOfClocks: boolean;
+  /** What was found, in English, each with the nodes that say it. */
+  readonly details: readonly { readonly nodes: readonly string[]; readonly says: string }[];
 }
 
-/** Something ends or fills up. */
-export interface DueExpiry {
-  readonly isUrgent: boolean;
-  readonly problem: Bilingual<string>;
-  readonly advice: Bilingual<string>;
-  readonly commands: readonly string[];
-}
-
-/** Something that needs a person, or a node's note, which is only advice. */
+/** A finding of the diagnosis, or something in the log that needs a person. */
 export type Concern =
-  | { readonly kind: 'noLeader' }
-  | { readonly kind: 'silent' | 'notAsked'; readonly node: string }
-  | { readonly kind: 'cut'; readonly between: Link['between'] }
-  | { readonly kind: 'fragile'; readonly sites: readonly string[] }
-  | { readonly kind: 'clock'; readonly nodes: readonly string[]; readonly state: string }
-  | { readonly kind: 'holdover'; readonly clocks: readonly (ClockNow & { readonly node: string })[] }
-  | { readonly kind: 'uncertain'; readonly nodes: readonly string[] }
-  /** Nodes whose messages differ only in names and numbers. */
-  | { readonly kind: 'impaired' | 'warning' | 'note'; readonly sayings: readonly NodeMessage[] }
+  | ({ readonly kind: 'finding' } & FindingGroup)
+  /** For a subscriber, who gets no diagnosis. */
+  | { readonly kind: 'silent'; readonly node: string }
   /** Within the last day. `last` is the time of the newest, and `jumpNs` the largest difference that a record names. */
   | {
       readonly kind: 'disrupted';
@@ -59,7 +54,6 @@ export type Concern =
       readonly kind: 'untold';
       readonly what: 'own' | 'incidents' | 'disruptions' | 'notKept' | 'notEntered' | 'notReviewed';
     }
-  | ({ readonly kind: 'expiry' } & DueExpiry)
   | ({ readonly kind: 'devices'; readonly state: AlertState; readonly kinds: DeviceKinds } & NamedDevices)
   | ({ readonly kind: 'evidenceGap'; readonly gap: EvidenceGap } & NamedDevices)
   | { readonly kind: 'interrupted'; readonly reason: string }
@@ -94,6 +88,7 @@ export type Verdict =
   | 'holdover'
   | 'fragile'
   | 'attention'
+  | 'unchecked'
   | 'doubts'
   | 'well'
   | 'ownAttention'
@@ -119,6 +114,8 @@ export interface Overview {
   readonly records: number;
   /** The most serious first. */
   readonly concerns: readonly Concern[];
+  /** Advice, which does not change the verdict. */
+  readonly notes: readonly FindingGroup[];
   /** A subscriber's planned or ended matters, newest first. */
   readonly otherMatters: readonly Matter[];
 }

@@ -13,6 +13,7 @@ export const messages = bilingual({
     verdicts: {
       well: 'All is well: the service runs, and survives the loss of any one site.',
       attention: 'The service runs, but something needs attention.',
+      unchecked: 'The service runs, but not everything could be checked.',
       doubts: 'The service runs, but some earlier evidence is in doubt.',
       fragile: 'The service runs, but one more failure would stop it.',
       holdover: 'The service runs for a limited time: no clock is synchronised to its reference.',
@@ -44,46 +45,13 @@ export const messages = bilingual({
     ownConcerns: 'What concerns you now',
     otherMatters: 'Planned, and earlier within the last 400 days',
     earlier: (count: number) => `${count} earlier`,
-    otherNodes: 'What the other nodes say',
+    otherNodes: 'Further messages',
     more: (count: number) => ` and ${count} more`,
     comma: ', ',
     colon: ': ',
-    noLeader: [
-      'The nodes have no leader',
-      'An election takes seconds. If this lasts, bring back a majority of the nodes, or the links between them.',
-    ] as ConcernText,
     silentNode: (node: Child): ConcernText => [
       [node, ' does not answer'],
-      ['Check that taad runs there, and read its journal: ', code('journalctl -u taad')],
-    ],
-    silentToYou: 'Your TSAs use the other nodes. If this lasts, check your network, then tell the TAA.',
-    notAsked: (node: Child): ConcernText => [
-      [node, ' is a member, and is not asked'],
-      ['Add its administration listener to ', code('--endpoints'), ' or to your context.'],
-    ],
-    cut: (a: Child, b: Child): ConcernText => [
-      [a, ' and ', b, ' do not hear each other'],
-      'Both run. Check the network and the firewalls between them, for TCP and UDP.',
-    ],
-    fragile: (sites: Child): ConcernText => [
-      ['Losing any of these sites stops the service: ', sites],
-      'Postpone maintenance there. Bring back what is down, or add a member at another site.',
-    ],
-    clock: (nodes: Child, state: string): ConcernText => [
-      ['Clock ', state.toLowerCase(), ': ', nodes],
-      'The sources and events say why. A clock recovers by itself once its reference answers and agrees.',
-    ],
-    holdover: (nodes: Child): ConcernText => [
-      ['Clock in holdover: ', nodes],
-      [
-        'The time is still right, but its uncertainty grows. Restore the connection to the reference: ',
-        code('taactl clock sources'),
-      ],
-    ],
-    quarantined: ['Find out why its reference was doubted, then: ', code('taactl clock release')] as Child,
-    uncertain: (nodes: Child): ConcernText => [
-      ['Clock uncertainty beyond the alarm limit: ', nodes],
-      'Check the delay to the reference.',
+      'Your TSAs use the other nodes. If this lasts, check your network, then tell the TAA.',
     ],
     disrupted: (nodes: Child, jump: string | null, last: Child): ConcernText => [
       [
@@ -97,9 +65,6 @@ export const messages = bilingual({
         '. Find out why, even if they are synchronised again: if all clocks jump together, their reference has moved.',
       ],
     ],
-    impaired: (nodes: Child): Child => ['Cannot do all of its work: ', nodes],
-    warning: (nodes: Child): Child => ['Warning from ', nodes],
-    note: (nodes: Child): Child => ['Note from ', nodes],
     notes: 'Notes',
     devices: {
       compromised: (count: number) => `${tsas(count)} with a stolen key and no other`,
@@ -181,6 +146,7 @@ export const messages = bilingual({
     verdicts: {
       well: 'すべて正常です。どの拠点を 1 つ失っても、サービスは続きます。',
       attention: 'サービスは稼働中ですが、対応が必要な項目があります。',
+      unchecked: 'サービスは稼働中ですが、確認できなかった項目があります。',
       doubts: 'サービスは稼働中ですが、過去の証拠の一部に疑義があります。',
       fragile: 'サービスは稼働中ですが、あと 1 拠点を失うと停止します。',
       holdover:
@@ -213,50 +179,14 @@ export const messages = bilingual({
     ownConcerns: 'ご確認いただきたい事項',
     otherMatters: '今後の予定と、過去 400 日間の事項',
     earlier: (count) => `以前の ${count} 件`,
-    otherNodes: 'ほかのノードの内容',
+    otherNodes: 'そのほかのメッセージ',
     more: (count) => ` ほか ${count} 台`,
     comma: '、',
     colon: '：',
-    noLeader: [
-      'リーダーがいません',
-      '選出は数秒で終わります。続く場合は、過半数のノードとその間の回線を復旧してください。',
-    ],
     silentNode: (node) => [
       [node, ' が応答しません'],
-      ['taad が動いているか、ジャーナルとあわせて確認してください：', code('journalctl -u taad')],
+      'TSA はほかのノードを使います。続く場合は、ネットワークを確認のうえ TAA にご連絡ください。',
     ],
-    silentToYou: 'TSA はほかのノードを使います。続く場合は、ネットワークを確認のうえ TAA にご連絡ください。',
-    notAsked: (node) => [
-      ['メンバー ', node, ' が問い合わせ先にありません'],
-      ['管理用リスナーを ', code('--endpoints'), ' またはコンテキストに追加してください。'],
-    ],
-    cut: (a, b) => [
-      [a, ' と ', b, ' の間で通信できません'],
-      'どちらも稼働中です。両者間のネットワークとファイアウォール（TCP と UDP）を確認してください。',
-    ],
-    fragile: (sites) => [
-      ['次の拠点のどれかを失うとサービスが停止します：', sites],
-      'その拠点の保守は延期してください。停止中のノードを復旧するか、別の拠点にメンバーを追加します。',
-    ],
-    clock: (node, state) => [
-      [node, ' の時計：', state],
-      '原因は時刻源と事象の一覧で確認できます。基準時刻源が正しく応答すれば自動で回復します。',
-    ],
-    holdover: (nodes) => [
-      ['ホールドオーバー中の時計：', nodes],
-      [
-        '時刻は正しいままですが、不確かさが増え続けます。基準時刻源への接続を復旧してください：',
-        code('taactl clock sources'),
-      ],
-    ],
-    quarantined: ['基準時刻源が疑われた原因を確かめてから解除します：', code('taactl clock release')],
-    uncertain: (node) => [
-      [node, ' の時計が警報の限度を超えています'],
-      '基準時刻源までの遅延を確認してください。',
-    ],
-    impaired: (node) => [node, ' の機能が一部停止しています'],
-    warning: (node) => [node, ' からの警告'],
-    note: (node) => [node, ' からの参考情報'],
     notes: '参考情報',
     disrupted: (nodes, jump, last) => [
       [

@@ -1,12 +1,23 @@
 /** The Overview page: whether the service is healthy and, if not, who has to do what. */
 
-import { holdoverText, stateBadge, stateText, type ClockLimits } from '../clock-state.js';
+import { holdoverText, stateBadge, type ClockLimits } from '../clock-state.js';
 import { deviceAdvice, gapAdvice, gapMessages, deviceTones } from '../devices.js';
 import { count, length, time } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import { matterFacts, matterItem, matterTitle, type Matter } from '../matters.js';
-import { badge, banner, card, columns, figures, heading, link, note, type Tone } from '../components.js';
+import {
+  badge,
+  banner,
+  card,
+  code,
+  columns,
+  figures,
+  heading,
+  link,
+  note,
+  type Tone,
+} from '../components.js';
 import { legend } from '../plot.js';
 import type { Visit } from '../visit.js';
 import {
@@ -14,7 +25,7 @@ import {
   type Concern,
   type NamedDevices,
   type Member,
-  type NodeMessage,
+  type FindingGroup,
   type Overview,
   type Verdict,
 } from './api.js';
@@ -36,6 +47,7 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
   ownAttention: 'warn',
   doubts: 'warn',
   ownDoubts: 'warn',
+  unchecked: 'warn',
   ownUnknown: 'quiet',
   holdover: 'warn',
   fragile: 'warn',
@@ -47,12 +59,13 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
 
 export function overviewView(shown: Overview, language: Language): Child {
   const say = messages[language];
-  const { verdict, members, links, devices, leases, byToken, otherMatters } = shown;
-  const concerns = shown.concerns.filter(({ kind }) => kind !== 'note');
-  const notes = shown.concerns.filter(({ kind }) => kind === 'note');
+  const { verdict, members, links, devices, leases, byToken, concerns, notes, otherMatters } = shown;
   const answering = members.filter(({ clock }) => clock !== null);
   const bounds = answering.flatMap(({ clock }) => clock?.bound ?? []);
-  const item = (concern: Concern): Tag => concernItem(concern, language, links === null);
+  const item = (concern: Concern): Tag =>
+    concern.kind === 'finding'
+      ? findingItem(concern, language)
+      : concernItem(concern, language, links === null);
   return [
     heading(say.title, [shown.now !== null && time(shown.now), shown.laboratory && [' · ', say.laboratory]]),
     h('div', { role: 'status' }, banner(verdictTones[verdict], say.verdicts[verdict])),
@@ -69,7 +82,15 @@ export function overviewView(shown: Overview, language: Language): Child {
     ]),
     concerns.length > 0 &&
       card(links === null ? say.ownConcerns : say.concerns, h('ul', { class: 'items' }, concerns.map(item))),
-    notes.length > 0 && card(say.notes, h('ul', { class: 'items' }, notes.map(item))),
+    notes.length > 0 &&
+      card(
+        say.notes,
+        h(
+          'ul',
+          { class: 'items' },
+          notes.map((each) => findingItem(each, language)),
+        ),
+      ),
     otherMatters.length > 0 && card(say.otherMatters, matterList(otherMatters, language)),
     columns(
       links !== null && card(say.sites, siteMap(members, links, shown.leader, language)),
@@ -112,12 +133,12 @@ function matterList(matters: readonly Matter[], language: Language): Child {
   ];
 }
 
-function concernItem(concern: Concern, language: Language, isOfSubscriber: boolean): Tag {
+type OtherConcern = Exclude<Concern, { readonly kind: 'finding' }>;
+
+function concernItem(concern: OtherConcern, language: Language, isOfSubscriber: boolean): Tag {
   const [what, remedy] = concernText(concern, language, isOfSubscriber);
   const isGrave =
-    ['noLeader', 'silent', 'impaired'].includes(concern.kind) ||
-    (concern.kind === 'expiry' && concern.isUrgent) ||
-    (concern.kind === 'devices' && deviceTones[concern.state] === 'bad');
+    concern.kind === 'silent' || (concern.kind === 'devices' && deviceTones[concern.state] === 'bad');
   return h(
     'li',
     { class: 'concern' },
@@ -132,89 +153,73 @@ function concernItem(concern: Concern, language: Language, isOfSubscriber: boole
           matterFacts(matter, language),
         ),
       ),
-    concern.kind === 'holdover' &&
-      concern.clocks.map(
-        (clock) =>
-          clock.lastsS !== null &&
-          h(
-            'p',
-            { class: 'matter' },
-            h('b', {}, untrustedText(clock.node)),
-            messages[language].colon,
-            holdoverText(clock, language),
-          ),
-      ),
     h('p', {}, remedy),
-    'sayings' in concern && otherNodeMessages(concern.sayings, language),
   );
 }
 
-const inEnglish = (says: string): Tag => h('span', { lang: 'en' }, untrustedText(says));
+const findingTones = { problem: 'bad', notChecked: 'warn', note: 'quiet' } as const;
 
-/** The other nodes' messages, collapsed; shown only if they differ from the first. */
-const otherNodeMessages = ([first, ...others]: readonly NodeMessage[], language: Language): Child =>
-  others.some(({ says }) => says !== first?.says) &&
-  h(
-    'details',
-    {},
-    h('summary', {}, messages[language].otherNodes),
-    others.map(({ node, says }) =>
-      h('div', {}, untrustedText(node), messages[language].colon, inEnglish(says)),
+/** How many of the nodes' messages about one finding are shown before the list is expanded. */
+const FIRST_DETAILS = 3;
+
+function findingItem(finding: FindingGroup, language: Language): Tag {
+  const { state, codes, title, remedy, names, isOfClocks, details } = finding;
+  const say = messages[language];
+  const about = isOfClocks ? clockLinks(names, language) : listed(names.map(untrustedText), say.comma);
+  const lines = details.map(({ nodes, says }) =>
+    h(
+      'p',
+      { class: 'matter' },
+      nodes.length > 0 && [h('b', {}, listed(nodes.map(untrustedText), say.comma)), say.colon],
+      h('span', { lang: 'en' }, untrustedText(says)),
     ),
+  );
+  return h(
+    'li',
+    { class: 'concern' },
+    badge(
+      findingTones[state],
+      h(
+        'strong',
+        {},
+        untrustedText(title[language]),
+        names.length > 0 && [say.colon, about],
+        h('span', { class: 'aside' }, codes.join(', ')),
+      ),
+    ),
+    remedy[language] !== '' &&
+      h(
+        'p',
+        {},
+        remedy[language].split('`').map((part, i) => (i % 2 === 1 ? code(part) : part)),
+      ),
+    lines.slice(0, FIRST_DETAILS),
+    lines.length > FIRST_DETAILS &&
+      h('details', {}, h('summary', {}, say.otherNodes), lines.slice(FIRST_DETAILS)),
+  );
+}
+
+const clockLinks = (nodes: readonly string[], language: Language): Child =>
+  listed(
+    nodes.map((node) => link(untrustedText(node), 'clocks', { node })),
+    messages[language].comma,
   );
 
 function concernText(
-  concern: Concern,
+  concern: OtherConcern,
   language: Language,
   isOfSubscriber: boolean,
 ): readonly [what: Child, remedy: Child] {
   const say = messages[language];
-  const clocksOf = (nodes: readonly string[]): Child =>
-    listed(
-      nodes.map((node) => link(untrustedText(node), 'clocks', { node })),
-      say.comma,
-    );
   switch (concern.kind) {
-    case 'noLeader':
-      return say.noLeader;
-    case 'silent': {
-      const [what, remedy] = say.silentNode(untrustedText(concern.node));
-      return [what, isOfSubscriber ? say.silentToYou : remedy];
-    }
-    case 'expiry':
-      return [
-        untrustedText(concern.problem[language]),
-        [concern.advice[language], concern.commands.map((line) => [say.colon, h('code', {}, line)])],
-      ];
-    case 'notAsked':
-      return say.notAsked(untrustedText(concern.node));
-    case 'cut':
-      return say.cut(untrustedText(concern.between[0]), untrustedText(concern.between[1]));
-    case 'fragile':
-      return say.fragile(listed(concern.sites.map(untrustedText), say.comma));
-    case 'clock': {
-      const [what, remedy] = say.clock(clocksOf(concern.nodes), stateText(concern.state, language));
-      return [what, concern.state === 'quarantined' ? say.quarantined : remedy];
-    }
-    case 'holdover':
-      return say.holdover(clocksOf(concern.clocks.map(({ node }) => node)));
-    case 'uncertain':
-      return say.uncertain(clocksOf(concern.nodes));
+    case 'silent':
+      return say.silentNode(untrustedText(concern.node));
     case 'disrupted':
       return say.disrupted(
-        clocksOf(concern.nodes),
+        clockLinks(concern.nodes, language),
         concern.jumpNs === null ? null : length(concern.jumpNs),
         time(concern.last),
       );
-    case 'impaired':
-    case 'warning':
-    case 'note': {
-      const nodes = [...new Set(concern.sayings.map(({ node }) => node))];
-      return [
-        say[concern.kind](listed(nodes.map(untrustedText), say.comma)),
-        inEnglish(concern.sayings[0]?.says ?? ''),
-      ];
-    }
     case 'devices': {
       const { state, count, kinds } = concern;
       return [
@@ -267,8 +272,7 @@ function clockItem({ name, clock }: Member, limits: ClockLimits | null, language
     clock === null ? badge('bad', messages[language].silent) : stateBadge(clock.state, language),
     h('strong', {}, bound === null ? '–' : `±${length(bound)}`),
     limits !== null && gauge(bound, limits),
-    // The time that is left in holdover stands among the concerns.
-    clock?.state === 'synchronised' && clock.lastsS !== null && note(holdoverText(clock, language)),
+    clock !== null && clock.lastsS !== null && note(holdoverText(clock, language)),
   );
 }
 

@@ -67,6 +67,22 @@ test('the finding of an event stands for a day after its last repetition, or unt
   t.is(journal.at(-1), 'info FORGED_MEASUREMENT dismissed by the operator: n2 is replaced');
 });
 
+test('a finding asks to be dismissed only if it would stay after its cause is removed', (t) => {
+  for (const [code, ending] of [
+    ['SERVICE_LOST', /: found$/],
+    ['MEMBER_SUSPECT', /: found$/],
+    ['ANCHOR_FAILED', /: found$/],
+    ['ACCEPT_FAILED', /found\. This finding ends 1 h after the last such event; to end it sooner, run/],
+    ['FAILURE_NOT_RECORDED', /found\. Once this is dealt with, run taactl doctor --dismiss FAILURE_NOT/],
+    ['CLOCK_MEMORY', /found\. Once this is dealt with/],
+  ] as const) {
+    const { board } = newBoard();
+    board.notify({ severity: 'alarm', code, message: 'found' });
+    t.regex(board.shown[0]?.message ?? '', ending);
+    t.is(board.dismissible(code).length, 1, code);
+  }
+});
+
 test('a thousand findings with one code take six lines of the status', (t) => {
   const { board, shown } = newBoard();
   const alarm = new CheckAlarm('TSA_UNREACHABLE', board, 'note');

@@ -4,12 +4,7 @@ import test from 'ava';
 import type { ApprovedLeap } from '../../../../src/state-machine/model.js';
 import { profiles } from '../../../../src/clock/core/profile.js';
 import { clockStatus } from '../../../../src/host/timekeeping/status.js';
-import {
-  clockFindings,
-  clockNotes,
-  HOLDOVER_DELAY,
-  standardsNotes,
-} from '../../../../src/operator/doctor/clocks.js';
+import { clockFindings, HOLDOVER_DELAY, standardsNotes } from '../../../../src/operator/doctor/clocks.js';
 import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '../../../../src/time/types.js';
 import type { GetClockResponse__Output } from '../../../../src/wire/gen/taa/v1/GetClockResponse.js';
 import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
@@ -32,7 +27,12 @@ const answerOf = (
   ) as GetClockResponse__Output;
 
 const problemsOf = (clock: GetClockResponse__Output): readonly string[] =>
-  clockFindings({ node: 'n1', nodes: [] }, clock).map(({ code }) => code);
+  clockFindings({ node: 'n1', nodes: [] }, clock).flatMap(({ state, code }) =>
+    state === 'note' ? [] : code,
+  );
+
+const notesOf = (clock: GetClockResponse__Output) =>
+  clockFindings({ node: 'n1', nodes: [] }, clock).filter(({ state }) => state === 'note');
 
 test('a holdover is a note to doctor for as long as the alert waits, and then a problem', (t) => {
   t.is(HOLDOVER_DELAY, alertDelay('TaaClockInHoldover'));
@@ -47,7 +47,7 @@ test('a holdover is a note to doctor for as long as the alert waits, and then a 
     return problemsOf(answerOf(world)).includes('clockState');
   };
   t.false(isProblemAfter(9n));
-  t.is(clockNotes('n1', 'full', answerOf(world))[0]?.code, 'holdover');
+  t.is(notesOf(answerOf(world))[0]?.code, 'holdover');
   t.true(isProblemAfter(1n));
 });
 
@@ -79,21 +79,24 @@ test('doctor states the errors that the monitors which answer would report, and 
     Object.assign(world.server(name), { authenticated: true, path: symmetricPath(ms * NS_PER_MS, 0n) });
   const noteAfter = (seconds: bigint): string => {
     world.run(seconds * NS_PER_S);
-    return clockNotes('n1', 'full', answerOf(world)).at(-1)?.message ?? '';
+    return notesOf(answerOf(world)).at(-1)?.message ?? '';
   };
   t.regex(
     noteAfter(10n),
     /report an error of the reference from about 12 ms, and stop the clock from about 62 ms$/,
   );
   world.server('near').up = false;
-  t.regex(noteAfter(10n), /from about 62 ms, but a false reference would not stop its clock: .* it hears 1;/);
+  t.regex(
+    noteAfter(10n),
+    /from about 62 ms, but a false reference would not stop its clock: .* it hears 1\./,
+  );
 });
 
 test('doctor says how long a standard would carry the clock, and in an outage how long it still does', (t) => {
   const world = distantSite({ seed: 1, roundTripMs: 3, standardPpb: 100n });
   world.input({ kind: 'limits', limits: { ...world.discipline.limits, policyVersion: 1, mayCarry: true } });
   world.run(12n * HOUR);
-  const [note] = clockNotes('n1', 'full', answerOf(world));
+  const [note] = notesOf(answerOf(world));
   t.regex(
     note?.message ?? '',
     /\(stratum 16, refid LOCL\) is ready; 11 h of observation prove the declared 100 ppb; .* would last 11 days$/,
@@ -136,7 +139,7 @@ test('doctor does not say of an outage that it passes by itself, and calls it a 
   while (world.reading().state !== 'holdover') world.run(NS_PER_S);
   world.input({ kind: 'tick' });
   world.run(NS_PER_S);
-  const messages = (): string => clockNotes('n1', 'full', answerOf(world))[0]?.message ?? '';
+  const messages = (): string => notesOf(answerOf(world))[0]?.message ?? '';
   while (answerOf(world).carriedBy === 'reference') world.run(NS_PER_S);
   t.regex(messages(), /oscillator carries the clock for another 1\d min.*; it then stops/);
   t.false(problemsOf(answerOf(world)).includes('clockState'));

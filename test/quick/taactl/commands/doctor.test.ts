@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
 import { expiryKinds, newExpiry } from '../../../../src/state-machine/expiry/expiry.js';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { areas, type Area, type Finding } from '../../../../src/operator/doctor/finding.js';
+import { areas, type Area } from '../../../../src/diagnosis/declaration.js';
+import type { Finding } from '../../../../src/operator/doctor/finding.js';
 import { diagnose } from '../../../../src/operator/doctor/findings.js';
 import type { ClockMessage, StatusMessage } from '../../../../src/rpc/backend.js';
 import type { StatusAnswer } from '../../../../src/client/answers.js';
@@ -134,7 +135,7 @@ test('every area of doctor has a fault that turns it, and no other, into a probl
       const expected = Object.fromEntries(areas.map((each) => [each, each === area ? 'problem' : 'ok']));
       t.deepEqual((await doctor({ status }, '-o', 'json')).json()['areas'], expected);
       const [shown] = status.impairments ?? status.warnings ?? [];
-      if (shown !== undefined) t.regex((await ask('status')).out, new RegExp(`^n2.* ${shown}$`, 'm'));
+      if (shown !== undefined) t.regex((await ask('status')).out, new RegExp(`^n2: ${shown}`, 'm'));
     }
 });
 
@@ -241,7 +242,8 @@ test('doctor calls no area ok while a member is not asked or does not answer', a
   first.backend.admin.status = () => ({ ...status, nodes: [...members, ...third] });
   const unasked = await ask('doctor');
   t.is(unasked.code, 6);
-  t.regex(unasked.out, /^\[all\] n3: not checked: add n3=HOST:PORT/m);
+  t.regex(unasked.out, /^\[all\] n3: not checked: the endpoints lack n3=HOST:PORT\. Add its/m);
+  t.regex((await ask('status')).out, /^n3: not checked: the endpoints lack n3=HOST:PORT/m, 'it may be down');
   second.backend.admin.status = unreachable;
   const silent = await ask('doctor');
   t.is(silent.code, 1);
@@ -347,5 +349,56 @@ test('a site that is critical by the placement of the members is a note, and any
   first.backend.admin.status = () => ({ ...status, criticalSites: ['tokyo', 'osaka'] });
   const failed = await doctor({});
   t.is(failed.code, 1);
-  t.regex(failed.out, /^\[cluster\] cluster: the loss of osaka would stop the service; repair/m);
+  t.regex(failed.out, /^\[cluster\] cluster: the loss of osaka would stop the service\. Postpone/m);
+});
+
+test('status prints the lines of doctor, except for advice about the set-up', async (t) => {
+  const { doctor, ask } = await healthyNodes(t);
+  const found = 'LOG_SUSPECT: entry 7 is damaged; replace the node';
+  const status = {
+    version: '0.2.0',
+    impairments: ['LOG_SUSPECT', 'CLOCK_QUARANTINED'],
+    impairmentDetails: [found],
+    alarms: [{ code: 'FORGED_MEASUREMENT', ageSeconds: '60' }],
+    notes: ['FETCHING_HISTORY', 'ONE_ROOT_LEFT'].map((subject) => ({
+      subject,
+      message: `${subject}: so it is`,
+    })),
+  };
+  const linesOf = ({ out }: { readonly out: string }): string[] =>
+    out
+      .trim()
+      .split('\n\n')
+      .at(-1)
+      ?.replaceAll(/^\[.*?\] /gm, '')
+      .split('\n') ?? [];
+  const ofDoctor = linesOf(await doctor({ status }));
+  const ofStatus = linesOf(await ask('status'));
+  t.deepEqual(
+    ofStatus,
+    ofDoctor.filter((line) => !/ONE_ROOT_LEFT|monitors/.test(line)),
+  );
+  t.is(ofStatus.length, 5);
+  t.true(ofStatus.includes(`n2: ${found}`));
+  t.regex(ofStatus.join('\n'), /^n2: CLOCK_QUARANTINED: A clock is quarantined or disputed\. Compare the/m);
+  t.true(ofDoctor.includes('n2: note: ONE_ROOT_LEFT: so it is'));
+});
+
+test('doctor -o json gives each finding and note its released keys, and an alarm that a warning explains only once', async (t) => {
+  const { doctor } = await healthyNodes(t);
+  const message = 'BACKUP_FAILED: the disk is full';
+  const status = {
+    warnings: [message],
+    warningSubjects: ['backup'],
+    alarms: [{ code: 'BACKUP_FAILED', ageSeconds: '5' }],
+  };
+  const { findings, notes } = (await doctor({ status }, '-o', 'json')).json();
+  t.deepEqual(findings, [{ area: 'backups', node: 'n2', state: 'problem', code: 'backup', message }]);
+  t.deepEqual(Object.keys((notes as readonly object[])[0] ?? {}), ['area', 'node', 'code', 'message']);
+  const slow = {
+    warnings: ['DISK_SLOW: 3 s'],
+    warningSubjects: ['disk'],
+    alarms: [{ code: 'DISK_SLOW', ageSeconds: '5' }],
+  };
+  t.is(((await doctor({ status: slow }, '-o', 'json')).json()['findings'] as readonly object[]).length, 1);
 });

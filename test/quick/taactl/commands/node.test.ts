@@ -3,7 +3,6 @@
 import test from 'ava';
 import { stringify } from 'yaml';
 import { memberRows, survivalOf } from '../../../../cmd/taactl/commands/node/list.js';
-import { statusTable } from '../../../../cmd/taactl/commands/status/index.js';
 import { encodePem } from '../../../../src/pki/pem.js';
 import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/GetStatusResponse.js';
 import { signGenesis } from '../../../support/verify/genesis-fixture.js';
@@ -128,26 +127,6 @@ test('a node that says that its log is damaged is suspect, although its leader h
       ['osaka', true, '2'],
     ],
   );
-});
-
-test('taactl status names a node with a damaged log as such, and says below what was found and what to do', (t) => {
-  const found = 'LOG_SUSPECT: LOG_TAIL_LOST: …; replace the node by one with a new name';
-  const value = {
-    ...{ site: 'osaka', role: 'RAFT_ROLE_FOLLOWER', term: '3', clockState: '', preferredSite: '' },
-    ...{ appliedIndex: '0', logSize: '0', publishedSize: '0', sessions: '0' },
-    impairments: ['LOG_SUSPECT'],
-    impairmentDetails: [found],
-    warnings: [],
-    backups: [],
-    service: null,
-    notes: [],
-    nodes: [{ node: 'osaka' }, { node: 'nagoya' }],
-  };
-  const answers = [{ node: 'osaka', value: value as unknown as GetStatusResponse__Output }];
-  const shown = statusTable({ cluster: 'c', leader: 'tokyo', laboratory: false }, answers);
-  t.regex(shown, /^osaka .* LOG_SUSPECT$/m);
-  t.regex(shown, /^nagoya: not asked; add nagoya=HOST:PORT/m, 'it may be down');
-  t.true(shown.includes(`\nosaka: ${found}\n`), shown);
 });
 
 test('without a leader, node list does not say whether a site may fail', (t) => {

@@ -3,8 +3,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../../src/files/package-root.js';
-import { lifetimes } from '../../../../src/host/findings/codes.js';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { declarationOf } from '../../../src/diagnosis/catalogue.js';
 
 const root = findPackageRoot();
 const sources = new Map(
@@ -39,13 +39,19 @@ const computedCodes: Readonly<Record<string, readonly string[]>> = {
   'src/node/cluster-time/leap-table-monitor.ts': ['LEAP_TABLE_NOT_APPROVED'],
 };
 
+/** The codes of repeated checks and of impairments. */
+const checkedCodes = (source: string): readonly string[] =>
+  [...source.matchAll(/(?:new CheckAlarm|condition\.note(?:Cause)?)\(\s*'([A-Z_]+)'/g)].map(
+    ([, code = '']) => code,
+  );
+
 const bypassing = (file: string, source: string): readonly string[] =>
-  loggedCodes(source)
+  [...loggedCodes(source), ...checkedCodes(source)]
     .flatMap((code) => code ?? computedCodes[file] ?? 'a computed code')
-    .filter((code) => !(code in lifetimes))
+    .filter((code) => declarationOf(code) === undefined)
     .map((code) => `${file}: ${code}`);
 
-test('every warning and alarm comes from a CheckAlarm, or has a lifetime in src/host/findings/codes.ts', (t) => {
+test('every warning and alarm of a node is declared in src/diagnosis', (t) => {
   t.true([...sources.values()].flatMap(loggedCodes).length > 30);
   t.deepEqual(
     [...sources].flatMap(([file, source]) => bypassing(file, source)),
@@ -61,8 +67,20 @@ test('the search for codes that bypass the findings sees each way to log one', (
     ["{ severity, code: 'NEW', message }", ['new.ts: NEW']],
     ["{ severity: 'alarm', code: reason, message }", ['new.ts: a computed code']],
     ["{ code: 'NEW', severity: 'alarm', message }", ['new.ts: a computed code']],
+    ["new CheckAlarm('NEW', logger)", ['new.ts: NEW']],
     ["{ severity: 'info', code: 'NEW', message }", []],
     ["{ severity: 'alarm', code: 'MEMBER_SUSPECT', message }", []],
   ] as const)
     t.deepEqual(bypassing('new.ts', `logger.notify(${event});`), found, event);
+});
+
+test('every subject under which a node reports warnings and notes is declared', (t) => {
+  const source = sources.get('src/host/backends/node.ts') ?? '';
+  const tables = source.slice(source.indexOf('const warnings = {'), source.indexOf('return joinFindings('));
+  const subjects = [...tables.matchAll(/^ {6}(\w+): /gm)].map(([, subject = '']) => subject);
+  t.true(subjects.length > 15);
+  t.deepEqual(
+    subjects.filter((subject) => declarationOf(subject) === undefined),
+    [],
+  );
 });

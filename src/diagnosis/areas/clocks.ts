@@ -1,0 +1,138 @@
+/** The clocks of the nodes, and their time sources. */
+
+import {
+  alarm,
+  check,
+  hours,
+  inArea,
+  note,
+  notChecked,
+  problem,
+  setUp,
+  status,
+  type Texts,
+  untilDismissed,
+} from '../declaration.js';
+
+const noTime: Texts = {
+  alerts: ['TaaClockDoesNotServe'],
+  en: 'A clock does not serve time. `taactl clock status` and `taactl clock sources` say why. The clock recovers by itself once its reference answers and agrees.',
+  ja: '時刻を配信していない時計があります。理由は `taactl clock status` と `taactl clock sources` で確認できます。基準時刻源が正しく応答すれば、時計は自動的に復帰します。',
+};
+const waitsForRelease: Texts = {
+  alerts: ['TaaClockDoesNotServe'],
+  en: 'A clock is quarantined or disputed. Compare the references of the sites, and repair the wrong one. If `taactl clock status` still says "not by itself", [release the clock](#the-clock).',
+  ja: '隔離中、または食い違いが未解決の時計があります。各拠点の基準時刻源を比べ、誤っているものを直してください。それでも `taactl clock status` が not by itself と表示する場合は、[時計を解除](#時計)します。',
+};
+const source: Texts = {
+  en: 'A time source or the clock of the host needs attention. Follow the message; `taactl clock sources` shows each source.',
+  ja: '時刻源またはホストの時計について、確認が必要です。メッセージに従ってください。各時刻源の状態は `taactl clock sources` で確認できます。',
+};
+
+export const clocks = inArea('clocks', {
+  clockState: problem(status, noTime),
+  CLOCK_STATE: problem(alarm, noTime),
+  CLOCK_NOT_SYNCHRONISED: problem(status, noTime),
+  CLOCK_OUT_OF_TOLERANCE: problem(status, noTime),
+  CLOCK_DISRUPTED: problem(status, noTime),
+  quarantined: problem(status, { ...waitsForRelease, code: 'clockState' }),
+  CLOCK_QUARANTINED: problem(status, waitsForRelease),
+  CLOCK_DISPUTED: problem(status, waitsForRelease),
+  holdover: note(status, {
+    en: 'A clock has just gone into holdover. This passes by itself once its reference answers.',
+    ja: 'ホールドオーバーに入ったばかりの時計があります。基準時刻源が応答すれば、自動的に解消します。',
+  }),
+  longHoldover: problem(status, {
+    code: 'clockState',
+    alerts: ['TaaClockInHoldover', 'TaaHoldoverRunsOut', 'TaaClockBeyondAlarmLimit', 'TaaClockNearStopLimit'],
+    en: 'A clock is in holdover, and its uncertainty grows. Restore the connection to the reference; see `taactl clock sources`. If the reference answers over a long path, [raise the limits](time-sources.md#the-reference).',
+    ja: 'ホールドオーバー中の時計があり、不確かさが増え続けています。`taactl clock sources` を見て、基準時刻源への接続を復旧してください。基準時刻源は応答していて経路が長い場合は、[限度を上げます](time-sources.md#基準時刻源)。',
+  }),
+  peerDisagrees: problem(status, {
+    alerts: ['TaaClocksContradict'],
+    en: 'The clocks of two nodes contradict each other. Compare their references with `taactl clock sources`. An outvoted clock recovers by itself, but release that of a witness after several minutes.',
+    ja: '2 台のノードの時計が食い違っています。`taactl clock sources` で基準時刻源を比べてください。過半数と食い違った時計は自動的に復帰しますが、立会ノードで数分続く場合は時計を解除します。',
+  }),
+  CLOCK_REFERENCE_JUMPED: problem(check, {
+    en: 'The reference has jumped. [Compare the reference](time-sources.md#when-the-reference-jumps) with an independent clock. If the reference is wrong, wait until it is repaired. If the reference is right, release the clocks.',
+    ja: '基準時刻源の時刻が飛びました。独立した時計と[比べて](time-sources.md#基準時刻源の時刻が飛んだとき)ください。基準時刻源が誤っていれば復旧を待ち、正しければ時計を解除します。',
+  }),
+  CLOCK_CONTRADICTED: problem(check, {
+    en: 'A monitor keeps contradicting the reference. The node goes on working. Compare all sources at all sites. If the reference is the wrong one, repair it, and [add a doubt](doubts.md) for that time.',
+    ja: '監視用時刻源が基準時刻源と食い違い続けています。ノードは動作を続けます。全拠点の時刻源を比べてください。誤っているのが基準時刻源なら、それを直し、その期間に[疑義を登録](doubts.md)します。',
+  }),
+  CLOCK_ADDRESS_WRONG: problem(check, {
+    en: "One address of the reference gives a wrong time. The node [works without that address](time-sources.md#when-one-server-is-wrong). Tell the server's operator. The finding ends within a day of the repair.",
+    ja: '基準時刻源のアドレスの一つが誤った時刻を返しています。ノードは[そのアドレスを使わずに](time-sources.md#一部のサーバが誤っているとき)動いています。サーバの運用者に連絡してください。検出事項は、復旧から 1 日以内に消えます。',
+  }),
+  CLOCK_DENIED: problem(check, {
+    en: "A time server refused service, and is not queried for a day. Ask the server's operator, and then release the clock.",
+    ja: '時刻サーバに利用を拒否されたため、1 日間問い合わせません。サーバの運用者に確認してから、時計を解除してください。',
+  }),
+  CLOCK_WAITS: problem(check, {
+    en: 'A clock cannot synchronise yet, and a release does not help. On a new host, wait until chronyd has settled. If the path to the reference is too long for `taaStop`, [raise the limits](time-sources.md#the-reference).',
+    ja: '時計がまだ同期できません（解除しても解決しません）。新しいホストでは、chronyd が安定するまで待ってください。基準時刻源までの経路が `taaStop` に対して長すぎる場合は、[限度を上げます](time-sources.md#基準時刻源)。',
+  }),
+  // The clock calls off a failed write, but not a file that it rejected at its start.
+  CLOCK_MEMORY: problem(untilDismissed(check), {
+    en: "The clock's state file is damaged, or cannot be written. Before you restart the node, check the free space and the permissions of the file `clock` in the data directory. After damage, release the clock.",
+    ja: '時計の状態ファイルが壊れているか、書き込めません。再起動の前に、空き容量と、データディレクトリのファイル `clock` の権限を確認してください。壊れていた場合は、時計を解除します。',
+  }),
+  CLOCK_PEERS: problem(hours(1), {
+    en: 'Two nodes cannot compare their clocks. Open the UDP port of `listen.peers` between them.',
+    ja: '2 台のノードが互いの時計を比較できません。その間で `listen.peers` の UDP ポートを開けてください。',
+  }),
+  clock: problem(status, source),
+  CLOCK_SOURCE: problem(status, source),
+  HOST_CLOCK: problem(alarm, source),
+  sourceUnusable: problem(status, {
+    en: 'A time source gives no usable answer. Check the server and the firewall, and see `taactl clock sources`.',
+    ja: '使用できる応答を返さない時刻源があります。サーバとファイアウォールを点検し、`taactl clock sources` を確認してください。',
+  }),
+  sourceUntried: notChecked(status, {
+    code: 'untried',
+    en: 'A time source has not answered yet. Ask again later.',
+    ja: 'まだ応答していない時刻源があります。しばらくしてから、もう一度確認してください。',
+  }),
+  CLOCK_MONITOR_SILENT: problem(check, {
+    en: 'A monitor has given no time for an hour. `taactl clock sources` says why.',
+    ja: '監視用時刻源から 1 時間、時刻が得られていません。理由は `taactl clock sources` で確認できます。',
+  }),
+  fewMonitors: note(setUp, {
+    en: 'A false reference would not stop a clock. Add [monitors](time-sources.md#monitors) to `clock.sources`.',
+    ja: '基準時刻源が誤っていても、時計が止まらない構成です。`clock.sources` に[監視用時刻源](time-sources.md#監視用時刻源)を追加してください。',
+  }),
+  monitors: note(setUp, {
+    en: 'Monitors watch the reference.',
+    ja: '監視用時刻源が基準時刻源を見張っています。',
+  }),
+  CLOCK_STANDARD: problem(check, {
+    en: 'The frequency standard is silent, has stepped, or differs from its declaration. Check the server of the [standard](time-sources.md#a-frequency-standard), and that nothing sets or steers it. The finding about a step or the rate ends after a day.',
+    ja: '周波数標準器が応答しないか、時刻が飛んだか、申告と異なります。[標準器](time-sources.md#周波数標準器)のサーバを点検し、時刻の設定や同期が行われていないことを確かめてください。飛びと偏差の検出事項は 1 日後に消えます。',
+  }),
+  CLOCK_STANDARD_UNDECLARED: problem(check, {
+    en: 'A node would not notice if its standard fell back to a crystal. [Declare `stratum` and `refid`](time-sources.md#declare-the-standard).',
+    ja: '標準器が水晶発振器に切り替わっても、ノードが気付けません。[`stratum` と `refid` を申告](time-sources.md#標準器を申告する)してください。',
+  }),
+  standard: note(setUp, {
+    en: 'A node has a frequency standard.',
+    ja: '周波数標準器を使っているノードがあります。',
+  }),
+  sharedStandard: note(setUp, {
+    en: 'Two sites may share one frequency standard. Give each site its own, because clocks that drift alike confirm each other.',
+    ja: '複数の拠点が 1 台の周波数標準器を共用している可能性があります。同じようにずれる時計は互いを裏付けてしまうため、拠点ごとに用意してください。',
+  }),
+  fewStandards: note(setUp, {
+    en: 'Only a minority of the voters has a frequency standard. Add one, or no audit is confirmed in a long outage of the reference.',
+    ja: '周波数標準器のある投票ノードが過半数に達していません。基準時刻源が長く途絶えると監査を確定できないため、標準器を追加してください。',
+  }),
+  LEAP_TABLE_STALE: problem(alarm, {
+    alerts: ['TaaLeapTableEnds'],
+    en: 'The leap-second list is out of date, or a source contradicts it. [Approve the new list, or enter the announcement](timekeeping.md#leap-seconds). If this follows a start and the UTC of the reference is right, release the clock with `--what leap`.',
+    ja: 'うるう秒表が古いか、時刻源と食い違っています。[新しい表を承認するか、発表の内容を登録](timekeeping.md#うるう秒)してください。起動の直後で、基準時刻源の UTC が正しい場合は、`--what leap` を付けて時計を解除します。',
+  }),
+  LEAP_TABLE_NOT_APPROVED: problem(check, {
+    en: 'A node does not use the approved leap-second list. The node takes the list from the log once it has caught up; see `taactl clock leap`.',
+    ja: '承認されたうるう秒表を使っていないノードがあります。ノードは、ログに追いつくと表を取り込みます。状況は `taactl clock leap` で確認できます。',
+  }),
+});

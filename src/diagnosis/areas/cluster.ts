@@ -1,0 +1,171 @@
+/** The members, the links between them, and their programs. */
+
+import {
+  alarm,
+  check,
+  hours,
+  inArea,
+  kept,
+  note,
+  notChecked,
+  problem,
+  setUp,
+  status,
+  type Texts,
+} from '../declaration.js';
+
+const suspect: Texts = {
+  alerts: ['TaaMembersContradict'],
+  en: 'A node has lost entries that it had acknowledged. [Replace the node](#replace-a-node) while the others keep running, because a new leader would count its vote again. Check the write cache of its disk, and whether its machine was rolled back to a snapshot.',
+  ja: '確認応答済みのエントリを失ったノードがあります。リーダーが替わるとその票が再び数えられるため、ほかのノードの稼働中に[交換](#ノードの交換)してください。ディスクの書き込みキャッシュと、マシンがスナップショットに戻されていないかも点検します。',
+};
+const forged: Texts = {
+  alerts: ['TaaMembersContradict'],
+  en: "A node's keys are stolen, or its program is altered. What that node submitted is void. Identify the node from the field `node` of the surrounding records, and [replace it](#replace-a-node).",
+  ja: 'ノードの鍵が盗まれたか、プログラムが改ざんされています。そのノードが提出した内容は無効です。前後の記録のフィールド `node` からノードを特定し、[交換](#ノードの交換)してください。',
+};
+const changeWaits: Texts = {
+  en: 'An ordered change of the members cannot take effect. Remove the named cause; `taactl node list` shows the progress.',
+  ja: '指示された構成の変更を実施できません。表示された原因を取り除いてください。進み具合は `taactl node list` で確認できます。',
+};
+
+export const cluster = inArea('cluster', {
+  NO_QUORUM: problem(status, {
+    alerts: ['TaaNoLeader'],
+    en: 'A majority of the nodes cannot be reached, so nothing is certified there. Restore nodes or links until a majority can reach each other. If that is impossible, [the majority is lost](#the-majority-is-lost).',
+    ja: '過半数のノードと通信できず、時刻差証明書を発行できません。過半数が互いに通信できるまで、ノードまたは回線を復旧してください。復旧できない場合は、[過半数の喪失](#過半数の喪失)の手順に従います。',
+  }),
+  UNREACHABLE: problem(status, {
+    alerts: ['TaaNodeDown'],
+    en: 'A node does not answer. Start the node, or repair its power or network; `journalctl -u taad` there says why it ended. If its disk or machine is lost, [replace the node](#replace-a-node).',
+    ja: '応答しないノードがあります。ノードを起動するか、電源やネットワークを直してください。終了した理由は、その拠点の `journalctl -u taad` で確認できます。ディスクやマシンを失った場合は[交換](#ノードの交換)します。',
+  }),
+  criticalSites: problem(status, {
+    alerts: ['TaaOneMoreLossStopsService'],
+    en: 'The loss of one more site would stop the service. Postpone maintenance, and repair the nodes, disks, clocks, links and client ports that do not work.',
+    ja: 'あと 1 拠点を失うとサービスが停止します。保守は延期し、正常でないノード、ディスク、時計、回線、クライアント用ポートを直してください。',
+  }),
+  criticalSitesByDesign: note(setUp, {
+    code: 'criticalSites',
+    en: 'The service depends on one site, even while every member works. Place voters at three sites, two of them of kind `full`.',
+    ja: '全ノードが正常でも、特定の拠点を失うとサービスが停止する構成です。投票ノードを 3 拠点に置き、うち 2 台を `full` にしてください。',
+  }),
+  NOT_PUBLISHED: problem(status, {
+    alerts: ['TaaNotPublished'],
+    en: 'Too few nodes cosign, so no audit can finish. Bring back the nodes that the message names, or wait for their clocks to synchronise.',
+    ja: '連署するノードが足りず、監査が完了しません。メッセージに示されたノードを復帰させるか、その時計が同期するのを待ってください。',
+  }),
+  WORK_STALLED: problem(check, {
+    alerts: ['TaaNodeStalled'],
+    en: 'Entries, commands or audits do not advance. Look for the cause at the disk of another node, or on a link.',
+    ja: 'エントリ、コマンド、または監査の処理が進みません。ほかのノードのディスクや回線に原因がないか調べてください。',
+  }),
+  CATCHING_UP: problem(status, {
+    en: 'A node is fetching what it missed. Wait, and stop no other node. If this lasts, look for lost packets, often the large ones (MTU). If the message says that no other node has all records, [Node was changed everywhere at once](upgrading.md#from-node-20-to-a-newer-node).',
+    ja: 'ノードが未取得の記録を取得しています。ほかのノードを止めずに待ってください。続く場合は、パケットの損失（多くは大きなパケット。MTU）を調べます。全記録を持つノードがないと表示されたら、[全ノードの Node を一度に変更した場合](upgrading.md#node-20-から新しい-node-への移行)の対処をします。',
+  }),
+  FETCHING_HISTORY: note(status, {
+    en: 'A node is fetching old records in the background. Wait; other nodes answer for old evidence meanwhile.',
+    ja: 'ノードが過去の記録をバックグラウンドで取得しています。そのまま待ってください。その間、過去の証拠にはほかのノードが答えます。',
+  }),
+  LAST_COMPLETE_COPY: problem(status, {
+    en: 'At most one running member has all old records. [Keep that member running](members.md#voting-before-the-history-has-arrived) until the others have fetched the records.',
+    ja: '過去の記録をすべて持つ稼働中のノードが 1 台以下です。ほかのノードが取得し終えるまで、[そのノードを止めない](members.md#過去の記録がそろう前の投票)でください。',
+  }),
+  LEARNER_BEHIND: note(check, {
+    en: 'A new member has not caught up, and does not vote yet. If `taactl node list` shows no progress, check its links and its disk.',
+    ja: '新しいノードが追いついておらず、まだ投票していません。`taactl node list` で進みが見られなければ、その回線とディスクを確認してください。',
+  }),
+  SECOND_MEMBER_NEEDED: problem(status, {
+    en: 'After a recovery, one voter alone cannot certify. [Add a second member](members.md#changing-the-members).',
+    ja: '復旧後の投票ノードが 1 台だけなので、時刻差証明書を発行できません。[2 台目のノードを追加](members.md#構成の変更)してください。',
+  }),
+  NOT_A_MEMBER: problem(status, {
+    en: 'A running node is not a member yet. Have its addition ordered and approved; `taactl node list` shows the progress.',
+    ja: 'まだ構成に含まれていないノードが動いています。追加を指示し、承認を受けてください。進み具合は `taactl node list` で確認できます。',
+  }),
+  NODE_REMOVED: problem(check, {
+    en: 'A node was removed from the cluster. Disable its service, and destroy its keys.',
+    ja: 'クラスタから削除されたノードです。そのサービスを無効にし、鍵を破棄してください。',
+  }),
+  SHUTTING_DOWN: problem(status, {
+    en: 'A node is stopping, or is installing a snapshot. Wait, and stop no other node.',
+    ja: 'ノードが停止処理中か、スナップショットを取り込んでいます。ほかのノードを止めずに待ってください。',
+  }),
+  SERVICE_SUSPENDED: problem(status, {
+    en: 'The service of a site is interrupted by order. `taactl service list` says until when.',
+    ja: '指示により、拠点のサービスを休止しています。期間は `taactl service list` で確認できます。',
+  }),
+  MEMBERSHIP_NOT_POSSIBLE: problem(check, changeWaits),
+  membership: problem(status, changeWaits),
+  MEMBER_SUSPECT: problem(kept, suspect),
+  member: problem(status, suspect),
+  MEMBER_CONTRADICTS: problem(kept, forged),
+  FORGED_MEASUREMENT: problem(hours(24), forged),
+  NAME_SHARED: problem(check, {
+    alerts: ['TaaMembersContradict'],
+    en: "Two processes run under one member's name, as after a machine was cloned. Stop the copy, and destroy its keys. Then [replace the node](#replace-a-node), because the two may have voted differently.",
+    ja: 'マシンの複製などにより、1 つのメンバー名を 2 つのプロセスが使っています。複製を止めて、その鍵を破棄してください。別々に投票したおそれがあるので、その後[ノードを交換](#ノードの交換)します。',
+  }),
+  MEMBERSHIP_ANOMALY: problem(hours(24), {
+    alerts: ['TaaMembersContradict'],
+    en: 'A membership took effect that nobody ordered. A leader was stolen, or a change was withdrawn too late; the next leader restores the ordered members. Compare `taactl audit tail --type membershipAnomaly` with `taactl node list`.',
+    ja: '誰も指示していない構成が有効になりました。原因はリーダーの乗っ取りか、遅すぎた取り消しです。次のリーダーが、指示された構成に戻します。`taactl audit tail --type membershipAnomaly` と `taactl node list` を比べてください。',
+  }),
+  START_BLOCKED: problem(check, {
+    en: 'A node runs, but would not start again. Correct the named file before you restart the node. The node checks within a minute of a change, and at once after `sudo systemctl reload taad`.',
+    ja: 'ノードは動いていますが、再起動できない状態です。再起動の前に、示されたファイルを直してください。ノードは変更から 1 分以内に、`sudo systemctl reload taad` の後はすぐに検査します。',
+  }),
+  ACCEPT_FAILED: problem(hours(1), {
+    en: 'A node cannot accept connections. Stop the program that uses up the files or the memory of its host.',
+    ja: 'ノードが接続を受け付けられません。ホストのファイルやメモリを使い切っているプログラムを止めてください。',
+  }),
+  NODE_REPORT: problem(check, {
+    en: 'A node cannot make its daily report. Remove the named cause; the node tries again every minute.',
+    ja: 'ノードが日次の報告を作成できません。表示された原因を取り除いてください。ノードは 1 分ごとに再試行します。',
+  }),
+  warning: problem(status, {
+    en: 'A node reports something that this program does not know. Follow the message of the node.',
+    ja: 'このプログラムが知らない事項をノードが報告しています。ノードのメッセージに従ってください。',
+  }),
+  noAnswer: notChecked(status, {
+    en: 'A question was not answered. Ask again when the node answers.',
+    ja: '応答が得られなかった項目があります。ノードが応答するようになってから、もう一度確認してください。',
+  }),
+  noLeaderAnswer: notChecked(status, {
+    en: 'What only the leader knows is not checked. Ask again when the leader answers.',
+    ja: 'リーダーだけが知る項目を確認できません。リーダーが応答するようになってから、もう一度確認してください。',
+  }),
+  notAsked: notChecked(status, {
+    en: 'A member is not asked. Add its administration listener to `--endpoints` or to your context.',
+    ja: '問い合わせ先に含まれていないメンバーがあります。その管理用リスナーを `--endpoints` またはコンテキストに追加してください。',
+  }),
+});
+
+const brokenLink: Texts = {
+  alerts: ['TaaLinkBroken'],
+  en: 'A link between two nodes does not work. If the link passes nothing, open `listen.peers` in both directions, for TCP and UDP. If only large messages are lost, correct the MTU of the tunnel, or set `net.ipv4.tcp_mtu_probing = 1` at both ends. If the link is slow, check its [bandwidth](capacity.md) and the load of both machines.',
+  ja: 'ノード間の回線に異常があります。何も通らない場合は、`listen.peers` の TCP と UDP を双方向に開けてください。大きなメッセージだけが失われる場合は、トンネルの MTU を直すか、両端で `net.ipv4.tcp_mtu_probing = 1` を設定します。遅い場合は、[帯域](capacity.md)と両方のマシンの負荷を確認します。',
+};
+
+export const links = inArea('links', {
+  link: problem(status, brokenLink),
+  LINK_BROKEN: problem(alarm, brokenLink),
+  PEER_UNREACHABLE: problem(status, brokenLink),
+  linkUntried: notChecked(status, {
+    code: 'untried',
+    en: 'A link has not been tried yet. Ask again in a minute, or upgrade the node whose program is older.',
+    ja: 'まだ試されていない回線があります。1 分後にもう一度確認するか、プログラムが古いほうのノードを更新してください。',
+  }),
+});
+
+export const versions = inArea('versions', {
+  mixedVersions: problem(status, {
+    en: 'The nodes run different programs. Finish the [upgrade](upgrading.md), one node at a time.',
+    ja: 'ノードのプログラムのバージョンがそろっていません。1 台ずつ[更新](upgrading.md)を完了してください。',
+  }),
+  tooOld: notChecked(status, {
+    en: 'The program of a node is too old for some checks. Upgrade the node.',
+    ja: 'プログラムが古いため、確認できない項目があります。そのノードを更新してください。',
+  }),
+});

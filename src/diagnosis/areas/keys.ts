@@ -1,0 +1,60 @@
+/** The keys with which nodes sign, and whatever ends or fills up. */
+
+import { check, inArea, note, problem, setUp, status, type Texts } from '../declaration.js';
+
+const cannotSign: Texts = {
+  alerts: ['TaaSignerUnavailable'],
+  en: 'A key of a node does not sign. Remove [the cause](hsm.md#when-a-token-is-slow-or-absent) that the message names. The node then comes back by itself.',
+  ja: 'ノードの鍵で署名できません。メッセージが示す[原因](hsm.md#トークンが遅いとき応答しないとき)を取り除いてください。ノードは自動的に復帰します。',
+};
+
+export const signers = inArea('signers', {
+  SIGNER_UNAVAILABLE: problem(status, cannotSign),
+  SIGNING_FAILED: problem(check, cannotSign),
+  NO_ISSUING_KEY: problem(status, {
+    en: 'A node has no usable issuing key. Follow the message, or give the node a [new issuing key](certificates.md#a-new-issuing-key).',
+    ja: '使用できる発行鍵のないノードがあります。メッセージに従うか、[新しい発行鍵](certificates.md#新しい発行鍵)を配置してください。',
+  }),
+  ISSUING_KEY_NOT_REPLACED: problem(check, {
+    en: 'A node cannot complete the change of its issuing key. Follow the message of the node.',
+    ja: 'ノードが発行鍵の切り替えを完了できません。ノードのメッセージに従ってください。',
+  }),
+  ISSUING_CERTIFICATE_EXPIRED: problem(status, {
+    en: 'The issuing certificate of a node has expired. [Renew the certificate](certificates.md); `taactl expiry` gives the next step.',
+    ja: 'ノードの発行用証明書の期限が切れています。[証明書を更新](certificates.md)してください。次の手順は `taactl expiry` が表示します。',
+  }),
+  logKey: problem(status, {
+    en: 'A log key would be lost with its PKCS#11 token. Keep a [spare token](hsm.md) elsewhere, and name it to the backup with `--spare-log-key`.',
+    ja: 'PKCS#11 トークンを失うと、ログ鍵も失われます。[予備のトークン](hsm.md)を別の場所に保管し、バックアップの `--spare-log-key` で指定してください。',
+  }),
+});
+
+const certificateEnds: Texts = {
+  alerts: ['TaaCertificateEnds', 'TaaCertificateEndsSoon'],
+  en: 'A certificate of a node ends soon, or has ended. [Renew the certificate](certificates.md); `taactl expiry` gives the next step.',
+  ja: 'ノードの証明書の期限が近いか、切れています。[証明書を更新](certificates.md)してください。次の手順は `taactl expiry` が表示します。',
+};
+const distrusted: Texts = {
+  en: 'The TLS certificate of a node rests on a distrusted root. Give the node a certificate of [the other root](certificates.md#a-stolen-root).',
+  ja: 'ノードの TLS 証明書は、信頼を取り消したルートのものです。[もう一方のルート](certificates.md#ルートの鍵が盗まれたとき)の証明書を配置してください。',
+};
+
+export const expiry = inArea('expiry', {
+  EXPIRY_DUE: problem(status, {
+    alerts: ['TaaExpiryDue', 'TaaExpiryUrgent'],
+    en: 'Something ends or fills up. `taactl expiry` lists it with the next step.',
+    ja: '期限や上限が近づいています。対象と次の手順は `taactl expiry` が表示します。',
+  }),
+  certificate: problem(status, certificateEnds),
+  CERTIFICATE_ENDS: problem(status, certificateEnds),
+  CERTIFICATE_NOT_RENEWED: problem(check, {
+    en: 'A node cannot load, fetch or record a renewed certificate. Remove the named cause; the node goes on with the certificate that it has.',
+    ja: 'ノードが、更新された証明書を読み込み、取得、または記録できません。表示された原因を取り除いてください。ノードは現在の証明書で動作を続けます。',
+  }),
+  root: problem(status, distrusted),
+  ROOT_DISTRUSTED: problem(status, distrusted),
+  ONE_ROOT_LEFT: note(setUp, {
+    en: 'Only one trusted root is left. No root can be added, so keep two copies of its key in safes at different places, and plan a new cluster with two roots.',
+    ja: '信頼できるルートが 1 つしか残っていません。ルートは追加できないため、その鍵のコピーを別々の場所の金庫に 2 つ保管し、ルートを 2 つ持つ新しいクラスタを計画してください。',
+  }),
+});

@@ -1,0 +1,117 @@
+/** The work beside the audits: notices, NTP, the index, reports, the register, doubts and audits by token. */
+
+import {
+  alarm,
+  check,
+  hours,
+  inArea,
+  kept,
+  note,
+  problem,
+  status,
+  type Texts,
+  untilDismissed,
+} from '../declaration.js';
+
+const notices: Texts = {
+  alerts: ['TaaNoticeWaits', 'TaaNoticesBlocked'],
+  en: 'Notices may not reach the subscribers. Remove [the cause](notices.md#when-a-notice-does-not-arrive) that the message names.',
+  ja: '加入者に通知が届かないおそれがあります。メッセージが示す[原因](notices.md#通知が届かないとき)を取り除いてください。',
+};
+const ntp: Texts = {
+  alerts: ['TaaCheckFails'],
+  en: 'A node cannot serve NTP to every TSA. Remove the cause that the message names.',
+  ja: 'ノードが、一部またはすべての TSA に NTP を配信できません。メッセージが示す原因を取り除いてください。',
+};
+const index: Texts = {
+  alerts: ['TaaIndexIncomplete'],
+  en: 'The index of past audits is incomplete, so queries need another node. Building the index takes about two hours for each year of records. Upgrade no other node meanwhile, and check the disk if the message names an error.',
+  ja: '過去の監査の索引が未完成のため、問い合わせにはほかのノードが必要です。索引の作成には、記録 1 年分につき約 2 時間かかります。その間、ほかのノードは更新しないでください。エラーが示されていれば、ディスクを点検します。',
+};
+const criteria: Texts = {
+  alerts: ['TaaCriteriaNotMet', 'TaaEntryDue'],
+  en: 'A criterion of the accreditation is not met, or an entry of the register is due. `taactl compliance status` prints the commands that correct this.',
+  ja: '認定基準を満たしていないか、台帳の項目の期限が来ています。解消するためのコマンドは `taactl compliance status` が表示します。',
+};
+const notDerived: Texts = {
+  en: 'A node cannot make a report, a coverage statement or the table of the criteria. Remove the named cause; the node tries again.',
+  ja: 'ノードが、報告書、保証期間の記録、または認定基準の表を作成できません。表示された原因を取り除いてください。ノードは再試行します。',
+};
+const differs: Texts = {
+  en: 'Two nodes derive different reports or coverage statements from the same log. One of them is faulty, so compare their programs, and [verify the log](audit/verify-log.md).',
+  ja: '2 台のノードが、同じログから異なる報告書または保証期間を導きました。どちらかに異常があります。プログラムを比べ、[ログを検証](audit/verify-log.md)してください。',
+};
+const practice: Texts = {
+  en: 'The published TAA policy is out of date, or its page is wrong. Follow the message, and publish the policy again.',
+  ja: '公開している運用規程が古いか、そのページが正しくありません。メッセージに従って、運用規程を公開し直してください。',
+};
+const noToken = note(check, {
+  alerts: ['TaaTokenAuditsFail'],
+  en: 'A node gets no usable token from a TSA. Follow the message; the guide on [audits by token](token-audits.md) explains each cause.',
+  ja: 'ノードが、TSA から使用できるトークンを得られません。メッセージに従ってください。各原因は[タイムスタンプによる TSA の監査](token-audits.md)で説明しています。',
+});
+
+export const service = inArea('service', {
+  notice: problem(status, notices),
+  NOTICES_WAIT: problem(alarm, notices),
+  NOTICE_REFUSED: problem(hours(24), {
+    alerts: ['TaaNoticeRefused'],
+    en: 'A contact of a subscriber has refused a notice. `taactl subscriber show ID` gives the cause. Correct the contact.',
+    ja: '加入者の連絡先が通知の受け取りを拒否しました。原因は `taactl subscriber show ID` で確認できます。連絡先を直してください。',
+  }),
+  MAIL_WITHOUT_TLS: problem(status, {
+    en: "The mail account's password crosses the network unencrypted. Set `notices.smtp.tls` to `starttls` or `implicit`, restart the node, and change the password.",
+    ja: 'メールアカウントのパスワードが平文で送られています。`notices.smtp.tls` を `starttls` か `implicit` にしてノードを再起動し、パスワードを変更してください。',
+  }),
+  STAFF_MAIL_FAILED: problem(check, {
+    en: 'Mail to the staff cannot be sent. Repair the mail account, and try it with `taactl notice test`.',
+    ja: '担当者へのメールを送信できません。メールアカウントを直し、`taactl notice test` で確認してください。',
+  }),
+  ntp: problem(status, ntp),
+  NTP_FAILED: problem(hours(2), ntp),
+  index: problem(status, index),
+  HISTORY_REBUILDING: problem(status, index),
+  HISTORY_FAILED: problem(status, index),
+  HISTORY_STALLED: problem(check, {
+    en: 'The index of past audits has not answered for 30 seconds. Check the disk and the load, and restart the node if this lasts.',
+    ja: '過去の監査の索引が 30 秒間応答していません。ディスクと負荷を確認し、続くようならノードを再起動してください。',
+  }),
+  doubt: problem(status, {
+    en: 'The doubts need a decision or an entry. Run the command that the message names; see [doubts](doubts.md).',
+    ja: '疑義について、判断または登録が必要です。メッセージが示すコマンドを実行してください。詳しくは[疑義](doubts.md)を参照してください。',
+  }),
+  STOP_NOT_ON_RECORD: problem(check, {
+    en: 'A TSA obeys a stop order whose record was lost in a recovery. Run `taactl recovery review`, and [enter the stop again](recovery.md).',
+    ja: '復旧で記録が失われた停止指示に、TSA が従っています。`taactl recovery review` を実行して、[停止を出し直して](recovery.md)ください。',
+  }),
+  FAILURE_NOT_RECORDED: problem(untilDismissed(kept), {
+    en: 'An audit by token found a fault that the node could not record. Tell the subscriber, and enter an incident in the register.',
+    ja: 'タイムスタンプによる監査で見つかった異常を、ノードが記録できませんでした。加入者に連絡し、台帳に障害を登録してください。',
+  }),
+  register: problem(status, {
+    en: 'A node lacks documents of the register. The node fetches them by itself; remove the cause if the message names one.',
+    ja: '台帳の文書がそろっていないノードがあります。ノードは自動的に取得します。原因が示されていれば、取り除いてください。',
+  }),
+  criteria: note(status, criteria),
+  COMPLIANCE: note(status, criteria),
+  ENTRY_DUE: note(status, criteria),
+  PRACTICE_OUTDATED: problem(check, practice),
+  PRACTICE_PAGE: problem(check, practice),
+  // The events are logged again at each attempt, at least hourly, until this node or another one succeeds.
+  REPORT_FAILED: problem(hours(1), notDerived),
+  COVERAGE_FAILED: problem(hours(2), notDerived),
+  COMPLIANCE_FAILED: problem(check, notDerived),
+  REPORT_DIFFERS: problem(hours(24), differs),
+  COVERAGE_DIFFERS: problem(hours(24), differs),
+  ANCHOR_FAILED: note(hours(2), {
+    en: 'An outside service gave no time-stamp for a checkpoint. The node tries again.',
+    ja: '外部のサービスから、チェックポイントのタイムスタンプが得られませんでした。ノードは再試行します。',
+  }),
+  ANCHOR_OVERDUE: problem(check, {
+    alerts: ['TaaAnchorOverdue'],
+    en: 'An outside service has given no time-stamp for two days. Have the service repaired, or name [another service](anchoring.md) in the policy.',
+    ja: '外部のサービスから 2 日間タイムスタンプが得られていません。サービスの復旧を依頼するか、ポリシーで[別のサービス](anchoring.md)を指定してください。',
+  }),
+  ...{ TSA_UNREACHABLE: noToken, TSA_TIMEOUT: noToken, TSA_ACCESS_DENIED: noToken, TSA_HTTP_ERROR: noToken },
+  ...{ TSA_REJECTED: noToken, TSA_BAD_RESPONSE: noToken, TSA_REPLAYED: noToken, TSA_WRONG_SIGNER: noToken },
+});

@@ -1,0 +1,109 @@
+/** The disks of the nodes, and their backups. */
+
+import {
+  check,
+  hours,
+  inArea,
+  note,
+  notChecked,
+  problem,
+  setUp,
+  status,
+  type Texts,
+} from '../declaration.js';
+
+const space: Texts = {
+  alerts: ['TaaDiskNearlyFull'],
+  en: 'The volume of a node is nearly full, or fails. [Move the node to a larger or sound disk](backup.md#disk-space), because a node that cannot write exits.',
+  ja: 'ノードのボリュームの空きが少ないか、故障しています。書き込めないノードは終了するため、[大きい正常なディスクへ移して](backup.md#ディスク容量)ください。',
+};
+
+export const disks = inArea('disks', {
+  DISK_STALLED: problem(check, {
+    alerts: ['TaaNodeStalled'],
+    en: 'Writes to the data directory do not finish. Thaw or reattach the volume. The node then continues by itself.',
+    ja: 'データディレクトリへの書き込みが完了しません。ボリュームの凍結を解除するか、接続し直してください。ノードは自動的に処理を再開します。',
+  }),
+  DISK_SLOW: problem(check, {
+    alerts: ['TaaCheckFails'],
+    en: 'A disk is so slow that its node could vote too late. Take load off the disk, and stop no other node.',
+    ja: 'ディスクが遅く、ノードの投票が間に合わないおそれがあります。ディスクの負荷を下げてください。その間、ほかのノードは停止しないでください。',
+  }),
+  disk: problem(status, space),
+  DISK_SPACE: problem(status, space),
+  STORAGE_READ_FAILED: problem(status, space),
+  STORAGE_FAILED: problem(status, space),
+  STORAGE_TOO_SMALL: problem(check, {
+    alerts: ['TaaCheckFails'],
+    en: 'A second ledger would not fit, so a damaged ledger could not be rebuilt. Enlarge the volume.',
+    ja: '記録データベースもう 1 つ分の空きがなく、破損しても作り直せません。ボリュームを拡張してください。',
+  }),
+  STORAGE_WRITE_FAILED: problem(check, {
+    en: 'A node cannot create a file in its data directory, and would not start again. Check `df` and `df -i`, the mount, and the permissions.',
+    ja: 'データディレクトリにファイルを作れないため、ノードは再起動できません。`df` と `df -i`、マウント、権限を確認してください。',
+  }),
+  SPOOL_FAILED: problem(hours(24), {
+    en: 'A node could not store what waits to be recorded. Check its volume, and compare its journal with the log.',
+    ja: 'ノードが、記録待ちの内容を保存できませんでした。ボリュームを点検し、ジャーナルとログを照合してください。',
+  }),
+  FINDINGS_LOST: problem(hours(24), {
+    en: 'The findings from before the last start may be lost. Look for them with `journalctl -u taad -p err`.',
+    ja: '前回の起動より前の検出事項が失われたおそれがあります。`journalctl -u taad -p err` で確認してください。',
+  }),
+  LEDGER_DAMAGED: problem(status, {
+    alerts: ['TaaStorageDamaged'],
+    en: 'A part of the ledger is damaged. The node [repairs the damage](#damaged-data) from the other nodes. Check its disk.',
+    ja: '記録データベースの一部が壊れています。ノードは、ほかのノードから取得して[修復](#データの破損)します。ディスクを点検してください。',
+  }),
+  SCRUB_FAILED: problem(check, {
+    alerts: ['TaaScrubOverdue'],
+    en: 'The monthly reading of the ledger, or a repair, has failed. Remove the named cause, such as a full disk.',
+    ja: '記録データベースの毎月の点検、または修復に失敗しました。ディスクの容量不足など、表示された原因を取り除いてください。',
+  }),
+  LOG_SUSPECT: problem(status, {
+    en: 'A part of the consensus log is damaged. Wait if the message says "is fetched again". Otherwise keep a copy of the data directory, and [replace the node](#replace-a-node).',
+    ja: '合意ログの一部が壊れています。メッセージに is fetched again とあれば、待ってください。それ以外の場合は、データディレクトリのコピーを保存して、[ノードを交換](#ノードの交換)します。',
+  }),
+  LEDGER_DIVERGED: problem(check, {
+    en: 'The ledger of a node differs from the published log. Keep a copy of the data directory, and [replace the node](#replace-a-node).',
+    ja: 'ノードの記録データベースが、公開済みのログと一致しません。データディレクトリのコピーを保存して、[ノードを交換](#ノードの交換)してください。',
+  }),
+  spaceUnknown: notChecked(status, {
+    en: 'The free space of a volume is not known. Use `df` there.',
+    ja: 'ボリュームの空き容量が不明です。その拠点で `df` を実行してください。',
+  }),
+});
+
+const failed: Texts = {
+  alerts: ['TaaBackupFailed', 'TaaBackupOverdue'],
+  en: 'A backup has failed, or is more than two days old. Correct the cause, check that `taad-backup.timer` is enabled, and run `sudo systemctl start taad-backup` at that site.',
+  ja: 'バックアップが失敗したか、2 日より古くなっています。原因を取り除き、`taad-backup.timer` が有効であることを確かめて、その拠点で `sudo systemctl start taad-backup` を実行してください。',
+};
+
+export const backups = inArea('backups', {
+  noBackup: problem(status, {
+    alerts: ['TaaNoBackup'],
+    en: 'No node has made a backup. [Make a backup](backup.md#backup) at each site, and enable `taad-backup.timer`.',
+    ja: 'どのノードもバックアップを作成していません。各拠点で[バックアップを作成](backup.md#バックアップ)し、`taad-backup.timer` を有効にしてください。',
+  }),
+  noBackupInLaboratory: note(setUp, {
+    code: 'noBackup',
+    en: 'This laboratory has no backup, and needs none.',
+    ja: 'この実験環境にはバックアップがありませんが、必要もありません。',
+  }),
+  backup: problem(status, failed),
+  BACKUP_FAILED: problem(status, failed),
+  BACKUP_OVERDUE: problem(status, failed),
+  BACKUP_KEYS_MISSING: problem(check, {
+    en: 'Too few members have copied their keys, so no backup could be restored. [Copy the keys](backup.md#copying-the-keys) at each site that reports this.',
+    ja: '鍵をコピーしたノードが足りないため、バックアップを復元できません。これを報告している各拠点で、[鍵をコピー](backup.md#鍵のコピー)してください。',
+  }),
+  BACKUP_NOT_RESUMED: problem(status, {
+    en: 'A new node lacks the backup or the copy of the keys that its site had before. [Make a backup](backup.md#backup) there, and copy the keys of the new node.',
+    ja: '新しいノードに、その拠点に以前あったバックアップまたは鍵のコピーがありません。その拠点で[バックアップを作成](backup.md#バックアップ)し、新しいノードの鍵をコピーしてください。',
+  }),
+  BACKUP_ELSEWHERE: note(setUp, {
+    en: 'A voter relies on the backups or the key copies of other sites. [Make a backup](backup.md#backup) there too, and copy its keys.',
+    ja: 'ほかの拠点のバックアップや鍵のコピーに頼っている投票ノードがあります。その拠点でも[バックアップを作成](backup.md#バックアップ)し、鍵をコピーしてください。',
+  }),
+});

@@ -1,0 +1,29 @@
+/** Whether the TSAs are served. */
+
+import { inArea, kept, note, notChecked, problem, status } from '../declaration.js';
+
+export const tsas = inArea('tsas', {
+  SERVICE_LOST: problem(kept, {
+    alerts: ['TaaServiceLost'],
+    en: 'Most TSAs have lost their leases together. Mend the other problems first. Then check that the TSAs run, and can reach `listen.clients` of each site.',
+    ja: '大半の TSA が同時にリースを失いました。ほかの問題を先に直してください。次に、TSA が動いていて、各拠点の `listen.clients` に接続できることを確認します。',
+  }),
+  SERVICE_LOSS_DISMISSED: note(kept, {
+    en: 'A loss of service was dismissed, and those TSAs still have no lease. Stop or deregister the TSAs that are gone for good.',
+    ja: 'サービス喪失の検出事項は解除されましたが、TSA にはまだリースがありません。戻らない TSA は、停止するか登録を抹消してください。',
+  }),
+  withoutLease: note(status, {
+    alerts: ['TaaTsaWithoutCertificate'],
+    en: 'Some TSAs have no lease. `taactl client list` names them.',
+    ja: 'リースのない TSA があります。対象は `taactl client list` で確認できます。',
+  }),
+  unreachable: note(status, {
+    en: 'Most TSAs cannot reach a node. Check its `listen.clients` and the firewalls.',
+    ja: '大半の TSA が接続できないノードがあります。そのノードの `listen.clients` とファイアウォールを確認してください。',
+  }),
+  nodeUntried: notChecked(status, {
+    code: 'untried',
+    en: 'No TSA has tried to reach a node. Ask again in two minutes, or have the subscribers upgrade their agents and SDKs.',
+    ja: 'どの TSA も接続を試していないノードがあります。2 分後にもう一度確認するか、加入者にエージェントと SDK の更新を依頼してください。',
+  }),
+});
