@@ -9,7 +9,7 @@ import type { StateReport } from './state/keeper.js';
 export type AuditVerdict = 'intact' | 'incomplete' | 'damaged';
 
 export interface AuditFinding {
-  /** A stable code, listed in docs/guides/audit/auditor.md. */
+  /** A stable code, such as `earlierMismatch`. */
   readonly code: string;
   /** Where it was found: a file, a tile, a leaf, a node. */
   readonly where: string;

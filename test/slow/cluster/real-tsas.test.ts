@@ -143,7 +143,7 @@ async function followGuide(
 ): Promise<void> {
   const [registration = '', status = '', stamp = '', get = '', verify = ''] = runnableBlocks(GUIDE);
   const shell = shellFor(name, url, signer);
-  shell(registration);
+  const registered = shell(registration);
   const first = await auditAfter(name, 0, 'passed');
   t.true(BigInt(first.lowNs) <= offset && offset <= BigInt(first.highNs), JSON.stringify(first));
   let [passedAt, shown] = [Date.parse(first.utc), ''];
@@ -165,8 +165,10 @@ async function followGuide(
   t.regex(answer, /^signer +Yes: the token was signed by CN=Example Unit 1/m);
   t.regex(shell(verify), /^Provisional, without interlock: /);
   const page = readFileSync(join(findPackageRoot(), 'docs', GUIDE), 'utf8');
-  const documented = [...page.matchAll(/```text\n([^`]*)```/g)].flatMap(([, text = '']) => labelsOf(text));
-  const seen = labelsOf(shown + answer);
+  const outputs = [...page.matchAll(/```sh run\n[^`]*```\n\n```text\n([^`]*)```/g)];
+  t.is(outputs.length, 3);
+  const documented = outputs.flatMap(([, text = '']) => labelsOf(text));
+  const seen = labelsOf(registered + shown + answer);
   t.deepEqual(
     documented.filter((label) => !seen.includes(label)),
     [],
