@@ -24,6 +24,7 @@ class Question(NamedTuple):
     recorded_at: int | None = None
     is_confirmed: bool = False
     doubts_since: int = 0  # an older doubts file gives no final answer
+    claimed: Moment | None = None  # the whole moment, if `moment` is the part since the gate opened
 
 
 class Judged(NamedTuple):
@@ -62,7 +63,8 @@ def judge(question: Question) -> Judged:
     elif NOT_SHOWN in parts or (not current and _shows_cause(evidence, around)):
         answer = NOT_SHOWN
     else:
-        has_next = around.after or failure_between(evidence, around.before, None) or ends_in_lapse(evidence, around, moment)
+        has_next = around.after or failure_between(evidence, around.before, None) or \
+            ends_in_lapse(evidence, around, Moment(moment.earliest, _permitted_until(question)))
         is_final = has_next and settled and has_recent_doubts(question, since) and not question.lacks_change and \
             not _may_hide_doubt(question, around, relied)
         answer = covered_answer(is_final, evidence.by_token)
@@ -100,7 +102,7 @@ def doubts_about(question: Question, certificates: list[tuple]) -> list[dict]:
     doubts = question.evidence.doubts
     key = b"" if question.recorded_at else _hash(question.key)  # a record lifts the theft of the unit's key
     return [doubt for doubt in (doubts.entries if doubts else [])
-            if applies(doubt, certificates, question.moment, key, question.is_confirmed)]
+            if applies(doubt, certificates, question.claimed or question.moment, key, question.is_confirmed)]
 
 
 def has_current_doubts(question: Question) -> bool:
@@ -169,6 +171,11 @@ def _clock(evidence: Evidence, around: Around, moment: Moment, key: bytes | None
     return YES if bracketed or leased else NOT_SHOWN
 
 
+def _permitted_until(question: Question) -> int:
+    """A lease must last until then without a failed audit."""
+    return question.moment.earliest if question.is_confirmed else question.moment.latest
+
+
 def _issuing(question: Question, around: Around, holder: Audit | None) -> str:
     """For a TSA without interlock, YES says only that nothing forbade it to issue."""
     evidence, moment, after = question.evidence, question.moment, around.after
@@ -182,10 +189,10 @@ def _issuing(question: Question, around: Around, holder: Audit | None) -> str:
         lasts = is_told if record["type"] == "stopOrder" else not may_have_passed(later, evidence, around, moment)
         objections.append(lasts and _took_effect(record).latest <= moment.earliest)
     failure = failure_between(evidence, holder, after)
-    if failure and (failure.record is None or failure.record["time"] <= moment.latest):
+    if failure and (failure.record is None or failure.record["time"] <= _permitted_until(question)):
         objections.append(is_failed_throughout(failure, evidence, around, moment))
     audits = span(evidence, holder, after)
-    if not evidence.by_token and moment.latest > lease_end(audits):
+    if not evidence.by_token and _permitted_until(question) > lease_end(audits):
         objections.append(lapse or (holder.number is None and after and is_unbroken(audits) and all(
             audit.lease_end < moment.earliest or audit.issued > moment.latest for audit in audits)))
     if question.key and around.before and _restrictions_at(evidence, holder, moment.latest + around.before.record["policy"]["limit"]):

@@ -88,6 +88,19 @@ def failure_between(evidence: Evidence, first: Audit | None, end: Audit | None) 
     return Failure(min(failures), failures[min(failures)]) if failures else None
 
 
+def gate_opening(evidence: Evidence, moment: Moment) -> int | None:
+    """When the first certificate within the moment came, if the evidence proves that nothing permitted the time before it."""
+    first = next((audit for audit in evidence.audits if moment.earliest < audit.issued <= moment.latest), None)
+    if first is None or first.number is None:
+        return None
+    if any(lapse["since"] < moment.earliest and lapse["certificates"] == first.number - 1 for lapse in evidence.lapses):
+        return first.issued
+    in_force = audits_around(evidence.audits, moment).in_force
+    failure = in_force and is_unbroken(span(evidence, in_force, first)) and failure_between(evidence, in_force, first)
+    has_failed = failure and failure.record and failure.record["time"] <= moment.earliest
+    return first.issued if has_failed and in_force.record.get("restrictions") == first.record.get("restrictions") else None
+
+
 def may_have_passed(later: list[Audit], evidence: Evidence, around: Around, moment: Moment) -> bool:
     """Whether one of the `later` audits, or one that is left out, may have been passed before the moment ended."""
     _, before, after, _ = around

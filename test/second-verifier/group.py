@@ -1,7 +1,7 @@
 """The answer about a token: from the device that recorded it, or else from all that share its unit (docs/reference/formats.md, "Groups")."""
 
 from answer import COVERED, Question, covered_answer, doubts_about, has_recent_doubts, judge, weakest
-from audits import Moment, audits_around, is_unbroken, lapse_during, last, span
+from audits import Moment, audits_around, gate_opening, is_unbroken, lapse_during, last, span
 from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Evidence
 from errors import Refused
 from signer import Claim, changes_during, judge_signer, moment_of, signing_key
@@ -31,6 +31,7 @@ def judge_token(claim: Claim, devices: list[Evidence], lists: list[dict], doubts
             return question.signer == YES or not is_proven or any(one not in question.evidence.units for one in hashes)
 
         own = [with_record(question, [question.evidence]) for question in questions if may_have_unit(question)]
+        own += [part for question in own if question.is_confirmed for part in _since_gate_opened(claim, question)]
         if holders := [judge(question) for question in own if not question.lacks_record]:
             return _best((one.answer, one.basis) for one in holders)
         questions = [with_record(question, devices) for question in questions]
@@ -41,6 +42,16 @@ def judge_token(claim: Claim, devices: list[Evidence], lists: list[dict], doubts
     if not any(group >= changes.keys() for group in _groups(ever)):
         raise Refused("OTHER_DEVICE", "the files are of devices that are not one group")
     return _best(_judge_group(group, [one for one in questions if one.evidence.device in group]) for group in groups)
+
+
+def _since_gate_opened(claim: Claim, question: Question) -> list[Question]:
+    opened = gate_opening(question.evidence, question.moment)
+    if opened is None:
+        return []
+    moment = Moment(opened, question.moment.latest)
+    changes = changes_during(question.evidence, moment)
+    return [question._replace(moment=moment, claimed=question.moment, lacks_change=changes.lacks_record,
+                              signer=judge_signer(claim, question.evidence, changes, moment))]
 
 
 def _best(answers) -> tuple[str, str | None]:

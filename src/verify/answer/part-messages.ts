@@ -284,6 +284,11 @@ function describeFailure(
 function describeIssuing(judged: JudgedMoment): PartMessage | null {
   const { issuing, before, after, inForce } = judged;
   const [holder, end] = [numberOf(inForce), leaseEndOf(inForce, judged)];
+  if (issuing.permitted && issuing.inPart === true)
+    return because(
+      `audit ${holder} permitted the TSA to issue in a part of the moment, and the confirmed time shows that the token passed the gate then`,
+      `監査 ${holder} により、この時点の幅の一部で発行が許可されており、確認済みの時刻から、トークンはその間にゲートを通過したことがわかります`,
+    );
   if (issuing.permitted && outlasts(judged, inForce))
     return because(
       `audit ${holder} permitted the TSA to issue, and later audits renewed the permission before it ended`,

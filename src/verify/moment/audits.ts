@@ -25,6 +25,8 @@ export const endOf = ({ number, measured, recorded }: DatedAudit): bigint =>
 export const reachOf = ({ tokenAudit }: Pick<DatedAudit, 'tokenAudit'>): bigint =>
   MAX_INTERVALS_APART * (tokenAudit?.interval ?? 0n);
 
+export const beginningOf = ({ earliest }: TaiInterval): TaiInterval => ({ earliest, latest: earliest });
+
 export interface AuditsAround<A = PassedAudit> {
   /** The last passed audit before the moment, and the next one after it. */
   readonly before: A | null;

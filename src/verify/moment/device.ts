@@ -32,6 +32,7 @@ import { probedOffsetsOf } from './accuracy.js';
 import {
   auditsAround,
   auditsOfUnit,
+  beginningOf,
   endsInLapse,
   isUnbroken,
   passesBetween,
@@ -42,6 +43,7 @@ import { basisOfAudits, wrongClockBeside, type Basis } from './basis.js';
 import { judgeClock, type ClockAnswer } from './clock.js';
 import type { Evidence, PassedAudit } from './evidence.js';
 import { widestLimit } from './facts.js';
+import { gateOpeningDuring } from './gate-opening.js';
 import type { JudgedMoment, MomentParts } from './index.js';
 import { judgeIssuing, settlesAt } from './issuing.js';
 import { isConfirmed, keyAtRisk, type RecordAnswer } from './recording.js';
@@ -53,6 +55,8 @@ export interface DeviceCase {
   readonly evidence: Evidence;
   readonly doubts: DoubtSources;
   readonly moment: TaiInterval;
+  /** The whole moment of a confirmed token, if `moment` is only the part since its gate opened. Doubts apply to the whole. */
+  readonly claimed?: TaiInterval;
   readonly standings: StandingsDuring;
   /** Null if it is not asked who signed. */
   readonly signer: SignerAnswer | null;
@@ -75,18 +79,31 @@ export function caseOf(
   return { evidence, doubts, moment, standings, signer, tokenKey, record: null };
 }
 
+/** The case of a confirmed token again, for the part of its moment since the gate opened. Empty unless the gate opened within the moment. */
+export function sinceGateOpened(
+  whole: DeviceCase,
+  token: TimeStampToken,
+  verifier: SignatureVerifier,
+): readonly DeviceCase[] {
+  const { evidence, doubts, moment: claimed, record } = whole;
+  const earliest = isConfirmed(record) ? gateOpeningDuring(evidence, claimed) : null;
+  if (earliest === null) return [];
+  const moment = { earliest, latest: claimed.latest };
+  return [{ ...caseOf({ evidence, doubts, moment }, token, verifier), claimed, record }];
+}
+
 const BY_CONFIRMATION: ClockAnswer = { vouched: true, by: 'confirmation' };
 
 export function judgeDevice(asked: DeviceCase): JudgedMoment {
   const { evidence, moment, standings, signer } = asked;
   const { around, clock } = bestAudits(asked);
   const lag = asked.tokenKey === null ? 0n : widestLimit(around.before?.bundle ?? null, null);
-  const issuing = judgeIssuing(around, evidence, moment, lag);
+  const issuing = judgeIssuing(around, evidence, moment, lag, isConfirmed(asked.record));
   const needsNoAudits = isConfirmed(asked.record) && !clock.answer.vouched;
   const parts: MomentParts = {
-    moment,
+    moment: asked.claimed ?? moment,
     clock: needsNoAudits ? BY_CONFIRMATION : clock.answer,
-    issuing: issuing.answer,
+    issuing: asked.claimed && issuing.answer.permitted ? { ...issuing.answer, inPart: true } : issuing.answer,
     signer,
     record: signer && asked.record,
     before: around.before?.bundle ?? null,
@@ -178,8 +195,9 @@ function missingEvidenceOf(
   findings: Findings,
 ): readonly Missing[] {
   // A device may never pass again, so a failed audit or the end of its leases also shows what came next.
+  const leased = isConfirmed(asked.record) ? beginningOf(asked.moment) : asked.moment;
   const hasNext =
-    around.after !== null || failure?.time != null || endsInLapse(asked.evidence, around, asked.moment);
+    around.after !== null || failure?.time != null || endsInLapse(asked.evidence, around, leased);
   const lacksSupplement =
     (signer !== null && asked.standings.lacksChange) || mayHideDoubt(around, relied, asked);
   const tokenAuditAfter = around.before?.tokenAudit == null ? null : (around.after?.measured ?? null);
@@ -235,11 +253,11 @@ function doubtCauseOf(
 }
 
 const doubtQueryOf = (
-  { evidence, moment, tokenKey, record }: DeviceCase,
+  { evidence, moment, claimed = moment, tokenKey, record }: DeviceCase,
   certificates: DoubtQuery['certificates'],
 ): DoubtQuery => ({
   device: evidence.device,
-  moment,
+  moment: claimed,
   tokenKey: tokenKey === null ? undefined : keyAtRisk(sha256(tokenKey), record),
   isConfirmed: isConfirmed(record),
   certificates,

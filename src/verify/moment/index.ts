@@ -21,7 +21,7 @@ import { readToken, type TimeStampToken, type UnitCertificate } from '../time-st
 import { withProvenAccuracy, type AuditedOffset, type DisprovedAccuracy } from './accuracy.js';
 import type { Basis } from './basis.js';
 import type { ClockAnswer } from './clock.js';
-import { caseOf, judgeDevice, type DeviceCase } from './device.js';
+import { caseOf, judgeDevice, sinceGateOpened, type DeviceCase } from './device.js';
 import { readEvidence, type EvidenceRefusal, type FailedAudit } from './evidence.js';
 import { openMomentFile, type MomentFile } from './files.js';
 import { devicesLinkedTo, judgeGroup, type GroupMember } from './group.js';
@@ -164,7 +164,7 @@ function judgeClaimedMoment(
   const named = [...new Set(opened.flatMap(({ device }) => device ?? []))];
   const cases = read(query.token === null ? [opened] : byDevice(opened, named));
   if ('ok' in cases) return cases;
-  const judged = query.token && judgeToken(query.token, cases, named, context.lists);
+  const judged = query.token && judgeToken(query.token, cases, named, context);
   if (judged !== null) return judged;
   // Files of devices that are not one group are refused when they are read together.
   const alone = named.length > 1 ? read([opened]) : cases;
@@ -176,7 +176,7 @@ function judgeToken(
   token: TimeStampToken,
   cases: readonly DeviceCase[],
   named: readonly string[],
-  lists: readonly VerifiedTokenLists[],
+  { lists, verifier }: MomentContext,
 ): JudgedMoment | null {
   // A host may use a unit that is registered only for its partner. Its list then says nothing about the signer, and the group answers.
   // The evidence must prove which units the host had, or leaving out a record would get a second opinion.
@@ -186,9 +186,11 @@ function judgeToken(
     signer.because === 'UNITS_NOT_GIVEN' ||
     signer.because === 'NO_AUDIT_BEFORE';
   const holders = cases
-    .filter((one) => one.record?.recorded === true && mayHaveUnit(one))
+    .filter((one) => one.record?.recorded === true)
     .map((one) => ({ ...one, record: judgeRecord(token, one.moment, doubtsByDevice([one]), lists) }))
-    .filter(({ record }) => record.recorded);
+    .filter(({ record }) => record.recorded)
+    .filter(mayHaveUnit)
+    .flatMap((one) => [one, ...sinceGateOpened(one, token, verifier)]);
   if (holders.length > 0) return bestOf(holders.map(judgeDevice));
   const isWhole = (devices: readonly string[]): boolean =>
     devices.length > 1 && named.every((id) => devices.includes(id));

@@ -3,12 +3,16 @@
  * earlier with a failed audit, a stop or a refused key. It is provisional as long as a stop that was in effect then could still be
  * recorded.
  *
+ * A confirmed token passed a gate that knew the time and held a lease. So the end of the lease or a failed audit counts against that token
+ * only if it came before the whole moment. A stop counts in any part of the moment.
+ *
  * A TSA that is audited by token never has a permission. For it, the answer says only whether something forbade it to issue, and
  * that is provisional in the same way.
  */
 
 import type { TaiInterval } from '../../time/types.js';
 import {
+  beginningOf,
   failureBetween,
   isFailedThroughout,
   isUnbroken,
@@ -23,8 +27,13 @@ import { lapseDuring } from './standing.js';
 
 /** Whether the TSA was permitted to issue at a moment, and if not, why. */
 export type IssuingAnswer =
-  /** `settled`: it is too late for a stop that was in effect then to be recorded. */
-  | { readonly permitted: true; readonly settled: boolean }
+  | {
+      readonly permitted: true;
+      /** It is too late for a stop that was in effect then to be recorded. */
+      readonly settled: boolean;
+      /** The token is confirmed, and the permission covers only a part of its moment. */
+      readonly inPart?: true;
+    }
   | {
       readonly permitted: false;
       readonly because:
@@ -68,6 +77,7 @@ export function judgeIssuing(
   evidence: Evidence,
   moment: TaiInterval,
   lag: bigint,
+  isConfirmed: boolean,
 ): { readonly answer: IssuingAnswer; readonly failure: FailedAudit | null } {
   const { before, after, inForce } = around;
   // Without a lease it does not matter when the certificate came.
@@ -85,7 +95,12 @@ export function judgeIssuing(
   const imminent = restrictionsAt(evidence, audit, moment.latest + lag).map((one) =>
     no('RESTRICTED', false, one),
   );
-  const objections = [...objectionsTo(audit, failure, around, evidence, moment), ...imminent];
+  const all = [...objectionsTo(audit, failure, around, evidence, moment), ...imminent];
+  const atStart = objectionsTo(audit, failure, around, evidence, beginningOf(moment));
+  const objections = all.filter(
+    ({ because }) =>
+      !isConfirmed || because === 'RESTRICTED' || atStart.some((one) => one.because === because),
+  );
   const objection = objections.find(({ partly }) => partly !== true) ?? objections[0];
   if (objection !== undefined) return { answer: objection, failure };
   const from = settlesAt(moment, isByToken ? (after?.measured ?? null) : null);
@@ -96,7 +111,7 @@ export function judgeIssuing(
   return {
     answer: lacksRestriction(evidence, audit, after)
       ? no('RESTRICTED_BETWEEN')
-      : { permitted: true, settled },
+      : { permitted: true, settled, ...(all.length > 0 && { inPart: true }) },
     failure,
   };
 }

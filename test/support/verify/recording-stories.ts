@@ -19,7 +19,7 @@ import { made, reportClockFault, thefts } from './answer-stories.js';
 import { AuditedDevice, LEASE } from './audited-device.js';
 import { optIn } from './coverage.js';
 import { makeToken, unitCertificate } from './token-maker.js';
-import { Scene, UNIT, stop } from './token-stories.js';
+import { Scene, UNIT, release, stop } from './token-stories.js';
 
 export const GATE: InterlockReport = { checks: 'token', probed: true, records: true };
 const SDK: InterlockReport = { checks: 'clock', probed: false, records: false };
@@ -309,14 +309,34 @@ const reportWrongClock = (tsa: AuditedDevice): void =>
     offset: -2n * S,
   });
 
-const addDoubt = (tsa: AuditedDevice): void =>
+const addDoubt = (tsa: AuditedDevice, untilSecond = 20n): void =>
   tsa.order({
     command: 'addDoubt',
     device: tsa.device,
     since: secondsAfter(-20n),
-    until: secondsAfter(20n),
+    until: secondsAfter(untilSecond),
     reason: 'a call',
   });
+
+const failsWithin =
+  (kind: 'plain' | 'confirmed'): Tell =>
+  (scene) => {
+    scene
+      .recording()
+      .pass(-30)
+      .at(1)
+      .audit(3n * S);
+    scene.at(10).recordTokens([scene.token], kind);
+  };
+
+/** The device loses its permission 20 s before the token, and is certified again 1 s before it. */
+const passesWithin =
+  (interrupt: (tsa: AuditedDevice) => unknown): Tell =>
+  (scene) => {
+    interrupt(scene.recording().pass(-30).at(-20));
+    scene.pass(-1).at(10).recordTokens([scene.token], 'confirmed');
+    scene.pass(30);
+  };
 
 const withWrongStandby: Tell = (scene) => {
   const standby = scene.partner();
@@ -384,6 +404,75 @@ export const confirmedStories: Readonly<Record<string, ConfirmedStory>> = {
         .audit(3n * S);
       scene.at(10).recordTokens([scene.token], 'confirmed');
       scene.pass(30);
+    },
+    false,
+  ],
+  'it is confirmed, and an audit failed within its accuracy': [
+    'yes',
+    'recorded',
+    CONFIRMED,
+    failsWithin('confirmed'),
+    false,
+  ],
+  'it is plain, and an audit failed within its accuracy': [
+    'inDoubt',
+    null,
+    /clock/,
+    failsWithin('plain'),
+    false,
+  ],
+  'it is confirmed, and its device passed again within its accuracy': [
+    'yes',
+    'recorded',
+    CONFIRMED,
+    passesWithin((tsa) => tsa.audit(3n * S)),
+    false,
+  ],
+  'it is confirmed, and a stop was lifted and its device passed within its accuracy': [
+    'notShown',
+    null,
+    /a stop was lifted/,
+    passesWithin((tsa) => {
+      tsa.audit(3n * S);
+      stop(tsa);
+      release(tsa);
+    }),
+    false,
+  ],
+  'it is confirmed, and its first lease began within its accuracy': [
+    'yes',
+    'recorded',
+    CONFIRMED,
+    (scene) => {
+      scene.recording().pass(-1).at(10).recordTokens([scene.token], 'confirmed');
+      scene.pass(30);
+    },
+    false,
+  ],
+  'it is confirmed, and its first lease began within a doubt that people added': [
+    'inDoubt',
+    null,
+    /clock/,
+    (scene) => {
+      scene.recording().pass(1).at(10).recordTokens([scene.token], 'confirmed');
+      addDoubt(scene.pass(30).tsa, -1n);
+    },
+    false,
+  ],
+  'it is confirmed, and its last lease ended within its accuracy': [
+    'yes',
+    'recorded',
+    CONFIRMED,
+    (scene) => scene.recording().pass(-179).at(10).recordTokens([scene.token], 'confirmed'),
+    false,
+  ],
+  'it is confirmed, and a stop came within its accuracy': [
+    'notShown',
+    null,
+    /was stopped at/,
+    (scene) => {
+      stop(scene.recording().pass(-30).at(1));
+      scene.at(10).recordTokens([scene.token], 'confirmed');
     },
     false,
   ],

@@ -91,7 +91,7 @@ export class Oracle {
 
   /**
    * The same for a token whose list claims that it is confirmed. Its Yes says that `genTime` lay between request and answer, and no error of
-   * a TSA's clock is excused.
+   * a TSA's clock is excused. A failed audit that its device has not heard of counts only if the token claims no earlier time.
    */
   objectionToConfirmedYes(token: Token): Objection | null {
     const isTooFar =
@@ -103,7 +103,7 @@ export class Oracle {
     return (
       this.#objectionToMaker(token) ??
       ofTime ??
-      this.#objectionToIssuing(token) ??
+      this.#objectionToIssuing(token, ['failed']) ??
       this.#objectionToReference()
     );
   }
@@ -118,16 +118,29 @@ export class Oracle {
     );
   }
 
-  /** Whether nothing but a fault of a TSA's clock could cost a right token its Yes. The permission must cover all that the token claims. */
+  /**
+   * Whether nothing but a fault of a TSA's clock could cost a right token its Yes. Stops and registrations must be clear of all that the
+   * token claims. A lease need only have lasted when the token was made, if the token's accuracy includes that instant.
+   */
   isConcernedOnlyByClocks(token: Token): boolean {
     const { madeAt, claimed, host } = token;
     const { disturbances, lies } = this.#facts;
     const reach = widened(claimed, this.#description.limit + CERTIFIED_WITHIN);
+    const near = this.#prohibitions.atSomeTime(reach, host.device, token);
+    const isAccurate = contains(claimed, madeAt) && this.#hasPermissionWithin(token);
     return (
       ![...disturbances, ...lies].some((period) =>
         contains(widened(period, marginOf(this.#description)), madeAt),
-      ) && this.#prohibitions.atSomeTime(reach, host.device, token).length === 0
+      ) && near.every((one) => isAccurate && (one === 'failed' || one === 'noLease'))
     );
+  }
+
+  /** With a margin, because a fact is noted a little after the time on its record. */
+  #hasPermissionWithin({ claimed, host, ...token }: Token): boolean {
+    return [claimed.from, token.madeAt, claimed.to].some((at) => {
+      const around = widened(instantly(at), TOLERANCE);
+      return this.#prohibitions.atSomeTime(around, host.device, token).length === 0;
+    });
   }
 
   #requestOf(token: Token): Period {
@@ -291,11 +304,13 @@ export class Oracle {
     );
   }
 
-  #objectionToIssuing(token: Token): Objection | null {
+  #objectionToIssuing(token: Token, ofClaimedTime: readonly Prohibition[] = []): Objection | null {
     const { madeAt, maker, theft, host } = token;
     // A registration, or an audit of a TSA without an interlock, is no permission. It speaks of the time that a token names.
     const ofNamedTime =
-      this.#description.method === 'byToken' ? ['unregistered', 'failed', 'awaitsAudit'] : ['unregistered'];
+      this.#description.method === 'byToken'
+        ? ['unregistered', 'failed', 'awaitsAudit']
+        : ['unregistered', ...ofClaimedTime];
     const find = (withLost: boolean): Prohibition | undefined =>
       this.#prohibitions
         .throughout(widened(instantly(madeAt), TOLERANCE), host.device, token, withLost)
