@@ -42,6 +42,7 @@ export interface ReportTask {
 
 export interface ReportSituation {
   readonly reports: ReportsState;
+  /** Those who get a first report on each month. */
   readonly subscribers: Iterable<string>;
   readonly members: readonly { readonly id: string; readonly site: string }[];
   /** Day of the following month on which reports are made. */

@@ -174,6 +174,15 @@ Reason: {reason}
 Your devices cannot be audited afterwards. Please move to another time authority before then.
 Certificates and records can still be verified after the end.`,
   ),
+  serviceClosed: template(
+    'The time authority has closed',
+    `The time authority has closed for good.
+Closed: {from}
+Reason: {reason}
+
+You will get the final evidence of your devices from us. Please publish those files, and keep them for as long as your time-stamps are used.
+With the files, a recorded time-stamp keeps its Yes. A time-stamp that was not recorded is only Provisional from now on.`,
+  ),
   incidentOpened: template(
     'Incident',
     `There is an incident in the service (number {incident}).

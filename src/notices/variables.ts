@@ -32,6 +32,7 @@ const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
   serviceSuspended: ['site', 'device', 'from', 'until', 'reason'],
   serviceResumed: ['site', 'device', 'from'],
   serviceTerminated: ['site', 'device', 'from', 'reason'],
+  serviceClosed: ['from', 'reason'],
   incidentOpened: ['incident', 'since', 'expected'],
   incidentChanged: ['incident', 'expected'],
   incidentClosed: ['incident', 'since', 'until'],

@@ -9,6 +9,7 @@ import { ProofError } from '../auditor/evidence/leaf-proof.js';
 import { bytesOf } from '../base/bytes.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { writeFileAtomically } from '../files/atomic-file.js';
+import { fetchClosing, type ClosedCluster } from '../client/closing.js';
 import type { Connection } from '../client/connection.js';
 import { nameOf } from '../client/device-lookup.js';
 import { fetchDoubtsFile } from '../client/doubts.js';
@@ -19,6 +20,7 @@ import { trustOfGenesis } from '../verify/certificate/bundle.js';
 import { verifyEvidenceFile } from '../verify/coverage/file.js';
 import { dueAt, formatDay } from '../verify/coverage/statement.js';
 import type { Genesis } from '../verify/genesis.js';
+import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
 import { publishLists, READABLE_FOR_ALL, withdrawLists, type PublishedLists } from './list-publication.js';
 
 /** Nodes need minutes. This still leaves half a day before a token is four days old. */
@@ -53,51 +55,86 @@ export const publicationMetrics = (published: readonly PublishedCoverage[], nowM
     '',
   ].join('\n');
 
-/** Each file is verified first and replaced atomically, so a failure leaves the earlier one. @throws RpcError; ProofError */
-export async function publishCoverage(
+/** What the public files of all devices are made from. */
+export interface CoverageSource extends Pick<CoverageSite, 'genesis' | 'genesisFile'> {
+  readonly log: LogReader;
+  readonly closed: ClosedCluster | null;
+  readonly clients: readonly Client__Output[];
+  readonly choices: Awaited<ReturnType<typeof coverageChoices>>;
+  readonly assemble: Awaited<ReturnType<typeof evidenceAssembler>>;
+}
+
+/** @throws RpcError; ProofError */
+export async function coverageSourceOf(
   connection: Connection,
-  { directory, genesis, genesisFile }: CoverageSite,
-): Promise<readonly PublishedCoverage[]> {
+  { genesis, genesisFile }: CoverageSite,
+): Promise<CoverageSource> {
   await connection.askNewest();
   const log = new LogReader(connection);
-  const choices = await coverageChoices(log);
-  const assemble = await evidenceAssembler(log, (device) => fetchDoubtsFile(connection, device));
+  return {
+    ...{ log, genesis, genesisFile },
+    closed: await fetchClosing(connection),
+    choices: await coverageChoices(log),
+    assemble: await evidenceAssembler(log, (device) => fetchDoubtsFile(connection, device)),
+    clients: (await connection.call('ListClients', { device: '' })).value.clients,
+  };
+}
+
+const filesOf = (directory: string, name: string): Pick<PublishedCoverage, 'page' | 'evidence'> => ({
+  page: join(directory, `${name}.html`),
+  evidence: join(directory, `${name}.evidence`),
+});
+
+/** Each file is verified first and replaced atomically, so a failure leaves the earlier one. @throws RpcError; ProofError */
+export async function publishDevice(
+  { log, genesis, genesisFile, closed, choices, assemble }: CoverageSource,
+  directory: string,
+  client: Client__Output,
+  hasLists: boolean,
+): Promise<PublishedCoverage> {
+  const [{ device }, name] = [client, nameOf(client)];
+  const { page, evidence } = filesOf(directory, name);
+  const { file, statements } = await assemble(device);
+  const verified = verifyEvidenceFile(file, trustOfGenesis(genesis), nodeVerifier);
+  if (!verified.ok)
+    throw new ProofError(
+      `the evidence of ${name} does not verify with this genesis, and is not published: ${verified.message}`,
+    );
+  await writeFileAtomically(evidence, file, READABLE_FOR_ALL);
+  await writeFileAtomically(
+    page,
+    bytesOf(checkPage({ evidence: file, genesis: genesisFile, hasLists })),
+    READABLE_FOR_ALL,
+  );
+  const lists = await (hasLists
+    ? publishLists(log, directory, device, genesis, closed?.endedAt)
+    : withdrawLists(directory, device));
+  const last = statements.at(-1);
+  const nextDay = Math.max(choices.get(device)?.day ?? 0, last === undefined ? 0 : last.day + 1);
+  return {
+    ...{ device, name, page, evidence, days: statements.length },
+    ...lists,
+    lastDay: last === undefined ? null : formatDay(last.day),
+    isLastDayEmpty: closed === null && last?.units.length === 0,
+    isOverdue: closed === null && verified.doubts.some(({ asOf }) => asOf > dueAt(nextDay) + OVERDUE_AFTER),
+  };
+}
+
+/** @throws RpcError; ProofError */
+export async function publishCoverage(
+  connection: Connection,
+  site: CoverageSite,
+): Promise<readonly PublishedCoverage[]> {
+  const [{ directory }, source] = [site, await coverageSourceOf(connection, site)];
   if (!existsSync(directory)) await mkdir(directory);
   const published: PublishedCoverage[] = [];
-  for (const client of (await connection.call('ListClients', { device: '' })).value.clients) {
-    const [{ device }, name, choice] = [client, nameOf(client), choices.get(client.device)];
-    const [page, evidence] = [join(directory, `${name}.html`), join(directory, `${name}.evidence`)];
-    if (choice === undefined) continue;
-    if (!choice.isPublic) {
-      await Promise.all([page, evidence].map((path) => rm(path, { force: true })));
-      await withdrawLists(directory, device);
-      continue;
-    }
-    const { file, statements } = await assemble(device);
-    const verified = verifyEvidenceFile(file, trustOfGenesis(genesis), nodeVerifier);
-    if (!verified.ok)
-      throw new ProofError(
-        `the evidence of ${name} does not verify with this genesis, and is not published: ${verified.message}`,
-      );
-    const hasLists = client.publishesLists;
-    await writeFileAtomically(evidence, file, READABLE_FOR_ALL);
-    await writeFileAtomically(
-      page,
-      bytesOf(checkPage({ evidence: file, genesis: genesisFile, hasLists })),
-      READABLE_FOR_ALL,
-    );
-    const lists = await (hasLists
-      ? publishLists(log, directory, device, genesis)
-      : withdrawLists(directory, device));
-    const last = statements.at(-1);
-    const nextDay = Math.max(choice.day, last === undefined ? 0 : last.day + 1);
-    published.push({
-      ...{ device, name, page, evidence, days: statements.length },
-      ...lists,
-      lastDay: last === undefined ? null : formatDay(last.day),
-      isLastDayEmpty: last?.units.length === 0,
-      isOverdue: verified.doubts.some(({ asOf }) => asOf > dueAt(nextDay) + OVERDUE_AFTER),
-    });
+  for (const client of source.clients) {
+    const choice = source.choices.get(client.device);
+    if (choice?.isPublic === true)
+      published.push(await publishDevice(source, directory, client, client.publishesLists));
+    if (choice?.isPublic !== false) continue;
+    for (const path of Object.values(filesOf(directory, nameOf(client)))) await rm(path, { force: true });
+    await withdrawLists(directory, client.device);
   }
   const metricsFile = join(directory, 'metrics.txt');
   if (published.length === 0) await rm(metricsFile, { force: true });

@@ -12,6 +12,7 @@ import type { KeyUses } from '../verify/doubts/causes.js';
 import type { Doubt } from '../verify/doubts/doubt.js';
 import { hasFeature } from '../verify/features.js';
 import { RpcError } from '../wire/rpc-error.js';
+import { fetchClosing } from '../client/closing.js';
 import type { ClusterAccess } from '../client/connection.js';
 import { CliError, exitCodes, usageError } from '../client/errors.js';
 import { fingerprintOf, fetchGenesisMembers, requireVersion } from '../client/answers.js';
@@ -211,7 +212,9 @@ async function planSteps(
       : [step({ command: 'revokeCredential', device, spki, since, reason: why }, devices.join(', '))]),
     step({ command: 'compromiseKey', ...report }, 'every role'),
   ];
-  for (const each of units) steps.push(await removeUnitStep(connected, each, spki));
+  // In a closed cluster, no unit signs any more.
+  const isOpen = units.length > 0 && (await fetchClosing(connected.connection)) === null;
+  for (const each of isOpen ? units : []) steps.push(await removeUnitStep(connected, each, spki));
   for (const name of [...people].sort((a, b) => Number(a === self) - Number(b === self)))
     steps.push(step({ command: 'suspendPerson', name, reason: why }, name));
   return steps;

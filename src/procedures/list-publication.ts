@@ -40,16 +40,24 @@ export async function withdrawLists(directory: string, device: string): Promise<
   return { newLists: 0, oversizedLists: [] };
 }
 
-/** Writes every settled hour that has no file, also one without tokens, whose file shows that none is on record. @throws RpcError; ProofError */
+/**
+ * Writes every settled hour that has no file, also one without tokens, whose file shows that none is on record.
+ * @param endedAt of a closed cluster, when its service ended. Every hour until then is settled, because no list can follow
+ * @throws RpcError; ProofError
+ */
 export async function publishLists(
   log: LogReader,
   directory: string,
   device: string,
   genesis: Genesis,
+  endedAt?: bigint,
 ): Promise<PublishedLists> {
   const published = await log.checkpoint();
   const now = await timeAt(log, published.size - 1);
-  const windowStart = await windowStartAfter(log, genesis, device, published.size);
+  const windowStart =
+    endedAt === undefined
+      ? await windowStartAfter(log, genesis, device, published.size)
+      : endedAt + 2n * HOUR;
   const existing = new Set(await listFilesOf(directory, device));
   const [trust, verifier] = [trustOfGenesis(genesis), cachingVerifier(nodeVerifier)];
   const result = { newLists: 0, oversizedLists: [] as string[] };

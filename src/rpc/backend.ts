@@ -186,6 +186,7 @@ export interface AdminBackend {
   /** Null if this node does not serve NTP. Rejects with an RpcError. @param identity of the caller, for the record */
   issueNtpKey(device: string, renew: boolean, identity: string): Promise<IssuedNtpKey | null>;
   interruptions(): ReturnType<Authority['interruptions']>;
+  closing(): ReturnType<Authority['closing']>;
   clock(): ClockMessage;
   genesis(): Uint8Array;
   /** The SHA-256 of the key of each. */

@@ -37,6 +37,7 @@ import type { Interruption } from './subscribers/interruption-state.js';
 import type { Language } from '../base/language.js';
 import type { AnchorService } from './anchors.js';
 import type { AuditSummary } from './audits/summary.js';
+import type { Closing } from '../verify/doubts/closing.js';
 
 export interface WaitingView {
   /** The leaf of the record that proposed the order. */
@@ -171,6 +172,8 @@ export interface Authority {
   leap(): ApprovedLeap;
   /** Interruptions of the service that are planned, in force or final. */
   interruptions(): readonly Interruption[];
+  /** Null until an order has closed the cluster. */
+  closing(): Closing | null;
   /** The last release of each kind that operators gave the clock of `node`, in the order of their leaves. */
   clockReleases(node: string): readonly ClockReleased[];
   /**

@@ -240,6 +240,10 @@ class StateMachine implements Authority {
     return this.#state.interruptions;
   }
 
+  closing(): ReturnType<Authority['closing']> {
+    return this.#state.closed ?? null;
+  }
+
   clockReleases(node: string): ReturnType<Authority['clockReleases']> {
     return this.#state.releases.get(node) ?? [];
   }

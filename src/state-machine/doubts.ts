@@ -348,12 +348,15 @@ function notifyDoubt(
   });
 }
 
-/** Records a root with the present time. A node asks for one when somebody fetches a doubts file. */
+/** Records a root with the present time. A node asks for one when somebody fetches a doubts file. A final root needs no new date. */
 export function renewDoubtRoot(context: ApplyContext): CommandOutcome {
-  const { lastRoot } = context.state.doubts;
+  const {
+    doubts: { lastRoot },
+    closed,
+  } = context.state;
   const isFresh =
     lastRoot !== null &&
-    context.time - lastRoot.time < MIN_ROOT_INTERVAL &&
+    (closed !== undefined || context.time - lastRoot.time < MIN_ROOT_INTERVAL) &&
     equalBytes(lastRoot.devices, digestOfDevices(deviceIds(context)));
   return accept(isFresh ? lastRoot.leaf : recordRoot(context));
 }
@@ -367,7 +370,7 @@ export function recordDailyDoubtRoot(context: ApplyContext, before: bigint): voi
     recordRoot(context);
 }
 
-function recordRoot(context: ApplyContext): LeafIndex {
+export function recordRoot(context: ApplyContext): LeafIndex {
   const { state } = context;
   const { lastRoot, awaitsReview } = state.doubts;
   const ids = deviceIds(context);
@@ -380,6 +383,7 @@ function recordRoot(context: ApplyContext): LeafIndex {
     complete: areComplete(state.doubts),
     awaitsReview,
     lists,
+    closed: state.closed && { ...state.closed },
   });
   state.doubts = { ...state.doubts, lastRoot: { root, size, lists, devices, leaf, time: context.time } };
   return leaf;

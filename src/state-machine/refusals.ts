@@ -45,6 +45,8 @@ export const refusalReasons = {
     'The staff is no longer the one that the signer confirmed; run taactl recovery review and sign again.',
   SERVICE_SUSPENDED: 'The service is interrupted at this node’s site.',
   SERVICE_TERMINATED: 'The service has been terminated permanently.',
+  NOT_READY_TO_CLOSE: 'The cluster cannot close yet; the same command with --dry-run lists what is missing.',
+  CLUSTER_CLOSED: 'The cluster is closed for good, and accepts only anchors, erasures and new doubts.',
   NOTICE_TOO_SHORT:
     'Subscribers would be told later than the policy promises; begin later, or declare an emergency.',
   SCOPE_NOT_ALLOWED:

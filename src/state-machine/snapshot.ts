@@ -14,6 +14,7 @@ import { readSignedOrder } from '../verify/orders.js';
 import { earliestDeadline } from './audits/apply.js';
 import { auditBody, deviceEncoder, readAudit, readDevice } from './audits/snapshot.js';
 import { readCertifying } from './audits/token-log.js';
+import { readClosing } from './subscribers/closing.js';
 import { coverageBody, readCoverage } from './subscribers/coverage.js';
 import { initialDoubts, doubtStateBody, readDoubtState } from './doubts.js';
 import { AuthorityError, malformedState, olderVersion } from './errors.js';
@@ -104,6 +105,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     outbox: outboxBody(state.outbox),
     reports: reportsBody(state.reports),
     interruptions: state.interruptions.length === 0 ? undefined : state.interruptions.map(interruptionBody),
+    closed: state.closed && { ...state.closed },
     waiting: state.people.waiting.size === 0 ? undefined : mapValues(state.people.waiting, waitingBody),
     spentKeys: retiredKeysBody(state.spentKeys),
     distrustedRoots: distrustedRootsBody(state.distrustedRoots),
@@ -233,6 +235,8 @@ function readState(reader: CborReader, genesis: Genesis): State {
     interruptions: reader.has('interruptions')
       ? reader.maps('interruptions', readInterruption, MAX_INTERRUPTIONS)
       : [],
+    ...(hasFeature(version, 'closing') &&
+      reader.has('closed') && { closed: reader.map('closed', readClosing) }),
     recoveries: readRecoveries(reader),
     uncovered: reader.uint('uncovered'),
     lastBoundary: taiNs(reader.int64('lastBoundary')),

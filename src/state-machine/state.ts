@@ -7,6 +7,7 @@
 
 import { durNs, type TaiNs } from '../time/types.js';
 import { concat, equalBytes, hexOf } from '../base/bytes.js';
+import type { Closing } from '../verify/doubts/closing.js';
 import type { SignedOrder } from '../verify/orders.js';
 import type { Certifying } from '../verify/token-lists.js';
 import type { Backups } from './members/backups.js';
@@ -170,6 +171,7 @@ export interface State {
   readonly backups: Backups;
   /** The planned, active and final interruptions of the service, in the order in which they last changed. */
   interruptions: readonly Interruption[];
+  closed?: Closing;
   /** The recoveries since state machine version 7, oldest first. */
   recoveries: readonly Recovery[];
   /** Leaves since the last checkpoint boundary, and when that was. */

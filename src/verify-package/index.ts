@@ -90,6 +90,7 @@ export {
   type AnswerWords,
 } from '../verify/answer/messages.js';
 export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from '../verify/doubts/doubt.js';
+export type { Closing } from '../verify/doubts/closing.js';
 export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../verify/doubts/file.js';
 
 // Time-stamped documents: whether each token is for its document, and the answer for it.

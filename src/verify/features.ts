@@ -126,6 +126,8 @@ export const firstVersionWith = {
   mlDsa: 11,
   /** A member may vote before its old records have arrived, and says so in its heartbeats. The state machine is not concerned. */
   earlyVoting: 11,
+  /** An order closes the cluster, and its last root of the doubts is final. */
+  closing: 11,
 } as const;
 
 export type Feature = keyof typeof firstVersionWith;

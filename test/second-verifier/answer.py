@@ -113,8 +113,11 @@ def has_current_doubts(question: Question) -> bool:
 
 
 def has_recent_doubts(question: Question, since: int) -> bool:
-    """`since`: from when the two days until the settlement count."""
-    return has_current_doubts(question) and question.evidence.doubts.as_of >= max(question.doubts_since, since + SETTLED_AFTER)
+    """`since`: from when the two days until the settlement count. After the closing, nobody can report the theft of a token's key."""
+    doubts = question.evidence.doubts
+    if not has_current_doubts(question) or doubts.as_of < since + SETTLED_AFTER:
+        return False
+    return not question.key or bool(question.recorded_at) if doubts.is_final else doubts.as_of >= question.doubts_since
 
 
 def _certificates(question: Question, relied: list[Audit]) -> list[tuple]:

@@ -24,6 +24,7 @@ class Doubts(NamedTuple):
     as_of: int
     complete: bool
     entries: list[dict]
+    is_final: bool  # the TAA has closed
 
 
 def newest_doubts(genesis: Genesis, files: list[bytes], device: str) -> Doubts | None:
@@ -36,7 +37,8 @@ def newest_doubts(genesis: Genesis, files: list[bytes], device: str) -> Doubts |
     *others, newest = sorted(last_of_each.values(), key=lambda doubts: (doubts.as_of, doubts.recoveries))
     lost = [doubt for other in others for doubt in other.entries
             if not any(_replaces(known, doubt) for known in newest.entries)]
-    return newest._replace(entries=newest.entries + lost)
+    is_reopened = any(not other.is_final and other.recoveries >= newest.recoveries for other in others)
+    return newest._replace(entries=newest.entries + lost, is_final=newest.is_final and not is_reopened)
 
 
 def _history(doubts: Doubts) -> tuple:
@@ -66,7 +68,7 @@ def read_doubts(genesis: Genesis, data: bytes) -> Doubts:
         raise Refused("DOUBTS_ALTERED", "the common list or that of the device is missing")
     as_of = min([record["time"], *((seconds + TAI_MINUS_UTC) * SECOND for seconds in lines.stamps.values())])
     return Doubts(len(recoveries), entry["index"], own["device"], as_of, record["complete"],
-                  common["doubts"] + _with_automatic_flags(own["doubts"]))
+                  common["doubts"] + _with_automatic_flags(own["doubts"]), "closed" in record)
 
 
 def _with_automatic_flags(entries: list[dict]) -> list[dict]:

@@ -56,7 +56,7 @@ def main(arguments: list[str]) -> int:
     parser.add_argument("--with", "--doubts", dest="further", type=contents, action="append", default=[], metavar="FILE",
                         help="a doubts file, a supplement, a list file, or a file of another device of the group")
     parser.add_argument("--now", type=int, default=int(time.time()), metavar="POSIX-SECONDS",
-                        help="the doubts of a proof file give a final answer for seven days")
+                        help="the doubts of a proof file give a final answer for seven days, or for ever if the TAA has closed")
     parser.add_argument("--anchors", type=contents, metavar="FILE", help="adds the earliest outside time-stamp of each audit")
     parser.add_argument("--tsa-roots", type=contents, metavar="FILE", help="root certificates of the outside services")
     given = parser.parse_intermixed_args(arguments)

@@ -90,6 +90,11 @@ export class DoubtChecks {
     this.earlier = new EarlierClocks(this.origin);
   }
 
+  /** The doubts that the cluster must know after the records so far; null before version 7. */
+  get recorded(): KnownDoubts | null {
+    return this.found.recorded;
+  }
+
   /** Takes every record in the order of the log. @returns what is wrong with it, or null */
   inspect(leaf: LeafIndex, bytes: Uint8Array, record: CborMap): string | null {
     const { type, device, details } = commonOf(record);

@@ -40,6 +40,8 @@ import type { Genesis } from '../../verify/genesis.js';
 import { leafHash } from '../../verify/log/merkle.js';
 import type { RecoveredBoundary } from '../../verify/members/membership-chain.js';
 import { verifyStatement, type StatementRefusal } from '../../verify/certificate/signed-statement.js';
+import type { Closing } from '../../verify/doubts/closing.js';
+import { ClosingInLog } from './closing.js';
 import { DevicesInLog } from './devices.js';
 import { DoubtChecks, type LeafFault } from './doubts.js';
 import { IssuersInLog } from './issuers.js';
@@ -64,6 +66,8 @@ export interface RecordCounts {
   readonly period: { readonly from: TaiNs; readonly to: TaiNs } | null;
   /** Recoveries after the loss of a majority: boundaries between incarnations of the cluster, oldest first. */
   readonly recoveries: readonly RecoveredBoundary[];
+  /** Null unless the cluster was closed for good. */
+  readonly closed: Closing | null;
   /** The first hundred records that need an explanation. */
   readonly alarming: readonly AlarmingRecord[];
   /** The positions of the `anchor` records, so that verifying them needs no second pass over the log. */
@@ -118,6 +122,7 @@ export class RecordChecks {
   private readonly doubts: DoubtChecks;
   private readonly tokenAudits: TokenAuditsInLog;
   private readonly register = new RegisterInLog();
+  private readonly closing = new ClosingInLog();
   private readonly issuers = new IssuersInLog();
   private readonly judgements = new JudgementsInLog();
   private readonly alarming: AlarmingRecord[] = [];
@@ -160,6 +165,7 @@ export class RecordChecks {
       devices: this.sequences.size,
       period: this.period,
       recoveries: this.members.recoveries,
+      closed: this.closing.closed,
       alarming: this.alarming,
       anchors: this.anchors,
     };
@@ -216,12 +222,13 @@ export class RecordChecks {
     const overdue = this.hasAllLeaves ? this.#overdue(map) : null;
     const signed = this.hasAllLeaves ? this.#checkAuthorisation(index, type, map, known) : null;
     const doubted = this.hasAllLeaves ? this.doubts.inspect(index, leaf, map) : null;
+    const closed = this.hasAllLeaves ? this.closing.inspect(index, type, map, this.doubts.recorded) : null;
     const audited =
       type === 'measurement'
         ? this.#measurement(index, hash ?? leafHash(leaf), map)
         : this.#checkOther(index, type, map, known);
     if (type === 'versionRaised' && signed === null) this.#noteVersion(index, fieldsOf(type, map).version);
-    return audited ?? signed ?? doubted ?? overdue ?? misplaced;
+    return audited ?? signed ?? doubted ?? closed ?? overdue ?? misplaced;
   }
 
   #noteVersion(leaf: LeafIndex, version = 0): void {

@@ -34,6 +34,7 @@ const emptyCounts: RecordCounts = {
   devices: 0,
   period: null,
   recoveries: [],
+  closed: null,
   alarming: [],
   anchors: [],
 };

@@ -317,6 +317,7 @@ export class NodeBackendAdapter {
       issueNtpKey: (device, renew, identity) =>
         this.#options.ntp?.issueKey(device, renew, identity) ?? Promise.resolve(null),
       interruptions: () => core.authority.interruptions(),
+      closing: () => core.authority.closing(),
       clock: () => this.#clockMessage(),
       genesis: () => this.#options.genesisFile,
       distrustedRoots: () => core.authority.distrustedRoots().map(({ key }) => key),

@@ -68,7 +68,8 @@ export class MonthlyReports {
     const now = taiNs(clusterTimeNow);
     const tasks = reportTasks({
       reports: authority.reports(),
-      subscribers: authority.devices().map(({ subscriber }) => subscriber),
+      subscribers:
+        authority.closing() === null ? authority.devices().map(({ subscriber }) => subscriber) : [],
       members: authority.membership().current.members,
       reportDay: policyValue(authority.policy(), 'reportDay'),
       born: genesis.createdAt,

@@ -40,7 +40,7 @@ export function requireAccepted(check: OrderCheck | null): void {
 }
 
 /** Refusals that waiting cannot cure. Any other cause may be gone by the time of the approval, for example through an earlier order. */
-const finalRefusals = ['NOTICE_TOO_SHORT', 'PERIOD_NOT_ALLOWED'];
+const finalRefusals = ['NOTICE_TOO_SHORT', 'PERIOD_NOT_ALLOWED', 'CLUSTER_CLOSED'];
 
 /**
  * Call before signing. The cluster checks an order that needs approval only when the last approver signs.

@@ -131,7 +131,11 @@ export function adminHandlers(
     IssueNtpKey: async ({ device, renew }, { identity }) =>
       (await admin.issueNtpKey(textOf('device', device, 64), renew, identity)) ?? {},
 
-    ListInterruptions: () => ({ interruptions: admin.interruptions().map(interruptionToProto) }),
+    ListInterruptions: () => ({
+      interruptions: admin.interruptions().map(interruptionToProto),
+      closedTaiNs: String(admin.closing()?.at ?? 0n),
+      successor: admin.closing()?.successor ?? new Uint8Array(0),
+    }),
 
     GetClock: () => admin.clock(),
 

@@ -24,6 +24,7 @@ import {
   applyOrder,
   decodeOrderStatement,
   approvalRequirementOf,
+  refusalAfterClosing,
   type Lapse,
   type Order,
   type OrderStatement,
@@ -55,6 +56,8 @@ export function propose(
 ): CommandOutcome {
   const { state } = context;
   const { known } = state.people;
+  const closed = refusalAfterClosing(state, order);
+  if (closed !== null) return closed;
   const requirement = requirementFor(state, order, false);
   const signatures = signaturesNeeded(requirement, known, by.name);
   if (approversOf(requirement, known, by.name).length < signatures - 1) return refuse('TOO_FEW_APPROVERS');

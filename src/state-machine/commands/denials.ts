@@ -58,13 +58,16 @@ export function runMinutelyTasks(context: ApplyContext): void {
     context.record('accessDenied', { identity, reason, count: suppressed, summary: true, since });
   }
   state.denials.clear();
-  recordDailyDoubtRoot(context, state.minute * MINUTE);
-  notifyOfExpiries(context, state.minute * MINUTE);
-  recordIdleStandings(context);
-  settleCoveredDevices(context);
+  const isOpen = state.closed === undefined;
+  if (isOpen) {
+    recordDailyDoubtRoot(context, state.minute * MINUTE);
+    notifyOfExpiries(context, state.minute * MINUTE);
+    recordIdleStandings(context);
+    settleCoveredDevices(context);
+  }
   state.minute = minute;
   forgetExpired(state.statements, time);
   if (state.people.waiting.size > 0) expireWaitingOrders(context);
   recordExpiredNotices(context, expireNotices(state.outbox, time));
-  evaluateAlerts(context);
+  if (isOpen) evaluateAlerts(context);
 }

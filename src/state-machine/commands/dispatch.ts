@@ -29,6 +29,7 @@ import { applyRecovery } from '../members/recoveries.js';
 import { applyTlsCertificate } from '../expiry/commands.js';
 import { applyNtpKeyIssued, applyNtpServed } from '../ntp.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
+import { isEndedByClosing } from '../subscribers/closing.js';
 import { applyCoverage } from '../subscribers/coverage.js';
 import { applyReport, applyReportDerived } from '../subscribers/reports.js';
 import { enterUnits } from '../units.js';
@@ -42,6 +43,7 @@ export const isMember = ({ state, node }: ApplyContext): boolean => knownMember(
 
 export function dispatch(context: ApplyContext, command: Command): CommandOutcome {
   if (!isMember(context)) return refuse('NODE_UNKNOWN');
+  if (context.state.closed !== undefined && isEndedByClosing(command)) return refuse('CLUSTER_CLOSED');
   switch (command.kind) {
     case 'signed':
       return applySigned(context, command);

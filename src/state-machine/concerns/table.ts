@@ -133,6 +133,8 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   keyDestroyed: NOBODY,
   keyLost: NOBODY,
   doubtRoot: NOBODY,
+  // The termination has ended every subscriber's service, and no report follows.
+  serviceClosed: NOBODY,
   membershipAttested: NOBODY,
   membershipAnomaly: NOBODY,
   nodeStarted: NOBODY,

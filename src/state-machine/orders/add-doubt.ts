@@ -36,6 +36,7 @@ export const addDoubt = orderKind(
     },
     roles: ['admin', 'security-officer'],
     approval: 'permits',
+    outlivesClosing: () => true,
     record: 'doubtAdded',
     recordFields: ({ device, node, since, until, reason }) => ({
       device,

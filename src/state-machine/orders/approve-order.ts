@@ -14,6 +14,7 @@ export const approveOrder = orderKind(
     },
     roles: ['admin', 'operator', 'security-officer', 'auditor'],
     approval: 'atOnce',
+    outlivesClosing: () => true,
     record: 'orderVote',
     recordFields: (order) => ({ vote: 'approved', waiting: order.waiting }),
     apply: (_context, order, given) => given.vote(order.waiting, 'approved', given),

@@ -89,6 +89,7 @@ export const compromiseKey = orderKind(
     },
     roles: ['admin', 'security-officer'],
     approval: 'atOnce',
+    outlivesClosing: () => true,
     record: 'keyCompromised',
     recordFields: ({ spki, since, uses, reason }) => ({
       spki,

@@ -54,6 +54,7 @@ export const enterDoubts = orderKind(
     },
     roles: ['admin', 'security-officer'],
     approval: 'permits',
+    outlivesClosing: () => true,
     record: 'doubtsEntered',
     recordFields: (order) => ({
       doubts: order.doubts.map(doubtBody),

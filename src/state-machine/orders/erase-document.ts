@@ -12,6 +12,7 @@ export const eraseDocument = orderKind(
     notes: { document: 'its hash' },
     roles: ['admin', 'security-officer'],
     approval: 'permits',
+    outlivesClosing: () => true,
     record: 'documentErased',
     recordFields: (order) => ({ document: order.document, reason: order.reason }),
     apply: (context, { document: hash }, { record }) => {

@@ -16,6 +16,7 @@ export const eraseSubscriber = orderKind(
     since: 6,
     roles: ['admin', 'security-officer'],
     approval: 'permits',
+    outlivesClosing: () => true,
     record: 'subscriberErased',
     recordFields: (order) => ({ subscriber: order.subscriber, reason: order.reason }),
     apply: (context, { subscriber }, { record }) => {

@@ -15,9 +15,9 @@ import { personOrders } from '../../verify/members/person-orders.js';
 import { SINGLE_SIGNATURE, type ApprovalRequirement, type OrderAboutPerson } from '../approval/approvals.js';
 import type { Approvals } from '../model.js';
 import type { RecordType } from '../records.js';
-import type { CommandOutcome } from '../refusals.js';
+import { refuse, type CommandOutcome, type CommandRefusal } from '../refusals.js';
 import { refusalOfKey } from '../members/retired-keys.js';
-import { OLDEST_VERSION, SUPPORTED_VERSION } from '../state.js';
+import { OLDEST_VERSION, SUPPORTED_VERSION, type State } from '../state.js';
 import type { ApplyContext } from '../apply-context.js';
 import { addCredential } from './add-credential.js';
 import { addDoubt } from './add-doubt.js';
@@ -26,6 +26,7 @@ import { approveLeapTable } from './approve-leap-table.js';
 import { approveOrder } from './approve-order.js';
 import { changeEntry } from './change-entry.js';
 import { closeEntry } from './close-entry.js';
+import { closeService } from './close-service.js';
 import { compromiseKey } from './compromise-key.js';
 import { confirmDoubt } from './confirm-doubt.js';
 import { correctDoubt } from './correct-doubt.js';
@@ -140,6 +141,7 @@ const kinds = {
   setTokenQuota,
   setListPublication,
   confirmDoubt,
+  closeService,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };
@@ -231,6 +233,15 @@ export const orderRules = Object.values(kinds).map(({ command, keys, notes, reco
 export const mayOrder = (role: Role, name: OrderName): boolean =>
   byName[name].roles.some((allowed) => allowed === role);
 
+/** Null unless the cluster is closed, and the order is not one that it still accepts. */
+export const refusalAfterClosing = <N extends OrderName>(
+  { closed }: State,
+  order: Order<N>,
+): CommandRefusal | null =>
+  closed === undefined || byName[order.command].outlivesClosing?.(order) === true
+    ? null
+    : refuse('CLUSTER_CLOSED');
+
 /** The type of the record that an order makes. */
 export const recordTypeOf = (name: OrderName): RecordType => byName[name].record;
 
@@ -286,6 +297,8 @@ export function applyOrder<N extends OrderName>(
   submitted: SubmittedOrder,
 ): CommandOutcome {
   const { body, bodySalt, proposal } = submitted;
+  const closed = refusalAfterClosing(context.state, order);
+  if (closed !== null) return closed;
   for (const spki of byName[order.command].introducedKeys?.(order, body, context.state.version) ?? []) {
     const refusal = refusalOfKey(context.state, spki);
     if (refusal !== null) return refusal;

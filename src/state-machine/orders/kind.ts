@@ -72,6 +72,8 @@ interface Rules<N extends string, V, T = RecordType, Repeated = CborObject, G = 
    * the approvers know of the restriction.
    */
   readonly supersedes?: (order: V) => Readonly<Record<string, string | Uint8Array>>;
+  /** Whether a closed cluster still accepts the order: it erases, adds a doubt, or is a step towards either. */
+  readonly outlivesClosing?: (order: V) => boolean;
   /** The public keys that the order introduces. None of them may be compromised or retired. */
   readonly introducedKeys?: (order: V, body: Uint8Array, version: number) => readonly Uint8Array[];
   readonly record: T;

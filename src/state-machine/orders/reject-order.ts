@@ -6,6 +6,7 @@ export const rejectOrder = orderKind(orderFormat('rejectOrder', { waiting: bytes
   since: 6,
   roles: ['admin', 'operator', 'security-officer', 'auditor'],
   approval: 'atOnce',
+  outlivesClosing: () => true,
   record: 'orderVote',
   recordFields: (order) => ({ vote: 'rejected', waiting: order.waiting, reason: order.reason }),
   apply: (_context, order, given) => given.vote(order.waiting, 'rejected', given),

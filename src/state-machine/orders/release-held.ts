@@ -42,6 +42,7 @@ export const releaseHeld = orderKind(
     notes: { recoveredAt: '`at` of the newest recovery', staff: 'all who are not suspended, sorted' },
     roles: ['admin'],
     approval: 'permits',
+    outlivesClosing: () => true,
     record: 'holdRelease',
     recordFields: ({ recoveredAt, devices, staff, reason }) => ({ recoveredAt, devices, staff, reason }),
     apply: (context, order, { record }) => {

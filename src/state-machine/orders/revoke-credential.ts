@@ -33,6 +33,7 @@ export const revokeCredential = orderKind(format, {
   notes: { spki: 'refused for ever: somebody else may have it', since: 'optional, from version 7: TAI ns' },
   roles: ['admin', 'security-officer'],
   approval: 'atOnce',
+  outlivesClosing: () => true,
   record: 'credential',
   recordFields: (order) => ({
     device: order.device,

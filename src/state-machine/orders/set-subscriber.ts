@@ -28,6 +28,7 @@ export const setSubscriber = orderKind(
     },
     roles: ['admin', 'operator'],
     approval: 'routine',
+    outlivesClosing: (order) => order.details === null,
     record: 'subscriber',
     recordFields: (order) => ({
       subscriber: order.subscriber,

@@ -7,6 +7,7 @@ import { orderKind } from './kind.js';
 export const suspendPerson = orderKind(personOrders.suspendPerson, {
   roles: personRoles,
   approval: 'atOnce',
+  outlivesClosing: () => true,
   // Otherwise the holder of one key could suspend all other approvers.
   needsFullApproval: ({ name }, people, approvals) => suspensionNeedsFullApproval(name, people, approvals),
   supersedes: ({ name }) => ({ command: 'restorePerson', name }),

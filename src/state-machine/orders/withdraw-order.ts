@@ -8,6 +8,7 @@ export const withdrawOrder = orderKind(
     since: 6,
     roles: ['admin', 'operator', 'security-officer', 'auditor'],
     approval: 'atOnce',
+    outlivesClosing: () => true,
     record: 'orderVote',
     recordFields: (order) => ({ vote: 'withdrawn', waiting: order.waiting, reason: order.reason }),
     apply: (_context, order, given) => given.vote(order.waiting, 'withdrawn', given),

@@ -202,5 +202,15 @@ export const keyRecords = {
       8,
     ),
     lists: bytes('The salted hash of the detached body from which the tree follows.'),
+    closed: optional(
+      map(
+        'Present after the closing of the cluster. The root is then final, and only a new doubt brings another.',
+        {
+          at: int64('The time of the `serviceClosed` record, in TAI ns.'),
+          successor: optional(bytes('As in that record.')),
+        },
+      ),
+      11,
+    ),
   }),
 };

@@ -81,6 +81,16 @@ export const subscriberRecords = {
     from: int64('When the service ends, in TAI ns.'),
     reason,
   }),
+  serviceClosed: ordered(
+    11,
+    'Somebody closed the cluster for good; the signed order. A final `doubtRoot` follows.',
+    {
+      successor: optional(
+        bytes('The fingerprint of the genesis of the TAA that the signers name as the successor.'),
+      ),
+      reason,
+    },
+  ),
   serviceResumed: ordered(6, 'An interruption of the service was ended or called off.', { service, reason }),
   interruption: evidence(6, 'An interruption of the service began or ended.', {
     service,

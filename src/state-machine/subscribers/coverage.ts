@@ -84,7 +84,7 @@ const unsettledDevices = (state: State, { day, devices }: CoverageTask): readonl
 
 /** Null until the log holds all records from which the next day is derived. */
 export function dueCoverage(state: State): DueCoverage | null {
-  if (state.coverage === undefined) return null;
+  if (state.coverage === undefined || state.closed !== undefined) return null;
   const task = nextTask(state.coverage, state.version);
   return unsettledDevices(state, task).length > 0
     ? null

@@ -91,6 +91,7 @@ export interface NoticeFacts {
   };
   readonly serviceResumed: NoticeScope & { readonly from: TaiNs };
   readonly serviceTerminated: NoticeScope & { readonly from: TaiNs };
+  readonly serviceClosed: { readonly from: TaiNs };
   readonly incidentOpened: {
     readonly incident: string;
     readonly since: TaiNs;
@@ -176,7 +177,7 @@ const sinceVersion9 = ['doubtProposed', 'wrongTokens'] as const;
 
 const sinceVersion10 = ['holdoverRunsOut', 'referenceBack'] as const;
 
-const sinceVersion11 = ['auditsStopped', 'auditsResumed'] as const;
+const sinceVersion11 = ['auditsStopped', 'auditsResumed', 'serviceClosed'] as const;
 
 /** Orders name these kinds, so a later state machine version may only append to the list. */
 export const noticeKinds = [

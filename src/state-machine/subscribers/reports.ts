@@ -73,7 +73,7 @@ export const reportKey = ({
 }): string => `${formatMonth(month)}/${subscriber}`;
 
 /** The month of cluster time. TAI − UTC is not known to apply, and makes no difference that matters here. */
-const monthOfTai = (time: TaiNs): Month => monthAt(time / NS_PER_S);
+export const monthOfTai = (time: TaiNs): Month => monthAt(time / NS_PER_S);
 
 /** An upper bound of TAI − UTC in seconds: a UTC month ends at most this much later in TAI. */
 const MAX_TAI_MINUS_UTC = 60n;

@@ -31,7 +31,9 @@ export type Missing =
   /** Audits or changes of units around the moment, which the bracket has no room for. */
   | 'supplement'
   /** A current doubts file. Once a moment is settled, the file must be dated after the settlement too. */
-  | 'doubts';
+  | 'doubts'
+  /** The token's record, which alone can rule out a stolen key once the TAA has closed. No later evidence can supply it. */
+  | 'record';
 
 /** What the answers about a moment and about a certificate have in common. */
 export interface Judged {
@@ -84,7 +86,7 @@ export function conclude(
   signedAt: TaiNs,
   withoutInterlock = false,
 ): Pick<Judged, 'answer' | 'covered' | 'withoutInterlock' | 'missing' | 'doubts' | 'knownAt'> {
-  const lacking = doubts.state === 'current' ? missing : [...missing, 'doubts' as const];
+  const lacking = [...missing, ...missingByDoubts(doubts)];
   const worst = worstOf(parts, doubts);
   const answer = worst ?? coveredAnswer(lacking, withoutInterlock);
   const covered = worst === null;
@@ -94,6 +96,11 @@ export function conclude(
   const knownAt = isByFile || asOf > signedAt ? asOf : signedAt;
   return { answer, covered, withoutInterlock, missing: covered ? lacking : [], doubts, knownAt };
 }
+
+export const missingByDoubts = ({ state, isTheftUnreportable }: Findings): readonly Missing[] => [
+  ...(state === 'current' ? [] : (['doubts'] as const)),
+  ...(isTheftUnreportable ? (['record'] as const) : []),
+];
 
 /** The answer if nothing speaks against a yes. */
 export const coveredAnswer = (missing: readonly Missing[], withoutInterlock: boolean): Answer =>

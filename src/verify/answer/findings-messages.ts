@@ -8,6 +8,7 @@ import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { settlesAt } from '../moment/issuing.js';
 import type { Judged, Missing } from './answer.js';
+import { closingLines, missingRecord } from './closing-messages.js';
 import { joinClauses, joinSentences, bilingual, wholeSecond, type Line, type Bilingual } from './text.js';
 
 /** What happened and for which period: a clause without a final stop. */
@@ -161,6 +162,7 @@ export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Lin
       label: bilingual('Former doubt', '解消された疑義'),
       text: doubtSentences(doubt, leapTable),
     })),
+    ...closingLines(doubts.closed),
   ];
 }
 
@@ -169,6 +171,7 @@ export const missingNames: Readonly<Record<Missing, Bilingual>> = {
   settlement: bilingual('the settlement', '確定のための監査'),
   supplement: bilingual('the supplement', '補足ファイル'),
   doubts: bilingual('a current list of doubts', '最新の疑義の一覧'),
+  record: bilingual('a record of the token', 'トークンの記録'),
 };
 
 /** Why each missing part matters, and how to get it. */
@@ -180,9 +183,12 @@ export const missingLines = (judged: Judged | JudgedMoment): readonly Line[] =>
     text:
       missing === 'doubts' || !('moment' in judged)
         ? missingDoubts(judged)
-        : { nextAudit: missingNextAudit, settlement: missingSettlement, supplement: missingSupplement }[
-            missing
-          ](judged),
+        : {
+            nextAudit: missingNextAudit,
+            settlement: missingSettlement,
+            supplement: missingSupplement,
+            record: () => missingRecord,
+          }[missing](judged),
   }));
 
 const missingNextAudit = ({ device }: Judged): Bilingual =>

@@ -5,6 +5,7 @@ import type { SignatureVerifier } from '../../base/crypto.js';
 import { DAY, type TaiNs } from '../../time/types.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import type { TimeAuditStatement } from '../certificate/statement.js';
+import type { Closing } from '../doubts/closing.js';
 import { isSameDoubt } from '../doubts/known-doubts.js';
 import {
   covers,
@@ -17,7 +18,7 @@ import {
 } from '../doubts/doubt.js';
 import { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../doubts/file.js';
 
-/** With an older list of doubts in a proof file or an evidence file, a yes is only provisional. */
+/** With an older list of doubts in a proof file or an evidence file, a yes is only provisional, unless the list is final. */
 export const MAX_DOUBTS_AGE = 7n * DAY;
 
 /** What a doubts file says about a certificate or a moment, and whether the file is recent enough to say it. */
@@ -47,6 +48,10 @@ export interface Findings {
   readonly awaitsDecision?: true;
   /** Present if the state is `outdated` only because the file is more than seven days old. */
   readonly isStale?: true;
+  /** Present if the evidence shows that the TAA has closed. */
+  readonly closed?: Closing;
+  /** Present if the TAA has closed, and no record shows the age of the token: nobody can report the theft of its key any more. */
+  readonly isTheftUnreportable?: true;
 }
 
 export interface OtherDeviceRefusal {
@@ -96,7 +101,26 @@ export function mergeDoubts(files: readonly VerifiedDoubts[]): VerifiedDoubts | 
   const lost = others
     .flatMap(({ doubts }) => doubts)
     .filter((doubt) => !isWithdrawn(doubt) && !newest.doubts.some((known) => replaces(known, doubt)));
-  return { ...newest, doubts: [...newest.doubts, ...lost] };
+  return {
+    ...newest,
+    doubts: [...newest.doubts, ...lost],
+    ...(newest.closed && closingAmong([newest, ...others]) === null && { closed: undefined }),
+  };
+}
+
+/**
+ * The closing that these files of one cluster show. Null if a file shows the log open again, because a restored backup does not know of the
+ * closing. That file is of a later history, whatever its date.
+ */
+export function closingAmong(files: readonly VerifiedDoubts[]): Closing | null {
+  const isReopened = (final: VerifiedDoubts): boolean =>
+    files.some(
+      (other) =>
+        other.closed === undefined &&
+        other.recoveries.length >= final.recoveries.length &&
+        historyOf(other) !== historyOf(final),
+    );
+  return files.find((file) => file.closed !== undefined && !isReopened(file))?.closed ?? null;
 }
 
 /** Leaf indexes can be compared only within one history. Two recoveries from the same backup differ in nothing but their time. */
@@ -131,6 +155,8 @@ export interface DoubtSources {
   readonly inLog: readonly Doubt[];
   /** If it is given, the file must be at most `MAX_DOUBTS_AGE` older. */
   readonly now?: TaiNs;
+  /** The closing that the files of other devices show. */
+  readonly closed?: Closing | null;
 }
 
 const onlyInLog = ({ file, inLog }: DoubtSources): readonly Doubt[] =>
@@ -150,6 +176,7 @@ export function findingsOf(sources: DoubtSources, query: DoubtQuery, bound: Fres
   const unproven = doubtsAbout(onlyInLog(sources), query);
   const inForce = proposedLast([...doubtsAbout(proven, query), ...unproven]);
   const { tokenKey } = query;
+  const closed = file?.closed ?? sources.closed;
   return {
     ...(file === null ? { state: 'missing' } : stateOf(file, bound, now)),
     asOf: file?.asOf ?? null,
@@ -159,18 +186,22 @@ export function findingsOf(sources: DoubtSources, query: DoubtQuery, bound: Fres
     ...(tokenKey && inForce.some((doubt) => isAboutKey(doubt, tokenKey)) && { isSignerStolen: true }),
     ...(file?.awaitsReview && { awaitsReview: true }),
     ...(inForce[0]?.proposed && { awaitsDecision: true }),
+    ...(closed && { closed }),
+    ...(closed && tokenKey && tokenKey.length > 0 && { isTheftUnreportable: true }),
   };
 }
 
 function stateOf(
-  { complete, asOf, leaf, recoveries }: VerifiedDoubts,
+  { complete, asOf, leaf, recoveries, closed }: VerifiedDoubts,
   bound: FreshnessBound,
   now: TaiNs = asOf,
 ): Pick<Findings, 'state' | 'isStale'> {
   if (!complete) return { state: 'unknown' };
   const further = recoveries.length - bound.recoveries;
   if (asOf < bound.time || further < 0 || (further === 0 && leaf < bound.leaf)) return { state: 'outdated' };
-  return now - asOf > MAX_DOUBTS_AGE ? { state: 'outdated', isStale: true } : { state: 'current' };
+  return closed === undefined && now - asOf > MAX_DOUBTS_AGE
+    ? { state: 'outdated', isStale: true }
+    : { state: 'current' };
 }
 
 export const certificateOf = ({

@@ -9,6 +9,7 @@ import type { Findings } from './findings.js';
 import { answerOfRefusal, conclude, type Answer, type Judged } from './answer.js';
 import { accuracyLines, basisLines, caveatLines, qualifiersOf } from './basis-messages.js';
 import type { JudgedCertificate } from './certificate.js';
+import { asKnownAtClosing, theftUnreportable } from './closing-messages.js';
 import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
 import { groupLines, groupReason } from './group-messages.js';
 import { partsOf, type Part } from './part-messages.js';
@@ -173,7 +174,7 @@ function describe(
   qualifiers: readonly Bilingual[] = [],
 ): AnswerWords {
   const { answer, device, doubts, missing, knownAt, leapTable } = judged;
-  const [tone, word] = answers[answer];
+  const [tone] = answers[answer];
   const [doubt] = answer === 'inDoubt' ? doubts.standing : [];
   const title = doubt
     ? doubtReason(doubt, leapTable)
@@ -184,16 +185,25 @@ function describe(
   const date = wholeSecond(knownAt, leapTable);
   return {
     tone,
-    title: withHeadword(
-      answer === 'provisional' && judged.withoutInterlock ? provisionalWithoutInterlock : word,
-      joinClauses(title, ...qualifiers),
-    ),
+    title: withHeadword(headwordOf(judged), joinClauses(title, ...qualifiers)),
     scope: bilingual(`TSA ${tsa}, as known on ${date.en}.`, `TSA ${tsa}、${date.ja}時点の情報に基づきます。`),
     lines: [...lines.slice(0, 1), ...missingLines(judged), ...doubtLines(judged), ...lines.slice(1)],
   };
 }
 
-function appendMissing(reason: Bilingual, { missing }: Judged): Bilingual {
+function headwordOf({ answer, covered, withoutInterlock, doubts: { closed } }: Judged): Bilingual {
+  const [, word] = answers[answer];
+  if (answer === 'provisional') return withoutInterlock ? provisionalWithoutInterlock : word;
+  if (!covered || closed === undefined) return word;
+  const { en, ja } = asKnownAtClosing(closed);
+  return bilingual(`${word.en}, ${en}`, `${word.ja}（${ja}）`);
+}
+
+function appendMissing(reason: Bilingual, { missing, doubts: { closed } }: Judged): Bilingual {
+  if (closed !== undefined && missing.includes('record')) {
+    const { en, ja } = theftUnreportable(closed);
+    return bilingual(`${reason.en}, but ${en}`, `${reason.ja}が、${ja}`);
+  }
   const names = missing.map((one) => missingNames[one]);
   const en = names.map((name) => name.en);
   const list = en.length > 1 ? `${en.slice(0, -1).join(', ')} and ${en.at(-1)} are` : `${en.join()} is`;

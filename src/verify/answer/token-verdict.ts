@@ -5,6 +5,8 @@ import { builtinLeapTable } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';
 import { answerOfRefusal, type Answer, type Judged, type Missing } from '../answer/answer.js';
 import { qualifiersOf, type Grounds } from '../answer/basis-messages.js';
+import { asKnownAtClosing, theftUnreportable } from '../answer/closing-messages.js';
+import type { Closing } from '../doubts/closing.js';
 import { missingNames, settlementOf } from '../answer/findings-messages.js';
 import { momentReason } from '../answer/messages.js';
 import { refusalReason } from '../answer/refusal-messages.js';
@@ -36,6 +38,8 @@ export interface TokenVerdict {
   readonly awaitsDecision?: true;
   /** When the newest doubt in force about a wrong clock with this key was reported. Only with the basis `sampled`, `hostClock` or `unknown`. */
   readonly wrongClockReportedAt?: TaiNs;
+  /** Present if the evidence shows that the TAA has closed. */
+  readonly closed?: Closing;
   readonly isAccuracyDisproved?: true;
   /** The token states an accuracy about which its coverage statement is too coarse to decide. A bracket can. */
   readonly isAccuracyUnchecked?: true;
@@ -123,6 +127,7 @@ export function outcomeOf(judged: Grounds & Pick<Judged, 'doubts'>, reason: Bili
     answer,
     reason: joinClauses(reason, ...qualifiersOf(judged)),
     ...(basis !== null && { basis }),
+    ...(doubts.closed && { closed: doubts.closed }),
     ...(wrongClock && { wrongClockReportedAt: wrongClock.reported }),
     ...(answer === 'inDoubt' && doubts.awaitsDecision && { awaitsDecision: true }),
     ...((disprovedAccuracy?.stated ?? 0n) > 0n && { isAccuracyDisproved: true }),
@@ -146,8 +151,13 @@ export function coveredReason(
   }: Pick<Judged, 'missing' | 'withoutInterlock' | 'doubts'> & Partial<Pick<JudgedMoment, 'record'>>,
   finalOn: TaiNs | null = null,
 ): Bilingual {
-  if (missing.length === 0 && isConfirmed(record)) return yesReasons.confirmed;
-  if (missing.length === 0) return yesReasons[withoutInterlock ? 'yesWithoutInterlock' : 'yes'];
+  const { closed } = doubts;
+  if (closed !== undefined && missing.includes('record')) return theftUnreportable(closed);
+  if (missing.length === 0) {
+    const reason =
+      yesReasons[isConfirmed(record) ? 'confirmed' : withoutInterlock ? 'yesWithoutInterlock' : 'yes'];
+    return closed === undefined ? reason : joinClauses(asKnownAtClosing(closed), reason);
+  }
   const { en, ja } =
     doubts.isStale === true && missing.length === 1
       ? bilingual(

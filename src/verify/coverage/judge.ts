@@ -19,6 +19,7 @@ import {
   type Outcome,
   type TokenVerdict,
 } from '../answer/token-verdict.js';
+import type { Closing } from '../doubts/closing.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
 import { weakestBasis, type Basis, wrongClockBeside } from '../moment/basis.js';
 import { hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-file.js';
@@ -50,6 +51,8 @@ export interface EvidenceSummary {
   readonly knownAt: TaiNs;
   /** Whether some of its tokens also need a list file, which only an `EvidencePool` takes. */
   readonly hasRecordingUnits: boolean;
+  /** Present if the file is final, because its TAA has closed. */
+  readonly closed?: Closing;
 }
 
 /** A verified public evidence file of one TSA, with a function that judges the TSA's tokens by it. */
@@ -82,6 +85,7 @@ export const summaryOf = (evidence: VerifiedEvidence): EvidenceSummary => ({
   span: spanOf(evidence),
   knownAt: knownAtOf(evidence),
   hasRecordingUnits: [...evidence.statements.values()].some(hasRecordingUnit),
+  ...(evidence.doubts[0]?.closed && { closed: evidence.doubts[0].closed }),
 });
 
 const knownAtOf = ({ doubts }: VerifiedEvidence): TaiNs =>
@@ -103,6 +107,8 @@ interface CoverageContext {
   readonly now: TaiNs;
   readonly cluster: string;
   readonly lists: readonly VerifiedTokenLists[];
+  /** The closing that the files of other devices show. */
+  readonly closed?: Closing | null;
   /** The caller has a bracket that says more exactly whether the token's accuracy is disproved. */
   readonly isAccuracyJudged?: boolean;
 }
@@ -209,7 +215,7 @@ function validCertificate(
 /** A statement does not say which node audited when, so every node counts as having audited throughout the distance. */
 function findingsWithin(
   { day, unit, certificate, moment, distance }: Cover,
-  { evidence: { recoveries }, now }: Query,
+  { evidence: { recoveries }, now, closed = null }: Query,
   file: VerifiedDoubts,
   record: RecordAnswer | null,
 ): Findings {
@@ -220,7 +226,7 @@ function findingsWithin(
   const nodes = new Set(file.doubts.map(({ node }) => node ?? ''));
   const certificates = [...nodes].map((node) => ({ node, measured, byToken: unit.withoutInterlock }));
   const query = { device: file.device, moment, tokenKey, certificates, isConfirmed: isConfirmed(record) };
-  return findingsOf({ file, inLog: [], now }, query, { time: dueAt(day), recoveries, leaf: -1 });
+  return findingsOf({ file, inLog: [], now, closed }, query, { time: dueAt(day), recoveries, leaf: -1 });
 }
 
 /** @param files the doubts of each device that may have made the token */

@@ -21,6 +21,7 @@ import { HASH_BYTES, leafHash, verifyInclusion } from '../log/merkle.js';
 import { MAX_NOTE_BYTES } from '../log/note.js';
 import { provenLeafBody, readProvenLeaf, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
 import { MAX_PATH_HASHES } from '../log/tlog-proof.js';
+import type { Closing } from './closing.js';
 import type { Doubt } from './doubt.js';
 import { decodeDoubtList, readDoubtRootRecord, type DoubtRootRecord, type DoubtTree } from './lists.js';
 
@@ -107,6 +108,8 @@ export interface VerifiedDoubts {
   readonly complete: boolean;
   /** Present if the file is incomplete because a recovery may have lost doubts, and its review is not confirmed yet. */
   readonly awaitsReview?: true;
+  /** Present if the file is final, because the TAA has closed. Such a file does not grow old. */
+  readonly closed?: Closing | undefined;
   /** Leaf index of the record. */
   readonly leaf: number;
   /** The recoveries before its checkpoint, oldest first. Leaf indexes can be compared only between files with the same ones. */
@@ -162,6 +165,7 @@ export function verifyDoubts(
     asOf: dateOf(root, proven.lines),
     complete: root.complete,
     ...(root.awaitsReview && { awaitsReview: true }),
+    ...(root.closed && { closed: root.closed }),
     leaf: record.index,
     recoveries: proven.recoveries,
   };

@@ -12,6 +12,7 @@ import { taiNs, type TaiNs } from '../../time/types.js';
 import { integerOf, recordOf } from '../log/audit-records.js';
 import { HASH_BYTES, leafHash, nodeHash } from '../log/merkle.js';
 import type { ProvenLeaf } from '../log/receipt.js';
+import { closingIn, type Closing } from './closing.js';
 import { doubtBody, isWithdrawn, readDoubt, type Doubt } from './doubt.js';
 
 /** The limit per cluster, including withdrawn doubts. `countOf` in ./caps.ts says how they count. */
@@ -215,6 +216,8 @@ export interface DoubtRootRecord {
   readonly awaitsReview: boolean;
   /** SHA-256(salt ‖ body) of the `DoubtLists`. */
   readonly lists: Uint8Array;
+  /** Present in a final root. */
+  readonly closed?: Closing;
 }
 
 /** Null for any other record. Never throws. */
@@ -225,8 +228,9 @@ export function readDoubtRootRecord(leaf: Uint8Array): DoubtRootRecord | null {
   const time = integerOf(record.get('time'));
   if (time === null || typeof size !== 'number' || typeof complete !== 'boolean') return null;
   const awaitsReview = record.get('awaitsReview') === true;
+  const closed = closingIn(record.get('closed'));
   return isHash(root) && isHash(lists)
-    ? { time: taiNs(time), root, size, complete, awaitsReview, lists }
+    ? { time: taiNs(time), root, size, complete, awaitsReview, lists, ...(closed && { closed }) }
     : null;
 }
 

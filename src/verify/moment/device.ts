@@ -103,7 +103,10 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
   const parts: MomentParts = {
     moment: asked.claimed ?? moment,
     clock: needsNoAudits ? BY_CONFIRMATION : clock.answer,
-    issuing: asked.claimed && issuing.answer.permitted ? { ...issuing.answer, inPart: true } : issuing.answer,
+    issuing:
+      asked.claimed && issuing.answer.permitted
+        ? { ...issuing.answer, inPart: true as const }
+        : issuing.answer,
     signer,
     record: signer && asked.record,
     before: around.before?.bundle ?? null,

@@ -11,7 +11,7 @@
  */
 
 import { taiNs, type TaiInterval } from '../../time/types.js';
-import { coveredAnswer, type Answer, type Missing } from '../answer/answer.js';
+import { coveredAnswer, missingByDoubts, type Answer, type Missing } from '../answer/answer.js';
 import { auditsAround, isUnbroken, passesBetween } from './audits.js';
 import { weakestBasis, wrongClockBeside, type Basis } from './basis.js';
 import { doubtsOfDevice, findingsAbout, isOlderThan, judgeDevice, type DeviceCase } from './device.js';
@@ -139,7 +139,7 @@ function objectionOf(members: readonly JudgedMember[], isComplete: boolean): rea
  */
 function clearanceOf(asked: DeviceCase, isSettled: boolean): Clearance {
   const findings = findingsAbout(asked, []);
-  const { standing, state } = findings;
+  const { standing } = findings;
   const parts = periodsOf(asked).map((moment): Clearance => {
     const closure = closureDuring(asked.evidence, moment);
     if (closure !== null)
@@ -149,9 +149,8 @@ function clearanceOf(asked: DeviceCase, isSettled: boolean): Clearance {
   });
   if (standing.length > 0 || parts.some((part) => part.state === 'notCleared'))
     return { state: 'notCleared', missing: [], basis: null };
-  const missing = new Set(parts.flatMap((part) => part.missing));
-  if (state !== 'current' || (isSettled && isOlderThan(findings, settlesAt(asked.moment, null))))
-    missing.add('doubts');
+  const missing = new Set([...parts.flatMap((part) => part.missing), ...missingByDoubts(findings)]);
+  if (isSettled && isOlderThan(findings, settlesAt(asked.moment, null))) missing.add('doubts');
   return parts.every((part) => part.state === 'closed')
     ? { state: 'closed', missing: [...missing], basis: null }
     : { state: 'vouched', missing: [...missing], basis: weakestBasis(parts.map(({ basis }) => basis)) };

@@ -111,7 +111,7 @@ export function judgeIssuing(
   return {
     answer: lacksRestriction(evidence, audit, after)
       ? no('RESTRICTED_BETWEEN')
-      : { permitted: true, settled, ...(all.length > 0 && { inPart: true }) },
+      : { permitted: true, settled, ...(all.length > 0 && { inPart: true as const }) },
     failure,
   };
 }

@@ -19,7 +19,7 @@ import { sha256, type SignatureVerifier } from '../../base/crypto.js';
 import { cachingVerifier } from '../../base/signature-cache.js';
 import type { TaiNs } from '../../time/types.js';
 import { accuracyDisproved } from '../answer/basis-messages.js';
-import { lastOfEachHistory, mergeDoubts } from '../answer/findings.js';
+import { closingAmong, lastOfEachHistory, mergeDoubts } from '../answer/findings.js';
 import { refusalReason } from '../answer/refusal-messages.js';
 import { joinClauses } from '../answer/text.js';
 import type { BundleTrust } from '../certificate/bundle.js';
@@ -36,6 +36,7 @@ import {
   verdictOfMoment,
   type TokenVerdict,
 } from '../answer/token-verdict.js';
+import type { Closing } from '../doubts/closing.js';
 import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';
 import { kindOfEvidence } from '../file-kinds.js';
 import { openMomentFile } from '../moment/files.js';
@@ -121,10 +122,11 @@ export class EvidencePool {
   #hourlyBytes = 0;
   /** By device, the newest file of each log history. */
   readonly #doubts = new Map<string, readonly (VerifiedDoubts & { readonly bytes: Uint8Array })[]>();
+  #closed: Closing | null = null;
 
   /**
    * @param trust from `trustOfGenesis`
-   * @param now doubts that are more than seven days older give only a provisional answer
+   * @param now doubts that are more than seven days older give only a provisional answer, unless they are final
    */
   constructor(trust: BundleTrust, verifier: SignatureVerifier, now: TaiNs) {
     this.#trust = trust;
@@ -266,10 +268,14 @@ export class EvidencePool {
   #keepDoubts(doubts: VerifiedDoubts, bytes: Uint8Array): void {
     const known = this.#doubts.get(doubts.device) ?? [];
     this.#doubts.set(doubts.device, lastOfEachHistory([...known, { ...doubts, bytes }]));
+    if ((doubts.closed ?? this.#closed) !== null)
+      this.#closed = closingAmong([...this.#doubts.values()].flat());
   }
 
   #doubtsOf(device: string): VerifiedDoubts | null {
-    return mergeDoubts(this.#doubts.get(device) ?? []);
+    const merged = mergeDoubts(this.#doubts.get(device) ?? []);
+    // The file of another device may show that the log was opened again.
+    return merged?.closed !== undefined && this.#closed === null ? { ...merged, closed: undefined } : merged;
   }
 
   #doubtsFilesOf(devices: readonly string[]): readonly Uint8Array[] {
@@ -300,7 +306,8 @@ export class EvidencePool {
     const published = this.#byCoverage(token, all, exact?.verdict.isAccuracyDisproved === true);
     if (exact === null || published === null) return exact ?? published;
     const { judged, verdict } = exact;
-    const isUnsettled = judged.ok && judged.missing.some((missing) => missing !== 'doubts');
+    const isUnsettled =
+      judged.ok && judged.missing.some((missing) => missing !== 'doubts' && missing !== 'record');
     const showsNothing = verdict.answer === 'notShown' || isOfAnotherTsa(judged);
     const knowsLess = isUnsettled
       ? published.hasStatement
@@ -315,7 +322,13 @@ export class EvidencePool {
     { coverage, lists }: Source,
     isAccuracyJudged: boolean,
   ): (Candidate & { readonly hasStatement: boolean }) | null {
-    const context = { lists, now: this.#now, verifier: this.#tokenVerifier, cluster: this.#trust.clusterId };
+    const context = {
+      lists,
+      now: this.#now,
+      closed: this.#closed,
+      verifier: this.#tokenVerifier,
+      cluster: this.#trust.clusterId,
+    };
     const candidates = coverage.flatMap((evidence) => {
       const doubts = evidence.doubts.map((own) => this.#doubtsOf(own.device) ?? own);
       const verdict = judgeByCoverage({ ...evidence, doubts }, token, { ...context, isAccuracyJudged });
@@ -333,6 +346,7 @@ export class EvidencePool {
     const context = {
       lists: all.lists,
       now: this.#now,
+      closed: this.#closed,
       inLog: [],
       doubtsOf: (device: string) => this.#doubtsOf(device),
     };

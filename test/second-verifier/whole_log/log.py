@@ -9,6 +9,7 @@ from genesis import Genesis
 from whole_log.anchors import Anchors
 from whole_log.archive import Archive
 from whole_log.bodies import Bodies
+from whole_log.closing import Closing
 from whole_log.cluster import Cluster
 from whole_log.devices import Devices
 from whole_log.exports import Exports
@@ -35,12 +36,13 @@ class Log:
         people, devices = People(genesis), Devices(cluster)
         self.orders = Orders(cluster, people, self.bodies)
         self.outcomes, self.anchors = Outcomes(cluster, devices), Anchors(cluster, self.tree, roots)
+        self.closing = Closing()
         self.file_rules: list[Rule] = [self.bodies.follow, self.exports.follow]
         # Orders and measurements are judged by the state before them, so they come before the rules that change it.
         self.record_rules: list[Rule] = [
             self._end_previous_entry, cluster.follow_time, self.orders.follow,
             Measurements(cluster, devices, self.bodies).check, self.outcomes.follow, self.anchors.follow,
-            TokenLog(cluster, devices, self.bodies).follow, cluster.follow, people.follow, devices.follow]
+            TokenLog(cluster, devices, self.bodies).follow, self.closing.follow, cluster.follow, people.follow, devices.follow]
         self.types: Counter[str] = Counter()
         self.refused = 0
         self.is_too_old = False
@@ -66,6 +68,8 @@ class Log:
             self._refuse(self.checkpoint.size - 1, "the records do not lead to the membership of the checkpoint")
         totals: Map = {"measurements": self.types["measurement"], "certificates": self.types["certificate"],
                        "orders": len(self.orders.seen)}
+        if self.closing.closed:
+            totals["closed"] = str(self.closing.closed["at"])
         if self.anchors.roots:
             totals["anchors"] = {"coverage": self.anchors.coverage(), "unverified": self.anchors.unverified}
         return totals

@@ -36,6 +36,7 @@ ORDERS = {
     "suspendService": OrderRule("serviceSuspended", STAFF, ONE),
     "resumeService": OrderRule("serviceResumed", ADMIN, PERMITS),
     "terminateService": OrderRule("serviceTerminated", ADMIN, PERMITS),
+    "closeService": OrderRule("serviceClosed", ADMIN, PERMITS),
     "addCredential": OrderRule("credential", OFFICERS, PERMITS, {"change": "added"}),
     "suspendCredential": OrderRule("credential", OFFICERS, ONE, {"change": "suspended"}),
     "restoreCredential": OrderRule("credential", OFFICERS, PERMITS, {"change": "restored"}),

@@ -43,6 +43,7 @@ import {
   settledScene,
 } from '../../support/verify/recording-stories.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { close } from '../../support/verify/closing.js';
 
 const python = new SecondVerifier();
 test.after.always(() => python.close());
@@ -195,6 +196,18 @@ for (const [title, [answer, basis, , tell]] of Object.entries(confirmedStories))
   needsPython(`the second verifier gives a recorded token ${answer} if ${title}`, async (t) => {
     t.timeout(120_000);
     t.deepEqual(await answerToProof(t, settledScene(tell, 11), 0n), { answer, basis });
+  });
+
+for (const [answer, kind, tell] of [
+  ['yes', 'a recorded token', (scene: RecordingScene) => scene.recorded()],
+  ['provisional', 'a token of a key that does not record', (scene: RecordingScene) => scene.pass(-30, 30)],
+  ['notShown', 'a backdated token of a recording key', (scene: RecordingScene) => scene.unrecorded()],
+] as const)
+  needsPython(`after the closing, the second verifier gives ${kind} ${answer} for ever`, async (t) => {
+    t.timeout(120_000);
+    const scene = tell(new RecordingScene(11));
+    await close(scene.tsa);
+    for (const age of [0n, 3_653n * DAY]) t.like(await answerToProof(t, scene, age), { answer });
   });
 
 needsPython('the second verifier gives a final Yes only with recent doubts of every host', async (t) => {

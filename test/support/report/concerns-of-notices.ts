@@ -45,6 +45,7 @@ export const concernsOfNotice: { readonly [K in NoticeKind]: readonly ConcernKin
   referenceBack: [],
   auditsStopped: [],
   auditsResumed: [],
+  serviceClosed: [],
   recoveryExpected: [],
   interruptionPlanned: [],
   disclosureChanged: [],

@@ -218,6 +218,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
         notice: () => Promise.reject(new RpcError('NOT_FOUND', 'nobody was told anything')),
         issueNtpKey: () => Promise.resolve(null),
         interruptions: () => [],
+        closing: () => null,
         checkOrder: () => ({ refusal: null, needsApproval: false }),
         transferLeadership: (to) => Promise.resolve(to),
         dismissFindings: () => Promise.resolve(0),

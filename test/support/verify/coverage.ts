@@ -34,10 +34,14 @@ export async function evidenceFileOf(tsa: AuditedDevice): Promise<Uint8Array> {
 /** The evidence file for every day up to today, three days later. */
 export async function publishedEvidence(tsa: AuditedDevice): Promise<Uint8Array> {
   waitUntilDue(tsa);
+  await recordDueDays(tsa);
+  return evidenceFileOf(tsa);
+}
+
+export async function recordDueDays(tsa: AuditedDevice): Promise<void> {
   for (let statements = await dueStatements(tsa); statements !== null; statements = await dueStatements(tsa))
     for (const node of ['n1', 'n2']) {
       const step = tsa.cluster.propose(node, { kind: 'coverage', statements });
       if (!step.accepted) throw new Error(step.reason);
     }
-  return evidenceFileOf(tsa);
 }

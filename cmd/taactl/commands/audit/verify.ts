@@ -27,6 +27,7 @@ import { utc } from '../../../../src/operator/time-text.js';
 import { optionalString } from '../../../shared/options.js';
 import { describeAnchors, tsaRootsOption } from './anchors.js';
 import { readRoots } from '../archive/shared.js';
+import { closingFields, closingJson } from '../../../../src/operator/closing-text.js';
 
 export const verifyCommand = command(
   'verify',
@@ -240,6 +241,7 @@ export function reportJson(report: AuditReport) {
       ),
     },
     recoveries: records.recoveries.map(recoveryJson),
+    ...(records.closed && { closed: closingJson(records.closed) }),
     alarming: records.alarming.map(({ leaf, type, node }) => ({ leafIndex: String(leaf), type, node })),
     findings: report.findings.map((finding) => ({ ...finding })),
     ...(state === undefined
@@ -293,7 +295,7 @@ function publishedText({ published, head }: AuditReport): string {
 }
 
 export function reportFields(report: AuditReport, own: readonly (readonly [string, string])[]): string {
-  const { period, recoveries, alarming } = report.records;
+  const { period, recoveries, closed, alarming } = report.records;
   return renderFields([
     ['verdict', verdictText(report)],
     ...own,
@@ -303,6 +305,7 @@ export function reportFields(report: AuditReport, own: readonly (readonly [strin
     ['certificates', `${report.records.certificates} verified, of ${report.records.devices} devices`],
     ...(report.state === undefined ? [] : stateRows(report.state)),
     ...recoveries.map((recovery) => ['recovery', recoveryText(recovery)] as const),
+    ...closingFields(closed),
     ...alarming.map(({ leaf, type, node }) => ['ask why', `${type} by ${node}, leaf ${leaf}`] as const),
   ]);
 }

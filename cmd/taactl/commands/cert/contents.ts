@@ -29,6 +29,7 @@ import { auditText, doubtJson, type Fields } from './moment-text.js';
 import type { Json } from '../../../shared/output/output.js';
 import { commonOf } from '../../../../src/state-machine/records/index.js';
 import { subjectOf } from '../../../../src/files/certificate-chain.js';
+import { closingFields, closingJson } from '../../../../src/operator/closing-text.js';
 
 interface Contents {
   readonly document: Readonly<Record<string, Json>>;
@@ -103,7 +104,7 @@ function describeAnchorsFile(anchors: readonly ProvingAnchor[]): Contents {
   };
 }
 
-type Listed = Pick<VerifiedDoubts, 'device' | 'doubts' | 'asOf' | 'complete'>;
+type Listed = Pick<VerifiedDoubts, 'device' | 'doubts' | 'asOf' | 'complete' | 'closed'>;
 
 function decodeDoubts(file: Uint8Array): Listed {
   const { record, common, own } = decodeDoubtsFile(file);
@@ -112,11 +113,11 @@ function decodeDoubts(file: Uint8Array): Listed {
   if (root === null || device === null)
     throw new CborError('outOfRange', 'doubts', 'it lacks its record or the list of a device');
   const all = [...everybody.doubts, ...doubts].sort((a, b) => a.id - b.id);
-  return { device, doubts: all, asOf: root.time, complete: root.complete };
+  return { device, doubts: all, asOf: root.time, complete: root.complete, closed: root.closed };
 }
 
 export function describeDoubtsFile(
-  { device, doubts, asOf, complete }: Listed,
+  { device, doubts, asOf, complete, closed }: Listed,
   leapTable = builtinLeapTable,
 ): Contents {
   const date = formatUtc(asOf, leapTable);
@@ -127,11 +128,13 @@ export function describeDoubtsFile(
       device,
       asOf: date,
       complete,
+      ...(closed && { closed: closingJson(closed) }),
       doubts: doubts.map((doubt) => doubtJson(doubt, leapTable)),
     },
     fields: [
       ['doubts file', `of ${device}, as known on ${date}`],
       ['complete', complete ? 'yes' : 'no: doubts from before state machine version 7 are unknown'],
+      ...closingFields(closed),
       ...(entries.length === 0 ? [['doubts', 'none'] as const] : entries),
     ],
   };

@@ -26,6 +26,7 @@ import { renderFields } from '../../../shared/output/table.js';
 import { wrapProse } from '../../../shared/output/table-fit.js';
 import { formatNs } from '../../../../src/time/duration-text.js';
 import { subjectOf } from '../../../../src/files/certificate-chain.js';
+import { closingJson } from '../../../../src/operator/closing-text.js';
 
 export type Fields = readonly (readonly [name: string, value: string])[];
 
@@ -132,6 +133,7 @@ export const answerJson = ({
   knownAt: formatUtc(knownAt, leapTable),
   device,
   findings: findingsJson(doubts, leapTable),
+  ...(doubts.closed && { closed: closingJson(doubts.closed) }),
 });
 
 export const findingsJson = (

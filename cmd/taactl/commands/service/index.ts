@@ -7,9 +7,12 @@ import { lookUpDevice } from '../../../../src/client/device-lookup.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, publicReason, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
+import { closeCommand, exportFinalCommand } from './close.js';
+import { closingOf } from '../../../../src/client/closing.js';
+import { closingFields, closingJson } from '../../../../src/operator/closing-text.js';
 import { pageCommand } from './page.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { renderTable } from '../../../shared/output/table.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { wholeNumber, usageError } from '../../../../src/client/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
@@ -134,25 +137,30 @@ const list = command(
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
       await connection.askNewest();
-      const { interruptions } = (await connection.call('ListInterruptions', {})).value;
-      const documents = interruptions.map(({ leafIndex, fromTaiNs, untilTaiNs, ...rest }) => ({
+      const { value } = await connection.call('ListInterruptions', {});
+      const closed = closingOf(value);
+      const documents = value.interruptions.map(({ leafIndex, fromTaiNs, untilTaiNs, ...rest }) => ({
         number: leafIndex,
         ...rest,
         from: utc(taiNs(BigInt(fromTaiNs))),
         until: untilTaiNs === '0' ? null : utc(taiNs(BigInt(untilTaiNs))),
       }));
-      print(session, flags, { interruptions: documents }, () =>
-        renderTable(
-          [
-            { title: 'number', value: (row) => row.number, right: true },
-            { title: 'concerns', value: (row) => [row.scope, row.name].join(' ').trim() },
-            { title: 'state', value: stateOf },
-            { title: 'from (UTC)', value: (row) => row.from },
-            { title: 'until (UTC)', value: (row) => row.until ?? '-' },
-            { title: 'reason', value: (row) => row.reason },
-          ],
-          documents,
-        ),
+      print(
+        session,
+        flags,
+        { interruptions: documents, ...(closed && { closed: closingJson(closed) }) },
+        () =>
+          renderTable(
+            [
+              { title: 'number', value: (row) => row.number, right: true },
+              { title: 'concerns', value: (row) => [row.scope, row.name].join(' ').trim() },
+              { title: 'state', value: stateOf },
+              { title: 'from (UTC)', value: (row) => row.from },
+              { title: 'until (UTC)', value: (row) => row.until ?? '-' },
+              { title: 'reason', value: (row) => row.reason },
+            ],
+            documents,
+          ) + (closed === null ? '' : `\n${renderFields(closingFields(closed))}`),
       );
     }),
 );
@@ -163,6 +171,6 @@ const stateOf = ({ final, inForce }: Pick<Interruption__Output, 'final' | 'inFor
 export const serviceCommands = group(
   'service',
   'Suspend, resume or end the service, and publish its status',
-  'list, suspend, resume, terminate, page',
-  [list, suspend, resume, terminate, pageCommand],
+  'list, suspend, resume, terminate, close, export-final, page',
+  [list, suspend, resume, terminate, closeCommand, exportFinalCommand, pageCommand],
 );

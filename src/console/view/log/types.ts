@@ -14,6 +14,7 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
   stopRelease: ['停止の解除', '停止指示が解除されました。'],
   stopAcknowledgement: ['停止の確認', '機器が、停止指示の受領を署名付きで確認しました。'],
   serviceSuspended: ['サービス停止の指示', 'サービスの一時停止が指示されました。'],
+  serviceClosed: ['クラスタの閉鎖', 'クラスタが閉鎖され、疑義の一覧が確定しました。'],
   serviceTerminated: ['サービス終了の指示', 'サービスの終了が指示されました。'],
   serviceResumed: ['サービスの再開', 'サービスの停止が終了または中止されました。'],
   interruption: ['サービスの停止', 'サービスの停止が開始または終了しました。'],

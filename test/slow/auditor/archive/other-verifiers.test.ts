@@ -33,13 +33,14 @@ import { bornAt, clusterId, S } from '../../../support/state-machine/cluster.js'
 import { needs } from '../../../support/needs.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { unitKey } from '../../../support/verify/answer-stories.js';
-import { DAY } from '../../../support/verify/audited-device.js';
+import { AuditedDevice, DAY } from '../../../support/verify/audited-device.js';
 import { fixture } from '../../../support/verify/fixtures.js';
 import { outageStories, recordedAfter } from '../../../support/verify/outage-stories.js';
 import { GATE } from '../../../support/verify/recording-stories.js';
 import { hasPython, SecondVerifier, withoutPython } from '../../../support/verify/second-verifier.js';
 import { inBer, makeToken, unitCertificate, type TokenOptions } from '../../../support/verify/token-maker.js';
 import { optIn, publishedEvidence } from '../../../support/verify/coverage.js';
+import { close } from '../../../support/verify/closing.js';
 
 const GOPATH = '/usr/share/gocode';
 const hasGo =
@@ -119,6 +120,14 @@ withPython(`the Python verifier is too old for a log from an ordered raise on${w
   t.like(await python(await log.exported(t)), { code: 6, findings: [{ code: 'programTooOld', where }] });
   const forged = await python(await newerLog({ signature: new Uint8Array(70) }).exported(t));
   t.like(forged, { code: 4, findings: [{ code: 'leafRefused', where }, { code: 'leafRefused' }] });
+});
+
+withPython(`both verifiers of an archive name the closing of its cluster${withoutPython}`, async (t) => {
+  const log = new ArchivedLog(new AuditedDevice(11)).audit(1);
+  await close(log.tsa);
+  const path = await log.exported(t);
+  t.like(await python(path), { code: 0, closed: String(log.tsa.cluster.authority.closing()?.at) });
+  t.like(await verified(path), { code: 0, closed: { successor: 'ab'.repeat(32) } });
 });
 
 test('the Python verifier knows every order', (t) => {

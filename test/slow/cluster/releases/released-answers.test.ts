@@ -3,7 +3,7 @@
 import test from 'ava';
 import { taiNs } from '../../../../src/time/types.js';
 import { releasedProgram, RELEASES, type Release } from '../../../support/cluster/released-program.js';
-import { AuditedDevice } from '../../../support/verify/audited-device.js';
+import { AuditedDevice, DAY } from '../../../support/verify/audited-device.js';
 import { publishedEvidence } from '../../../support/verify/coverage.js';
 import {
   basisStories,
@@ -13,6 +13,7 @@ import {
   settledScene,
 } from '../../../support/verify/recording-stories.js';
 import { Scene, tokenStories } from '../../../support/verify/token-stories.js';
+import { close } from '../../../support/verify/closing.js';
 
 /** Where it misses a yes, because the proof is new. */
 const needNewVerifier =
@@ -122,3 +123,18 @@ for (const release of [RELEASES[7], RELEASES[8]])
     scene.reportStolenUnit();
     t.is(await answer(), 'inDoubt');
   });
+
+for (const release of [RELEASES[9], RELEASES[10]])
+  test.serial(
+    `${release} reads the final doubts of a closed TAA, and gives Provisional after a week`,
+    async (t) => {
+      t.timeout(900_000);
+      const { verify } = await releasedProgram(release);
+      const scene = new RecordingScene(11).recorded();
+      const { tsa, read } = scene;
+      await close(tsa);
+      const trust = verify.trustOfGenesis(verify.verifyGenesis(tsa.genesisFile, verify.nodeVerifier).genesis);
+      const pool = new verify.EvidencePool(trust, verify.nodeVerifier, taiNs(tsa.cluster.now + 8n * DAY));
+      t.like(pool.judge(read, scene.token, (await scene.fetch()).files), { answer: 'provisional' });
+    },
+  );

@@ -1,0 +1,96 @@
+/** `taactl service close` and `taactl service export-final`: the last steps of a TAA. */
+
+import { existsSync } from 'node:fs';
+import { usageError } from '../../../../src/client/errors.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
+import { optionalString, requiredString } from '../../../shared/options.js';
+import { renderTable } from '../../../shared/output/table.js';
+import { command, publicReason, withDryRun } from '../../cli/options.js';
+import { print, requireSetting, resolveFlags, warnerOf, withConnection } from '../../cli/settings.js';
+import { submitOrder } from '../../order/submit.js';
+
+/** @throws CliError usage */
+function successorOf(given: string): Uint8Array {
+  const digits = given.replaceAll(/[\s:]/g, '');
+  if (/^[0-9a-f]{64}$/i.test(digits)) return new Uint8Array(Buffer.from(digits, 'hex'));
+  if (existsSync(given)) return readGenesisFile(given).hash;
+  throw usageError(
+    `--successor: ${given} is neither a genesis file nor a fingerprint of 64 hexadecimal digits`,
+  );
+}
+
+export const closeCommand = command(
+  'close',
+  {
+    summary: 'Close the cluster for good, and make its list of doubts final',
+    details:
+      'The service must have ended for all subscribers 30 days ago. With --dry-run, the command lists what is still missing. Afterwards the cluster accepts only anchors, erasures and new doubts.',
+    examples: [
+      'taactl service close --successor new/genesis --reason "replaced by the second cluster" --dry-run',
+    ],
+  },
+  (sub) =>
+    withDryRun(sub)
+      .option(
+        'successor',
+        optionalString('genesis file or fingerprint of the TAA that follows; verifiers only show it'),
+      )
+      .option('reason', publicReason),
+  (flags, session) =>
+    submitOrder(
+      flags,
+      session,
+      {
+        command: 'closeService',
+        successor: flags.successor === undefined ? undefined : successorOf(flags.successor),
+        reason: flags.reason,
+      },
+      null,
+      [
+        ['recorded tokens', 'keep their Yes for ever'],
+        ['other tokens', 'become Provisional, because nobody can report a stolen key any more'],
+        ['next', 'taactl service export-final --out DIRECTORY'],
+      ],
+    ),
+);
+
+export const exportFinalCommand = command(
+  'export-final',
+  {
+    summary: 'Write the final evidence that each TSA must publish',
+    details:
+      'Each subscriber gets a folder with the genesis and the final doubts of its devices. A TSA with public evidence also gets its evidence file, its page and its hourly token lists. Run the command again after a new doubt.',
+    examples: ['taactl service export-final --genesis genesis --out final'],
+  },
+  (sub) => sub.option('out', requiredString('directory that gets a folder for each subscriber')),
+  async (flags, session) => {
+    const { exportFinalEvidence } = await import('../../../../src/procedures/final-export.js');
+    const path = requireSetting(resolveFlags(flags, session), 'genesis', 'it goes into each folder');
+    const { genesis } = readGenesisFile(path);
+    const site = { directory: flags.out, genesis, genesisFile: readFileOf('--genesis', path) };
+    const exported = await withConnection(flags, session, ({ connection }) =>
+      exportFinalEvidence(connection, site),
+    );
+    print(session, flags, { exported: exported.map((one) => ({ ...one })) }, () =>
+      renderTable(
+        [
+          { title: 'name', value: ({ name }) => name },
+          { title: 'days', value: ({ days }) => String(days ?? '-'), right: true },
+          { title: 'folder', value: ({ folder }) => folder },
+        ],
+        exported,
+      ),
+    );
+    const warn = warnerOf(session);
+    for (const { name, days, oversizedLists } of exported) {
+      if (days === null)
+        warn(
+          `${name} has no public evidence, so its holders need their own proof files beside ${name}.doubts, or the archive`,
+        );
+      for (const file of oversizedLists)
+        warn(
+          `the token lists of ${name} do not fit into ${file}; documents of that hour need a proof file or the archive`,
+        );
+    }
+  },
+);

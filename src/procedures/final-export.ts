@@ -1,0 +1,76 @@
+/** Writes the final evidence of a closed cluster: for each subscriber, a folder that its TSA publishes as it is. */
+
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ProofError } from '../auditor/evidence/leaf-proof.js';
+import { nodeVerifier } from '../base/crypto.js';
+import type { Connection } from '../client/connection.js';
+import { nameOf } from '../client/device-lookup.js';
+import { fetchDoubtsFile } from '../client/doubts.js';
+import { CliError, exitCodes } from '../client/errors.js';
+import { writeFileAtomically } from '../files/atomic-file.js';
+import { trustOfGenesis } from '../verify/certificate/bundle.js';
+import { verifyDoubts } from '../verify/doubts/file.js';
+import type { Genesis } from '../verify/genesis.js';
+import { coverageSourceOf, publishDevice, type CoverageSite } from './coverage-publication.js';
+import { READABLE_FOR_ALL } from './list-publication.js';
+
+export interface FinalEvidence {
+  readonly subscriber: string;
+  readonly device: string;
+  readonly name: string;
+  readonly folder: string;
+  /** The days that its evidence file covers. Null if the TSA has not opted in, so that it gets only its final doubts. */
+  readonly days: number | null;
+  /** The hours whose token lists do not fit into a file. */
+  readonly oversizedLists: readonly string[];
+}
+
+/** A subscriber's id is free text. Capital letters are escaped too, because some file systems would give `Acme` and `acme` one folder. */
+const folderName = (subscriber: string): string =>
+  subscriber.replaceAll(
+    /[^a-z0-9_\-\P{ASCII}]/gu,
+    (one) => `%${one.charCodeAt(0).toString(16).padStart(2, '0')}`,
+  );
+
+/** A repeated run completes an interrupted one, and brings the doubts that were added since. @throws CliError; RpcError; ProofError */
+export async function exportFinalEvidence(
+  connection: Connection,
+  site: CoverageSite,
+): Promise<readonly FinalEvidence[]> {
+  const source = await coverageSourceOf(connection, site);
+  if (source.closed === null)
+    throw new CliError(
+      exitCodes.failed,
+      'NOT_CLOSED',
+      'the cluster is not closed, so its evidence is not final; taactl service close --dry-run --reason TEXT lists what is missing',
+    );
+  const exported: FinalEvidence[] = [];
+  for (const client of source.clients) {
+    const [{ subscriber, device }, name] = [client, nameOf(client)];
+    const folder = join(site.directory, folderName(subscriber));
+    const doubts = await finalDoubts(connection, device, site.genesis);
+    await mkdir(folder, { recursive: true });
+    await writeFileAtomically(join(folder, 'genesis'), site.genesisFile, READABLE_FOR_ALL);
+    await writeFileAtomically(join(folder, `${name}.doubts`), doubts, READABLE_FOR_ALL);
+    // The subscriber gets its lists without a consent, because nobody can ask for a proof file any more.
+    const { days = null, oversizedLists = [] } =
+      source.choices.get(device)?.isPublic === true ? await publishDevice(source, folder, client, true) : {};
+    exported.push({ subscriber, device, name, folder, days, oversizedLists });
+  }
+  return exported;
+}
+
+async function finalDoubts(connection: Connection, device: string, genesis: Genesis): Promise<Uint8Array> {
+  const fetched = await fetchDoubtsFile(connection, device);
+  if (!fetched.ok) throw new ProofError(fetched.message);
+  const verified = verifyDoubts(fetched.file, trustOfGenesis(genesis), nodeVerifier);
+  if (!verified.ok)
+    throw new ProofError(`the doubts of ${device} do not verify with this genesis: ${verified.message}`);
+  if (verified.closed !== undefined && verified.complete) return fetched.file;
+  throw new CliError(
+    exitCodes.failed,
+    'NOT_CLOSED',
+    'the newest list of doubts is not complete and final; taactl doubt list says what to do',
+  );
+}
