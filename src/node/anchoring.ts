@@ -106,7 +106,8 @@ export class Anchoring {
       .map(({ id }) => id)
       .sort();
     const isInTurn = nodes[Number(best / TURN) % nodes.length] === options.node;
-    return isInTurn ? (publication.newest()?.note ?? null) : null;
+    const finalRoot = authority.closing() === null ? -1 : (authority.doubts().lastRoot?.leaf ?? -1);
+    return isInTurn && publication.publishedSize > finalRoot ? (publication.newest()?.note ?? null) : null;
   }
 
   #request(service: string, checkpoint: Uint8Array): void {

@@ -24,6 +24,8 @@ export const closeService = orderKind(
       if (obstacles.length > 0) return refuse('NOT_READY_TO_CLOSE', obstacles.join('; '));
       const leaf = record();
       state.closed = { at: time, ...(successor && { successor }) };
+      // Each outside service is asked again at once, so that the closing need not wait a day for its anchor.
+      state.anchors = [];
       notify(context, { kind: 'serviceClosed', leaf, subscribers: 'all', facts: { from: time } });
       recordRoot(context);
       return accept(leaf);
