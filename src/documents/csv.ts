@@ -4,8 +4,8 @@ import { csvOf } from '../base/csv.js';
 import { languages, type Language } from '../base/language.js';
 import type { TaiNs } from '../time/types.js';
 import { basisNames } from '../verify/answer/basis-messages.js';
-import { bilingual, joinSentences, laboratoryCaveat, type Bilingual } from '../verify/answer/text.js';
-import type { CheckRecord } from './record.js';
+import { bilingual, joinSentences, type Bilingual } from '../verify/answer/text.js';
+import { hasSeveralTaas, laboratoryLine, type CheckRecord } from './record.js';
 import type { CheckRow, DocumentResult, StampKind } from './rows.js';
 import { readBetween, type ByteSource } from './source.js';
 import { headwords, integrityWords, notJudgedNote, resultWord, timeText, warningsText } from './table.js';
@@ -60,17 +60,14 @@ const columns: readonly Column[] = [
   [
     'Hash of the genesis',
     'TAA の識別値（ジェネシスのハッシュ）',
-    (_row, _result, { genesis }) => genesis?.hash ?? null,
+    (row, _result, record) => (hasSeveralTaas(record) ? row.taa : record.geneses[0])?.hash ?? null,
   ],
-  [
-    'Caveats',
-    '注意事項',
-    (_row, _result, { genesis }) =>
-      joinSentences(genesis?.laboratory === true ? laboratoryCaveat : null, notJudgedNote),
-  ],
+  ['Caveats', '注意事項', (_row, _result, record) => joinSentences(laboratoryLine(record), notJudgedNote)],
   ['Result of the document', '文書の総合判定', (_, { answer }) => resultWord(answer)],
   ['Warning', '警告', (_, result) => warningsText(result)],
 ];
+
+const taaColumn: Column = ['TAA', 'TAA', ({ taa }) => taa?.name ?? null];
 
 /** Whether the file begins with the titles that `csvOfCheck` writes. */
 export async function isCsvOfCheck(source: ByteSource): Promise<boolean> {
@@ -84,10 +81,11 @@ export function csvOfCheck(record: CheckRecord, language: Language): string {
     if (typeof value === 'bigint') return timeText(value)[language].replace(/\D+$/, '');
     return typeof value === 'string' ? value : (value?.[language] ?? '');
   };
+  const shown = hasSeveralTaas(record) ? [...columns, taaColumn] : columns;
   return csvOf([
-    columns.map(([en, ja]) => format({ en, ja })),
+    shown.map(([en, ja]) => format({ en, ja })),
     ...record.documents.flatMap((result) =>
-      result.rows.map((row) => columns.map(([, , value]) => format(value(row, result, record)))),
+      result.rows.map((row) => shown.map(([, , value]) => format(value(row, result, record)))),
     ),
   ]);
 }

@@ -3,14 +3,27 @@
 import { hexOf } from '../base/bytes.js';
 import { safeText } from '../base/safe-text.js';
 import type { TaiNs } from '../time/types.js';
-import { bilingual, instant, joinSentences, type Bilingual } from '../verify/answer/text.js';
+import {
+  bilingual,
+  instant,
+  joinSentences,
+  laboratoryCaveat,
+  type Bilingual,
+} from '../verify/answer/text.js';
 import type { VerifiedGenesis } from '../verify/genesis.js';
 import type { CheckedDocument } from './check.js';
 import type { Folder } from './folder.js';
-import { countRow, type CheckRow, type DocumentResult, type Outcome, type Totals } from './rows.js';
+import {
+  countRow,
+  isCovered,
+  type CheckRow,
+  type DocumentResult,
+  type Outcome,
+  type Totals,
+} from './rows.js';
 import { counted, isExpired, timeText, totalsAfter } from './table.js';
 
-/** The TAA whose evidence was trusted. */
+/** A TAA whose evidence was trusted. */
 export interface TrustedTaa {
   readonly name: string;
   /** Of its genesis, in hexadecimal. People know it as the fingerprint of the TAA. */
@@ -27,15 +40,22 @@ export const trustedTaa = ({ genesis, hash }: VerifiedGenesis, pinned: boolean):
   pinned,
 });
 
+/** Why a file or a log was not used as evidence. */
+export interface RefusedEvidence {
+  readonly reason: string;
+  /** It is a proof file, and its parts of trusted TAAs were used. */
+  readonly isPartlyUsed: boolean;
+}
+
 export interface Circumstances {
   readonly checkedAt: TaiNs;
   readonly from: TaiNs | null;
   /** The period ends before this. */
   readonly until: TaiNs | null;
-  /** Null without evidence. */
-  readonly genesis: TrustedTaa | null;
-  /** The files of evidence that could not be used, by name, with the cause. */
-  readonly refusedEvidence: ReadonlyMap<string, string>;
+  /** Empty without evidence. */
+  readonly geneses: readonly TrustedTaa[];
+  /** By name. */
+  readonly refusedEvidence: ReadonlyMap<string, RefusedEvidence>;
 }
 
 export interface CheckRecord extends Circumstances {
@@ -70,6 +90,11 @@ export function totalsOf(outcomes: readonly Outcome[]): Totals {
   for (const outcome of outcomes) countRow(totals, outcome);
   return totals;
 }
+
+export const hasSeveralTaas = ({ geneses }: CheckRecord): boolean => geneses.length > 1;
+
+export const laboratoryLine = ({ geneses }: CheckRecord): Bilingual | null =>
+  geneses.some(({ laboratory }) => laboratory) ? laboratoryCaveat : null;
 
 export const byName = (a: DocumentResult, b: DocumentResult): number =>
   a.file < b.file ? -1 : Number(a.file > b.file);
@@ -130,6 +155,23 @@ const MAX_NAMES = 10;
 export const abridged = (names: readonly string[]): string =>
   safeText(names.slice(0, MAX_NAMES).join(', ')) + (names.length > MAX_NAMES ? ', …' : '');
 
+/** A TAA whose files are left out cannot object, so the reader must learn for which good documents it was not heard. */
+function unheardLines(documents: readonly DocumentResult[]): readonly Bilingual[] {
+  const unheard = documents
+    .filter(({ answer }) => isCovered(answer))
+    .flatMap(({ rows }) => {
+      const others = rows.flatMap(({ otherTaas }) => otherTaas);
+      return [...new Set(others.filter(({ answer }) => answer === 'noEvidence').map(({ name }) => name))];
+    });
+  return [...new Set(unheard)].sort().map((name) => {
+    const { length } = unheard.filter((one) => one === name);
+    return bilingual(
+      `There is no evidence from ${name} about ${counted(length, 'good document')}. If that TAA has ever served the same TSA, add its evidence, because it may know of a stolen key.`,
+      `問題のない文書のうち ${length} 件について、${name} の証拠がありません。この TAA が同じ TSA を監査したことがある場合は、鍵の盗難が報告されている可能性があるため、その証拠も追加してください。`,
+    );
+  });
+}
+
 export function noteLines({
   documents,
   skipped,
@@ -149,11 +191,12 @@ export function noteLines({
         `Warning: for ${counted(expired, 'document')}, the certificate of the newest stamp has expired. Other validators may refuse such a stamp.`,
         `注意：${expired} 件の文書で、最新のタイムスタンプの証明書が期限切れです。ほかの検証ツールでは無効とされることがあります。`,
       ),
-    ...[...refusedEvidence].map((entry) => {
-      const [name, cause] = entry.map(safeText);
+    ...unheardLines(documents),
+    ...[...refusedEvidence].map(([file, { reason, isPartlyUsed }]) => {
+      const [name, cause] = [file, reason].map(safeText);
       return bilingual(
-        `Warning: ${name} was not used as evidence: ${cause}.`,
-        `注意：${name} は、破損しているか別の TAA のものであるため、証拠として使っていません（${cause}）。`,
+        `Warning: ${isPartlyUsed ? 'a part of ' : ''}${name} was not used as evidence: ${cause}.`,
+        `注意：${name} ${isPartlyUsed ? 'の一部' : ''}は、破損しているか別の TAA のものであるため、証拠として使っていません（${cause}）。`,
       );
     }),
     skipped.length > 0 &&

@@ -56,7 +56,7 @@ export async function judgeDocument(
     byTime.find(({ row }) => row.integrity === 'unchanged') ??
     byTime.find(({ row }) => row.integrity === 'matches') ??
     first;
-  const { time, clock, tsa } = deciding.row;
+  const { time, clock, tsa, taa } = deciding.row;
   // A good stamp has made the signature good, so this stamp fails by its clock alone.
   const integrity =
     deciding.row.integrity === 'visibleSignature' && hasGoodStamp ? 'matches' : deciding.row.integrity;
@@ -74,6 +74,7 @@ export async function judgeDocument(
     time,
     clock,
     tsa,
+    taa,
     certificateEnds: byTime.at(-1)?.row.certificateEnds ?? null,
     rows: judged.map(({ row }) => row),
     warnings: isMatching

@@ -3,7 +3,7 @@
 import type { TaiNs } from '../time/types.js';
 import type { Answer } from '../verify/answer/answer.js';
 import type { Bilingual } from '../verify/answer/text.js';
-import type { TokenVerdict } from '../verify/answer/token-verdict.js';
+import type { OtherTaa, TaaName, TokenVerdict } from '../verify/answer/token-verdict.js';
 
 /** What a time-stamp in or beside a document covers. */
 export type StampKind =
@@ -120,6 +120,10 @@ export interface CheckRow extends Outcome {
   readonly isAccuracyUnchecked?: boolean;
   /** The lists of tokens that were needed, but not given. */
   readonly missingLists?: readonly string[] | null;
+  /** The TAA whose evidence decided `clock`. */
+  readonly taa?: TaaName | null;
+  /** What each other TAA of the check says. */
+  readonly otherTaas?: readonly OtherTaa[];
 }
 
 /** A file in a stamped ZIP file. */
@@ -141,6 +145,8 @@ export interface DocumentResult extends Outcome {
   /** The answer for the token of that stamp. */
   readonly clock: Answer | 'noEvidence' | null;
   readonly tsa: string | null;
+  /** The TAA whose evidence decided `clock`. */
+  readonly taa?: TaaName | null;
   /** Of the newest stamp. */
   readonly certificateEnds: TaiNs | null;
   readonly rows: readonly Required<CheckRow>[];

@@ -153,6 +153,8 @@ export function rowOf(
     isAccuracyDisproved: clock?.isAccuracyDisproved === true,
     isAccuracyUnchecked: clock?.isAccuracyUnchecked === true,
     missingLists: clock?.missingLists ?? null,
+    taa: clock?.taa ?? null,
+    otherTaas: clock?.otherTaas ?? [],
   };
   return { row, remarks, isUnjudged: isUnjudged(finding, clock) };
 }

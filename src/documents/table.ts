@@ -91,12 +91,13 @@ export function rowCells(row: CheckRow, language: Language): readonly string[] {
 }
 
 /** The titles of the columns that `documentCells` fills. */
-export const documentTitles: readonly Bilingual[] = [
+export const documentTitles = (withTaa: boolean): readonly Bilingual[] => [
   bilingual('File', 'ファイル'),
   bilingual('Document', '文書の状態'),
   bilingual('Clock right?', '時計は正確か'),
   bilingual('TSA', 'TSA'),
   bilingual('Certificate ends', '証明書の期限'),
+  ...(withTaa ? [bilingual('TAA', 'TAA')] : []),
   bilingual('Reason', '理由'),
 ];
 
@@ -131,7 +132,12 @@ export const warningsText = ({ warnings }: DocumentResult): Bilingual =>
   joinClauses(...warnings.map(({ text }) => text));
 
 /** The line of one document. Its result is the answer about the clock if the document matches its stamp, and otherwise its state. */
-export function documentCells(result: DocumentResult, language: Language, now: TaiNs): readonly Cell[] {
+export function documentCells(
+  result: DocumentResult,
+  language: Language,
+  now: TaiNs,
+  withTaa = false,
+): readonly Cell[] {
   const { file, answer, integrity, clock, tsa, certificateEnds, reason, rows } = result;
   const cell = (text: string, ...words: readonly (readonly [Tone, Bilingual])[]): Cell => ({
     answers: words.map(([tone, word]) => [tone, word[language]]),
@@ -155,6 +161,7 @@ export function documentCells(result: DocumentResult, language: Language, now: T
     clocks.length === 0 || integrity === 'altered' ? cell('-') : cell('', ...clocks.map(clockWord)),
     cell(tsa ?? '-'),
     isExpired(result, now) ? cell(` ${lastDay}`, expired) : cell(lastDay),
+    ...(withTaa ? [cell(result.taa?.name ?? '-')] : []),
     result.warnings.length === 0
       ? cell(reason[language])
       : cell(bilingual(': ', '：')[language] + joinClauses(warningsText(result), reason)[language], warned),

@@ -44,8 +44,8 @@ export const checkWords = {
   ),
   published: bilingual('Fingerprint of the TAA (optional)', 'TAA の識別値（任意）'),
   publishedHint: bilingual(
-    'Take it from the TAA, not from whoever gave you the files.',
-    'ファイルの提供者からではなく、TAA の公表資料から転記してください。',
+    'Take it from the TAA, not from whoever gave you the files. For several TAAs, type each one.',
+    'ファイルの提供者からではなく、TAA の公表資料から転記してください。TAA が複数あれば、すべて入力します。',
   ),
   verify: bilingual('Verify', '検証する'),
   files: bilingual('Your files', '選択したファイル'),
@@ -164,19 +164,27 @@ export function evidenceSection(evidence: EvidenceSummary, now: TaiNs, isBuiltIn
   };
 }
 
-export const taaSection = ({ genesis: { clusterId }, hash }: VerifiedGenesis): Section => ({
-  heading: bilingual('The TAA of this page', 'このページの TAA'),
-  lines: [
-    {
-      label: untranslated('TAA'),
-      text: bilingual(
-        `This page trusts only ${clusterId}, which measures the clocks of TSAs. Take the page from there, not from whoever gave you the documents.`,
-        `このページは、TSA の時計を測定している ${clusterId} だけを信頼します。ページは、文書の提供者からではなく TAA から入手してください。`,
-      ),
-    },
-    { label: bilingual('Fingerprint', '識別値'), text: untranslated(''), exact: hexOf(hash) },
-  ],
-});
+export function taaSection(geneses: readonly VerifiedGenesis[]): Section {
+  const names = [...new Set(geneses.map(({ genesis }) => genesis.clusterId))];
+  const isOne = geneses.length === 1;
+  return {
+    heading: bilingual(`The ${isOne ? 'TAA' : 'TAAs'} of this page`, 'このページの TAA'),
+    lines: [
+      {
+        label: untranslated('TAA'),
+        text: bilingual(
+          `This page trusts only ${names.join(' and ')}, which ${names.length === 1 ? 'measures' : 'measure'} the clocks of TSAs. Take the page from there, not from whoever gave you the documents.`,
+          `このページは、TSA の時計を測定している ${names.join(' と ')} だけを信頼します。ページは、文書の提供者からではなく TAA から入手してください。`,
+        ),
+      },
+      ...geneses.map(({ genesis, hash }) => ({
+        label: bilingual('Fingerprint', '識別値'),
+        text: untranslated(isOne ? '' : genesis.clusterId),
+        exact: hexOf(hash),
+      })),
+    ],
+  };
+}
 
 /** For a page without a genesis, which needs one more file than the others. */
 export const needsGenesis = bilingual(

@@ -35,11 +35,12 @@ const form = document.querySelector('form');
 const { chosen, folder, from, until, at, published, clear } = form.elements;
 /** Only the page of a TSA that publishes its lists has this section. */
 const lists = byId('lists');
-const builtInFile = (name) => {
-  const text = document.querySelector('main').dataset[name];
-  return text === undefined ? undefined : (fromBase64(text) ?? new Uint8Array(0));
-};
-const builtIn = { genesis: builtInFile('genesis'), evidence: builtInFile('evidence') };
+const builtInFiles = (name) =>
+  document
+    .querySelector('main')
+    .dataset[name]?.split(' ')
+    .map((text) => fromBase64(text) ?? new Uint8Array(0));
+const builtIn = { genesis: builtInFiles('genesis'), evidence: builtInFiles('evidence')?.[0] };
 let files = [];
 /** The state of the newest check. An older one ends when it sees that it was replaced. */
 let current = null;
@@ -72,13 +73,13 @@ async function answer(run) {
   if (page === null) return report(run, headlines.damaged);
   run.sections = [
     page.evidence && evidenceSection(page.evidence, run.now, true),
-    page.trusted && taaSection(page.trusted),
+    page.pools && taaSection(page.trusted),
   ].filter((section) => section !== null);
   const asksMoment = files.length > 0 && subjectOf({ files, builtIn }) === 'audits';
   byId('moment').hidden = !asksMoment;
   for (const field of [from, until]) field.parentElement.hidden = asksMoment;
   if (files.length === 0) {
-    const lead = joinSentences(headlines.waiting.lead, page.trusted === null ? needsGenesis : null);
+    const lead = joinSentences(headlines.waiting.lead, page.pools === null ? needsGenesis : null);
     return report(run, { ...headlines.waiting, lead });
   }
   const request = { files, builtIn, at: asksMoment ? at.value : '', published: published?.value ?? '' };
@@ -88,7 +89,7 @@ async function answer(run) {
     : report(run, answerOf(outcome, run.now));
 }
 
-async function checkDocuments(run, { pool, evidence }, trusted) {
+async function checkDocuments(run, { pools, evidence }, trusted) {
   const period = chosenPeriod();
   if ((period.from ?? -Infinity) >= (period.until ?? Infinity)) return report(run, headlines.wrongPeriod);
   let nextReport = 0;
@@ -102,7 +103,7 @@ async function checkDocuments(run, { pool, evidence }, trusted) {
   const checked = await checkOnPage({
     files,
     trusted,
-    pool,
+    pools,
     findList: findFetchedList,
     checkedAt: run.now,
     ...period,

@@ -7,7 +7,6 @@ import {
   bilingual,
   instant,
   joinSentences,
-  laboratoryCaveat,
   untranslated,
   type Bilingual,
   type Line,
@@ -16,7 +15,9 @@ import {
 import {
   byName,
   documentCount,
+  hasSeveralTaas,
   knownOnLine,
+  laboratoryLine,
   noteLines,
   hiddenLine,
   totalsLine,
@@ -143,8 +144,8 @@ export function resultHeadline(record: CheckRecord): Headline {
   );
   const summary = joinSentences(
     summaryOf(record),
-    record.genesis?.pinned === false ? condition : null,
-    record.genesis?.laboratory === true ? laboratoryCaveat : null,
+    record.geneses.some(({ pinned }) => !pinned) ? condition : null,
+    laboratoryLine(record),
   );
   const lines = [...attentionLines(record), summary].filter((line) => line !== null);
   return {
@@ -153,15 +154,21 @@ export function resultHeadline(record: CheckRecord): Headline {
   };
 }
 
-const taaLine = ({ genesis }: CheckRecord): Line => ({
-  label: untranslated('TAA'),
-  ...(genesis === null
-    ? { text: bilingual('No evidence about clocks was given.', '時計についての証拠は指定されていません。') }
-    : {
-        text: bilingual(`${genesis.name}, with the fingerprint`, `${genesis.name}（識別値は次のとおり）`),
-        exact: genesis.hash,
-      }),
-});
+function taaLines({ geneses }: CheckRecord): readonly Line[] {
+  const label = untranslated('TAA');
+  if (geneses.length === 0)
+    return [
+      {
+        label,
+        text: bilingual('No evidence about clocks was given.', '時計についての証拠は指定されていません。'),
+      },
+    ];
+  return geneses.map(({ name, hash }) => ({
+    label,
+    text: bilingual(`${name}, with the fingerprint`, `${name}（識別値は次のとおり）`),
+    exact: hash,
+  }));
+}
 
 function periodText({ from, until }: CheckRecord): Bilingual {
   const [first, end] = [from, until].map((time) => (time === null ? null : instant(time)));
@@ -175,7 +182,7 @@ function circumstancesOf(record: CheckRecord, version: string): Section {
   return {
     heading: bilingual('About this check', '検証の条件'),
     lines: [
-      taaLine(record),
+      ...taaLines(record),
       { label: bilingual('Period', '対象期間'), text: periodText(record) },
       { label: bilingual('Checked on', '検証日時'), text: timeText(record.checkedAt) },
       { label: bilingual('Program', '検証プログラム'), text: untranslated(`taa ${version}`) },
@@ -218,11 +225,14 @@ function notesMarkup(record: CheckRecord, language: Language): Tag {
     hiddenLine(record),
     ...noteLines(record),
     notJudgedNote,
-    record.genesis &&
-      bilingual(
-        'All evidence was checked against the keys of the TAA that is named above. Compare its fingerprint with the one that the TAA publishes.',
-        '証拠はすべて、上記の TAA の鍵に基づいて検証しています。識別値を、TAA の公表値と照合してください。',
-      ),
+    record.geneses.length === 0
+      ? null
+      : bilingual(
+          hasSeveralTaas(record)
+            ? 'All evidence was checked against the keys of the TAAs that are named above. Compare each fingerprint with the one that its TAA publishes.'
+            : 'All evidence was checked against the keys of the TAA that is named above. Compare its fingerprint with the one that the TAA publishes.',
+          '証拠はすべて、上記の TAA の鍵に基づいて検証しています。識別値を、TAA の公表値と照合してください。',
+        ),
   ].filter((note) => note !== null);
   return tag(
     'section',
@@ -248,10 +258,11 @@ function contentsMarkup(
   { contents = [] }: DocumentResult,
   language: Language,
   maxFiles: number,
+  columns: number,
 ): readonly Tag[] {
   if (contents.length === 0) return [];
   const row = (...children: readonly Markup[]): Tag =>
-    tag('tr', {}, tag('td', { colspan: String(documentTitles.length - 1) }, children));
+    tag('tr', {}, tag('td', { colspan: String(columns) }, children));
   const notUnpacked = tag('code', {}, bilingual('not unpacked', '未展開')[language]);
   const rows = contents
     .slice(0, maxFiles)
@@ -296,7 +307,7 @@ export function reportMarkup(
   language: Language,
   { version, maxDocuments = Infinity }: ReportOptions,
 ): readonly Tag[] {
-  const { documents, checkedAt } = record;
+  const [{ documents, checkedAt }, withTaa] = [record, hasSeveralTaas(record)];
   const lines = documents
     .toSorted(
       (a, b) =>
@@ -307,8 +318,10 @@ export function reportMarkup(
         byName(a, b),
     )
     .slice(0, maxDocuments)
-    .map((result) => ({ result, cells: documentCells(result, language, checkedAt) }));
-  const titles = documentTitles.slice(0, -1).map((title) => title[language]);
+    .map((result) => ({ result, cells: documentCells(result, language, checkedAt, withTaa) }));
+  const titles = documentTitles(withTaa)
+    .slice(0, -1)
+    .map((title) => title[language]);
   const head = tag(
     'thead',
     {},
@@ -320,7 +333,7 @@ export function reportMarkup(
   );
   const bodies = lines.flatMap(({ result, cells }) => [
     documentMarkup(cells, result.sha256, titles),
-    ...contentsMarkup(result, language, maxDocuments),
+    ...contentsMarkup(result, language, maxDocuments, titles.length),
   ]);
   const shortened = bilingual(
     `The table shows ${lines.length} documents, first those that need attention. The printout and the CSV file have all.`,

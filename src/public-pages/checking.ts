@@ -2,38 +2,33 @@
 
 import { nodeVerifier } from '../base/crypto.js';
 import type { TaiNs } from '../time/types.js';
-import { trustOfGenesis } from '../verify/certificate/bundle.js';
 import type { EvidenceSummary } from '../verify/coverage/judge.js';
 import { checkFolder, type CheckOptions } from '../documents/check.js';
+import { combineTaas } from '../documents/combine-judges.js';
 import { FileEvidence, type ListFinder } from '../documents/evidence.js';
 import { openFolder } from '../documents/folder.js';
 import { isEvidenceName } from '../documents/names.js';
 import { recordCheck, trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
-import { EvidencePool } from '../verify/proof/pool.js';
-import type { BuiltIn, TrustedGenesis } from './examination.js';
+import { distinctGeneses, TaaPools } from '../verify/proof/taa-pools.js';
+import { genesesIn, type BuiltIn, type TrustedGenesis } from './examination.js';
 import type { PageFile } from './given-files.js';
 
 export interface OpenedPage {
-  readonly trusted: VerifiedGenesis | null;
+  readonly trusted: readonly VerifiedGenesis[];
   readonly evidence: EvidenceSummary | null;
   /** With the evidence of the page. Null without a genesis in the page. */
-  readonly pool: EvidencePool | null;
+  readonly pools: TaaPools | null;
 }
 
-const poolUnder = ({ genesis }: VerifiedGenesis, now: TaiNs): EvidencePool =>
-  new EvidencePool(trustOfGenesis(genesis), nodeVerifier, now);
-
 /** Verifies what is built into the page. Do so for each check, because evidence grows old while the page stays open. Null if it is damaged. */
-export function openPage({ genesis, evidence }: BuiltIn, now: TaiNs): OpenedPage | null {
-  if (genesis === undefined)
-    return evidence === undefined ? { trusted: null, evidence: null, pool: null } : null;
+export function openPage(builtIn: BuiltIn, now: TaiNs): OpenedPage | null {
   try {
-    const trusted = verifyGenesis(genesis, nodeVerifier);
-    const pool = poolUnder(trusted, now);
-    if (evidence === undefined) return { trusted, evidence: null, pool };
-    const added = pool.add(evidence);
-    return added.ok && added.kind === 'evidence' ? { trusted, evidence: added, pool } : null;
+    const trusted = distinctGeneses(genesesIn(builtIn).map((file) => verifyGenesis(file, nodeVerifier)));
+    const pools = trusted.length === 0 ? null : new TaaPools(trusted, nodeVerifier, now);
+    if (builtIn.evidence === undefined) return { trusted, evidence: null, pools };
+    const added = pools?.add(builtIn.evidence).taken[0]?.added;
+    return added?.kind === 'evidence' ? { trusted, evidence: added, pools } : null;
   } catch (error) {
     if (error instanceof GenesisError) return null;
     throw error;
@@ -44,9 +39,9 @@ export interface PageCheck
   extends
     Pick<Circumstances, 'checkedAt' | 'from' | 'until'>,
     Pick<CheckOptions, 'onProgress'>,
-    Pick<OpenedPage, 'pool'> {
+    Pick<OpenedPage, 'pools'> {
   readonly files: readonly PageFile[];
-  readonly trusted: TrustedGenesis | null;
+  readonly trusted: readonly TrustedGenesis[];
   readonly findList?: ListFinder;
 }
 
@@ -60,7 +55,7 @@ export interface CheckedOnPage {
 export async function checkOnPage({
   files,
   trusted,
-  pool,
+  pools: ofPage,
   findList,
   ...options
 }: PageCheck): Promise<CheckedOnPage | null> {
@@ -68,15 +63,17 @@ export async function checkOnPage({
     ['proof', 'evidence', 'lists', 'doubts'].includes(kind) && !isEvidenceName(name);
   const folder = await openFolder(files.filter((file) => file.kind !== 'genesis' && !isRenamed(file)));
   const given = [...folder.evidence, ...files.filter(isRenamed)];
-  if (trusted === null && given.length > 0) return null;
-  const evidence = trusted && new FileEvidence(pool ?? poolUnder(trusted, options.checkedAt), findList);
+  if (trusted.length === 0 && given.length > 0) return null;
+  const pools = ofPage ?? new TaaPools(trusted, nodeVerifier, options.checkedAt);
+  const evidence = new FileEvidence(pools, findList);
   const further: EvidenceSummary[] = [];
   for (const file of given) {
-    const added = await evidence?.add(file);
+    const added = await evidence.add(file);
     if (added?.kind === 'evidence') further.push(added);
   }
-  const checked = checkFolder(folder, evidence?.judge ?? (() => null), { ...options, withHashes: true });
-  const genesis = trusted && trustedTaa(trusted, trusted.pinnedBy !== null);
-  const refusedEvidence = evidence?.refused ?? new Map<string, string>();
-  return { record: await recordCheck(folder, checked, { ...options, genesis, refusedEvidence }), further };
+  const { judge } = combineTaas(pools.all.map((pool) => evidence.of(pool)));
+  const checked = checkFolder(folder, judge, { ...options, withHashes: true });
+  const geneses = trusted.map((one) => trustedTaa(one, one.pinnedBy !== null));
+  const circumstances = { ...options, geneses, refusedEvidence: evidence.refused };
+  return { record: await recordCheck(folder, checked, circumstances), further };
 }

@@ -16,6 +16,7 @@ import {
   verifyCertificateBundle,
   type VerifiedBundle,
 } from '../verify/certificate/bundle.js';
+import { answerOfRefusal } from '../verify/answer/answer.js';
 import { judgeCertificate, type JudgedCertificate } from '../verify/answer/certificate.js';
 import { parseTypedMoment } from '../verify/answer/leap-seconds.js';
 import type { Refusal } from '../verify/answer/refusal-messages.js';
@@ -32,7 +33,7 @@ import { decodeReceipt } from '../verify/log/receipt.js';
 import type { OutsideEvidence } from '../verify/answer/anchor-messages.js';
 import { readAnchorsFile } from '../verify/moment/anchors.js';
 import type { TokenVerdict } from '../verify/answer/token-verdict.js';
-import { EvidencePool } from '../verify/proof/pool.js';
+import { distinctGeneses, TaaPools } from '../verify/proof/taa-pools.js';
 import { readToken, readUnitCertificate } from '../verify/time-stamp-token.js';
 import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
 
@@ -62,18 +63,21 @@ export interface GivenFile {
 
 /** What the maker of the page put into it. */
 export interface BuiltIn {
-  /** If there is one, the page trusts no other. */
-  readonly genesis?: Uint8Array | undefined;
+  /** One or several. If there is any, the page trusts no other. */
+  readonly genesis?: Uint8Array | readonly Uint8Array[] | undefined;
   /** The evidence file of one TSA. */
   readonly evidence?: Uint8Array | undefined;
 }
+
+export const genesesIn = (builtIn: BuiltIn | undefined): readonly Uint8Array[] =>
+  [builtIn?.genesis ?? []].flat();
 
 export interface VerifyRequest {
   readonly builtIn?: BuiltIn;
   readonly files: readonly GivenFile[];
   /** A moment as it was typed; empty for none. */
   readonly at: string;
-  /** The hash of the genesis that the TAA published, as it was typed; empty for none. */
+  /** The fingerprints that the TAAs published, as they were typed; empty for none. */
   readonly published: string;
 }
 
@@ -83,6 +87,7 @@ export type InputProblem =
   | 'evidence'
   | 'genesis'
   | 'ownGenesis'
+  | 'fingerprints'
   | 'moment'
   | 'document'
   | 'oneKind'
@@ -93,15 +98,15 @@ export type InputProblem =
 
 export interface TrustedGenesis extends VerifiedGenesis {
   /** Null if the genesis only came with the other files. */
-  readonly pinnedBy: 'typedHash' | 'page' | null;
+  readonly pinnedBy: 'typedHash' | 'page' | 'pageOfSeveral' | null;
 }
 
 export type VerifyOutcome =
   | { readonly is: 'lacking'; readonly lack: InputProblem }
   | ({ readonly is: 'refused' } & Refusal)
   /** The caller checks the documents, which takes asynchronous reads. Without a genesis it finds only changes. */
-  | { readonly is: 'documents'; readonly trusted: TrustedGenesis | null }
-  /** A token that coverage statements decide, so that there are no audits to show. */
+  | { readonly is: 'documents'; readonly trusted: readonly TrustedGenesis[] }
+  /** A token that coverage statements or several TAAs decide, so that there are no audits to show. */
   | {
       readonly is: 'token';
       readonly trusted: TrustedGenesis;
@@ -180,8 +185,8 @@ export function subjectOf({
 }
 
 function examineDocuments(request: VerifyRequest): VerifyOutcome {
-  const hasGenesis = request.builtIn?.genesis !== undefined || hasKind(request.files, 'genesis');
-  if (!hasGenesis && !hasKind(request.files, 'proof', 'evidence')) return { is: 'documents', trusted: null };
+  const hasGenesis = genesesIn(request.builtIn).length > 0 || hasKind(request.files, 'genesis');
+  if (!hasGenesis && !hasKind(request.files, 'proof', 'evidence')) return { is: 'documents', trusted: [] };
   const trusted = trustOf(request);
   return 'is' in trusted ? trusted : { is: 'documents', trusted };
 }
@@ -191,24 +196,27 @@ function examineToken(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   if (hasAudits(request.files) || hasKind(request.files, 'roots')) return lacking('oneKind');
   const trusted = trustOf(request);
   if ('is' in trusted) return trusted;
-  const pool = new EvidencePool(trustOfGenesis(trusted.genesis), nodeVerifier, now);
+  const pools = new TaaPools(trusted, nodeVerifier, now);
   for (const file of [
     request.builtIn?.evidence,
     ...filesOf(request, 'proof', 'evidence', 'lists', 'doubts'),
   ]) {
-    const added = file && pool.add(file);
-    if (added?.ok === false) return refused({ codes: [added.code], message: added.message });
+    const refusal = file && pools.add(file).refusal;
+    if (refusal) return refused({ codes: [refusal.code], message: refusal.message });
   }
   const [token, second] = filesOf(request, 'token');
   return token === undefined || second !== undefined || request.at.trim() !== ''
     ? lacking('document')
-    : examineProvenToken(token, pool, trusted);
+    : examineProvenToken(token, pools, trusted);
 }
 
-function examineProvenToken(bytes: Uint8Array, pool: EvidencePool, trusted: TrustedGenesis): VerifyOutcome {
-  const [judged, token] = [pool.judgeMoment(bytes), readToken(bytes)];
+function examineProvenToken(bytes: Uint8Array, pools: TaaPools, taas: TrustedGeneses): VerifyOutcome {
+  const token = readToken(bytes);
   if ('fault' in token) return lacking('document');
-  if (judged === null) return { is: 'token', trusted, genTime: token.time, verdict: pool.judge(token) };
+  const verdict = pools.judge(token);
+  const trusted = taas.find(({ hash }) => hexOf(hash) === verdict?.taa?.hash) ?? taas[0];
+  const judged = taas.length === 1 ? (pools.all[0]?.pool.judgeMoment(bytes) ?? null) : null;
+  if (judged === null) return { is: 'token', trusted, genTime: token.time, verdict };
   return judged.ok
     ? { is: 'moment', trusted, judged, audit: null, outside: { anchors: null, roots: null } }
     : refused(judged);
@@ -229,30 +237,50 @@ export function examine(request: VerifyRequest, now: TaiNs = taiFromDate(Date.no
     return lacking('oneOfEach');
   const trusted = trustOf(request);
   if ('is' in trusted) return trusted;
+  // These files are all of one TAA, and every other TAA refuses them.
+  const outcomes = trusted.map((one) => examineUnder(request, one));
+  const rankOf = (outcome: VerifyOutcome): number =>
+    outcome.is !== 'refused' ? 0 : answerOfRefusal(outcome.codes) === null ? 2 : 1;
+  return outcomes.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
+}
+
+function examineUnder(request: VerifyRequest, trusted: TrustedGenesis): VerifyOutcome {
   const [statusFile] = filesOf(request, 'status');
   if (statusFile === undefined) return examineAudits(request, trusted);
   const status = verifyStatus(statusFile, trusted);
   return status.ok ? { is: 'status', trusted, status } : refused({ ...status, codes: ['STATUS_NOT_SIGNED'] });
 }
 
-function trustOf(request: VerifyRequest): TrustedGenesis | VerifyOutcome {
-  const [own, given] = [request.builtIn?.genesis, filesOf(request, 'genesis')];
-  const file = own ?? given[0];
-  if (file === undefined) return lacking('genesis');
+type TrustedGeneses = readonly [TrustedGenesis, ...TrustedGenesis[]];
+
+/**
+ * A forger can put a genesis among the documents, and nothing shows which of two files the visitor got from a TAA. So of several geneses,
+ * each needs its typed fingerprint.
+ */
+function trustOf(request: VerifyRequest): TrustedGeneses | VerifyOutcome {
   const published = request.published
     .normalize('NFKC')
     .toLowerCase()
-    .replace(/[\s:-]/g, '');
-  if (!/^([0-9a-f]{64})?$/.test(published)) return lacking('readableHash');
+    .replace(/[\s:,;、-]/g, '');
+  const typed: readonly string[] = published.match(/[0-9a-f]{64}/g) ?? [];
+  const verified = (files: readonly Uint8Array[]) =>
+    distinctGeneses(files.map((file) => verifyGenesis(file, nodeVerifier)));
   try {
-    const verified = verifyGenesis(file, nodeVerifier);
-    const isSame = (other: Uint8Array): boolean =>
-      other === file || equalBytes(verifyGenesis(other, nodeVerifier).hash, verified.hash);
-    if (!given.every(isSame)) return lacking(own === undefined ? 'oneOfEach' : 'ownGenesis');
-    const hash = hexOf(verified.hash);
-    if (published === '') return { ...verified, pinnedBy: own === undefined ? null : 'page' };
-    if (published === hash) return { ...verified, pinnedBy: 'typedHash' };
-    return refused({ codes: ['OTHER_GENESIS'], message: `its hash is ${hash}` });
+    const own = verified(genesesIn(request.builtIn));
+    const all = distinctGeneses([...own, ...verified(filesOf(request, 'genesis'))]);
+    const [[first, ...further], hashes] = [all, all.map(({ hash }) => hexOf(hash))];
+    if (first === undefined) return lacking('genesis');
+    if (typed.join('') !== published) return lacking('readableHash');
+    if (own.length > 0 && all.length > own.length) return lacking('ownGenesis');
+    if (own.length === 0 && all.length > 1 && !hashes.every((hash) => typed.includes(hash)))
+      return lacking('fingerprints');
+    if (typed.length > 0 && !typed.includes(hexOf(first.hash)))
+      return refused({ codes: ['OTHER_GENESIS'], message: `its hash is ${hexOf(first.hash)}` });
+    // The visitor means a further TAA, which could object.
+    if (!typed.every((hash) => hashes.includes(hash))) return lacking('genesis');
+    const byPage = own.length === 0 ? null : own.length === 1 ? 'page' : 'pageOfSeveral';
+    const pinnedBy = typed.length > 0 ? 'typedHash' : byPage;
+    return [{ ...first, pinnedBy }, ...further.map((one): TrustedGenesis => ({ ...one, pinnedBy }))];
   } catch (error) {
     if (error instanceof GenesisError) return refused({ codes: [error.code], message: error.message });
     throw error;

@@ -54,6 +54,13 @@ export const inputProblemMessages: Readonly<
       '追加されたジェネシスは、このページの TAA のものではありません。一覧から外すか、その TAA のページを使ってください。',
     ),
   ],
+  fingerprints: [
+    bilingual('Type the fingerprint of each TAA', 'TAA ごとに識別値を入力してください'),
+    bilingual(
+      'Your files hold more than one genesis, and anybody can make one. Type the fingerprint that each TAA publishes, with a space between them, or remove the genesis that you do not know.',
+      'ジェネシスが複数あります。ジェネシスは誰でも作成できるため、各 TAA が公表している識別値を、空白で区切ってすべて入力してください。心当たりのないジェネシスは、一覧から外してください。',
+    ),
+  ],
   moment: [
     bilingual('Which moment?', '時点を指定してください'),
     bilingual(
@@ -85,8 +92,8 @@ export const inputProblemMessages: Readonly<
   oneOfEach: [
     bilingual('Too many files', 'ファイルが多すぎます'),
     bilingual(
-      'Give one genesis, at most one certificate and one token; and a status with the genesis alone.',
-      'ジェネシス、時刻差証明書、トークンは、それぞれ 1 つまでです。稼働状況は、ジェネシスとだけ組み合わせてください。',
+      'Give at most one certificate and one token; and a status with the genesis alone.',
+      '時刻差証明書とトークンは、それぞれ 1 つまでです。稼働状況は、ジェネシスとだけ組み合わせてください。',
     ),
   ],
   readableMoment: [
@@ -99,7 +106,7 @@ export const inputProblemMessages: Readonly<
   readableHash: [
     bilingual('The fingerprint is not understood', '識別値を解釈できません'),
     bilingual(
-      'It has 64 characters: digits, and letters from a to f.',
+      'Each fingerprint has 64 characters: digits, and letters from a to f.',
       '識別値は、数字と a〜f からなる 64 文字です。',
     ),
   ],

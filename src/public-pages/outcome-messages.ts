@@ -81,6 +81,7 @@ export function refusalOf(refusal: Refusal): Presentation {
 const fingerprintSources = {
   typedHash: bilingual('It is the one that you typed.', '入力された値と一致します。'),
   page: bilingual('This page trusts this TAA only.', 'このページは、この TAA だけを信頼します。'),
+  pageOfSeveral: bilingual('This page trusts this TAA.', 'このページは、この TAA を信頼します。'),
   files: bilingual(
     'Anybody can make a genesis file. Compare this fingerprint with the one that the TAA publishes:',
     'ジェネシスは誰でも作成できます。次の識別値を、TAA の公表値と照合してください。',

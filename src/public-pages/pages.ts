@@ -10,7 +10,7 @@ import { joinSentences } from '../verify/answer/text.js';
 import type { CheckRecord } from '../documents/record.js';
 import { checkWords } from './check-messages.js';
 import { reportMarkup, reportTitle, resultHeadline } from './check-report.js';
-import type { BuiltIn } from './examination.js';
+import { genesesIn, type BuiltIn } from './examination.js';
 import { headlineMarkup, htmlOf, tag } from './markup.js';
 import { statusWords } from './page-messages.js';
 import { statusSentences } from './status-messages.js';
@@ -81,8 +81,10 @@ const dayField = (name: 'from' | 'until'): string =>
 const textField = (name: 'at' | 'published'): string =>
   `<label for="${name}" data-words="${name}"></label><input id="${name}" aria-describedby="${name}-hint" autocomplete="off" spellcheck="false"><small id="${name}-hint" data-words="${name}Hint"></small>`;
 
-const dataAttribute = (name: keyof BuiltIn, bytes: Uint8Array | undefined): string =>
-  bytes === undefined ? '' : ` data-${name}="${Buffer.from(bytes).toString('base64')}"`;
+const dataAttribute = (name: keyof BuiltIn, files: readonly Uint8Array[]): string =>
+  files.length === 0
+    ? ''
+    : ` data-${name}="${files.map((bytes) => Buffer.from(bytes).toString('base64')).join(' ')}"`;
 
 export interface CheckPageOptions extends BuiltIn {
   /** Whether the TSA's lists of tokens are published in the folder of the page. */
@@ -95,7 +97,7 @@ export const checkPage = ({ genesis, evidence, hasLists = false }: CheckPageOpti
     checkWords.title.en,
     'check-page.js',
     `<p data-words="${hasLists ? 'aboutLists' : 'about'}"></p>\n<h1 class="printed" data-words="reportTitle"></h1>`,
-    `<main data-version="${packageVersion()}"${dataAttribute('evidence', evidence)}${dataAttribute('genesis', genesis)}>
+    `<main data-version="${packageVersion()}"${dataAttribute('evidence', evidence ? [evidence] : [])}${dataAttribute('genesis', genesesIn({ genesis }))}>
 ${needsScript}
 <div id="verdict" role="status"></div>
 ${hasLists ? '<section id="lists" hidden><p></p><button data-words="fetchLists"></button></section>' : ''}
@@ -105,7 +107,7 @@ ${hasLists ? '<section id="lists" hidden><p></p><button data-words="fetchLists">
 <button id="clear" type="button" data-words="clear" hidden></button></div>
 <div class="fields">${dayField('from')}${dayField('until')}
 <div id="moment" hidden>${textField('at')}<button data-words="verify"></button></div>
-${genesis === undefined ? `<div>${textField('published')}</div>` : ''}</div>
+${genesesIn({ genesis }).length === 0 ? `<div>${textField('published')}</div>` : ''}</div>
 </form>
 <div id="result" hidden><p class="actions"><button id="print" data-words="print"></button> <button id="save" data-words="save"></button></p><div id="report"></div></div>
 <div id="sections"></div>

@@ -99,7 +99,15 @@ export { evidenceJudge, type EvidenceJudge, type EvidenceSummary } from '../veri
 export { encodeProofFile } from '../verify/proof/file.js';
 export { EvidencePool, type AddedEvidence } from '../verify/proof/pool.js';
 export { combineJudges } from '../documents/combine-judges.js';
-export { verdictOfMoment, type TokenJudge, type TokenVerdict } from '../verify/answer/token-verdict.js';
+export type { Theft } from '../verify/answer/several-taas.js';
+export type { Stance } from '../verify/answer/stance.js';
+export {
+  verdictOfMoment,
+  type OtherTaa,
+  type TaaName,
+  type TokenJudge,
+  type TokenVerdict,
+} from '../verify/answer/token-verdict.js';
 export {
   countRow,
   overallResult,

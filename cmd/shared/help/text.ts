@@ -59,10 +59,13 @@ export function helpText(program: ProgramDescription, words: readonly string[]):
   const command =
     everyCommand(program).findLast((known) => known.words.every((word, i) => word === words[i])) ?? program;
   const isGroup = command.commands.length > 0;
+  const own = flagsOf(program, command);
   const shared = (title: string) =>
     flagSection(
       title,
-      program.options.filter(({ heading }) => heading === title),
+      program.options.filter(
+        ({ heading, name }) => heading === title && !own.some((one) => one.name === name),
+      ),
     );
   const paragraphs = [`${command.summary}.`, ...(command.details === undefined ? [] : [command.details])];
   const parts = [
@@ -73,7 +76,7 @@ export function helpText(program: ProgramDescription, words: readonly string[]):
       'Arguments',
       twoColumns(command.positionals.map((argument) => [argument.name, explanationOf(argument)])),
     ),
-    ...flagSection('Flags', flagsOf(program, command)),
+    ...flagSection('Flags', own),
     ...section(
       'Examples',
       examplesOf(command).flatMap((example) => example.split('\n')),

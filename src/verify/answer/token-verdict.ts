@@ -1,6 +1,7 @@
 /** The answer for one token in short, as a check of documents asks it of the evidence. */
 
 import type { PosixSeconds } from '../../base/calendar.js';
+import { sha256 } from '../../base/crypto.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';
 import { answerOfRefusal, type Answer, type Judged, type Missing } from '../answer/answer.js';
@@ -10,6 +11,7 @@ import type { Closing } from '../doubts/closing.js';
 import { missingNames, settlementOf } from '../answer/findings-messages.js';
 import { momentReason } from '../answer/messages.js';
 import { refusalReason } from '../answer/refusal-messages.js';
+import { objectionAmong, type Stance } from '../answer/stance.js';
 import { bilingual, joinClauses, wholeSecond, type Bilingual } from '../answer/text.js';
 import { tsaNameIn } from '../answer/tsa-name.js';
 import type { Basis } from '../moment/basis.js';
@@ -17,6 +19,21 @@ import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
 import { isConfirmed, type RecordAnswer } from '../moment/recording.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
+
+/** A TAA that a check trusts. */
+export interface TaaName {
+  /** Its cluster id. If two TAAs of the check have the same id, the beginning of the fingerprint follows. */
+  readonly name: string;
+  /** Its fingerprint: the hash of its genesis, in hexadecimal. */
+  readonly hash: string;
+}
+
+/** What a TAA says about a token whose answer another TAA decided. */
+export interface OtherTaa extends TaaName {
+  readonly answer: Answer | 'noEvidence';
+  /** Its evidence proves that it served the TSA at the time of the token. */
+  readonly isServed: boolean;
+}
 
 /** The answer for one token, with its reason and the TSA that made it. */
 export interface TokenVerdict {
@@ -47,6 +64,12 @@ export interface TokenVerdict {
   readonly certificateEnds?: PosixSeconds;
   /** The hourly list files that could show its record, and are not given. Empty if no evidence file says that there may be any. */
   readonly missingLists?: readonly string[];
+  /** Present if a registered unit signed the token. */
+  readonly stance?: Stance;
+  /** The TAA whose evidence decided. A judge that knows only one TAA may leave it out. */
+  readonly taa?: TaaName;
+  /** Present if the check has several TAAs. */
+  readonly otherTaas?: readonly OtherTaa[];
 }
 
 /** A function that gives `checkDocuments` the answer for each token. */
@@ -102,13 +125,38 @@ export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerd
     return unverifiedEvidence(refusalReason(judged), answerOfRefusal(judged.codes) ?? 'notShown');
   const { device, knownAt, signer, missing } = judged;
   const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
+  const reason = judged.covered ? coveredReason(judged, finalOn(judged)) : momentReason(judged);
   return {
-    ...outcomeOf(judged, judged.covered ? coveredReason(judged, finalOn(judged)) : momentReason(judged)),
+    ...outcomeOf(judged, reason),
+    ...stanceOf(judged, reason),
     tsa: tsaNameIn(judged),
     device,
     knownAt,
     ...(isUnsettled && { askAgainAt: settlementOf(judged) }),
     ...(signer?.registered === true && { certificateEnds: signer.unit.notAfter }),
+  };
+}
+
+function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, 'stance'> {
+  const { answer, covered, group, record, leapTable } = judged;
+  const all = [judged, ...group.flatMap((member) => member.judged ?? [])];
+  const [unit] = all.flatMap(({ signer }) => (signer?.registered === true ? signer.unit : []));
+  if (unit === undefined) return {};
+  const key = sha256(unit.spki);
+  const failing = covered
+    ? []
+    : [judged, ...group.flatMap((member) => (member.state === 'notCleared' && member.judged) || [])];
+  const doubts = failing.flatMap((one) => one.doubts.standing);
+  // Without its doubts file, a stolen key of the device or a recovery gives only "not shown".
+  const isAgainst = answer === 'no' || failing.some(({ unexplained }) => unexplained !== null);
+  return {
+    stance: {
+      key,
+      isServed: all.some(({ isServed }) => isServed),
+      needsRecord: record?.recorded === false,
+      objection: isAgainst ? reason : objectionAmong(doubts, key, leapTable),
+      doubtsAsOf: judged.doubts.asOf,
+    },
   };
 }
 

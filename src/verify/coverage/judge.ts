@@ -9,6 +9,7 @@ import { conclude, recordAnswer } from '../answer/answer.js';
 import { accuracyOfDay, recordReason } from '../answer/basis-messages.js';
 import { findingsOf, type Findings } from '../answer/findings.js';
 import { doubtReason } from '../answer/findings-messages.js';
+import { objectionAmong, type Stance } from '../answer/stance.js';
 import { bilingual, joinClauses, type Bilingual } from '../answer/text.js';
 import { unitName } from '../answer/tsa-name.js';
 import type { BundleTrust } from '../certificate/bundle.js';
@@ -20,6 +21,7 @@ import {
   type TokenVerdict,
 } from '../answer/token-verdict.js';
 import type { Closing } from '../doubts/closing.js';
+import { doubtsAbout } from '../doubts/doubt.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
 import { weakestBasis, type Basis, wrongClockBeside } from '../moment/basis.js';
 import { hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-file.js';
@@ -129,7 +131,7 @@ export function judgeByCoverage(
   const unit = cover?.certificate ?? match.unit;
   return {
     ...(cover === null
-      ? notShown(gapOf(token, spanOf(evidence)), context.cluster)
+      ? { ...notShown(gapOf(token, spanOf(evidence)), context.cluster), stance: stanceInGap(query) }
       : withAccuracy(answerWithin(cover, query), cover, query)),
     tsa: unitName(unit),
     device: evidence.device,
@@ -271,11 +273,21 @@ function answerWithin(cover: Cover, query: Query): Outcome {
   const basis = judged.covered ? basisWithin(cover) : null;
   const [[doubt], leapTable] = [doubts.standing, builtinLeapTable];
   const beside = wrongClockBeside(basis, [...group.values()].flat());
-  const outcome = (reason: Bilingual): Outcome =>
-    outcomeOf(
+  const key = sha256(cover.certificate.spki);
+  const objection = objectionAmong(doubts.standing, key, leapTable);
+  const outcome = (reason: Bilingual): Outcome => ({
+    ...outcomeOf(
       { ...judged, basis, record, leapTable, ...beside },
       doubt ? doubtReason(doubt, leapTable) : reason,
-    );
+    ),
+    stance: {
+      key,
+      isServed: true,
+      needsRecord: record?.recorded === false,
+      objection,
+      doubtsAsOf: doubts.asOf,
+    },
+  });
   if (record?.recorded !== false) return outcome(coveredReason({ ...judged, record }));
   const missingLists = [...group.keys()]
     .filter((id) => !lists.some(({ device, hour }) => device === id && hour === hourOf(token)))
@@ -306,6 +318,31 @@ function basisWithin({ unit: { recording, withoutInterlock, group, bases }, mome
   return weakestBasis(
     bases.slice(first).flatMap(({ since, basis }) => (since <= moment.latest ? basis : [])),
   );
+}
+
+/** Covered periods on both sides of a gap prove the service. Only those of the token's day count, because a proof file keeps no other day. */
+function stanceInGap({ evidence, token: { made }, match }: Query): Stance {
+  const key = sha256(match.unit.spki);
+  const isOfKey = (hash: Uint8Array): boolean =>
+    equalBytes(evidence.certificates.get(hexOf(hash))?.spki ?? hash, match.unit.spki);
+  const units = (evidence.statements.get(dayOf(made.latest))?.units ?? []).filter(({ registrations }) =>
+    registrations.some(({ certificates }) => certificates.some(isOfKey)),
+  );
+  const periods = units.flatMap((unit) => unit.periods);
+  const doubts = evidence.doubts
+    .filter(({ device }) => device === evidence.device || units.some(({ group }) => group.includes(device)))
+    .flatMap((file) =>
+      doubtsAbout(file.doubts, { device: file.device, moment: made, tokenKey: key, certificates: [] }),
+    );
+  return {
+    key,
+    isServed:
+      periods.some(({ earliest }) => earliest <= made.latest) &&
+      periods.some(({ latest }) => latest >= made.earliest),
+    needsRecord: units.some(({ recording }) => recording),
+    objection: objectionAmong(doubts, key, builtinLeapTable),
+    doubtsAsOf: knownAtOf(evidence),
+  };
 }
 
 function gapOf({ made }: TimeStampToken, span: TaiInterval | null): Bilingual {

@@ -47,6 +47,7 @@ import { gateOpeningDuring } from './gate-opening.js';
 import type { JudgedMoment, MomentParts } from './index.js';
 import { judgeIssuing, settlesAt } from './issuing.js';
 import { isConfirmed, keyAtRisk, type RecordAnswer } from './recording.js';
+import { isServed } from './service.js';
 import { judgeSigner, signingKeyOf, unitsIn, type SignerAnswer } from './signer.js';
 import { standingsDuring, type StandingsDuring } from './standing.js';
 
@@ -148,6 +149,7 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
     leapTable: leapTableOf(evidence.passes.map(({ bundle }) => bundle.statement)),
     units: unitsIn(standings.during[0], evidence.units) ?? [],
     group: [],
+    isServed: isServed(around, evidence, moment, issuing.answer),
     partners: standings.group,
     stolenUnits: stolenUnitsOf(asked).filter((doubt) => !findings.standing.includes(doubt)),
   };

@@ -82,6 +82,8 @@ export interface JudgedMoment extends Judged, MomentParts {
   readonly basis: Basis | null;
   /** The newest doubt in force about a wrong clock with this key. Present only if the basis is `sampled`, `hostClock` or `unknown`. */
   readonly wrongClock?: Doubt | undefined;
+  /** Audits prove that the TAA served the device at the moment. Otherwise the TSA may have been with another TAA. */
+  readonly isServed: boolean;
   /** The other devices with which this one shared units. An answer about a time says nothing of them. */
   readonly partners: readonly string[];
   /** Thefts of units that leave this answer standing: for a time those reported as of a later date, for a token that which its record lifts. */

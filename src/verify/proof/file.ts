@@ -33,6 +33,19 @@ export function encodeProofFile(
 ): Uint8Array {
   const byToken = new Map(earlier && decodeProofFile(earlier).stamps);
   for (const stamp of stamps) byToken.set(hexOf(tokenHash(stamp.token)), stamp.files);
+  return encodeStamps(byToken);
+}
+
+/** The same proof file with only some of its parts. @throws CborError */
+export function proofWithParts(proof: Uint8Array, isKept: (part: Uint8Array) => boolean): Uint8Array {
+  const { files, stamps } = decodeProofFile(proof);
+  const kept = new Set(files.filter(isKept));
+  return encodeStamps(
+    new Map([...stamps].map(([token, own]) => [token, own.filter((one) => kept.has(one))])),
+  );
+}
+
+function encodeStamps(byToken: ProofFile['stamps']): Uint8Array {
   const files: Uint8Array[] = [];
   const positions = new Map<string, number>();
   const positionOf = (file: Uint8Array): number => {

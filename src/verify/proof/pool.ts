@@ -21,6 +21,8 @@ import type { TaiNs } from '../../time/types.js';
 import { accuracyDisproved } from '../answer/basis-messages.js';
 import { closingAmong, lastOfEachHistory, mergeDoubts } from '../answer/findings.js';
 import { refusalReason } from '../answer/refusal-messages.js';
+import type { Theft } from '../answer/several-taas.js';
+import { isTheftOf } from '../answer/stance.js';
 import { joinClauses } from '../answer/text.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import {
@@ -186,6 +188,16 @@ export class EvidencePool {
     const { devices = [], files } = this.#decide(token, sources) ?? {};
     const lists = sources.flatMap((source) => source.lists).filter(({ device }) => devices.includes(device));
     return [...(files?.() ?? []), ...this.#doubtsFilesOf(devices), ...excerptsOfLists(lists, token)];
+  }
+
+  /** A report in any of the doubts files that this key of a unit was stolen. @param key SHA-256 of its SubjectPublicKeyInfo */
+  theftOf(key: Uint8Array): Theft | null {
+    for (const device of this.#doubts.keys()) {
+      const known = this.#doubtsOf(device);
+      const doubt = known?.doubts.find((one) => isTheftOf(one, key));
+      if (known && doubt) return { doubt, knownAt: known.asOf, files: this.#doubtsFilesOf([device]) };
+    }
+    return null;
   }
 
   #addProof(file: Uint8Array): AddedEvidence | EvidenceFileRefusal {

@@ -400,7 +400,7 @@ test('each row of the CSV file is a record of the check, after the nine columns 
     'Checked on (UTC)': '2026-04-30 00:00:00',
     'Period from (UTC)': '2026-04-01 00:00:00',
     'Period ends before (UTC)': '2026-04-09 00:00:00',
-    'Hash of the genesis': record.genesis?.hash,
+    'Hash of the genesis': record.geneses[0]?.hash,
     Caveats: '"This comes from a laboratory',
   });
 });
@@ -427,7 +427,7 @@ test('the head of the report names TAA, period, date and program, and gives the 
     '3 documents: 2 not confirmed',
     'laboratory',
     'example-taa',
-    record.genesis?.hash,
+    record.geneses[0]?.hash,
     'From 2026-04-01',
     '2026-04-30',
     `taa ${packageVersion()}`,

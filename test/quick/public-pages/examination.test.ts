@@ -69,7 +69,8 @@ test('missing or surplus files cause a prompt, never a verdict', (t) => {
     genesis: findingOf([first]),
     moment: findingOf([genesis, first, next]),
     knownFiles: findingOf([genesis, first, bytesOf('Dear court')]),
-    oneOfEach: findingOf([genesis, golden('formats/members-genesis.cbor'), first]),
+    oneOfEach: findingOf([genesis, bracket, token, token]),
+    fingerprints: findingOf([genesis, golden('formats/members-genesis.cbor'), first]),
     oneQuestion: findingOf([genesis, bracket, token], { at: '2026-12-23' }),
     readableMoment: findingOf([genesis, bracket], { at: '01/02/2026' }),
     readableHash: findingOf([genesis, first], { published: 'abc' }),
@@ -115,10 +116,10 @@ test('the page tells documents from evidence about audits, and never passes over
     return examine({ files: withFiles([], files), at: '', published: '' });
   };
   const letter = bytesOf('Dear court');
-  t.like(await outcomeOf({ 'a.txt': letter, 'a.tsr': token }), { is: 'documents', trusted: null });
+  t.like(await outcomeOf({ 'a.txt': letter, 'a.tsr': token }), { is: 'documents', trusted: { length: 0 } });
   t.like(await outcomeOf({ 'x/a.txt': letter, 'x/a.bracket': bracket, 'x/genesis': genesis }), {
     is: 'documents',
-    trusted: { pinnedBy: null },
+    trusted: [{ pinnedBy: null }],
   });
   t.like(await outcomeOf({ a: first, b: first, c: genesis, d: genesis }), { is: 'certificate' });
   t.like(await outcomeOf({ 'a.receipt': first.subarray(9), genesis }), { lack: 'knownFiles' });

@@ -17,6 +17,7 @@ import { directoryFor } from '../../support/directory-for.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
 import { optIn, publishedEvidence } from '../../support/verify/coverage.js';
 import { requestFor } from '../../support/documents/documents.js';
+import { wholeMove } from '../../support/documents/moved-tsa.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { mlDsaUnit, resigned } from '../../support/verify/ml-dsa.js';
 import { recordedInvoice } from '../../support/verify/recorded-invoice.js';
@@ -216,5 +217,40 @@ test.serial(
     await give(fixture('formats/members-genesis.cbor'));
     await says('This page trusts another TAA');
     t.deepEqual([requests, await barriersOf(page)], [[listUrl, listUrl], []]);
+  },
+);
+
+test.serial(
+  'the page checks the documents of a TSA that has moved, with both geneses built in or both fingerprints typed',
+  async (t) => {
+    const { page, says } = await openPage(t, true);
+    const [tsa, file] = [await wholeMove(), join(directoryFor(t), 'verify.html')];
+    const files = { ...tsa.documents(), ...(await tsa.proofs()) };
+    const give = (given: typeof files) =>
+      page.getByLabel('Choose files').setInputFiles(
+        Object.entries(given).map(([name, bytes]) => ({
+          name,
+          mimeType: 'application/octet-stream',
+          buffer: Buffer.from(bytes),
+        })),
+      );
+    await page.clock.setFixedTime(Number(tsa.now / NS_PER_MS));
+    writeFileSync(file, checkPage({ genesis: Object.values(tsa.geneses) }));
+    await page.goto(pathToFileURL(file).href);
+    await says('The TAAs of this page');
+    await give(files);
+    await says('8 documents: 5 Yes; 3 Not shown');
+    const taas = await page.locator('#rows td[data-title=TAA]').allTextContents();
+    t.is(tsa.withSides(taas.slice(3, 5).join()), 'NEW,OLD');
+    t.deepEqual(await barriersOf(page), []);
+
+    writeFileSync(file, checkPage());
+    await page.reload();
+    await give({ ...files, ...tsa.geneses });
+    await says('Type the fingerprint of each TAA');
+    const field = page.getByLabel('Fingerprint of the TAA');
+    await field.fill(`${tsa.fingerprint('old')} ${tsa.fingerprint('new')}`);
+    await field.blur();
+    await says('8 documents: 5 Yes; 3 Not shown');
   },
 );

@@ -66,7 +66,7 @@ export async function recordOf(
     from: null,
     until: null,
     ...options,
-    genesis,
+    geneses: [genesis],
     refusedEvidence: new Map(),
   });
 }

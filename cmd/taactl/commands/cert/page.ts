@@ -6,28 +6,37 @@ import { fileKinds } from '../../../../src/files/named-file.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { command } from '../../cli/options.js';
 import { printFields } from '../../cli/settings.js';
-import { optionalString } from '../../../shared/options.js';
+import { optionalString, optionalStrings } from '../../../shared/options.js';
 
 export const pageCommand = command(
   'page',
   {
     summary: 'Write an HTML page that checks documents and certificates offline in a browser',
     details:
-      'The page is one file, in English and Japanese. With --genesis on the command line, the page trusts that TAA only. Otherwise its visitors add the genesis.',
+      'The page is one file, in English and Japanese. With --genesis on the command line, the page trusts only the TAAs that you name. Otherwise its visitors add the genesis.',
     examples: ['taactl cert page --genesis genesis --out verify.html', 'taactl cert page'],
-    offline: ['genesis'],
+    offline: [],
   },
-  (sub) => sub.option('out', { ...optionalString('HTML file to write'), default: 'verify.html' }),
+  (sub) =>
+    sub.option('out', { ...optionalString('HTML file to write'), default: 'verify.html' }).option('genesis', {
+      ...optionalStrings('build this signed genesis file into the page; may be given again'),
+      nargs: 1,
+    }),
   async (flags, session) => {
     const { checkPage } = await import('../../../../src/public-pages/pages.js');
     const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
     // The genesis of a context is not taken, or its owner could no longer write the page that serves every TAA.
-    const path = flags.genesis;
-    const fingerprint = path === undefined ? {} : { genesis: hexOf(readGenesisFile(path).hash) };
-    const genesis = path === undefined ? undefined : readFileOf('--genesis', path, fileKinds.genesis);
+    const paths = flags.genesis ?? [];
+    const [first, ...further] = paths.map((path) => hexOf(readGenesisFile(path).hash));
+    const fingerprints = {
+      ...(first !== undefined && { genesis: first }),
+      ...(further.length > 0 && { furtherGeneses: further.join(' ') }),
+    };
+    const genesis = paths.map((path) => readFileOf('--genesis', path, fileKinds.genesis));
     const contents = bytesOf(checkPage({ genesis }));
     refuseExisting([flags.out]);
     writeTogether([{ file: flags.out, contents }]);
-    printFields(session, flags, { file: flags.out, sha256: hexOf(sha256(contents)), ...fingerprint });
+    const written = { file: flags.out, sha256: hexOf(sha256(contents)), ...fingerprints };
+    printFields(session, { output: flags.output }, written);
   },
 );

@@ -2,45 +2,60 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { LogJudge } from '../../../../src/auditor/evidence/token-judge.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
+import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { CliError, exitCodes, usageError } from '../../../../src/client/errors.js';
 import { diskFile } from '../../../../src/files/document-files.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { taiFromDate } from '../../../../src/time/leap-table.js';
-import { trustOfGenesis, type BundleTrust } from '../../../../src/verify/certificate/bundle.js';
 import { MAX_EVIDENCE_BYTES } from '../../../../src/verify/coverage/file.js';
-import { FileEvidence } from '../../../../src/documents/evidence.js';
+import {
+  combineTaas,
+  type TaaEvidence,
+  type TokenEvidence,
+} from '../../../../src/documents/combine-judges.js';
+import { FileEvidence, type FilesOfTaa } from '../../../../src/documents/evidence.js';
 import { reworded } from '../../../../src/documents/holder-terms.js';
+import type { Theft } from '../../../../src/verify/answer/several-taas.js';
+import { isTheftOf } from '../../../../src/verify/answer/stance.js';
 import type { TokenJudge } from '../../../../src/verify/answer/token-verdict.js';
 import { trustedTaa, type Circumstances } from '../../../../src/documents/record.js';
 import type { DocumentFile } from '../../../../src/documents/source.js';
-import { verifyGenesis, type Genesis } from '../../../../src/verify/genesis.js';
-import { EvidencePool } from '../../../../src/verify/proof/pool.js';
+import { isAboutKey, type Doubt } from '../../../../src/verify/doubts/doubt.js';
+import type { VerifiedGenesis } from '../../../../src/verify/genesis.js';
+import { distinctGeneses, TaaPools, type TaaPool } from '../../../../src/verify/proof/taa-pools.js';
 import {
   requireSetting,
   resolveFlags,
   warnerOf,
-  withConnection,
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
+import type { OpenLog } from './logs.js';
 
-export interface EvidenceFlags extends GlobalFlags {
+export interface EvidenceFlags extends Omit<GlobalFlags, 'genesis'> {
+  readonly genesis?: readonly string[] | undefined;
   readonly evidence?: readonly string[] | undefined;
-  readonly dataDir?: string | undefined;
+  readonly dataDir?: readonly string[] | undefined;
   readonly saveProof: boolean;
 }
 
-export interface Evidence extends Pick<Circumstances, 'genesis'> {
+export interface Evidence extends Pick<Circumstances, 'geneses'> {
   readonly judge: TokenJudge;
   readonly refused: Circumstances['refusedEvidence'];
+  /** Evidence that a flag names is not of a trusted TAA. The command ends with this error, after its report. */
+  readonly failure: CliError | null;
 }
 
-export interface ProofSource extends Pick<LogJudge, 'partsFor'> {
-  readonly newPool: () => EvidencePool;
+export interface ProofSource extends Pick<TokenEvidence, 'partsFor'> {
+  readonly newPools: () => TaaPools;
 }
+
+const globalFlagsOf = (flags: EvidenceFlags): GlobalFlags => ({ ...flags, genesis: flags.genesis?.[0] });
+
+/** Those on the command line replace that of the environment or the context. */
+export const genesisPathsOf = (flags: EvidenceFlags, session: Session): readonly string[] =>
+  flags.genesis ?? [resolveFlags(globalFlagsOf(flags), session).genesis ?? []].flat();
 
 /** @param found the evidence that lies among the documents; it adds to any other source */
 export async function withEvidence(
@@ -49,18 +64,11 @@ export async function withEvidence(
   found: readonly DocumentFile[],
   work: (evidence: Evidence | (Evidence & ProofSource)) => Promise<void>,
 ): Promise<void> {
-  const resolved = resolveFlags(flags, session);
-  const { endpoints, genesis } = resolved;
-  const hasLog = flags.dataDir !== undefined || endpoints !== undefined;
-  if (flags.evidence !== undefined || (!hasLog && found.length > 0 && genesis !== undefined))
-    return work(
-      await evidenceOfFiles(
-        flags.evidence ?? [],
-        found,
-        requireSetting(resolved, 'genesis', 'it says whose evidence to trust'),
-      ),
-    );
-  if (!hasLog) {
+  const { evidence: named = [], dataDir: directories = [] } = flags;
+  const resolved = resolveFlags(globalFlagsOf(flags), session);
+  const [hasCluster, isNamed] = [resolved.endpoints !== undefined, named.length + directories.length > 0];
+  if (named.length > 0) requireSetting(resolved, 'genesis', 'it says whose evidence to trust');
+  if (!isNamed && !hasCluster && (found.length === 0 || resolved.genesis === undefined)) {
     if (flags.saveProof)
       throw usageError('--save-proof needs evidence; give --endpoints, --data-dir or --evidence');
     warnerOf(session)(
@@ -68,96 +76,109 @@ export async function withEvidence(
         ? "the evidence beside the documents counts only with the TAA's --genesis, so only alterations are found"
         : 'without --evidence, --endpoints or --data-dir there is no evidence about clocks, so only alterations are found',
     );
-    return work({ judge: () => null, genesis: null, refused: new Map() });
+    return work({ judge: () => null, geneses: [], refused: new Map(), failure: null });
   }
-  const { clusterSource, directorySource } = await import('../../../../src/auditor/evidence/source.js');
-  const { unitsInCluster, unitsInCopy } = await import('../../../../src/auditor/evidence/token-signer.js');
-  const { logJudge } = await import('../../../../src/auditor/evidence/token-judge.js');
-  if (flags.dataDir !== undefined) {
-    const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
-    return withDirectoryLog(flags.dataDir, async (log) => {
-      const units = await unitsInCopy(log);
-      return work(
-        await evidenceOfLog(log.genesisFile, genesis, found, (trust) =>
-          logJudge(units, (device) => directorySource(log, device), trust),
-        ),
-      );
-    });
-  }
-  return withConnection(flags, session, async (connected) => {
-    const { connection } = connected;
-    const units = await unitsInCluster(connected);
-    const own = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
-    return work(
-      await evidenceOfLog(own, genesis, found, (trust) =>
-        logJudge(units, (client) => clusterSource(connection, client), trust),
-      ),
-    );
-  });
-}
-
-/** Hourly lists are sought beside each evidence file. @throws CliError if a named file is unreadable, or does not verify */
-async function openFiles(
-  named: readonly string[],
-  found: readonly DocumentFile[],
-  genesis: Genesis,
-): Promise<{ readonly files: FileEvidence } & Pick<ProofSource, 'newPool'>> {
-  const [trust, now] = [trustOfGenesis(genesis), taiFromDate(Date.now())];
-  const newPool = (): EvidencePool => new EvidencePool(trust, nodeVerifier, now);
-  const pool = newPool();
-  for (const path of named) {
-    const result = pool.add(
-      readFileOf('--evidence', path, { name: 'an evidence file', most: MAX_EVIDENCE_BYTES }),
-    );
-    if (result.ok) continue;
-    const exitCode = result.code === 'EVIDENCE_UNREADABLE' ? exitCodes.usage : exitCodes.verificationFailed;
-    throw new CliError(exitCode, result.code, `${path}: ${reworded(result.message, 'en')}`);
-  }
-  const folders = [...new Set(named.map((path) => dirname(path)))];
-  const files = new FileEvidence(pool, (name) =>
-    folders
-      .map((folder) => join(folder, basename(name)))
-      .filter((path) => existsSync(path))
-      .map(diskFile),
-  );
-  for (const file of found) await files.add(file);
-  return { files, newPool };
-}
-
-async function evidenceOfFiles(
-  named: readonly string[],
-  found: readonly DocumentFile[],
-  genesisPath: string,
-): Promise<Evidence & ProofSource> {
-  const trusted = readGenesisFile(genesisPath);
-  const { files, newPool } = await openFiles(named, found, trusted.genesis);
-  return {
-    judge: files.judge,
-    partsFor: (token, bytes) => files.partsFor(token, bytes),
-    newPool,
-    refused: files.refused,
-    genesis: trustedTaa(trusted, true),
+  const pinned = distinctGeneses(genesisPathsOf(flags, session).map(readGenesisFile));
+  const withCluster = async (then: (log: OpenLog) => Promise<void>): Promise<void> =>
+    (await import('./logs.js')).withCluster(globalFlagsOf(flags), session, then);
+  const workWith = async (logs: readonly OpenLog[]): Promise<void> => {
+    const sources = new Sources(pinned, named, logs);
+    if (!hasCluster || !isNamed || sources.isNamedForEachTaa) return work(await sources.open(found));
+    return withCluster(async (cluster) => work(await sources.open(found, cluster)));
   };
+  if (directories.length > 0) return (await import('./logs.js')).withCopies(directories, workWith);
+  return hasCluster && !isNamed ? withCluster((cluster) => workWith([cluster])) : workWith([]);
 }
 
-/** @throws CliError if the log has another genesis than the pinned one */
-async function evidenceOfLog(
-  own: Uint8Array,
-  pinnedPath: string | undefined,
-  found: readonly DocumentFile[],
-  judgeOf: (trust: BundleTrust) => LogJudge,
-): Promise<Evidence & ProofSource> {
-  const trusted = verifyGenesis(own, nodeVerifier);
-  const { genesis, hash } = trusted;
-  const pinned = pinnedPath !== undefined;
-  if (pinned && !equalBytes(readGenesisFile(pinnedPath).hash, hash))
-    throw new CliError(
-      exitCodes.verificationFailed,
-      'ANOTHER_CLUSTER',
-      `the log is of another cluster than ${pinnedPath}; check --genesis`,
+const isOf = (log: OpenLog, { hash }: VerifiedGenesis): boolean => equalBytes(log.genesis.hash, hash);
+
+/** Sorts the files and logs that flags name by their TAA. Hourly lists are sought beside each evidence file. */
+class Sources {
+  readonly #geneses: readonly VerifiedGenesis[];
+  readonly #isPinned: boolean;
+  readonly #logs: readonly OpenLog[];
+  readonly #now = taiFromDate(Date.now());
+  readonly #pools: TaaPools;
+  readonly #files: FileEvidence;
+  readonly #withNamedFile = new Set<TaaPool>();
+  #failure: CliError | null = null;
+
+  /** @throws CliError usage if a named file is no evidence, or the logs do not go together */
+  constructor(pinned: readonly VerifiedGenesis[], named: readonly string[], logs: readonly OpenLog[]) {
+    const stated = distinctGeneses(logs.map(({ genesis }) => genesis));
+    if (stated.length < logs.length)
+      throw usageError('--data-dir names two copies of the log of one TAA; give only the newer copy');
+    if (pinned.length === 0 && logs.length > 1)
+      throw usageError('--genesis is missing: a check with several TAAs needs the genesis of each');
+    this.#isPinned = pinned.length > 0;
+    this.#geneses = this.#isPinned ? pinned : stated;
+    this.#logs = logs;
+    this.#pools = this.#newPools();
+    const folders = [...new Set(named.map((path) => dirname(path)))];
+    this.#files = new FileEvidence(this.#pools, (name) =>
+      folders
+        .map((folder) => join(folder, basename(name)))
+        .filter((path) => existsSync(path))
+        .map(diskFile),
     );
-  const [log, { files, newPool }] = [judgeOf(trustOfGenesis(genesis)), await openFiles([], found, genesis)];
-  const fetch: LogJudge['partsFor'] = async (token, bytes) =>
+    for (const path of named) this.#addNamed(path);
+  }
+
+  /** With one TAA, even a file of another TAA shows that the user wants no connection. */
+  get isNamedForEachTaa(): boolean {
+    const isNamed = (pool: TaaPool, i: number): boolean =>
+      this.#withNamedFile.has(pool) || this.#logOf(i, this.#logs) !== undefined;
+    return this.#geneses.length === 1 || this.#pools.all.every(isNamed);
+  }
+
+  async open(found: readonly DocumentFile[], cluster?: OpenLog): Promise<Evidence & ProofSource> {
+    const [files, logs] = [this.#files, [...this.#logs, ...(cluster ? [cluster] : [])]];
+    for (const file of found) await files.add(file);
+    for (const log of logs) if (!this.#geneses.some((one) => isOf(log, one))) this.#refuseLog(log);
+    const taas = this.#pools.all.map((pool, i) => {
+      const [own, log] = [files.of(pool), this.#logOf(i, logs)];
+      if (log === undefined) return own;
+      return withLog(own, pool, log, found.length > 0 || this.#withNamedFile.has(pool));
+    });
+    return {
+      ...combineTaas(taas),
+      newPools: () => this.#newPools(),
+      refused: files.refused,
+      geneses: this.#geneses.map((one) => trustedTaa(one, this.#isPinned)),
+      failure: this.#failure,
+    };
+  }
+
+  #newPools(): TaaPools {
+    return new TaaPools(this.#geneses, nodeVerifier, this.#now);
+  }
+
+  #logOf(position: number, logs: readonly OpenLog[]): OpenLog | undefined {
+    return logs.find((log) => isOf(log, this.#geneses[position] as VerifiedGenesis));
+  }
+
+  #addNamed(path: string): void {
+    const bytes = readFileOf('--evidence', path, { name: 'an evidence file', most: MAX_EVIDENCE_BYTES });
+    const { taken, refusal } = this.#files.addBytes(path, bytes);
+    for (const { by } of taken) this.#withNamedFile.add(by);
+    if (refusal === null) return;
+    const message = `${taken.length > 0 ? 'a part of ' : ''}${path}: ${reworded(refusal.message, 'en')}`;
+    if (refusal.code === 'EVIDENCE_UNREADABLE') throw new CliError(exitCodes.usage, refusal.code, message);
+    this.#failure ??= new CliError(exitCodes.verificationFailed, refusal.code, message);
+  }
+
+  #refuseLog({ name, genesis: { genesis, hash } }: OpenLog): void {
+    const reason = `its log is of the TAA ${genesis.clusterId} with the fingerprint ${hexOf(hash)}, whose genesis is not given`;
+    this.#files.refused.set(name, { reason, isPartlyUsed: false });
+    const message = `${name}: ${reason}; check --genesis`;
+    this.#failure ??= new CliError(exitCodes.verificationFailed, 'ANOTHER_CLUSTER', message);
+  }
+}
+
+/** The files and the log of one TAA together. */
+function withLog(files: FilesOfTaa, pool: TaaPool, opened: OpenLog, hasFiles: boolean): TaaEvidence {
+  const log = opened.judge;
+  const fetch: TokenEvidence['partsFor'] = async (token, bytes) =>
     (await log.knowsSigner?.(token)) === false ? [] : log.partsFor(token, bytes);
   const withFiles: TokenJudge = async (token, bytes) => {
     if ((await files.judge(token, bytes)) === null) return log(token, bytes);
@@ -170,17 +191,34 @@ async function evidenceOfLog(
       : verdict;
   };
   return {
-    judge:
-      found.length === 0
-        ? log
-        : Object.assign(
-            withFiles,
-            log.knowsSigner && { knowsSigner: log.knowsSigner },
-            log.expect && { expect: log.expect },
-          ),
+    taa: files.taa,
+    judge: hasFiles
+      ? Object.assign(
+          withFiles,
+          log.knowsSigner && { knowsSigner: log.knowsSigner },
+          log.expect && { expect: log.expect },
+        )
+      : log,
     partsFor: async (token, bytes) => files.partsFor(token, bytes, await fetch(token, bytes)),
-    newPool,
-    refused: files.refused,
-    genesis: trustedTaa(trusted, pinned),
+    theftOf: theftFinder(pool, opened),
+  };
+}
+
+/** Asks by the key and not by the token, because a subscriber or a backup no longer knows a stolen unit that was removed. */
+function theftFinder({ pool }: TaaPool, log: OpenLog): TaaEvidence['theftOf'] {
+  let listed: readonly Doubt[] | undefined;
+  const fetched = new Set<string>();
+  return async (key): Promise<Theft | null> => {
+    listed ??= await log.doubts();
+    const reports = listed.filter((doubt) => isAboutKey(doubt, key));
+    for (const device of reports.flatMap(({ devices }) => devices.slice(0, 1))) {
+      if (fetched.has(device)) continue;
+      fetched.add(device);
+      const doubts = await log.doubtsFile(device);
+      if (doubts.ok) pool.add(doubts.file);
+    }
+    // A copy of the log may end between the report and the next doubts file.
+    const doubt = reports.find((one) => isTheftOf(one, key));
+    return pool.theftOf(key) ?? (doubt === undefined ? null : { doubt, knownAt: doubt.reported, files: [] });
   };
 }

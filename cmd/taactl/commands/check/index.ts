@@ -12,8 +12,7 @@ import { recordCheck } from '../../../../src/documents/record.js';
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';
-import { resolveFlags } from '../../cli/settings.js';
-import { withEvidence } from './evidence.js';
+import { genesisPathsOf, withEvidence } from './evidence.js';
 import {
   exitCodeOfCheck,
   printReport,
@@ -30,11 +29,12 @@ export const checkCommand = command(
   {
     summary: 'Check time-stamped PDFs and other documents, and the clock of their TSA',
     details:
-      "It says whether each document is unchanged and since when, and whether the TSA's clock was right. The evidence comes from the cluster, or offline from the proof files beside the documents, --evidence or --data-dir.",
+      "It says whether each document is unchanged and since when, and whether the TSA's clock was right. The evidence comes from the cluster, or offline from the proof files beside the documents, --evidence or --data-dir. For documents of several TAAs, give --genesis for each TAA.",
     examples: [
       'taactl check contract.pdf --genesis genesis',
       'taactl check invoices --save-proof --report report.html',
       'taactl check invoices --evidence tsa-1.evidence --genesis genesis --csv-file stamps.csv',
+      'taactl check invoices --genesis new.genesis --genesis old.genesis --evidence old.evidence',
     ],
   },
   (sub) =>
@@ -59,17 +59,22 @@ export const checkCommand = command(
           'only documents that were stamped up to this time; a day, a month or a year is included as a whole',
         ),
       )
-      .option(
-        'data-dir',
-        optionalString('take the evidence from an archive, a backup or a copied data directory'),
-      )
+      .option('genesis', {
+        ...optionalStrings('trust the TAA of this signed genesis file; may be given again'),
+        nargs: 1,
+      })
+      .option('data-dir', {
+        ...optionalStrings(
+          'take the evidence from an archive, a backup or a copied data directory; may be given for each TAA',
+        ),
+        nargs: 1,
+      })
       .option('evidence', {
         ...optionalStrings(
           'take the evidence from this evidence file or proof file, with --genesis; may be given again',
         ),
         nargs: 1,
       })
-      .conflicts('evidence', 'data-dir')
       .option(
         'save-proof',
         flag('write the evidence for each document into DOCUMENT.proof, for checks offline'),
@@ -101,7 +106,7 @@ export const checkCommand = command(
     const files = documentFiles(paths);
     // The files that flags name may lie among the documents, and need no stamp.
     const ofFlags = new Set(
-      [resolveFlags(flags, session).genesis, report, csvFile, ...(flags.evidence ?? [])].map(
+      [...genesisPathsOf(flags, session), report, csvFile, ...(flags.evidence ?? [])].map(
         (path) => path && resolve(path),
       ),
     );
@@ -114,7 +119,7 @@ export const checkCommand = command(
       ),
     );
     await withEvidence(flags, session, folder.evidence, async (evidence) => {
-      const { judge, genesis, refused: refusedEvidence } = evidence;
+      const { judge, geneses, refused: refusedEvidence } = evidence;
       const withHashes = csv || isData || report !== undefined || csvFile !== undefined;
       const proofs: SavedProof[] = [];
       let checked = checkFolder(folder, judge, {
@@ -125,11 +130,12 @@ export const checkCommand = command(
       });
       if (flags.saveProof && 'partsFor' in evidence)
         checked = savingProofs(checked, folder, evidence, (proof) => proofs.push(proof));
-      const record = await recordCheck(folder, checked, { checkedAt, from, until, genesis, refusedEvidence });
+      const record = await recordCheck(folder, checked, { checkedAt, from, until, geneses, refusedEvidence });
       const result = { ...record, fileCount: files.filter(isAsked).length, proofs };
       printReport(session, csv ? 'csv' : output, language, result);
       if (report !== undefined) await writeReport(report, record, language);
       if (csvFile !== undefined) await writeCsv(csvFile, record, language);
+      if (evidence.failure !== null) throw evidence.failure;
       session.exitCode = exitCodeOfCheck(result, flags.final);
     })
       // Back to the default, for whatever else runs in this process.

@@ -9,15 +9,12 @@ import { exitCodes, usageError } from '../../../../src/client/errors.js';
 import { diskFile } from '../../../../src/files/document-files.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import type { TaiNs } from '../../../../src/time/types.js';
-import {
-  bilingual,
-  joinSentences,
-  laboratoryCaveat,
-  type Bilingual,
-} from '../../../../src/verify/answer/text.js';
+import { bilingual, joinSentences, type Bilingual } from '../../../../src/verify/answer/text.js';
 import { csvOfCheck, isCsvOfCheck } from '../../../../src/documents/csv.js';
 import {
   byName,
+  hasSeveralTaas,
+  laboratoryLine,
   noteLines,
   periodLines,
   totalsLine,
@@ -68,13 +65,14 @@ export function printReport(
     stderr.write(summary);
   } else {
     // The table is not fitted to a width, because that would drop the column of an answer.
-    const columns = documentTitles.map((title, i) => ({
+    const withTaa = hasSeveralTaas(report);
+    const columns = documentTitles(withTaa).map((title, i) => ({
       title: title[language],
       value: (cells: readonly string[]) => cells[i] ?? '',
     }));
     const lines = report.documents
       .toSorted(byName)
-      .map((result) => documentCells(result, language, report.checkedAt).map(cellText));
+      .map((result) => documentCells(result, language, report.checkedAt, withTaa).map(cellText));
     stdout.write(renderTable(columns, lines) + summary);
   }
 }
@@ -119,15 +117,16 @@ export const writeCsv = (path: string, record: CheckRecord, language: Language):
   replaceFile(path, bytesOf(csvOfCheck(record, language)), 0o644);
 
 function summaryOf(report: CheckReport): readonly Bilingual[] {
-  const { genesis, proofs } = report;
+  const { geneses, proofs } = report;
+  const genesis = geneses.find(({ pinned }) => !pinned);
   return [
     totalsLine(report),
     ...periodLines(report),
     ...noteLines(report),
     ...proofs.map(proofLine),
     notJudgedNote,
-    genesis?.laboratory === true ? laboratoryCaveat : null,
-    genesis?.pinned === false
+    laboratoryLine(report),
+    genesis
       ? bilingual(
           `The evidence itself named its TAA. Compare this fingerprint with the one that the TAA publishes: ${genesis.hash}`,
           `どの TAA を信頼するかは、証拠自体の記載によります。次の識別値を、TAA の公表値と照合してください：${genesis.hash}`,
@@ -167,6 +166,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
   const { documents, checkedAt } = report;
   const rows = documents.flatMap((result) => result.rows);
   const documentTotals = totalsOf(documents);
+  const geneses = report.geneses.map((one) => ({ ...one }));
   let nextRow = 0;
   return {
     result: overallResult(documentTotals),
@@ -174,7 +174,8 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     totals: totalsOf(rows),
     from: utcOrNull(report.from),
     until: utcOrNull(report.until),
-    genesis: report.genesis && { ...report.genesis },
+    genesis: geneses[0] ?? null,
+    geneses,
     note: notJudgedNote[language],
     rows: rows.map((row) => ({
       ...row,
@@ -185,12 +186,15 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
       askAgainAt: utcOrNull(row.askAgainAt),
       wrongClockReportedAt: utcOrNull(row.wrongClockReportedAt),
       reason: row.reason[language],
+      taa: row.taa && { ...row.taa },
+      otherTaas: row.otherTaas.map((other) => ({ ...other })),
     })),
     checkedAt: utc(checkedAt),
     documentTotals,
     documentsWithWarnings: withWarnings(report).length,
-    documents: documents.map(({ contents, ...result }) => ({
+    documents: documents.map(({ contents, taa, ...result }) => ({
       ...result,
+      taa: taa ? { ...taa } : null,
       time: utcOrNull(result.time),
       certificateEnds: utcOrNull(result.certificateEnds),
       isCertificateExpired: isExpired(result, checkedAt),
@@ -201,7 +205,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     })),
     hidden: report.hidden,
     skipped: report.skipped,
-    refusedEvidence: [...report.refusedEvidence].map(([file, reason]) => ({ file, reason })),
+    refusedEvidence: [...report.refusedEvidence].map(([file, refusal]) => ({ file, ...refusal })),
     proofs: report.proofs.map((proof) => ({
       ...proof,
       failure: proof.failure?.[language] ?? null,

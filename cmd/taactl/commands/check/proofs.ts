@@ -53,7 +53,7 @@ export async function* savingProofs(
 async function saveProof(
   file: string,
   stamps: readonly FoundStamp[],
-  { refused, partsFor, newPool }: Evidence & ProofSource,
+  { refused, partsFor, newPools }: Evidence & ProofSource,
 ): Promise<SavedProof> {
   const failed = (failure: Bilingual): SavedProof => ({
     file,
@@ -62,6 +62,13 @@ async function saveProof(
     saveAgainAt: null,
     freeText: [],
   });
+  if (refused.get(file)?.isPartlyUsed === true)
+    return failed(
+      bilingual(
+        'the file of that name also holds evidence of another TAA; add the --genesis of that TAA',
+        '同じ名前のファイルに、別の TAA の証拠も入っています。その TAA の --genesis を追加してください',
+      ),
+    );
   // It may be the only copy of another TAA's evidence, or no proof at all.
   if (refused.has(file))
     return failed(
@@ -92,18 +99,18 @@ async function saveProof(
       bilingual('there is no evidence for its stamps', 'タイムスタンプについての証拠がありません'),
     );
   // What is said about the file must hold for somebody who has nothing else.
-  const pool = newPool();
+  const pools = newPools();
   let proof: Uint8Array;
   try {
     // This run may have seen only some stamps of the earlier proof, such as those of one period in a ZIP file.
     proof = encodeProofFile(proven, existsSync(file) ? readFileSync(file) : undefined);
-    const added = pool.add(proof);
-    if (!added.ok) return failed(untranslated(added.message));
+    const { refusal } = pools.add(proof);
+    if (refusal !== null) return failed(untranslated(refusal.message));
     await writeFileAtomically(file, proof, READABLE_FOR_ALL);
   } catch (error) {
     return failed(untranslated(messageOf(error)));
   }
-  const verdicts = proven.map(({ token }) => pool.judge(token));
+  const verdicts = proven.map(({ token }) => pools.judge(token));
   const dates = verdicts.flatMap((verdict) => verdict?.askAgainAt ?? []);
   return {
     file,

@@ -1,0 +1,62 @@
+/** The logs that `taactl check` reads: that of a running cluster, and those in archives, backups and copied data directories. */
+
+import { doubtsFileFromLog } from '../../../../src/auditor/evidence/doubts-from-log.js';
+import { clusterSource, directorySource } from '../../../../src/auditor/evidence/source.js';
+import { logJudge, type LogJudge } from '../../../../src/auditor/evidence/token-judge.js';
+import { unitsInCluster, unitsInCopy } from '../../../../src/auditor/evidence/token-signer.js';
+import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { fetchDoubtsFile, listDoubts, type FetchedDoubts } from '../../../../src/client/doubts.js';
+import { trustOfGenesis } from '../../../../src/verify/certificate/bundle.js';
+import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
+import { verifyGenesis, type VerifiedGenesis } from '../../../../src/verify/genesis.js';
+import { withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+
+export interface OpenLog {
+  /** What the user calls it. */
+  readonly name: string;
+  /** As the log itself states it. */
+  readonly genesis: VerifiedGenesis;
+  readonly judge: LogJudge;
+  /** Of all devices that the user may see, without proof. */
+  readonly doubts: () => Promise<readonly Doubt[]>;
+  readonly doubtsFile: (device: string) => Promise<FetchedDoubts>;
+}
+
+export const withCluster = (
+  flags: GlobalFlags,
+  session: Session,
+  work: (log: OpenLog) => Promise<void>,
+): Promise<void> =>
+  withConnection(flags, session, async (connected) => {
+    const { connection } = connected;
+    const units = await unitsInCluster(connected);
+    const file = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
+    const genesis = verifyGenesis(file, nodeVerifier);
+    return work({
+      name: 'the cluster',
+      genesis,
+      judge: logJudge(units, (client) => clusterSource(connection, client), trustOfGenesis(genesis.genesis)),
+      doubts: async () => (await listDoubts(connection))?.doubts ?? [],
+      doubtsFile: (device) => fetchDoubtsFile(connection, device),
+    });
+  });
+
+export async function withCopies(
+  [path, ...rest]: readonly string[],
+  work: (logs: readonly OpenLog[]) => Promise<void>,
+): Promise<void> {
+  if (path === undefined) return work([]);
+  const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
+  return withDirectoryLog(path, async (log) => {
+    const genesis = verifyGenesis(log.genesisFile, nodeVerifier);
+    const units = await unitsInCopy(log);
+    const opened: OpenLog = {
+      name: path,
+      genesis,
+      judge: logJudge(units, (device) => directorySource(log, device), trustOfGenesis(genesis.genesis)),
+      doubts: () => Promise.resolve(log.authority.doubts().doubts),
+      doubtsFile: (device) => doubtsFileFromLog(log, device),
+    };
+    return withCopies(rest, (others) => work([opened, ...others]));
+  });
+}
