@@ -76,7 +76,7 @@ export class Agent {
   #outputs: Thread | null = null;
   #snapshot: Snapshot | null = null;
   #statistics: Omit<Statistics, 'credentialEndMs'>;
-  /** The code of the last status that was logged. */
+  /** The code and the remedy of the last status that was logged. */
   #logged = '';
   /** When these jobs are next due, by `performance.now()`. */
   readonly #due = { inboxMs: 0, pruningMs: 0 };
@@ -288,9 +288,11 @@ export class Agent {
   /** Tells the other threads and the log if the status has changed. */
   #announce(status: AgentStatus): void {
     const code = status.open ? 'OPEN' : status.code;
-    if (code === this.#logged) return;
+    // The node may say only after the stop order that the service has ended.
+    const news = status.open ? code : `${code} ${status.remedy}`;
+    if (news === this.#logged) return;
     const isRoutine = status.open || ['NOT_CONFIRMED', 'NOT_YET_AUDITED', 'AGENT_STOPPED'].includes(code);
-    this.#logged = code;
+    this.#logged = news;
     // The outputs first: writing to the log may block.
     this.#outputs?.send('changed');
     this.#gate?.send('changed');

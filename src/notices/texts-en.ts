@@ -171,8 +171,16 @@ Site: {site}
 Device: {device}
 Reason: {reason}
 
-Your devices cannot be audited afterwards. Please move to another time authority before then.
-Certificates and records can still be verified after the end.`,
+At that time we stop auditing your devices. The gate of taa-agent and the interlock of the SDK close for good, and let no more time-stamps out.
+A TSA without an interlock does not stop by itself, but we do not vouch for its later time-stamps.
+
+Please do the following before the end.
+1. Join another time authority. To move without a gap, put the gate for the new authority in front of your present gate.
+2. Once the new gate is open, point it directly at your TSA, because the present gate rejects every request after the end.
+3. If a key of your TSA does not record its time-stamps, ask the holders of those documents to have them stamped again, with a key that records.
+
+If we close the time authority altogether, we give you final evidence, which you should publish for the holders of documents.
+With that evidence, a recorded time-stamp keeps its Yes for ever. The Yes for a key that does not record becomes Provisional, because nobody can report a stolen key any more.`,
   ),
   serviceClosed: template(
     'The time authority has closed',

@@ -121,6 +121,10 @@ export interface DeviceStateMessage {
   readonly lastWrongTokens?: TaiNs | undefined;
   /** Present if the cluster takes token lists, as it does from the device's first recording unit on. */
   readonly tokenLog?: TokenLogTerms | undefined;
+  /** When an ordered termination ends the service for this device. The interlock then closes for good. */
+  readonly serviceEnd?: TaiNs | undefined;
+  /** True once that termination has taken effect. */
+  readonly serviceEnded?: boolean | undefined;
 }
 
 export interface TokenLogTerms extends TokenQuota {

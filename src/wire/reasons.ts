@@ -272,7 +272,8 @@ export const reasons = {
   }),
   CLIENT_STOPPED: call('FAILED_PRECONDITION', 'final', {
     meaning: 'A stop order stands against this device.',
-    remedy: 'Resolve the cause and have the stop released (taactl client release).',
+    remedy:
+      'Ask the operator why it stands (taactl client show). The stop at the end of the service is never lifted.',
   }),
   CLIENT_HELD: call('FAILED_PRECONDITION', 'final', {
     meaning:

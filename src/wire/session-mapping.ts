@@ -99,6 +99,8 @@ export const { toProto: responseToProto, fromProto: responseFromProto } = field.
       takesWrongTokens: field.laterScalar(field.flag, false),
       takesWrongClock: field.laterScalar(field.flag, false),
       lastWrongTokens: field.laterScalar(field.instant, taiNs(0n)),
+      serviceEnd: field.laterScalar(field.instant, taiNs(0n)),
+      serviceEnded: field.laterScalar(field.flag, false),
       tokenLog: field.later(
         field.message<TokenLogTerms>({
           units: field.repeated(field.anyBytes),

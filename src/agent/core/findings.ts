@@ -58,7 +58,7 @@ const signerFindings: Partial<Record<SignerVerdict, Finding>> = {
 
 export function tokenFindings(facts: TokenFacts): readonly Finding[] {
   const { device, tsa, awaitedUnits, unrecordedFaults } = facts;
-  const findings = [...unitFindings(facts), ...(tsa === null ? [] : tsaFindings(tsa))];
+  const findings = [...unitFindings(facts), ...(tsa === null ? [] : tsaFindings(tsa)), ...endFindings(facts)];
   if (awaitedUnits.length > 0) {
     const remedy =
       device?.takesReports === true
@@ -76,6 +76,17 @@ export function tokenFindings(facts: TokenFacts): readonly Finding[] {
       ),
     );
   return findings;
+}
+
+/** From the order on, because joining another TAA takes weeks. After the end, the closed interlock says what is left to do. */
+function endFindings({ device, isPlainClock }: TokenFacts): readonly Finding[] {
+  if (device?.serviceEnd === undefined || device.serviceEnded === true) return [];
+  const end = formatUtc(device.serviceEnd, builtinLeapTable).replace(/\.\d+/, '');
+  const advice =
+    isPlainClock === true
+      ? 'and certifies this clock no longer; join another TAA before'
+      : "when the agent and its gate close for good. Before, join another TAA, put that TAA's gate in front of this one, and then point it at the TSA itself. Have documents stamped again if their key does not record its tokens";
+  return [finding('note', 'SERVICE_ENDS', `the TAA ends its service at ${end}, ${advice}`)];
 }
 
 /** A right token cannot be told from one that a wrong clock dated to the same time. @param now TAI ns */

@@ -232,7 +232,7 @@ export class AuditSession {
     if (event.kind === 'policyChanged' || event.kind === 'membershipChanged') this.#sendUpdates();
     if (event.kind === 'measured') this.#tellOfOtherProgram(event.audit);
     if (!('device' in event) || event.device.id !== this.#deviceId) return;
-    if (event.kind === 'deviceChanged') this.#sendUpdates();
+    if (event.kind === 'deviceChanged' || event.kind === 'stopOrdered') this.#sendUpdates();
     const { stop } = event.device;
     if (event.kind === 'stopOrdered' && stop !== null)
       this.#write({ kind: 'stopOrder', order: stop.leaf, reason: stop.reason });

@@ -1,6 +1,6 @@
 /**
- * Proposes the reports of a session's device, and tells the device what is on record about its units and reports. That message is also the
- * only acknowledgement of a report, except for a token list, which gets the proof of its record.
+ * Proposes the reports of a session's device, and tells the device what is on record about its units, its reports and the end of its
+ * service. That message is also the only acknowledgement of a report, except for a token list, which gets the proof of its record.
  */
 
 import type { Authority } from '../../state-machine/api.js';
@@ -18,13 +18,15 @@ import type { Outcomes } from './outcomes.js';
 import type { Receipts } from './receipts.js';
 import type { Device } from '../../state-machine/model.js';
 import { withList } from '../../state-machine/audits/token-log.js';
+import type { Interruption } from '../../state-machine/subscribers/interruption-state.js';
+import { terminationOf } from '../../state-machine/subscribers/interruptions.js';
 import { MAX_LISTS_IN_FLIGHT } from '../../verify/token-lists.js';
 import { sha256 } from '../../base/crypto.js';
 
 export interface ReportsNode {
   readonly env: Pick<Environment, 'clockReading' | 'storage' | 'verifier'>;
   readonly cluster: string;
-  readonly authority: Pick<Authority, 'device' | 'isKeyRetired' | 'stateMachineVersion'>;
+  readonly authority: Pick<Authority, 'device' | 'interruptions' | 'isKeyRetired' | 'stateMachineVersion'>;
   readonly nodeCommands: Pick<NodeCommands, 'deviceReport'>;
   readonly outcomes: Pick<Outcomes, 'whenPublished'>;
   readonly receipts: Pick<Receipts, 'ofRecord'>;
@@ -66,6 +68,7 @@ export class SessionReports {
     const { unitReport, tokenFault, wrongTokens, tokenLog } = device;
     const units = device.standing?.units ?? null;
     const version = authority.stateMachineVersion();
+    const termination = terminationOf(authority.interruptions(), device);
     const stolen = (): readonly boolean[] => this.#unitKeys.map((spki) => authority.isKeyRetired(spki));
     const key = (): string =>
       [
@@ -76,6 +79,8 @@ export class SessionReports {
         wrongTokens?.leaf,
         tokenLog?.rate,
         tokenLog?.burst,
+        termination?.leaf,
+        termination?.hasBegun,
         version,
       ].join();
     if (key() === this.#sentKey) return;
@@ -88,7 +93,7 @@ export class SessionReports {
         this.#unitKeys = certificates.map(({ spki }) => spki.slice());
         this.#sentKey = key();
         const registered = withoutIssuers(certificates).filter(({ spki }) => !authority.isKeyRetired(spki));
-        this.#send(deviceStateOf(device, version, registered, announced));
+        this.#send(deviceStateOf(device, version, registered, announced, termination));
         this.update();
       }),
     );
@@ -173,6 +178,7 @@ function deviceStateOf(
   version: number,
   registered: readonly UnitCertificate[],
   announced: Units,
+  termination: Interruption | undefined,
 ): DeviceStateMessage {
   const recording = registered.filter(({ spki }) =>
     units?.recording?.some((key) => equalBytes(key, sha256(spki))),
@@ -187,6 +193,7 @@ function deviceStateOf(
     takesWrongTokens: hasFeature(version, 'interlockReports'),
     takesWrongClock: hasFeature(version, 'openLeaseRuns'),
     lastWrongTokens: wrongTokens && taiNs(wrongTokens.at),
+    ...(termination && { serviceEnd: termination.from, serviceEnded: termination.hasBegun }),
     tokenLog: tokenLog && {
       units: recording.map(({ der }) => der),
       rate: tokenLog.rate,

@@ -33,6 +33,15 @@ const interruptionOf = ({ interruptions }: State, device: Device): Interruption 
 export const isTerminated = ({ interruptions }: State, device: Device): boolean =>
   interruptions.some(({ scope, isFinal, hasBegun }) => isFinal && hasBegun && concerns(scope, device));
 
+/** The termination that ends the service for this device first, or has ended it; undefined if none is ordered. */
+export const terminationOf = (
+  interruptions: readonly Interruption[],
+  device: Device,
+): Interruption | undefined =>
+  interruptions
+    .filter(({ scope, isFinal }) => isFinal && concerns(scope, device))
+    .sort((a, b) => Number(a.from - b.from))[0];
+
 /** The subscribers whose devices are in the scope. */
 export function subscribersIn({ devices }: State, { of, name }: ServiceScope): readonly string[] | 'all' {
   if (of === 'subscriber') return [name];

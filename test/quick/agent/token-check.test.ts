@@ -85,6 +85,20 @@ test('a unit counts until its last second, and is forgotten ten minutes after it
   t.deepEqual(findings(NOON_S + 100 * DAY_S), ['problem NO_VALID_UNIT']);
 });
 
+test('from the order of a termination on, the agent says when its gate will close and what to do before', (t) => {
+  const serviceEnd = taiNs((BigInt(Date.UTC(2027, 5, 30, 15)) + 37_000n) * NS_PER_MS);
+  const said = (device: DeviceStateMessage, isPlainClock = false): string =>
+    tokenFindings({ device, isPlainClock, tsa: null, awaitedUnits: [], unrecordedFaults: 0, now: NOON_S })
+      .map(({ level, code, message }) => `${level} ${code}: ${message}`)
+      .join();
+  t.regex(
+    said({ ...deviceWith(unit), serviceEnd }),
+    /^note SERVICE_ENDS: .* 2027-06-30T15:00:00Z, .*gate close for good.*in front of this one.*stamped again/,
+  );
+  t.regex(said({ ...deviceWith(), serviceEnd }, true), /^note SERVICE_ENDS: (?!.*gate).*join another TAA/);
+  t.is(said({ ...deviceWith(unit), serviceEnd, serviceEnded: true }), '');
+});
+
 test('a certificate that was renewed for the same key passes the gate, and is announced', (t) => {
   const { check, outcome } = gateWith(deviceWith({ ...unit, certificate: unitCertificate(unit.key) }), true);
   t.is(outcome(unit), 'granted');

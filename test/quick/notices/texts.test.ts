@@ -146,3 +146,16 @@ test('the machine-readable form of a notice has plain values', (t) => {
     null,
   );
 });
+
+test('the notice of a termination says when the gate closes, how to move, and which answers last', (t) => {
+  const text = (language: 'en' | 'ja'): string =>
+    read('serviceTerminated', [['from', at('2027-06-30T15:00:00Z')]], null, language).text;
+  t.regex(
+    text('en'),
+    /2027-07-01 00:00:00 JST.*gate of taa-agent .* close for good.*in front of your present gate.*stamped again.*keeps its Yes for ever.*becomes Provisional/s,
+  );
+  t.regex(
+    text('ja'),
+    /2027-07-01 00:00:00 JST.*ゲート.*閉じたまま.*手前に置く.*付け直す.*「はい」のまま.*「暫定」/s,
+  );
+});

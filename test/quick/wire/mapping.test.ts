@@ -151,6 +151,7 @@ const responses = (random: Random): readonly SessionResponse[] => [
     signerProblem: 'expired',
     lastFault: taiNs(span(random)),
     takesReports: true,
+    ...random.pick([{}, { serviceEnd: taiNs(1n + BigInt(random.below(1_000_000))), serviceEnded: true }]),
   },
   timeMessage(random),
   {

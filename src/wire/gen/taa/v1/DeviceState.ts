@@ -43,6 +43,14 @@ export interface DeviceState {
    * A report of withheld tokens may include `clock`, as it may from state machine version 10 on.
    */
   'takesWrongClock'?: (boolean);
+  /**
+   * When an ordered termination ends the service for this device, which is then stopped for good. Unit: TAI ns; 0 if none is ordered.
+   */
+  'serviceEndTaiNs'?: (number | string | Long);
+  /**
+   * That termination has taken effect, so no release will follow the stop order.
+   */
+  'serviceEnded'?: (boolean);
 }
 
 /**
@@ -85,4 +93,12 @@ export interface DeviceState__Output {
    * A report of withheld tokens may include `clock`, as it may from state machine version 10 on.
    */
   'takesWrongClock': (boolean);
+  /**
+   * When an ordered termination ends the service for this device, which is then stopped for good. Unit: TAI ns; 0 if none is ordered.
+   */
+  'serviceEndTaiNs': (string);
+  /**
+   * That termination has taken effect, so no release will follow the stop order.
+   */
+  'serviceEnded': (boolean);
 }
