@@ -121,7 +121,7 @@ export async function collectFindings(
           { ...kept, paths: evidence.receipts },
           { first: first.leaf, newest: recovery.leaf },
         );
-  const waiting = await waitingReleases(connection);
+  const waiting = await waitingReleases(connection, recovery);
   const people = (await fetchPeople(connection)).filter(({ suspended }) => !suspended);
   const devices = clients
     .map((client) => ({
@@ -240,10 +240,15 @@ function deviceIn(
   };
 }
 
-async function waitingReleases(connection: Connection): Promise<ReadonlyMap<string, string>> {
+/** The proposals that would end a hold, by device. From version 7 on, the release from a stop is refused while its device is held. */
+export async function waitingReleases(
+  connection: Connection,
+  { firstAudit }: Pick<RecordedRecovery, 'firstAudit'>,
+): Promise<ReadonlyMap<string, string>> {
+  const ending = firstAudit === null ? 'releaseClient' : 'releaseHeld';
   const releases = new Map<string, string>();
   for (const { command, leafIndex } of (await connection.call('ListWaitingOrders', {})).value.orders) {
-    if (command !== 'releaseHeld' && command !== 'releaseClient') continue;
+    if (command !== ending) continue;
     const { statement = new Uint8Array(0) } = commonOf(await fetchRecord(connection, Number(leafIndex)));
     const { order } = decodeOrderStatement(statement);
     if (order.command === 'releaseClient') releases.set(order.device, leafIndex);
