@@ -57,7 +57,13 @@ export function concernBlocks(shown: RenderContext): readonly Block[] {
   const heading: Block = { kind: 'heading', text: words.concerns, begins: 'part' };
   if (report.version === 1) return [heading, { kind: 'text', text: words.concernsNotListed }];
   const rows = rowsOf(shown);
-  if (rows.length === 0) return [heading, { kind: 'text', text: words.noNotes }];
+  // An outage is an incident to the reader, although no record of the log opens one.
+  const outages = outageAlerts(shown).map((alert): Block => ({
+    kind: 'text',
+    text: words.seeOutages(alert),
+  }));
+  if (rows.length === 0)
+    return [heading, ...(outages.length > 0 ? outages : [{ kind: 'text', text: words.noNotes } as const])];
   const table: Block = {
     kind: 'table',
     columns: [
@@ -74,6 +80,7 @@ export function concernBlocks(shown: RenderContext): readonly Block[] {
     heading,
     table,
     ...(more > 0 ? [{ kind: 'text', text: words.more(countText(more)) } as const] : []),
+    ...outages,
   ];
 }
 

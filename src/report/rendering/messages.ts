@@ -53,12 +53,16 @@ const english = {
     'first audit of the device, in which it was served.',
   unserved: 'Time without service',
   unservedSum: 'Time without service, all devices together',
+  uncoveredAndUnserved:
+    'Time without service is time in which a device had no permission to issue tokens. That permission ends soon after the last passed ' +
+    'audit, while the certificate of that audit stays valid for longer. So the time without a valid certificate is usually shorter.',
   unservedFor: (cause: string, length: string, count: number): string =>
     `${cause}: ${length}${count === 1 ? '' : ` in ${countText(count)} periods`}`,
   unservedPeriods: 'Periods without service',
   outages: 'Outages of the TAA',
   outagesAre: (count: string, length: string): string =>
     `Outages of the TAA: ${count}, lasting ${length} in all.`,
+  seeOutages: (alert: string): string => `${alert} The section "Availability" lists them.`,
   outagesText:
     'An outage is a period of more than five minutes in which the whole TAA recorded nothing. A device is served until its lease ends, ' +
     'so its time without service begins later than the outage.',
@@ -278,11 +282,15 @@ const japanese: ReportMessages = {
     'リースを与えない機器では、監査間隔の3倍以内に合格を続けている時間を稼働時間とします。稼働率は、初回の監査以降の時間に占める稼働時間の割合です。',
   unserved: '非稼働時間',
   unservedSum: '非稼働時間（全機器の合計）',
+  uncoveredAndUnserved:
+    '「非稼働時間」は、機器にトークンを発行する許可がなかった時間です。この許可は最後に合格した監査の後まもなく切れますが、' +
+    'その監査の証明書はその後もしばらく有効です。そのため、「有効な証明書のない時間」は通常、非稼働時間より短くなります。',
   unservedFor: (cause, length, count) =>
     `${cause}：${length}${count === 1 ? '' : `（${countText(count)}回）`}`,
   unservedPeriods: '非稼働の期間',
   outages: 'TAAの停止',
   outagesAre: (count, length) => `TAAの停止が${count}回、合計${length}ありました。`,
+  seeOutages: (alert) => `${alert}詳細は「稼働率」の欄に記載しています。`,
   outagesText:
     'TAA全体で5分を超えて記録が途絶えた期間を、TAAの停止としています。機器はリースが切れるまで稼働するため、非稼働の期間はTAAの停止より遅れて始まります。',
   cause: '原因',

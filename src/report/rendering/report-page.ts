@@ -123,6 +123,7 @@ function summary(shown: RenderContext): readonly Block[] {
         ...availabilityRows(devices, shown),
       ],
     },
+    ...(report.version < 4 ? [] : [paragraph(words.uncoveredAndUnserved)]),
   ];
 }
 

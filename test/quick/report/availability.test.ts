@@ -56,6 +56,16 @@ test('the pages and the table show an outage and the availability, in both langu
   t.regex(csvOf(report, hash, names, 'ja'), /,長さ \[s\],回数,保証限界 \[ms\]\r\n/);
 });
 
+test('a month with an outage does not say "None" under incidents, and explains its two lengths of time', async (t) => {
+  const { report, hash } = await november;
+  const page = (language: 'en' | 'ja'): string =>
+    textOf(reportPage(report, hash, withoutNames(report), language));
+  t.regex(page('en'), /Restrictions, stolen keys and incidents\s+Outages of the TAA: 1, .*"Availability"/);
+  t.regex(page('ja'), /制限・鍵の危殆化・障害\s+TAAの停止が1回.*「稼働率」/);
+  t.regex(page('en'), /Time without service is .*without a valid certificate is usually shorter/);
+  t.regex(page('ja'), /「非稼働時間」は、.*「有効な証明書のない時間」は/);
+});
+
 /** What happens between the audit of minute 10 and that of minute 31, and the periods that the report lists for it. */
 const stories: Record<string, readonly [(log: LastHours) => void, ...string[]]> = {
   'two missed audits, which the lease bridges': [(log) => log.audits(12, 30)],

@@ -26,7 +26,7 @@ import {
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
-import { renderTable } from '../../../shared/output/table.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { wholeNumber, CliError, exitCodes, usageError } from '../../../../src/client/errors.js';
 import {
@@ -41,7 +41,7 @@ import {
   requireSigned,
   type WantedReport,
 } from '../../../../src/auditor/reports/own-reports.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
@@ -164,12 +164,23 @@ const get = command(
     const { writeTogether } = await import('../../../../src/operator/new-files.js');
     writeTogether([{ file, contents }, ...(beside === null ? [] : [beside])]);
     if (warning !== null) session.stderr.write(`taactl: ${warning}\n`);
-    printFields(session, flags, {
+    const document = {
       file,
+      fileSha256: hexOf(sha256(Buffer.from(contents))),
       ...(beside === null ? {} : { receipt: beside.file }),
       sha256: hexOf(record.hash),
       confirmedBy: record.confirmedBy,
-    });
+    };
+    // The log has the hash of the report's CBOR form, which the other formats only quote.
+    print(session, flags, document, () =>
+      renderFields([
+        ['file', file],
+        ['SHA-256 of the file', document.fileSha256],
+        ...(beside === null ? [] : [['receipt', beside.file] as const]),
+        ['SHA-256 on record', `${document.sha256} (of the report as CBOR)`],
+        ['confirmed by', record.confirmedBy ?? 'not yet'],
+      ]),
+    );
   },
 );
 

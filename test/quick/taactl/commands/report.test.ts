@@ -1,5 +1,6 @@
 /** `taactl report …` on a copied data directory: whoever has the log derives the report that is on record. */
 
+import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -62,6 +63,11 @@ test('an auditor lists, verifies and prints the reports of a copied directory', 
     const got = await taactl(['report', 'get', 's-1', '2026-11', '--format', format, '--out', out, ...data]);
     t.is(got.code, 0, got.err);
     const bytes = readFileSync(out);
+    t.regex(
+      got.out,
+      new RegExp(`^SHA-256 of the file +${createHash('sha256').update(bytes).digest('hex')}$`, 'm'),
+    );
+    t.regex(got.out, new RegExp(`^SHA-256 on record +${hash} `, 'm'));
     if (format === 'cbor') t.is(Buffer.from(sha256(new Uint8Array(bytes))).toString('hex'), hash);
     if (format === 'html' || format === 'csv') t.true(bytes.includes(hash));
   }
