@@ -125,17 +125,17 @@ notices:
 # Passwords and TLS files for TSAs that are audited by token; may be left out. Each entry is used for exactly its URL, as
 # "taactl client show" prints it, and nothing of it goes into the log. The file of the account has two lines, name and password.
 # Without clientKey, clientCertificate is a PKCS#12 file or holds the key too. "ca" is trusted beside the public roots.
-# tsaAccess:
-#   - url: https://tsa.example.jp/tsa
-#     accountFile: tsa.account
-#     headerFile: tsa.headers
-#     hash: sha512
-#     policy: 2.999.1.2
-#     spacingSeconds: 15
-#     ca: tsa-ca.pem
-#     clientCertificate: tsa-client.pem
-#     clientKey: tsa-client.key
-#     passphraseFile: tsa-client.passphrase
+#tsaAccess:
+#  - url: https://tsa.example.jp/tsa
+#    accountFile: tsa.account
+#    headerFile: tsa.headers
+#    hash: sha512
+#    policy: 2.999.1.2
+#    spacingSeconds: 15
+#    ca: tsa-ca.pem
+#    clientCertificate: tsa-client.pem
+#    clientKey: tsa-client.key
+#    passphraseFile: tsa-client.passphrase
 
 # True in laboratories only, as their genesis says.
 #lab: false

@@ -17,11 +17,11 @@
 # The status as a file that expires.
 #statusFile: /run/taa-agent/status.json
 
-# Without the gate, also let the agent sample the TSA's tokens:
-#   probe: { tsa: 'http://127.0.0.1:8080/tsa' }
+# Without the gate, also let the agent sample the TSA's tokens.
+#probe: { tsa: 'http://127.0.0.1:8080/tsa' }
 
-# On a host that runs no TSA and only proves its clock:
-#   plainClock: true
+# On a host that runs no TSA and only proves its clock, in the place of gate, signServer and probe.
+#plainClock: true
 
 # NTP for programs that monitor the host's clock. chronyd must not follow it.
 #ntp: 127.0.0.1:123

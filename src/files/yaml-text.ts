@@ -3,7 +3,7 @@
  * number.
  */
 
-import { LineCounter, isScalar, Lexer, parseDocument, visit, type Document } from 'yaml';
+import { LineCounter, isScalar, Lexer, parseDocument, visit, type Document, type YAMLError } from 'yaml';
 
 export class YamlError extends Error {
   override readonly name = 'YamlError';
@@ -37,14 +37,25 @@ export function readYaml(given: string): YamlText {
   const lineAt = (offset: number): number => lines.linePos(offset).line;
   const [fault] = document.errors;
   if (fault !== undefined) {
-    const line = lineAt(fault.pos[0]);
-    throw new YamlError(
-      line,
-      describePasteError(text.split('\n')[line - 1] ?? '') ?? describeParseError(fault),
-    );
+    const misindented = misindentedAt(text, fault);
+    const line = lineAt(misindented ?? fault.pos[0]);
+    const problem = misindented === null ? describeParseError(fault) : MISINDENTED;
+    throw new YamlError(line, describePasteError(text.split('\n')[line - 1] ?? '') ?? problem);
   }
   requireSound(document, lineAt);
   return { value: expandAliases(document), lineOf: (path) => lineOf(document, path, lineAt) };
+}
+
+const MISINDENTED = 'the line is indented differently from the keys beside it; begin them in the same column';
+const COMMENTS = /^(?:\s|#.*)*/;
+
+/** The offset of a key whose indentation is the fault, or null. The parser blames the value before that key, or the key after it. */
+function misindentedAt(text: string, { code, message, pos: [at] }: YAMLError): number | null {
+  const contentFrom = (from: number): number => from + (COMMENTS.exec(text.slice(from))?.[0].length ?? 0);
+  const columnOf = (offset: number): number => offset - text.slice(0, offset).lastIndexOf('\n') - 1;
+  if (message.startsWith('All mapping items must start')) return contentFrom(at);
+  const first = contentFrom(0);
+  return code === 'UNEXPECTED_TOKEN' && columnOf(first) > 0 && columnOf(at) === 0 ? first : null;
 }
 
 const describeParseError = ({ code, message }: { readonly code: string; readonly message: string }): string =>

@@ -19,7 +19,7 @@ const parse = (text: string) => parseAgentConfig('/etc/agent.yaml', text);
 test('the shipped configuration enables nothing, and each commented line enables one feature', (t) => {
   const shipped = read('deploy/agent/agent.yaml');
   for (const text of [shipped, '', '---\r\n# nothing\r\n']) t.deepEqual(parse(text), parse('{}'));
-  const all = parse(shipped.replaceAll(/^#(?=\w)/gm, '').replaceAll('\n', '\r\n'));
+  const all = parse(shipped.replaceAll(/^#(?!probe|plainClock)(?=\w)/gm, '').replaceAll('\n', '\r\n'));
   const { gate, signServer, commands, status, statusFile, ntp, keepReceiptsS } = all;
   t.false([gate, signServer, commands, status, statusFile, ntp, keepReceiptsS].includes(null));
   t.is(keepReceiptsS, 400 * 86_400);

@@ -9,8 +9,8 @@ import { readConfig, type NodeConfig } from '../../../src/host/config/index.js';
 
 const root = findPackageRoot();
 const sample = readFileSync(join(root, 'deploy/taad.yaml'), 'utf8');
-/** "#key" is a key that may be left out, "# text" is text. */
-const complete = sample.replaceAll(/^( *)#(?=\w)/gm, '$1');
+/** "#key" is a key that may be left out, "# text" is text. `tsaAccess` is an example, and no default. */
+const complete = sample.replaceAll(/^( *)#(?!tsaAccess)(?=\w)/gm, '$1');
 
 const directory = mkdtempSync(join(tmpdir(), 'taad-sample-'));
 test.after.always(() => rmSync(directory, { recursive: true }));

@@ -25,10 +25,10 @@ taad_settings: {}
 taad_files: []
 
 # Sources that are added to clock.sources. Only authenticated monitors of two named operators stop the clock if the reference is false.
-taad_monitors: []
-#  - { name: ptb, operator: PTB, role: monitor, nts: { server: ptbtime1.ptb.de } }
-#  - { name: netnod, operator: Netnod, role: monitor, nts: { server: nts.netnod.se } }
-#  - { name: cloudflare, operator: Cloudflare, role: monitor, nts: { server: time.cloudflare.com } }
+taad_monitors:
+  #- { name: ptb, operator: PTB, role: monitor, nts: { server: ptbtime1.ptb.de } }
+  #- { name: netnod, operator: Netnod, role: monitor, nts: { server: nts.netnod.se } }
+  #- { name: cloudflare, operator: Cloudflare, role: monitor, nts: { server: time.cloudflare.com } }
 
 # The lines that take the place of the "server" line in the supplied chrony.conf. By default that line stays.
 taad_chrony_sources: []

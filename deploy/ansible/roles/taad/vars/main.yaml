@@ -28,7 +28,7 @@ taad_present_settings: '{{ taad_state.configuration | b64decode | from_yaml or {
 taad_wanted_settings: >-
   {{ taad_default_settings
      | combine(taad_present_settings | dict2items | selectattr('key', 'eq', 'join') | items2dict, taad_settings, recursive=true)
-     | combine({'clock': {'sources': taad_monitors}}, recursive=true, list_merge='append') }}
+     | combine({'clock': {'sources': taad_monitors or []}}, recursive=true, list_merge='append') }}
 # Running nodes learn new members and addresses by themselves, so a difference in "peers" needs no restart.
 taad_settings_differ: '{{ taad_present_settings | combine({"peers": []}) != taad_wanted_settings | combine({"peers": []}) }}'
 
