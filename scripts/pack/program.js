@@ -106,6 +106,7 @@ const products = {
       'taad-offsite.service',
       'taad-archive.service',
       'taad-archive.timer',
+      'taad-archive-stamp.service',
       'taa-coverage.service',
       'taa-coverage.timer',
     ],

@@ -8,16 +8,18 @@ import {
   type RenewalOptions,
   type RenewedRecord,
 } from '../../../../src/auditor/archive/evidence.js';
-import { renewArchive } from '../../../../src/auditor/archive/renew.js';
+import { renewArchive, type ArchiveRenewal } from '../../../../src/auditor/archive/renew.js';
 import { readSingleFile, renewSingleFile } from '../../../../src/auditor/archive/single-file.js';
 import { isTsaUrl } from '../../../../src/state-machine/token-audits/policy.js';
 import { TsaClient } from '../../../../src/host/tsa/client.js';
 import { usageError } from '../../../../src/client/errors.js';
 import { fetchRenewalEntry, orderNextRenewal } from '../../../../src/operator/register/renewal.js';
+import { NS_PER_S } from '../../../../src/time/types.js';
 import { encodeEvidenceRecord, recordHashes } from '../../../../src/verify/renewal/evidence-record.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
+import { parseDuration } from '../../cli/durations.js';
 import { command } from '../../cli/options.js';
 import { print, warnerOf, withConnection, type Session } from '../../cli/settings.js';
 import { noteWaiting } from '../../order/waiting.js';
@@ -47,7 +49,10 @@ export const renewCommand = command(
   {
     summary: 'Time-stamp an archive or a file, or renew its evidence records (RFC 4998)',
     details: 'Renew them before certificates expire or algorithms become weak.',
-    examples: ['taactl archive renew /mnt/archive --tsa https://tsa.example.jp/tsr --tsa-roots roots.pem'],
+    examples: [
+      'taactl archive renew /mnt/archive --tsa https://tsa.example.jp/tsr --tsa-roots roots.pem',
+      'taactl archive renew /mnt/archive --tsa https://tsa.example.jp/tsr --tsa-roots roots.pem --every 30d',
+    ],
   },
   (sub) =>
     sub
@@ -63,6 +68,12 @@ export const renewCommand = command(
         type: 'number',
         describe: 'entry of the register (record-keeping) whose due date becomes that of the next renewal',
       })
+      .option(
+        'every',
+        optionalString(
+          'for a daily timer: time-stamp a new export only this often, e.g. 30d, and renew only the records that are due',
+        ),
+      )
       .options(fileOptions)
       .option('tsa-account-file', optionalString('file with name and password at the service, on two lines'))
       .option('tsa-ca', optionalString('private CA of its https server (PEM)'))
@@ -90,19 +101,28 @@ export const renewCommand = command(
       request: (der: Uint8Array) => client.request(url, der, TIMEOUT_MS),
     };
     const single = readSingleFile(flags);
+    const everyS =
+      flags.every === undefined ? undefined : Number(parseDuration('--every', flags.every) / NS_PER_S);
+    if (single !== null && everyS !== undefined)
+      throw usageError('--every is for an archive, not for a single file');
     const { entry } = flags;
     // A wrong entry is found before a time-stamp is paid for.
     if (entry !== undefined)
       await withConnection(flags, session, (connected) => fetchRenewalEntry(connected, entry));
-    const renewed =
+    const renewal =
       single === null
         ? await renewArchive(
             flags.target,
-            { ...options, trusted: trustedGenesisOf(flags, session), progress: progressOf(session, 'read') },
+            {
+              ...options,
+              everyS,
+              trusted: trustedGenesisOf(flags, session),
+              progress: progressOf(session, 'read'),
+            },
             posixNow,
           )
-        : [await renewFile(single, { ...options, now: posixNow() })];
-    await finish(flags, session, renewed);
+        : { renewed: [await renewFile(single, { ...options, now: posixNow() })], kept: [] };
+    await finish(flags, session, renewal);
   },
 );
 
@@ -116,11 +136,11 @@ async function renewFile(data: ProtectedData, options: RenewalOptions): Promise<
 async function finish(
   flags: TargetFlags & { readonly entry?: number | undefined },
   session: Session,
-  renewed: readonly RenewedRecord[],
+  { renewed, kept }: ArchiveRenewal,
 ): Promise<void> {
   const { entry } = flags;
   const warn = warnerOf(session);
-  const due = nextRenewalOf(renewed) ?? posixNow();
+  const due = nextRenewalOf([...renewed, ...kept.map((verified) => ({ verified }))]) ?? posixNow();
   if (due <= posixNow())
     warn('the certificate of this service ends within 90 days; renew again with one that lasts longer');
   for (const { file } of renewed.filter(({ verified }) => verified.hasLapsed))
@@ -155,6 +175,7 @@ async function finish(
   print(session, flags, document, () =>
     renderFields([
       ...renewed.map(({ file, kind, verified }) => [kinds[kind], recordText(file, verified)] as const),
+      ...(kept.length === 0 ? [] : [['not due', `${kept.length} of the evidence records`] as const]),
       ['next renewal', `due on ${dayLabel(due)}`],
       ['register', entry === undefined ? 'not noted; give --entry NUMBER to be reminded' : `entry ${entry}`],
       ...(waiting?.fields ?? []),

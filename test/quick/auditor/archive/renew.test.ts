@@ -13,6 +13,8 @@ import {
 } from '../../../../src/auditor/archive/evidence.js';
 import { exportArchive } from '../../../../src/auditor/archive/export.js';
 import { bytesObject } from '../../../../src/auditor/archive/inspect.js';
+import { renewArchive } from '../../../../src/auditor/archive/renew.js';
+import { findPackageRoot } from '../../../../src/files/package-root.js';
 import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
 import { answerTimeStampRequest, rejection } from '../../../../src/lab/rfc3161/responder.js';
 import { startTimeStampServer } from '../../../../src/lab/rfc3161/server.js';
@@ -41,7 +43,7 @@ async function service(t: ExecutionContext) {
   const trust = ['--tsa-roots', roots];
   const renew = (...args: readonly string[]) =>
     taactl(['archive', 'renew', ...args, '--tsa', server.url, ...trust, '-o', 'json']);
-  return { trust, renew };
+  return { trust, renew, url: server.url, roots };
 }
 
 test('an archive keeps its first date through both renewals, an extension and an erasure', async (t) => {
@@ -91,6 +93,27 @@ test('an archive keeps its first date through both renewals, an extension and an
     code: 0,
     evidenceRecords: [{ file: 'exports/300/evidence.ers' }],
   });
+});
+
+test("the command of the timer's unit time-stamps a new archive, and spends no time-stamp on the next export", async (t) => {
+  const { url, roots } = await service(t);
+  const log = new ArchivedLog().growTo(10);
+  const path = await log.exported(t);
+  const unit = readFileSync(join(findPackageRoot(), 'deploy/taad-archive-stamp.service'), 'utf8');
+  const values: Readonly<Record<string, string>> = {
+    '/var/backups/taad-archive': path,
+    '/etc/taad/genesis': join(path, 'genesis'),
+    '${TSA_URL}': url,
+    '${TSA_ROOTS}': roots,
+    '${STAMP_EVERY}': /STAMP_EVERY=(\S+)/.exec(unit)?.[1] ?? '',
+  };
+  const words = /^ExecStart=.*taactl\.js (.*) \$STAMP_OPTIONS$/m.exec(unit)?.[1]?.split(' ') ?? [];
+  const run = () => taactl(words.map((word) => values[word] ?? word));
+  t.regex((await run()).out, /^first time-stamp +exports\/10\//);
+  await exportArchive(path, await log.growTo(20).source());
+  const next = await run();
+  t.like(next, { code: 0, err: '' });
+  t.regex(next.out, /^not due +1 of the evidence records\nnext renewal +due on 20/);
 });
 
 test('a damaged or unfinished archive is not time-stamped', async (t) => {
@@ -159,6 +182,29 @@ async function renewed(
   };
   return (await renewEvidenceRecord('case.ers', requireRenewable(dataWith(record), options), options)).record;
 }
+
+test('a daily timer stamps a new export every 30 days, and renews an earlier record only when it is due', async (t) => {
+  const log = new ArchivedLog().growTo(10);
+  const path = await log.exported(t);
+  const run = async (on: number, unit = early): Promise<readonly string[]> => {
+    const request = (der: Uint8Array) => Promise.resolve(answerOf(unit, on)(der));
+    const options = { roots, request, trusted: null, everyS: 30 * DAY_S };
+    const { renewed: records } = await renewArchive(path, options, () => day(on));
+    return records.map(({ file, kind }) => `${file.split('/')[1]} ${kind}`);
+  };
+  t.deepEqual(await run(1), ['10 initial']);
+  await exportArchive(path, await log.growTo(20).source());
+  t.deepEqual(await run(30), []);
+  t.deepEqual(await run(31), ['20 initial']);
+  // The service's certificate ends on day 400, so both records are due on day 310.
+  t.deepEqual(await run(302), []);
+  t.deepEqual(await run(303), ['10 timeStamp', '20 timeStamp']);
+  t.deepEqual(await run(309), []);
+  t.deepEqual(await run(310, late), ['10 timeStamp', '20 timeStamp']);
+  t.deepEqual(await run(400, late), []);
+  writeFileSync(join(path, 'exports/10/evidence.ers'), 'damaged');
+  await t.throwsAsync(run(401, late), { message: /nothing was renewed, because of exports\/10/ });
+});
 
 test('a renewal is due before the certificate ends, or after five years, and a late one loses the first date', async (t) => {
   const judged = (record: EvidenceRecord, on: number) => {
