@@ -43,8 +43,10 @@ import {
   authority,
   endTestbed,
   fukuoka,
+  keeper,
   office,
   osaka,
+  secondAuthority,
   setFaults,
   sites,
   startTestbed,
@@ -65,14 +67,17 @@ async function heal(): Promise<void> {
   await untilReady();
 }
 
-test.serial('at most 15 commands make a cluster of three sites and three administrators', async (t) => {
-  const { count, omitted } = await installCluster();
-  t.deepEqual(omitted, []);
-  t.is(count, promised('administrators'));
-  t.true(count <= 15);
-  t.deepEqual(await Promise.all(sites.map(readyz)), ['ok', 'ok', 'ok']);
-  await untilOutput('taactl doctor', /BACKUP_KEYS_MISSING/);
-});
+test.serial(
+  'at most 17 commands make a cluster of three sites, three administrators and a spare',
+  async (t) => {
+    const { count, omitted } = await installCluster();
+    t.deepEqual(omitted, []);
+    t.is(count, promised('administrator'));
+    t.true(count <= 17);
+    t.deepEqual(await Promise.all(sites.map(readyz)), ['ok', 'ok', 'ok']);
+    await untilOutput('taactl doctor', /BACKUP_KEYS_MISSING/);
+  },
+);
 
 test.serial('a second run changes nothing', async (t) => {
   const before = await startTimes();
@@ -89,7 +94,9 @@ test.serial('a TSA joins as an ordinary user, and gets certificates', async (t) 
 const nodeKeys = (site: Machine, folder = '/etc/taad/keys'): readonly string[] =>
   ['issuing', 'log', 'tls'].map((key) => `${site.name}:${folder}/${key}.key`);
 const firstKeys = [
-  ...['ca', 'ca2'].map((root) => `authority:${HOME}/${root}/ca.key`),
+  `authority:${HOME}/ca/ca.key`,
+  `authority2:${HOME}/ca2/ca.key`,
+  `keeper:${HOME}/spare/spare.key`,
   ...Object.entries(administrators).map(
     ([person, { name }]) => `${name}:${HOME}/.config/taactl/${person}.key`,
   ),
@@ -102,6 +109,8 @@ test.serial('keys and passphrases are only on the machines that made them', (t) 
   t.deepEqual(privateKeyFiles(), firstKeys.toSorted());
   const passphrases = [
     [authority, `${HOME}/ca.pass`],
+    [secondAuthority, `${HOME}/ca2.pass`],
+    [keeper, `${HOME}/spare.pass`],
     [office, `${HOME}/.config/taactl/yamada.pass`],
     ...sites.map((site) => [site, '/etc/taad/keys.pass'] as const),
   ] as const;

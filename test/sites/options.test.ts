@@ -21,6 +21,7 @@ import {
   administrators,
   endTestbed,
   fukuoka,
+  keeper,
   office,
   onRouter,
   osaka,
@@ -44,7 +45,7 @@ function firewall(): readonly string[] {
   const senders: Record<string, readonly { address: string }[]> = {
     'the other sites': [...sites, nagoya],
     'the TSAs': [tsa],
-    'your own machines': Object.values(administrators),
+    'your own machines': [...Object.values(administrators), keeper],
   };
   const rows = guideText('operator.md').matchAll(/^\| `listen\.(\w+)`(?: \((.+?)\))?.*\| (.+) \|$/gm);
   const opened = [...rows].flatMap(([, listener = '', protocols = 'TCP', audience = '']) => {

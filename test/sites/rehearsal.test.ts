@@ -23,9 +23,11 @@ import {
   administrators,
   authority,
   endTestbed,
+  keeper,
   nictRequests,
   office,
   osaka,
+  secondAuthority,
   sites,
   startTestbed,
   tokyo,
@@ -52,26 +54,34 @@ async function installPackage(machine: Machine): Promise<void> {
 test.serial('operator.md: the package is installed, and every site and person is enrolled', async (t) => {
   const people = Object.entries(administrators);
   await currentPackage('taad');
-  await Promise.all([authority, ...sites, ...Object.values(administrators)].map(installPackage));
+  await Promise.all(
+    [authority, secondAuthority, keeper, ...sites, ...Object.values(administrators)].map(installPackage),
+  );
   await Promise.all([
     operator.type(authority, 'ca init'),
+    operator.type(secondAuthority, '--out ca2'),
+    operator.type(keeper, '--name spare'),
     atEverySite((site) => operator.type(site, 'node request', { SITE: site.name, ADDRESS: site.address })),
     ...people.map(([NAME, machine]) => operator.type(machine, 'person request', { NAME })),
   ]);
   for (const [name, machine] of [...people, ...sites.map((site) => [site.name, site] as const)])
     await machine.carry('.', `${name}.csr`, authority, 'requests');
+  await keeper.carry('.', 'spare.csr', authority, 'requests');
+  await secondAuthority.carry('.', 'ca2/ca.crt', authority, '.');
   const HASH = hashIn(await operator.type(authority, 'ca enrol'), 'genesis');
   await authority.carry('.', 'answers', office, '.');
   for (const [, machine] of people) {
     if (machine !== office) await office.carry('.', 'answers', machine, '.');
     await operator.type(machine, 'person enrol', { HASH });
   }
+  await office.carry('.', 'answers', keeper, '.');
+  await operator.type(keeper, 'answers --directory spare', { HASH });
   await atEverySite(async (site) => {
     await office.carry('.', 'answers', site, '.');
     await operator.type(site, 'node enrol', { SITE: site.name, HASH });
   });
   await office.carry('.config/taactl', 'genesis', authority, '.');
-  await authority.run('rm -r ca2 ca2.pass');
+  await secondAuthority.run('rm -r ca2 ca2.pass');
   t.is(await tokyo.run('sudo ls -A /var/lib/taad'), '');
 });
 
@@ -86,6 +96,7 @@ test.serial('operator.md: the nodes start with the time of ntp.nict.jp, and serv
   await Promise.all([untilReady(), setUpTsa()]);
   t.regex(await office.run(`curl -sS ${inlineCommand('operator.md', 'http://192')}`), /^taa_raft_role/m);
   t.regex(await tokyo.run(commandsOf(operator.read('--check-config'))[0] ?? ''), /3 voters by the log/);
+  t.regex(await operator.type(keeper, 'person list'), /^spare +admin/m);
 });
 
 /** What the subscriber has before it reads the guides, and the agent's package. */
@@ -264,6 +275,8 @@ test.serial('no program has broken a limit of ntp.nict.jp', (t) => {
 test.serial('every block of the four guides was typed, except those for other situations', (t) => {
   const elsewhere = [
     '--also-from', // a damaged backup
+    'ca renew spare.crt', // this and the next: lost keys, as in test/slow/cluster/first-use/spares.test.ts
+    '"$NUMBER" --config spare',
     'restic forget', // storage that only appends
     '--authority lab-data', // a laboratory
     'clock-1', // a plain clock, whose blocks test/slow/agent/guide.test.ts runs

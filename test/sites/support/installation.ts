@@ -13,7 +13,7 @@ import {
 } from './cluster.js';
 import { block, blocksOf, commandsOf, section } from './guides.js';
 import type { Machine } from './machine.js';
-import { administrators, authority, office, tsa } from './testbed.js';
+import { administrators, authority, keeper, office, secondAuthority, tsa } from './testbed.js';
 
 const { suzuki } = administrators;
 
@@ -87,7 +87,11 @@ export async function order(command: string): Promise<string> {
 /** @param hosts replace those of the supplied inventory */
 export async function installCluster(hosts: Record<string, object> = {}): Promise<Typist> {
   const file = await currentPackage('taad');
-  await Promise.all([authority, ...Object.values(administrators)].map((machine) => install(machine, file)));
+  await Promise.all(
+    [authority, secondAuthority, keeper, ...Object.values(administrators)].map((machine) =>
+      install(machine, file),
+    ),
+  );
   const typist = new Typist('A new cluster', async () =>
     editInventory(
       {
@@ -101,16 +105,23 @@ export async function installCluster(hosts: Record<string, object> = {}): Promis
   const people = Object.entries(administrators);
   for (const [name, machine] of people)
     await typist.type(machine, 'person request', () => ({ yamada: name }));
+  await typist.type(keeper, '--name spare');
   await typist.type(office, 'nano');
   for (const [name, machine] of people) await machine.carry('.', `${name}.csr`, office, 'requests');
+  await keeper.carry('.', 'spare.csr', office, 'requests');
   await office.carry('.', 'requests', authority, '.');
+  await typist.type(secondAuthority, '--out ca2');
+  await secondAuthority.carry('.', 'ca2/ca.crt', authority, '.');
   await typist.type(authority, 'ca enrol');
   await authority.carry('.', 'answers', office, '.');
   for (const [, machine] of people) {
     if (machine !== office) await office.carry('.', 'answers', machine, '.');
     await typist.type(machine, 'person enrol');
   }
+  await office.carry('.', 'answers', keeper, '.');
+  await typist.type(keeper, 'answers --directory spare');
   await typist.type(office, 'taactl status');
+  await typist.type(keeper, 'person list');
   return typist;
 }
 

@@ -23,11 +23,14 @@ export const administrators = {
   tanaka: new Machine('tanaka', '10.0.3'),
 } as const;
 export const tsa = new Machine('tsa', '10.0.4');
-/** The machine of the root CAs has no network. */
+/** The machine of the person who keeps the key of the spare administrator. */
+export const keeper = new Machine('keeper', '10.0.5');
+/** The machines of the two root CAs have no network. */
 export const authority = new Machine('authority', '');
+export const secondAuthority = new Machine('authority2', '');
 
-const connected = [...sites, ...Object.values(administrators), tsa];
-export const machines = [...connected, authority];
+const connected = [...sites, ...Object.values(administrators), keeper, tsa];
+export const machines = [...connected, authority, secondAuthority];
 
 const ROUTER = 'taa-router';
 export const REFERENCE = '10.0.0.123';

@@ -58,7 +58,10 @@ const [install = '', nodeRequest = '', nodeEnrol = '', start = ''] = runnableBlo
   'guides/operator.md',
   'run-as-root',
 );
-const [roots = '', personRequest = '', answer = '', personEnrol = ''] = runnableBlocks('guides/operator.md');
+/** ./spares.test.ts runs the blocks of the spare administrator. */
+const [firstRoot = '', secondRoot = '', personRequest = '', answer = '', personEnrol = ''] = runnableBlocks(
+  'guides/operator.md',
+).filter((block) => !block.includes(' spare'));
 const [prepareMachine = ''] = runnableBlocks('guides/containers.md', 'run-as-root');
 const [podBackup = '', podIssuingRequest = ''] = runnableBlocks('guides/containers.md');
 const MACHINE_ID = '0123456789abcdef0123456789abcdef';
@@ -221,7 +224,7 @@ const adaptConfiguration = (file: string, host: string): string =>
 function joinByRequest(): void {
   const people = ['yamada', 'suzuki'];
   const pods = sites.slice(1).map((site, i) => ({ site, host: `${network}.${i + 2}` }));
-  atOffice(`${roots}ADDRESS=${network}.1\n${nodeRequest}`);
+  atOffice(`${firstRoot}${secondRoot}ADDRESS=${network}.1\n${nodeRequest}`);
   for (const { site, host } of pods)
     atOffice(`taactl node request --name ${site} --address ${host} --directory ${site}`);
   for (const name of people) asPerson(name, personRequest);

@@ -17,6 +17,8 @@
     msg: >-
       {{ taad_request_file }} has the fingerprint {{ (taad_request.stdout | from_json).fingerprint }}.
       Have it certified, and run this playbook again with {{ taad_node }}.enrolment in the folder that taad_answers names.
+      A new cluster also needs the requests of its administrators and of a spare administrator, and the certificate of a second root
+      from another machine.
   when: taad_answer_file is not file
 
 - name: Enrol the node
