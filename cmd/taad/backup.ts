@@ -6,7 +6,7 @@ import { copyOffsite } from '../../src/host/backup/offsite.js';
 import { restore } from '../../src/host/backup/restore.js';
 import { formatRoughly } from '../../src/time/duration-text.js';
 import { NS_PER_MS } from '../../src/time/types.js';
-import { parseOptions, usageError } from './options.js';
+import { parseOptions, usageError, type Action } from './options.js';
 
 const PROGRESS_INTERVAL_MS = 5_000;
 
@@ -30,7 +30,7 @@ function createProgressReporter(): BackupOutput {
 
 const file = { type: 'string' } as const;
 
-export async function backupCommand(args: readonly string[]): Promise<number> {
+export function backupCommand(args: readonly string[]): Action {
   const options = {
     config: file,
     to: file,
@@ -48,16 +48,18 @@ export async function backupCommand(args: readonly string[]): Promise<number> {
   if (!config || !to) throw usageError('give taad backup --config FILE --to DIRECTORY');
   if (spareLogKey !== undefined && passphrase === undefined)
     throw usageError('--spare-log-key needs --keys-passphrase-file FILE, for the copy of the TLS key');
-  // Give way to the node on processor and disk: Linux derives the I/O priority from the CPU priority.
-  setPriority(constants.priority.PRIORITY_LOW);
-  await backUp(
-    { configFile: config, to, keysPassphraseFile: passphrase ?? null, spareLogKey, full },
-    createProgressReporter(),
-  );
-  return 0;
+  return async () => {
+    // Give way to the node on processor and disk: Linux derives the I/O priority from the CPU priority.
+    setPriority(constants.priority.PRIORITY_LOW);
+    await backUp(
+      { configFile: config, to, keysPassphraseFile: passphrase ?? null, spareLogKey, full },
+      createProgressReporter(),
+    );
+    return 0;
+  };
 }
 
-export async function offsiteCommand(args: readonly string[]): Promise<number> {
+export function offsiteCommand(args: readonly string[]): Action {
   const options = {
     'data-dir': file,
     from: file,
@@ -69,14 +71,16 @@ export async function offsiteCommand(args: readonly string[]): Promise<number> {
   if (!dataDirectory || !from || days === undefined)
     throw usageError('give taad offsite --data-dir DIRECTORY --from DIRECTORY --keep-days DAYS');
   if (!/^[1-9]\d{0,3}$/.test(days)) throw usageError('--keep-days must be a whole number from 1 to 9999');
-  await copyOffsite(
-    { dataDirectory, from, keepDays: Number(days), appendOnly, environment: process.env },
-    createProgressReporter(),
-  );
-  return 0;
+  return async () => {
+    await copyOffsite(
+      { dataDirectory, from, keepDays: Number(days), appendOnly, environment: process.env },
+      createProgressReporter(),
+    );
+    return 0;
+  };
 }
 
-export async function restoreCommand(args: readonly string[]): Promise<number> {
+export function restoreCommand(args: readonly string[]): Action {
   const files = { ...file, multiple: true } as const;
   const options = { config: file, from: file, 'also-from': files, checkpoint: files } as const;
   const { values, positionals } = parseOptions({ args: [...args], options, allowPositionals: true });
@@ -84,9 +88,11 @@ export async function restoreCommand(args: readonly string[]): Promise<number> {
   // A shell turns `--checkpoint *.receipt` into one option and further words.
   if (!config || !from || (positionals.length > 0 && checkpoint.length === 0))
     throw usageError('give taad restore --config FILE --from DIRECTORY');
-  await restore(
-    { configFile: config, from, alsoFrom, checkpoints: [...checkpoint, ...positionals] },
-    createProgressReporter(),
-  );
-  return 0;
+  return async () => {
+    await restore(
+      { configFile: config, from, alsoFrom, checkpoints: [...checkpoint, ...positionals] },
+      createProgressReporter(),
+    );
+    return 0;
+  };
 }

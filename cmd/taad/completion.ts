@@ -2,15 +2,12 @@
 
 import { completionScript, shells } from '../shared/completion.js';
 import { taad } from './help.js';
-import { usageError } from './options.js';
+import { usageError, type Action } from './options.js';
 
-/**
- * Resolves only when the script is written, because the process exits then.
- * @returns the exit code
- */
-export function printCompletion(args: readonly string[]): Promise<number> {
+/** The action resolves only when the script is written, because the process exits then. */
+export function completionCommand(args: readonly string[]): Action {
   const shell = shells.find((known) => known === args.join(' '));
   if (shell === undefined) throw usageError(`give taad completion ${shells.join('|')}`);
   const script = completionScript('taad', taad, shell);
-  return new Promise((resolve) => process.stdout.write(script, (error) => resolve(error ? 1 : 0)));
+  return () => new Promise((resolve) => process.stdout.write(script, (error) => resolve(error ? 1 : 0)));
 }

@@ -2,6 +2,9 @@
 
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 
+/** What a checked command line asks for. @returns the exit code; null lets the process end by itself */
+export type Action = () => Promise<number | null>;
+
 export const usageError = (message: string): Error => Object.assign(new Error(message), { usage: true });
 
 export function parseOptions<T extends ParseArgsConfig>(config: T): ReturnType<typeof parseArgs<T>> {

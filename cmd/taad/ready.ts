@@ -1,13 +1,15 @@
 /** `taad ready`: the readiness probe of a container. */
 
 import { probeReadiness } from '../../src/host/monitors/readiness-probe.js';
-import { parseOptions, usageError } from './options.js';
+import { parseOptions, usageError, type Action } from './options.js';
 
-/** @returns 0 if the node is ready */
-export async function readyCommand(args: readonly string[]): Promise<number> {
+/** The exit code is 0 if the node is ready. */
+export function readyCommand(args: readonly string[]): Action {
   const { config } = parseOptions({ args: [...args], options: { config: { type: 'string' } } }).values;
   if (config === undefined) throw usageError('give taad ready --config FILE');
-  const { isReady, text } = await probeReadiness(config);
-  process.stdout.write(`${text}\n`);
-  return isReady ? 0 : 1;
+  return async () => {
+    const { isReady, text } = await probeReadiness(config);
+    process.stdout.write(`${text}\n`);
+    return isReady ? 0 : 1;
+  };
 }

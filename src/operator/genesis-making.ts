@@ -205,7 +205,7 @@ export function memberOf(
     const value = map[key];
     if (typeof value === 'string' && value !== '') return value;
     throw new GenesisInputError(
-      `${file}: ${key} is missing; use the member.yaml of taactl ca issue --role node`,
+      `${file}: ${key} is missing; use the member.yaml that taactl ca issue makes for a node`,
     );
   };
   const identity = parseIdentity(text('identity'));

@@ -96,6 +96,6 @@ export function openDoubtsAdvice(doubts: readonly Doubt[]): readonly string[] {
   return length === 0
     ? []
     : [
-        `Doubts without an end: ${length}. New tokens of those TSAs, and of all that share their keys, are in doubt until the clock that failed passes an audit. If that clock is out of service, find the doubt with taactl doubt list, and state when the clock stopped: taactl doubt correct NUMBER --until TIME.`,
+        `Doubts without an end: ${length}. New tokens of those TSAs, and of all that share their keys, are in doubt until the clock that failed passes an audit. If that clock is out of service, find the doubt with taactl doubt list, and state when the clock stopped: taactl doubt correct NUMBER --until TIME --reason TEXT.`,
       ];
 }

@@ -34,7 +34,7 @@ export async function unconfirmedFields(
     ? [
         [
           'UNCONFIRMED',
-          `${order.name} still votes on orders about people, until others have signed this, too: taactl person suspend ${order.name}`,
+          `${order.name} still votes on orders about people, until others have signed this, too: taactl person suspend ${order.name} --reason TEXT`,
         ],
       ]
     : [];

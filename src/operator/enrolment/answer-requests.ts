@@ -64,7 +64,7 @@ export function answerFounders(
     throw usageError('there is no request of a node; make one at each site with taactl node request');
   if (!administrators.some(({ role }) => role === 'admin'))
     throw usageError(
-      'there is no request of an administrator; each makes one with taactl person request --role admin',
+      'there is no request of an administrator; each makes one with taactl person request --name NAME --role admin',
     );
   const members = nodes.map((node) =>
     genesisMemberOf(node.name, memberOf(node.name, certifiedMember(issuer, node), issuer.clusterId, '')),

@@ -40,7 +40,9 @@ function checkDays(entry: Pick<Entry, 'kind' | 'from'>, fields: Partial<EntryFie
   const { kind, from, until = null, since } = { kind: entry.kind, from: entry.from, ...fields };
   const { days } = entryKinds[kind];
   if (isDrill(kind) && since !== undefined)
-    throw usageError('--since: only taactl drill says when a drill was run; give its day as --from');
+    throw usageError(
+      '--since: only the commands of taactl drill, which run a drill, state when it was run; give its day as --from',
+    );
   if (days !== null && until !== null && until > (from ?? today()) + days)
     warn(`warning: a ${kind} is valid for at most ${days} days, whatever --until says`);
 }

@@ -92,7 +92,7 @@ function describePendingChange(members: MembersState): string | undefined {
   const replaces = currentMembership(members).members.some(
     (member) => memberOf(target, member.id) === undefined,
   );
-  const otherwise = replaces ? '' : `, or take the order back: taactl node remove ${id}`;
+  const otherwise = replaces ? '' : `, or take the order back: taactl node remove ${id} --reason TEXT`;
   return `${id} was added but is not active yet; start it, reachable at ${address}${otherwise}`;
 }
 

@@ -252,7 +252,7 @@ async function chainOf(
   if (applicant.chain !== null) return applicant.chain;
   if (authority === undefined)
     throw usageError(
-      `--authority is missing, and ${file} is a request; if your CA is offline, run taactl ca issue --public-key ${file} there, and name the certificate here`,
+      `--authority is missing, and ${file} is a request; if your CA is offline, run taactl ca issue --authority CA_DIR --authority-passphrase-file FILE --cluster CLUSTER --role client --name NAME --public-key ${file} --out issued there, and name the certificate here`,
     );
   if (passphraseFile === undefined && !isLab)
     throw usageError('--authority-passphrase-file is missing: only a laboratory may have unencrypted keys');

@@ -168,7 +168,7 @@ function printResult(
           : [
               [
                 'period',
-                `The earlier report stands. To change its period, run taactl doubt correct ${other.id}.`,
+                `The earlier report stands. To change its period, run taactl doubt correct ${other.id} --since TIME --reason TEXT.`,
               ] as const,
             ]),
         ...untold.map(

@@ -190,7 +190,7 @@ async function submit(
 function nextStepText(act: MembershipOrder): string {
   const next = 'taactl node list shows when it is in force';
   return act.command === 'promoteNode'
-    ? `${next}; if ${act.node} is lost before, taactl node remove ${act.node} takes it out`
+    ? `${next}; if ${act.node} is lost before, taactl node remove ${act.node} --reason TEXT takes it out`
     : next;
 }
 

@@ -90,7 +90,7 @@ const register = command(
       .positional(
         'certificate',
         requiredString(
-          'PEM certificate from taactl ca issue --role admin, operator, security-officer, auditor or subscriber',
+          'PEM certificate from taactl ca issue, with the role admin, operator, security-officer, auditor or subscriber',
         ),
       )
       .option(

@@ -119,7 +119,7 @@ export class RecoveryGuide {
       'Was a key suspended or reported as stolen in that time: one of these, of a time-stamping unit, or of a node?';
     if (await this.#askYesNo(question))
       throw notConfirmed(
-        'enter it again with taactl key compromise KEY --since TIME or taactl client suspend-key, then run this command again',
+        'enter it again with taactl key compromise KEY --since TIME --reason TEXT or taactl client suspend-key, then run this command again',
       );
     if (await this.#askYesNo('Was the service suspended or terminated for anybody in that time?'))
       throw notConfirmed(

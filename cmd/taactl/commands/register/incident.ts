@@ -75,7 +75,7 @@ export const incidentCommand = command(
               : [
                   [
                     'cut short',
-                    `only the first ${MAX_PER_TYPE} of ${cut.join(', ')}; taactl audit tail --type has all`,
+                    `only the first ${MAX_PER_TYPE} of ${cut.join(', ')}; taactl audit tail --type TYPE has all`,
                   ] as const,
                 ]),
           ]),

@@ -241,7 +241,7 @@ const wrongFileError = (file: string | undefined, onRecord: Uint8Array): CliErro
   new CliError(
     exitCodes.verificationFailed,
     'REPORT_DIFFERS',
-    `${file ?? ''} is not the report on record, whose SHA-256 is ${hexOf(onRecord)}; taactl report get --format cbor writes that one`,
+    `${file ?? ''} is not the report on record, whose SHA-256 is ${hexOf(onRecord)}; taactl report get SUBSCRIBER MONTH --format cbor writes that one`,
   );
 
 /** A subscriber may not read the log, so this fetches the report with its receipt and verifies the receipt. */
@@ -296,7 +296,7 @@ function readReportFile(path: string): { readonly bytes: Uint8Array; readonly nu
     return { bytes, number: decodeReport(bytes).number };
   } catch (cause) {
     throw usageError(
-      `${path} is not a report; pages and tables are made from one and cannot be compared, so give the file of taactl report get --format cbor`,
+      `${path} is not a report; pages and tables are made from one and cannot be compared, so give the file of taactl report get SUBSCRIBER MONTH --format cbor`,
       { cause },
     );
   }

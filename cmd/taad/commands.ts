@@ -1,0 +1,92 @@
+/** The commands of `taad`. A command line is checked before anything is done, so that tests can check the commands that remedies name. */
+
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { packageVersion } from '../../src/daemon/version.js';
+import { findPackageRoot } from '../../src/files/package-root.js';
+import { parseOptions, usageError, type Action } from './options.js';
+import type * as Run from './run.js';
+
+/** Commands with options of their own. The laboratory and the script that compiles RocksDB read theirs when they start. */
+const tools: Readonly<Record<string, (args: readonly string[]) => Action | Promise<Action>>> = {
+  lab: (args) => async () => (await import('./lab.js')).laboratory({ arguments: args, name: 'taad lab' }),
+  ready: async (args) => (await import('./ready.js')).readyCommand(args),
+  backup: async (args) => (await import('./backup.js')).backupCommand(args),
+  offsite: async (args) => (await import('./backup.js')).offsiteCommand(args),
+  restore: async (args) => (await import('./backup.js')).restoreCommand(args),
+  completion: async (args) => (await import('./completion.js')).completionCommand(args),
+  'build-rocksdb': (args) => () => {
+    const program = join(findPackageRoot(), 'scripts', 'build-rocksdb.js');
+    const { status } = spawnSync(process.execPath, [program, ...args], { stdio: 'inherit' });
+    return Promise.resolve(status ?? 1);
+  },
+};
+
+const printing =
+  (text: () => string | Promise<string>): Action =>
+  async () => {
+    process.stdout.write(await text());
+    return null;
+  };
+
+/** @throws a usage error */
+export async function actionOf(args: readonly string[]): Promise<Action> {
+  const [first = '', ...rest] = args;
+  if (args.includes('--help'))
+    return printing(async () => {
+      const [{ helpText }, { taad }] = await Promise.all([
+        import('../shared/help/text.js'),
+        import('./help.js'),
+      ]);
+      return helpText(taad, [first]);
+    });
+  const tool = Object.hasOwn(tools, first) ? tools[first] : undefined;
+  return tool === undefined ? nodeCommand(args) : tool(rest);
+}
+
+function nodeCommand(args: readonly string[]): Action {
+  const { values, positionals } = parseOptions({
+    args: [...args],
+    allowPositionals: true,
+    options: {
+      config: { type: 'string' },
+      'check-config': { type: 'string' },
+      recovery: { type: 'string' },
+      'abandon-history': { type: 'boolean' },
+      version: { type: 'boolean' },
+    },
+  });
+  const { config, recovery, 'check-config': checked, 'abandon-history': abandonsHistory } = values;
+  const command = positionals.join(' ');
+  if (values.version === true) return printing(() => `${packageVersion()}\n`);
+  if (!['', 'recover', 'move-ledger'].includes(command))
+    throw usageError(`there is no command ${command}: see taad --help`);
+  if (config !== undefined && checked !== undefined)
+    throw usageError('give either --config FILE or --check-config FILE');
+  if (abandonsHistory === true && recovery === undefined)
+    throw usageError('--abandon-history belongs to taad recover --config FILE --recovery FILE');
+  if (command === 'move-ledger') {
+    if (config === undefined || recovery !== undefined)
+      throw usageError('give taad move-ledger --config FILE');
+    return printing(async () => {
+      const { moveNodeLedger } = await import('../../src/host/backup/move-ledger.js');
+      return moveNodeLedger(config, (line) => process.stdout.write(line));
+    });
+  }
+  if (command === 'recover' && config !== undefined)
+    return printing(async () => {
+      const { recover, recoveryOutline } = await import('../../src/host/backup/recover.js');
+      return recovery === undefined ? recoveryOutline(config) : recover(config, recovery, abandonsHistory);
+    });
+  if (command === 'recover' || recovery !== undefined)
+    throw usageError('give taad recover --config FILE, and --recovery FILE to carry it out');
+  if (checked !== undefined)
+    return printing(async () => (await import('../../src/host/config/check.js')).checkConfiguration(checked));
+  if (config === undefined) throw usageError('give --config FILE or --check-config FILE');
+  return async () => {
+    // The same program in fewer files, made by scripts/join-programs.js.
+    const { runNode } = (await import(new URL('../taad-joined/run.js', import.meta.url).href)) as typeof Run;
+    await runNode(config, packageVersion());
+    return null;
+  };
+}
