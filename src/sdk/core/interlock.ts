@@ -43,8 +43,8 @@ const remedies: Readonly<Record<ClosedCode, string>> = {
     'free space on the disk of `store`, or repair it; the certificate is written again every few seconds, and then opens the interlock',
   STORE_IN_USE:
     'end the other program, or give each a `store` and a certificate of its own; once the other has ended, this one goes on by itself',
-  STOPPED:
-    'resolve the cause with the operator of the TAA, who then releases the stop (taactl client release)',
+  // The stop may be an order against this TSA, an interruption or the end of the service, and a stored one does not say which.
+  STOPPED: 'ask the operator of the TAA whether and when the stop will be lifted',
   STOP_STORE_DAMAGED:
     'ask the operator of the TAA whether a stop order stands; then move the file away and restart this program',
   VERIFICATION_FAILED:
@@ -52,6 +52,11 @@ const remedies: Readonly<Record<ClosedCode, string>> = {
   AUDIT_FAILED: 'correct the clock of this TSA; the next audit that is passed opens the interlock again',
   CLIENT_CLOSED: 'call connect() again',
 };
+
+const HELD_REMEDY =
+  'keep the receipts, and tell the operator of the TAA, who reviews the recovery and then ends the hold (taactl recovery release)';
+const ENDED_REMEDY =
+  'the service of this TAA has ended for good; keep the receipts, and have this TSA audited by another TAA';
 
 /** Thrown by `assertMayIssue`: answer the request with timeNotAvailable (RFC 3161) and issue nothing. */
 export class InterlockClosedError extends Error {
@@ -62,11 +67,11 @@ export class InterlockClosedError extends Error {
   /** What to do about it. */
   readonly remedy: string;
 
-  constructor(code: ClosedCode, reason: string) {
-    super(`${code}: ${reason}; ${remedies[code]}`);
+  constructor(code: ClosedCode, reason: string, remedy: string = remedies[code]) {
+    super(`${code}: ${reason}; ${remedy}`);
     this.code = code;
     this.reason = reason;
-    this.remedy = remedies[code];
+    this.remedy = remedy;
   }
 }
 
@@ -148,6 +153,13 @@ const UPTIME_RESOLUTION = 10n * NS_PER_MS;
  */
 const TICKS_COMPARED = 20;
 
+interface Closure {
+  readonly code: ClosedCode;
+  readonly reason: string;
+  /** In the place of the code's usual one. */
+  readonly remedy?: string | undefined;
+}
+
 interface UptimeOffset {
   readonly low: bigint;
   readonly high: bigint;
@@ -159,6 +171,7 @@ export class Interlock {
   readonly #damaged: string | null;
   /** A session of this run has confirmed that no stop order is in force, and none has come since. */
   #confirmed = false;
+  #hasServiceEnded = false;
   #disagreement: string | null = null;
   /** Why distributed time itself is not believed; null if it is. */
   #dispute: string | null = null;
@@ -168,7 +181,7 @@ export class Interlock {
   /** The last pass, if its policy grants no lease, as that of a plain clock does. It opens nothing. */
   #certified: Permission | null = null;
   /** The last event that closed the interlock. It is shown as the reason unless a more important one applies. */
-  #closed: { readonly code: ClosedCode; readonly reason: string } = {
+  #closed: Closure = {
     code: 'NOT_CONFIRMED',
     reason: 'no session since the program started: only the TAA knows whether a stop order stands',
   };
@@ -223,7 +236,16 @@ export class Interlock {
   /** The TAA holds every device after a recovery. No session opens until its operator has released this one. */
   held(): void {
     this.#confirmed = false;
-    this.#close('STOPPED', 'the TAA was recovered after a loss of records, and holds this device');
+    this.#close(
+      'STOPPED',
+      'the TAA was recovered after a loss of records, and holds this device',
+      HELD_REMEDY,
+    );
+  }
+
+  /** Changes only the remedy of a stop, which comes as an order of its own. */
+  setServiceEnded(hasEnded: boolean): void {
+    this.#hasServiceEnded = hasEnded;
   }
 
   stopOrdered(stop: Stop): void {
@@ -362,7 +384,7 @@ export class Interlock {
   status(clocks: LocalClocks): InterlockStatus {
     this.observe(clocks);
     const blocking = this.#blockingReason();
-    if (blocking !== null) return closed(blocking.code, blocking.reason);
+    if (blocking !== null) return closed(blocking.code, blocking.reason, blocking.remedy);
     const newest = this.#leases.findLastIndex(({ coversFrom }) => coversFrom <= clocks.after);
     this.#leases = this.#leases.slice(Math.max(0, newest));
     const [lease] = this.#leases;
@@ -385,7 +407,7 @@ export class Interlock {
     const unstored = this.#unstored;
     if (unstored?.epoch === this.#epoch) return closed('CERTIFICATE_NOT_STORED', unstored.reason);
     const certified = this.#certified;
-    if (certified === null) return closed(this.#closed.code, this.#closed.reason);
+    if (certified === null) return closed(this.#closed.code, this.#closed.reason, this.#closed.remedy);
     if (now >= certified.until)
       return closed(
         'LEASE_EXPIRED',
@@ -401,16 +423,17 @@ export class Interlock {
   assertMayIssue(clocks: LocalClocks): Permission {
     const status = this.status(clocks);
     if (status.open) return status.permission;
-    throw new InterlockClosedError(status.code, status.reason);
+    throw new InterlockClosedError(status.code, status.reason, status.remedy);
   }
 
   /** The most important reason that keeps the interlock closed regardless of audits; null if there is none. */
-  #blockingReason(): { readonly code: ClosedCode; readonly reason: string } | null {
+  #blockingReason(): Closure | null {
     if (this.#finished) return { code: 'CLIENT_CLOSED', reason: 'close() was called' };
     if (this.#otherUser !== null) return { code: 'STORE_IN_USE', reason: storeInUse(this.#otherUser) };
     if (this.#damaged !== null) return { code: 'STOP_STORE_DAMAGED', reason: this.#damaged };
     if (this.#stop !== null) {
-      return { code: 'STOPPED', reason: `stop order ${this.#stop.order}: ${this.#stop.reason}` };
+      const remedy = this.#hasServiceEnded ? ENDED_REMEDY : undefined;
+      return { code: 'STOPPED', reason: `stop order ${this.#stop.order}: ${this.#stop.reason}`, remedy };
     }
     const reason = this.#dispute ?? this.#disagreement;
     return reason === null ? null : { code: 'CLOCK_DISAGREES', reason };
@@ -424,11 +447,11 @@ export class Interlock {
     this.#close('CLOCK_JUMPED', what);
   }
 
-  #close(code: ClosedCode, reason: string): void {
+  #close(code: ClosedCode, reason: string, remedy?: string): void {
     this.#epoch += 1;
     this.#leases = [];
     this.#certified = null;
-    this.#closed = { code, reason };
+    this.#closed = { code, reason, remedy };
   }
 
   #detectJump(clocks: LocalClocks): string | null {
@@ -453,11 +476,15 @@ export class Interlock {
 
 export const storeInUse = (other: string): string => `${other} uses the same store`;
 
-const closed = (code: ClosedCode, reason: string): Extract<InterlockStatus, { open: false }> => ({
+const closed = (
+  code: ClosedCode,
+  reason: string,
+  remedy: string = remedies[code],
+): Extract<InterlockStatus, { open: false }> => ({
   open: false,
   code,
   reason,
-  remedy: remedies[code],
+  remedy,
 });
 
 /** The uptime was read somewhere between the two monotonic readings, and is truncated. */

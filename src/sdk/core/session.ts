@@ -441,6 +441,7 @@ export class ClientSession {
       case 'deviceState':
         this.#tokens.setQuota(session.node, message.tokenLog, this.#endpoints.ranked().length);
         this.#reports.recorded(session, message);
+        this.#interlock.setServiceEnded(message.serviceEnded === true);
         this.#effects.notify(message);
         break;
       case 'rootDistrusted': // verified by ./directory.ts
@@ -598,7 +599,7 @@ export class ClientSession {
 /** A renewed permission does not count as a change of status; a different reason for being closed does. */
 function sameStatus(a: InterlockStatus, b: InterlockStatus): boolean {
   if (a.open || b.open) return a.open === b.open;
-  return a.code === b.code && a.reason === b.reason;
+  return a.code === b.code && a.reason === b.reason && a.remedy === b.remedy;
 }
 
 /** Only the results of writes are still handled after `close`. */

@@ -9,6 +9,7 @@ import { TIME_NOT_AVAILABLE, readResponse } from '../../../src/agent/core/tokens
 import { connectOptionsOf } from '../../../src/agent/identity.js';
 import { errorText, type AgentEvent } from '../../../src/agent/log.js';
 import { freePorts } from '../../../src/lab/ports.js';
+import { NS_PER_MS, taiNs } from '../../../src/time/types.js';
 import { post, writeAgentFiles } from '../../support/agent/setup.js';
 import { startScriptedTsa } from '../../support/agent/snapshots.js';
 import { until } from '../../support/cluster/until.js';
@@ -53,7 +54,7 @@ test('the agent opens with a pass, closes with a stop order, and leaves everythi
   t.deepEqual([(await get('/healthz')).status, (await get('/auth')).status], [503, 403]);
   await until('the file', () => file().code === 'STOPPED');
   t.like(file(), { open: false, reason: 'stop order 77: the clock is suspect', expiresMs: 0 });
-  t.regex(await (await get('/status')).text(), /"remedy":"resolve the cause/);
+  t.regex(await (await get('/status')).text(), /"remedy":"ask the operator of the TAA/);
   t.regex(await (await get('/metrics')).text(), /^taa_agent_gate_requests_total\{outcome="granted"\} 1$/m);
 
   const second = await startAgent(config, environment).then(() => 'started', errorText);
@@ -63,6 +64,34 @@ test('the agent opens with a pass, closes with a stop order, and leaves everythi
   await until('the release', () => file().code === 'OPEN');
   await agent.stop();
   t.is(file().code, 'AGENT_STOPPED');
+});
+
+test('the agent announces the end of the service, and afterwards advises another TAA instead of a release', async (t) => {
+  const { cluster, options } = await startCluster(t, ['n1']);
+  const config = readAgentConfig(
+    writeAgentFiles(directoryFor(t, 'taa-agent-'), options, { discover: false }),
+  );
+  const logged: string[] = [];
+  const agent = await startAgent(config, {
+    log: ({ code, message }) => logged.push(`${code} ${message}`),
+    fatal: (error) => t.fail(String(error)),
+  });
+  t.teardown(() => agent.stop());
+  const untilLogged = (pattern: RegExp): Promise<void> =>
+    until(pattern.source, () => logged.some((line) => pattern.test(line)));
+  const state = {
+    ...{ registered: [], announced: [], signerProblem: '', lastFault: taiNs(0n), takesReports: false },
+    serviceEnd: taiNs((BigInt(Date.UTC(2031, 2, 31, 15)) + 37_000n) * NS_PER_MS),
+  };
+
+  await untilLogged(/^OPEN/);
+  cluster.broadcast({ kind: 'deviceState', ...state });
+  await untilLogged(/^SERVICE_ENDS .*2031-03-31T15:00:00Z/);
+  cluster.order('the TAA closes');
+  await untilLogged(/^STOPPED/);
+  cluster.broadcast({ kind: 'deviceState', ...state, serviceEnded: true });
+  await untilLogged(/^STOPPED .*has ended for good.*another TAA/);
+  t.notRegex(logged.join('\n'), /client release/);
 });
 
 test('a gate that the last run left closed is not reported open while its thread starts', async (t) => {

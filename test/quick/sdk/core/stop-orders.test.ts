@@ -85,6 +85,10 @@ test('a lease from before a recovery ends when the TSA hears that it is held', (
     failure: { code: 'CLIENT_HELD', message: 'held', retryable: false },
   });
   t.is(tsa.state, 'STOPPED');
+  // `taactl client release` cannot end a hold.
+  t.throws(() => tsa.session.interlock.assertMayIssue(tsa.clocks()), {
+    message: /\(taactl recovery release\)$/,
+  });
   run(cluster, 3n * S);
   t.is(tsa.state, 'open', 'after the next Welcome and a new audit');
 });
