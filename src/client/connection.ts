@@ -4,6 +4,7 @@
  */
 
 import {
+  connectivityState,
   Metadata,
   status,
   type CallOptions,
@@ -89,6 +90,8 @@ export class Connection {
   #nodes: readonly Node[];
   /** Also those with an earlier certificate, whose streams may still run. */
   readonly #opened: Node[] = [];
+  /** How each node's last `callAll` timed out, if it did. */
+  readonly #timeouts = new WeakMap<Node, { readonly deadlineMs: number; readonly error: RpcError }>();
   #hasAnswered = false;
   readonly #signal: AbortSignal | undefined;
   #callOrder: readonly Node[];
@@ -180,7 +183,10 @@ export class Connection {
     throw failure;
   }
 
-  /** Asks every node; the answers come in the order of the endpoints, with an error where one did not answer. */
+  /**
+   * Asks every node; the answers come in the order of the endpoints, with an error where one did not answer.
+   * An order is checked in several such rounds, so only the first round waits for a lost site, which drops all packets.
+   */
   async callAll<M extends Method>(
     method: M,
     request: Request<M>,
@@ -193,13 +199,20 @@ export class Connection {
   > {
     return Promise.all(
       this.nodes.map(async (node) => {
+        const earlier = this.#timeouts.get(node);
+        if (earlier !== undefined && earlier.deadlineMs >= deadlineMs && isConnecting(node))
+          return { node: node.endpoint.node, error: earlier.error };
+        this.#timeouts.delete(node);
         try {
           return {
             node: node.endpoint.node,
             value: await unary(node, method, request, deadlineMs, this.#signal),
           };
-        } catch (error) {
-          return { node: node.endpoint.node, error: RpcError.from(error) };
+        } catch (thrown) {
+          const error = RpcError.from(thrown);
+          if (error.reason === 'DEADLINE_EXCEEDED' && isConnecting(node))
+            this.#timeouts.set(node, { deadlineMs, error });
+          return { node: node.endpoint.node, error };
         }
       }),
     );
@@ -229,6 +242,9 @@ export class Connection {
       for (const client of [admin, log, lab, ...(own ?? [])]) client.close();
   }
 }
+
+const isConnecting = ({ admin }: Node): boolean =>
+  admin.getChannel().getConnectivityState(false) === connectivityState.CONNECTING;
 
 const denials: readonly number[] = [status.PERMISSION_DENIED, status.UNAUTHENTICATED];
 

@@ -1,5 +1,7 @@
 /** Several endpoints, one answer: what an operator is told when none of them could do what was asked. */
 
+import { once } from 'node:events';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import test from 'ava';
 import { followLog } from '../../../cmd/taactl/cli/follow.js';
@@ -38,6 +40,28 @@ test('only the first call waits for a lost node; later calls go to the node that
   lost.add('n1').delete('n0');
   await reader.page(0, 1);
   t.deepEqual(asked, ['n1', 'n0']);
+});
+
+test('several questions to all nodes wait only once for a site that never answers', async (t) => {
+  const sockets: Socket[] = [];
+  const silent = createServer((socket) => sockets.push(socket)).listen(0, '127.0.0.1');
+  await once(silent, 'listening');
+  const address = `127.0.0.1:${(silent.address() as AddressInfo).port}`;
+  const connection = new Connection({ cluster: clusterId, endpoints: [{ node: 'n0', address }], tls });
+  t.teardown(() => connection.close());
+  const failure = async (deadlineMs: number): Promise<RpcError | undefined> => {
+    const [answer] = await connection.callAll('GetStatus', {}, deadlineMs);
+    return answer !== undefined && 'error' in answer ? answer.error : undefined;
+  };
+  const [first] = await Promise.all([failure(50), once(silent, 'connection')]);
+  t.is(first?.reason, 'DEADLINE_EXCEEDED');
+  t.is(await failure(50), first);
+  t.not(await failure(60), first, 'a question with more time is asked');
+
+  silent.close();
+  for (const socket of sockets) socket.destroy();
+  await t.throwsAsync(connection.call('GetStatus', {}, 60_000));
+  t.is((await failure(60))?.reason, 'UNREACHABLE', 'the node is asked again once its connection has changed');
 });
 
 test('a log is followed from a record that the first node is still fetching', async (t) => {
