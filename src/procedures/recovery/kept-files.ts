@@ -73,6 +73,10 @@ const isDirectory = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 const isReceiptName = (name: string): boolean => /\.receipt$/i.test(name);
 
+/** What a TSA's store holds beside its receipts. People copy whole stores, and these files would bury the findings. */
+const OTHER_FILE_OF_STORE =
+  /(^|[\\/])(LOCK|MEMBERS|NOTICES|STOP|FAULTS|tls-renewed\.crt|expired-tokens\.csv|tokens[\\/]\d+\.v1|reports[\\/][\d-]+\.cbor|failures[\\/][\d\\/]+\.jsonl)$/;
+
 /** An archive, a backup or a data directory counts as one file. */
 function filesAt(path: string): readonly string[] {
   if (!isDirectory(path) || isStoredLog(path)) return [path];
@@ -92,6 +96,7 @@ async function readKeptFile(file: string, log: Log, genesis: Genesis, evidence: 
   }
   const doubtsFile = orNull(() => decodeBracket(bytes))?.doubts ?? bytes;
   const root = orNull(() => decodeDoubtsFile(doubtsFile))?.record;
+  if (root === undefined && OTHER_FILE_OF_STORE.test(file)) return;
   if (root === undefined) throw usageError('it is not a receipt, a doubts file or a bracket with a doubt');
   const verified = verifyDoubts(doubtsFile, trustOfGenesis(genesis), nodeVerifier);
   if (!verified.ok) throw new ProofError(`it does not verify: ${verified.message}`);
