@@ -18,10 +18,9 @@ export async function installPublisher(server: Machine): Promise<void> {
 }
 
 export async function renewCertificates(): Promise<void> {
-  const [collect = '', sign = '', upload = ''] = partsOf(block('certificates.md', 'expiry export --out'));
-  await office.run(collect);
+  await office.run(block('certificates.md', 'expiry export --out'));
   await office.carry('.', 'renewal.pem', authority, '.');
-  await authority.run(sign);
+  await authority.run(block('certificates.md', 'ca renew renewal.pem'));
   await authority.carry('.', 'renewed', office, '.');
-  await order(upload);
+  await order(block('certificates.md', 'expiry upload'));
 }

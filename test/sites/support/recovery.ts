@@ -76,14 +76,13 @@ export async function addSecondMember(survivor: Machine, site: Machine): Promise
 }
 
 export async function replaceLostIssuingKey(site: Machine): Promise<void> {
-  const code = block('certificates.md', 'node request-issuing').replaceAll('tokyo', site.name);
-  const [request = '', issue = '', renew = ''] = partsOf(code);
-  await site.run(request);
+  const step = (words: string): string => block('certificates.md', words).replaceAll('tokyo', site.name);
+  await site.run(step('node request-issuing'));
   await site.carry('.', `${site.name}-issuing.csr`, authority, '.');
-  await authority.run(issue);
+  await authority.run(step('ca renew-issuing'));
   await authority.carry('renewed', `${site.name}-issuing.crt`, office, '.');
   await authority.run('rm -r renewed');
-  await order(renew);
+  await order(step('node renew-issuing'));
   const logged = (alarm: string): Promise<string> =>
     site.run(`sudo journalctl -u taad -o cat | grep ${alarm}`);
   await until('the node to name the old key', async () => (await logged('ISSUING_KEY_NOT_REPLACED')) !== '');
@@ -96,5 +95,5 @@ export async function releaseDevices(): Promise<void> {
   await tsa.carry('.', 'store', office, 'stores/tsa-1');
   const { output } = await office.attempt(block('recovery.md', 'taactl recovery review'));
   const release = commandsOf(block('recovery.md', 'release --all')).at(-1) ?? 'false';
-  await order(filled(release, { '7c1e-90ab': /--confirm (\S+)/.exec(output)?.[1] ?? 'none' }));
+  await order(filled(release, { '6cbc-a930': /--confirm (\S+)/.exec(output)?.[1] ?? 'none' }));
 }
