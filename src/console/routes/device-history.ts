@@ -13,11 +13,14 @@ import { translate } from '../view/language.js';
 import type { Audit, DeviceHistory } from '../view/tsas/api.js';
 import type { Window } from '../view/window.js';
 import { label, posixMs } from './instants.js';
+import { findLapses } from './lapses.js';
 import { matterOfDoubt } from './matters.js';
 import { survey } from '../../client/survey.js';
-import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf } from './trend.js';
+import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf, type Grid } from './trend.js';
 
 const MOST_ROWS = 12;
+/** How many audits are searched for times without a lease: a day of them, at one a minute. */
+const MOST_EXAMINED = 1_440;
 
 export async function readDeviceHistory(
   query: RequestFields<Window & { device: string; failed: boolean }>,
@@ -26,20 +29,13 @@ export async function readDeviceHistory(
   const [device, failed] = [query.text('device'), query.flag('failed')];
   const { period, now } = periodOf(query, await survey(connection));
   const grid = gridOf(period, 1);
-  const steps: TrendStep__Output[] = [];
-  const rows: PastAuditMessage[] = [];
-  for (const slice of slicesOf(grid).toReversed()) {
-    const found = await trendOf(connection, slice, { device });
-    steps.unshift(...found);
-    const from = beginningOfNewest(found, failed, MOST_ROWS - rows.length);
-    if (from === null) continue;
-    const audits = await new LogReader(connection).audits({
-      device,
-      failed,
-      period: { from, to: slice.to - 1n },
-    });
-    rows.push(...audits.slice(-MOST_ROWS).reverse());
-  }
+  const slices: Slice[] = [];
+  for (const slice of slicesOf(grid).toReversed())
+    slices.push({ ...slice, steps: await trendOf(connection, slice, { device }) });
+  const steps = slices.toReversed().flatMap((slice) => slice.steps);
+  const newest = await newestAudits(connection, device, slices, false, MOST_EXAMINED);
+  const rows = failed ? await newestAudits(connection, device, slices, true, MOST_ROWS) : newest;
+  const { lapses, secondsBefore } = findLapses(newest.toReversed(), period, newest.length < MOST_EXAMINED);
   const listed = await listDoubts(connection);
   const doubts = listed?.doubts.filter((doubt) => !isWithdrawn(doubt) && concernsDevice(doubt, device)) ?? [];
   const shown = doubts.flatMap((doubt) => {
@@ -50,6 +46,7 @@ export async function readDeviceHistory(
   return {
     period,
     now,
+    lapses,
     doubts: shown.reverse(),
     areDoubtsKnown: listed?.complete === true,
     step: steps.some(({ count }) => count > 1) ? Number(grid.step / NS_PER_MS) : 0,
@@ -61,8 +58,31 @@ export async function readDeviceHistory(
       failed: step.faults,
       undecided: step.undecided,
     })),
-    audits: rows.slice(0, MOST_ROWS).map((row) => auditOf(row, doubtsOfAudit(doubts, device, row))),
+    audits: rows.slice(0, MOST_ROWS).map((row) => ({
+      ...auditOf(row, doubtsOfAudit(doubts, device, row)),
+      afterLapseS: secondsBefore(row),
+    })),
   };
+}
+
+type Slice = Grid & { readonly steps: readonly TrendStep__Output[] };
+
+/** @param slices like the result, newest first */
+async function newestAudits(
+  connection: Connection,
+  device: string,
+  slices: readonly Slice[],
+  failed: boolean,
+  wanted: number,
+): Promise<readonly PastAuditMessage[]> {
+  const rows: PastAuditMessage[] = [];
+  for (const { steps, to } of slices) {
+    const from = beginningOfNewest(steps, failed, wanted - rows.length);
+    if (from === null) continue;
+    const audits = await new LogReader(connection).audits({ device, failed, period: { from, to: to - 1n } });
+    rows.push(...audits.slice(rows.length - wanted).reverse());
+  }
+  return rows;
 }
 
 /** The start of the newest steps that hold `wanted` audits, or all audits if there are fewer; null if there are none to fetch. */
@@ -81,7 +101,7 @@ function beginningOfNewest(
   return from;
 }
 
-function auditOf(row: PastAuditMessage, doubts: readonly Doubt[]): Audit {
+function auditOf(row: PastAuditMessage, doubts: readonly Doubt[]): Omit<Audit, 'afterLapseS'> {
   const { sequence, leaf, node, found } = row;
   const code = reasonOf(row);
   const reason = {

@@ -38,7 +38,10 @@ export const tsasPage = (
   routes: [
     jsonHandler(api.devices, async (_query, { connection }) => {
       const found = await survey(connection);
-      return (await listClients(connection, found)).map((client) => deviceOf(client, found));
+      return (await listClients(connection, found)).map((client) => ({
+        ...deviceOf(client, found),
+        laboratory: found.best.laboratory,
+      }));
     }),
     jsonHandler(api.device, (query, { connection }) => detailsOf(connection, query.text('device'))),
     jsonHandler(api.deviceHistory, (query, { connection }) => readDeviceHistory(query, connection)),
@@ -59,6 +62,7 @@ async function detailsOf(connection: Connection, device: string): Promise<api.De
   const { policy, stopReason, stopOrder, stopAcknowledged } = client;
   return {
     ...deviceOf(client, found),
+    laboratory: found.best.laboratory,
     connectedTo: sessions
       .filter((each) => 'value' in each && each.value.clients[0]?.connected)
       .map(({ node }) => node),

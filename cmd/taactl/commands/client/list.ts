@@ -66,6 +66,7 @@ export async function fetchClientsWithSessions(
 /** A device with its present state, derived from its audits, keys and restrictions as in the console. */
 interface ClientWithState extends ListedClient {
   readonly judged: Device;
+  readonly laboratory: boolean;
   /** What its tokens state, in ns, if its last audit disproves that. */
   readonly disprovedAccuracy: bigint | null;
 }
@@ -90,9 +91,13 @@ async function fetchClientsWithState(
   return clients.map((client, i) => ({
     ...client,
     judged: deviceOf(client, present),
+    laboratory: present.best.laboratory,
     disprovedAccuracy: accuracies[i] ?? null,
   }));
 }
+
+const offsetTitle = (client: ClientWithState | undefined): string =>
+  client?.laboratory === true ? 'TSA - lab reference' : 'TSA - UTC(NICT)';
 
 export const listCommand = command(
   'list',
@@ -120,7 +125,7 @@ export const listCommand = command(
               { title: 'last audit', value: auditAge, right: true },
               { title: 'last verdict', value: (row) => enumLabel(row.lastVerdict) ?? '-' },
               ...(clients.some(({ tokenRate }) => tokenRate > 0) ? [recordedColumn] : []),
-              { title: 'TSA - UTC(NICT)', value: lastOffset },
+              { title: offsetTitle(clients[0]), value: lastOffset },
             ],
             clients,
           ) + adviceFor(clients, connected),
@@ -153,6 +158,7 @@ const documentOf = ({
   connected: _one,
   units: _hash,
   judged,
+  laboratory: _laboratory,
   disprovedAccuracy,
   ...client
 }: ClientWithState) => ({
@@ -271,7 +277,7 @@ function clientFields(client: ClientWithState, units: readonly ReturnType<typeof
     ['last audit', client.lastSequence],
     ['audited', auditAge(client)],
     ['last verdict', enumLabel(client.lastVerdict) ?? '-'],
-    ['TSA - UTC(NICT)', lastInterval(client)],
+    [offsetTitle(client), lastInterval(client)],
     ['basis', basisNames[basisOf(client)].en],
     ...auditFields(policy),
     ...(client.tokenRate === 0 ? [] : tokenLogFields(client)),

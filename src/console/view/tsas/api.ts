@@ -6,10 +6,15 @@ import type { HistoryAnswer } from '../history-panel.js';
 import type { Period } from '../plot.js';
 import type { Window } from '../window.js';
 
-export const devices = route<EmptyQuery, readonly Device[]>('tsas');
+export interface ShownDevice extends Device {
+  /** Its offset is from the laboratory's own reference, and not from UTC(NICT). */
+  readonly laboratory?: boolean;
+}
+
+export const devices = route<EmptyQuery, readonly ShownDevice[]>('tsas');
 
 /** Lengths are in ns. */
-export interface DeviceDetails extends Device {
+export interface DeviceDetails extends ShownDevice {
   readonly connectedTo: readonly string[];
   /** Where nodes request its tokens; null unless it is audited by token. */
   readonly url: string | null;
@@ -50,6 +55,17 @@ export interface Audit {
   /** The numbers of the doubts about its certificate. */
   readonly doubts: readonly number[];
   readonly found: Device['found'];
+  /** For how long the TSA had been without a lease when this audit gave it one; 0 if it still had one. */
+  readonly afterLapseS: number;
+}
+
+/** The times without a lease, as far as the newest audits of a period prove them. A stop may have ended a lease sooner. */
+export interface Lapses {
+  /** The part of the period that those audits cover: its beginning and its length. */
+  readonly since: string;
+  readonly examinedS: number;
+  readonly totalS: number;
+  readonly periods: readonly Period[];
 }
 
 export interface DeviceHistory extends HistoryAnswer {
@@ -58,6 +74,8 @@ export interface DeviceHistory extends HistoryAnswer {
   readonly audits: readonly Audit[];
   /** The doubts in force that overlap the period or name this device, newest first. */
   readonly doubts: readonly (Matter & { readonly period: Period })[];
+  /** Null if there were none. */
+  readonly lapses: Lapses | null;
   /** False: the cluster does not know all doubts, so a certificate without a mark may be in doubt, too. */
   readonly areDoubtsKnown: boolean;
 }

@@ -14,7 +14,7 @@ import {
   stateToTell,
   noInterlockMessage,
 } from '../devices.js';
-import { count, length, momentText, signed, span, time } from '../format.js';
+import { count, length, momentText, signed, span, time, timeLeft } from '../format.js';
 import { address, h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import { matterFacts, matterTitle } from '../matters.js';
@@ -82,10 +82,15 @@ export function openDevice(visit: Visit, device: string): void {
       ),
       deviceStatus(details, visit.language, visit.session.role === 'subscriber'),
       past.answer !== null && doubtBanners(past.answer.doubts, visit.language),
-      historyCard(past, details.limit, visit.language),
+      lapseBanner(past.answer?.lapses ?? null, visit.language),
+      historyCard(past, details, visit.language),
       columns(aboutCard(details, visit.language), momentCard(visit, details)),
       past.answer !== null &&
-        card(say.newest, toolbar(which()), auditTable(past.answer.audits, device, visit.language)),
+        card(
+          say.newest,
+          toolbar(which()),
+          auditTable(past.answer.audits, device, visit.language, details.laboratory),
+        ),
     ],
     2_000,
   );
@@ -146,7 +151,7 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
     needsNoInterlockMessage(details) && note(noInterlockMessage[language]),
     figures([
       { name: say.state, value: deviceBadge(state, language) },
-      { name: say.found, value: foundText(found) },
+      { name: say.found(details.laboratory), value: foundText(found) },
       { name: say.lastAudit, value: auditAgeText(details, language) },
       {
         name: say.certificate,
@@ -166,26 +171,41 @@ const doubtBanners = (doubts: api.DeviceHistory['doubts'], language: Language): 
     .slice(0, MOST_BANNERS)
     .map((doubt) => banner('warn', matterTitle(doubt, language), h('p', {}, matterFacts(doubt, language))));
 
-function historyCard(past: HistoryPanel<api.DeviceHistory>, limit: number, language: Language): Tag {
+function lapseBanner(lapses: api.Lapses | null, language: Language): Child {
+  if (lapses === null) return null;
+  const say = messages[language];
+  const title = say.lapsed(timeLeft(lapses.totalS, language), timeLeft(lapses.examinedS, language));
+  return banner('warn', title, h('p', {}, say.lapsedSince(time(lapses.since))));
+}
+
+function historyCard(
+  past: HistoryPanel<api.DeviceHistory>,
+  { limit, laboratory }: api.DeviceDetails,
+  language: Language,
+): Tag {
   const say = messages[language];
   const total = (what: 'count' | 'failed' | 'undecided'): string =>
     count(past.answer?.points.reduce((sum, point) => sum + point[what], 0) ?? 0);
   const totals = say.totals(total('count'), total('failed'), total('undecided'));
   const keys = [
-    ['accent', 'band', say.found],
+    ['accent', 'band', say.found(laboratory)],
     ['bad', 'dot', say.results.failed],
     ['warn', 'dot', say.undecided],
     ...((past.answer?.doubts.length ?? 0) > 0 ? [['warn', 'band', say.doubtPeriod] as const] : []),
+    ...(past.answer?.lapses ? [['bad', 'band', say.lapse] as const] : []),
     ['bad', 'dashes', `${say.limit} ±${length(limit)}`],
   ] as const;
   return card(
     [say.history, past.answer !== null && h('span', { class: 'aside' }, totals)],
     past.view(keys, (answer) => [
       {
-        label: say.found,
+        label: say.found(laboratory),
         plot: {
           ...auditPlot(answer.points, limit),
-          shades: answer.doubts.map(({ period }) => ({ ink: 'warn', period })),
+          shades: [
+            ...answer.doubts.map(({ period }) => ({ ink: 'warn', period }) as const),
+            ...(answer.lapses?.periods ?? []).map((period) => ({ ink: 'bad', period }) as const),
+          ],
         },
       },
     ]),
@@ -260,13 +280,20 @@ const resultTones = {
   waiting: 'quiet',
 } as const;
 
-export function auditTable(audits: readonly api.Audit[], device: string, language: Language): Tag {
+export function auditTable(
+  audits: readonly api.Audit[],
+  device: string,
+  language: Language,
+  laboratory?: boolean,
+): Tag {
   const say = messages[language];
-  const result = ({ result: kind, reason, doubts }: api.Audit): Child => [
+  const result = ({ result: kind, reason, doubts, afterLapseS }: api.Audit): Child => [
     doubts.length === 0
       ? badge(resultTones[kind], say.results[kind])
       : [badge('warn', say.inDoubt), h('span', { class: 'aside' }, say.doubtNumbers(doubts.join(', ')))],
     reason !== null && h('span', { class: 'aside' }, reason[language]),
+    afterLapseS > 0 &&
+      h('span', { class: 'aside' }, badge('warn', say.afterLapse(timeLeft(afterLapseS, language)))),
   ];
   const evidence = ({ sequence, moment }: api.Audit): Tag =>
     h(
@@ -279,7 +306,7 @@ export function auditTable(audits: readonly api.Audit[], device: string, languag
     { title: say.time, cell: ({ label }) => time(label) },
     { title: say.result, cell: result },
     { title: say.node, cell: ({ node }) => untrustedText(node) },
-    { title: say.found, number: true, cell: ({ found }) => foundText(found) },
+    { title: say.found(laboratory), number: true, cell: ({ found }) => foundText(found) },
     { title: say.evidence, number: true, cell: evidence },
   ];
   return audits.length === 0

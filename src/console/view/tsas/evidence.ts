@@ -178,7 +178,7 @@ export function answerView(shown: Evidence, caveat: Child, command: string, lang
     { title: say.audit, cell: ({ side, sequence }) => [sequence, h('span', { class: 'aside' }, own[side])] },
     { title: say.time, cell: ({ label }) => time(label) },
     { title: say.node, cell: ({ node }) => untrustedText(node) },
-    { title: say.found, number: true, cell: ({ found }) => foundText(found) },
+    { title: say.found(shown.laboratory), number: true, cell: ({ found }) => foundText(found) },
   ];
   return [
     banner(shown.tone, shown.title[language], shown.scope && h('p', {}, shown.scope[language])),

@@ -7,7 +7,7 @@ import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import { choices, empty, field, heading, link, table, toolbar, type TableColumn } from '../components.js';
 import type { Visit } from '../visit.js';
-import { devices } from './api.js';
+import { devices, type ShownDevice } from './api.js';
 import { messages } from './messages.js';
 
 /** Rows per page, so that rendering does not grow with the number of devices. */
@@ -51,7 +51,7 @@ function matching(all: readonly Device[], { text, state }: Filter): readonly Dev
 }
 
 export function listView(
-  all: readonly Device[],
+  all: readonly ShownDevice[],
   filter: Filter,
   change: (changed: Partial<Filter>) => void,
   language: Language,
@@ -89,7 +89,7 @@ export function listView(
       { class: 'card' },
       rows.length === 0
         ? empty(all.length === 0 ? say.none : say.noMatch)
-        : table(say.title, columnsIn(language), rows, ({ id }) => id),
+        : table(say.title, columnsIn(language, all[0]?.laboratory), rows, ({ id }) => id),
       pages > 1 &&
         h(
           'div',
@@ -122,7 +122,7 @@ export function leaseText({ leaseLeftS }: Device, language: Language): string {
   return leaseLeftS < 1 ? messages[language].underASecond : span(leaseLeftS, language);
 }
 
-function columnsIn(language: Language): readonly TableColumn<Device>[] {
+function columnsIn(language: Language, laboratory?: boolean): readonly TableColumn<Device>[] {
   const say = messages[language];
   return [
     {
@@ -131,7 +131,7 @@ function columnsIn(language: Language): readonly TableColumn<Device>[] {
     },
     { title: say.subscriber, cell: ({ subscriber }) => untrustedText(subscriber) },
     { title: say.state, cell: (device) => [deviceBadge(device.state, language), gapBadge(device, language)] },
-    { title: say.found, number: true, cell: ({ found }) => foundText(found) },
+    { title: say.found(laboratory), number: true, cell: ({ found }) => foundText(found) },
     { title: say.lastAudit, number: true, cell: (device) => auditAgeText(device, language) },
     {
       title: say.certificate,

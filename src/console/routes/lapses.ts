@@ -1,0 +1,51 @@
+/** Finds the times at which a TSA had no lease. A TSA that is cut off asks for no audit, so no row of its history would show them. */
+
+import type { Span } from '../../report/core/format.js';
+import { addSpan, endSpansAt, subtractSpans } from '../../report/core/spans.js';
+import { taiNs } from '../../time/types.js';
+import type { PastAuditMessage } from '../../wire/past-audits.js';
+import type { Period } from '../view/plot.js';
+import type { Lapses } from '../view/tsas/api.js';
+import { label, posixMs, taiOfMs } from './instants.js';
+
+const secondsOf = ({ from, to }: Span): number => Number(to - from) / 1e9;
+
+/**
+ * The search begins with the first certificate among the audits, or once a lease from before the period has surely ended.
+ * @param audits consecutive audits up to the end of the period, oldest first
+ * @param areAll whether the period has no earlier ones
+ */
+export function findLapses(
+  audits: readonly PastAuditMessage[],
+  period: Period,
+  areAll: boolean,
+): { readonly lapses: Lapses | null; readonly secondsBefore: (audit: PastAuditMessage) => number } {
+  const to = taiNs(taiOfMs(period.to));
+  const leased: Span[] = [];
+  // While its policy gives no lease, a device lacks none.
+  const expected: Span[] = [];
+  const [first] = audits;
+  if (areAll && first !== undefined && first.sequence > 1 && first.lease > 0n)
+    addSpan(expected, { from: taiNs(taiOfMs(period.from) + first.lease), to });
+  for (const { end, found, lease, recorded, verdict } of audits) {
+    if (lease === 0n) endSpansAt(expected, recorded);
+    else if (verdict === 'fail') endSpansAt(leased, recorded);
+    else if (end?.kind === 'certified') {
+      addSpan(leased, { from: end.recorded, to: taiNs((found?.earliest ?? recorded) + lease) });
+      addSpan(expected, { from: end.recorded, to });
+    }
+  }
+  const spans = subtractSpans(expected, leased).filter((span) => secondsOf(span) >= 1);
+  const from = expected[0]?.from ?? to;
+  const lapses = {
+    since: label(from),
+    examinedS: secondsOf({ from, to }),
+    totalS: spans.reduce((sum, span) => sum + secondsOf(span), 0),
+    periods: spans.map((span) => ({ from: posixMs(span.from), to: posixMs(span.to) })),
+  };
+  const secondsBefore = ({ end }: PastAuditMessage): number => {
+    const ended = spans.find((span) => span.to === end?.recorded);
+    return ended === undefined ? 0 : secondsOf(ended);
+  };
+  return { lapses: spans.length === 0 ? null : lapses, secondsBefore };
+}
