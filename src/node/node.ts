@@ -216,6 +216,10 @@ export class NodeCore {
     return this.#sessions.count;
   }
 
+  get shutDowns(): ReadonlyMap<string, bigint | null> {
+    return this.#sessions.shutDowns;
+  }
+
   /** What the TSAs that are connected here report of their way to each node. */
   get reach(): Sessions['reach'] {
     return this.#sessions.reach;

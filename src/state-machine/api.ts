@@ -122,6 +122,8 @@ export type AuthorityEvent =
       readonly session: Uint8Array;
       readonly node: string;
     }
+  /** A program of this device has said that its owner shuts it down. `at` is cluster time. */
+  | { readonly kind: 'shutDown'; readonly deviceId: string; readonly at: bigint }
   | { readonly kind: 'stopOrdered'; readonly device: Device }
   /** `order` is the leaf of the stop order that was lifted. */
   | { readonly kind: 'stopReleased'; readonly device: Device; readonly order: LeafIndex }

@@ -8,6 +8,7 @@ import {
   countLeased,
   findServiceLoss,
   lastLeases,
+  type DeviceLease,
   type ServiceLoss,
 } from '../../node/health/service-loss.js';
 import type { NodeCore } from '../../node/node.js';
@@ -24,6 +25,8 @@ const LOST_AFTER = 30n * NS_PER_S;
 const LOST = 'SERVICE_LOST';
 /** A note whose data is the time of the dismissal, so that a restart does not find the same loss again. */
 const DISMISSED = 'SERVICE_LOSS_DISMISSED';
+/** A note about one device, whose data is the time of its shutdown. A restarted node would not apply that record again. */
+const SHUT_DOWN = 'TSA_SHUT_DOWN';
 
 export interface ServiceFigures {
   /** The devices that should have a lease, and those of them that have one now. */
@@ -109,7 +112,7 @@ export class ServiceMonitor {
 
   #judge(now: bigint): void {
     const { core, findings } = this.#options;
-    const leases = lastLeases(core.authority, now);
+    const leases = this.#withoutShutDown(lastLeases(core.authority, now));
     const [dismissal] = findings.active(DISMISSED);
     const [raised] = findings.active(LOST);
     if (dismissal !== undefined && findServiceLoss(leases, now) === null)
@@ -127,13 +130,37 @@ export class ServiceMonitor {
       findings.notify({ severity: 'alarm', code: 'SERVICE_LOST', message });
   }
 
+  /** A TSA that its owner has shut down has not lost the service. Each such TSA is a note until it connects or is certified again. */
+  #withoutShutDown(leases: readonly DeviceLease[]): readonly DeviceLease[] {
+    const { core, findings } = this.#options;
+    const noted = new Map(findings.active(SHUT_DOWN).map(({ about, data }) => [about, BigInt(data[0] ?? 0)]));
+    const running: DeviceLease[] = [];
+    for (const lease of leases) {
+      const { id, identity } = lease.device;
+      const at = core.shutDowns.has(id) ? core.shutDowns.get(id) : noted.get(id);
+      if (at == null || at < lease.from) running.push(lease);
+      else if (!noted.delete(id)) {
+        const message = `${identity} was shut down by its owner, and issues nothing until it is started again`;
+        findings.notify({
+          severity: 'warning',
+          code: 'TSA_SHUT_DOWN',
+          about: id,
+          message,
+          data: [String(at)],
+        });
+      }
+    }
+    for (const id of noted.keys()) findings.notify(calledOff(SHUT_DOWN, id));
+    return running;
+  }
+
   #noteDismissal(): void {
     this.#lostSince = null;
     this.#options.findings.notify({
       severity: 'warning',
       code: 'SERVICE_LOSS_DISMISSED',
       message:
-        'a person has dismissed SERVICE_LOST, but most of those TSAs still have no lease; stop or deregister the TSAs that are gone for good',
+        'a person has dismissed SERVICE_LOST, but most of those TSAs still have no lease; stop the devices that are gone for good',
       data: [String(this.#now())],
     });
   }
@@ -152,5 +179,5 @@ function describeLoss({ lost, kept }: ServiceLoss): string {
     lost === 1
       ? 'the only TSA has lost its lease'
       : `${lost} of ${lost + kept} TSAs have lost their leases together`;
-  return `${who}, and may not issue. taactl client list shows since when. Unless taactl doctor names another cause, check that the TSAs run and can reach listen.clients of each site`;
+  return `${who}, and may not issue. taactl client list shows since when. Unless taactl doctor names another cause, check that the TSAs run and can reach listen.clients of each site. This finding ends by itself when the TSAs are back`;
 }

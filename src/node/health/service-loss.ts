@@ -16,12 +16,17 @@ import type { Authority } from '../../state-machine/api.js';
 import type { DeviceCondition } from '../../state-machine/audits/conditions.js';
 import { conditionFactsOf, conditionOf } from '../../state-machine/audits/device-condition.js';
 import { leasesOf } from '../../state-machine/audits/leases.js';
+import type { Device } from '../../state-machine/model.js';
 import { DAY_S, NS_PER_S } from '../../time/types.js';
 
 /** A device's newest lease, in TAI ns. Both are 0 if it never had one. */
 export interface LastLease {
   readonly from: bigint;
   readonly until: bigint;
+}
+
+export interface DeviceLease extends LastLease {
+  readonly device: Pick<Device, 'id' | 'identity'>;
 }
 
 export interface ServiceLoss {
@@ -42,17 +47,17 @@ const ABSENT_AFTER = BigInt(DAY_S) * NS_PER_S;
 export function lastLeases(
   authority: Pick<Authority, 'devices' | 'audit' | 'policyFor'>,
   now: bigint,
-): readonly LastLease[] {
+): readonly DeviceLease[] {
   return authority.devices().flatMap((device) => {
     const { lease } = authority.policyFor(device);
     if (lease === 0n || device.tokenAudit !== undefined) return [];
     const facts = conditionFactsOf(authority, device);
     const { certified } = facts;
     if (certified?.lease === 0n || REFUSED.includes(conditionOf(facts, now))) return [];
-    if (certified !== null) return { from: certified.at, until: certified.at + certified.lease };
+    if (certified !== null) return { device, from: certified.at, until: certified.at + certified.lease };
     // Audits without a certificate may have pushed the last certified one out of the state.
     const { until } = leasesOf(device);
-    return { from: until === 0n ? 0n : until - lease, until };
+    return { device, from: until === 0n ? 0n : until - lease, until };
   });
 }
 

@@ -45,6 +45,8 @@ export class Sessions {
   readonly #distrustProofs = new DistrustProofs();
   /** Devices that were told to stop by an order that is not committed yet. */
   readonly #stoppedAhead = new Set<string>();
+  /** By device, the cluster time at which its owner shut it down, or null if it has connected since. Only what this process has applied. */
+  readonly shutDowns = new Map<string, bigint | null>();
   #verdictsSent = 0;
 
   /** @param certified whether a client that stays here can get a certificate */
@@ -142,6 +144,8 @@ export class Sessions {
 
   applied(event: AuthorityEvent): void {
     this.#reported.applied(event);
+    if (event.kind === 'shutDown') this.shutDowns.set(event.deviceId, event.at);
+    if (event.kind === 'sessionOpened') this.shutDowns.set(event.device.id, null);
     for (const session of this.#open) session.applied(event);
   }
 

@@ -30,9 +30,15 @@ export function openSession(context: ApplyContext, command: Of<'sessionOpen'>): 
   return accept(leaf);
 }
 
+/** The reason in the record of a session whose client said that it shuts down. */
+export const SHUT_DOWN = 'CLIENT_SHUT_DOWN';
+
 /** Only records the closing. The session stays in the state, so that its requests still take effect only once. */
 export function closeSession(context: ApplyContext, command: Of<'sessionClose'>): CommandOutcome {
-  return accept(context.record('sessionClosed', { ...command, kind: undefined }));
+  const leaf = context.record('sessionClosed', { ...command, kind: undefined });
+  if (command.reason === SHUT_DOWN)
+    context.events.push({ kind: 'shutDown', deviceId: command.device, at: context.time });
+  return accept(leaf);
 }
 
 export function acknowledgeStop(context: ApplyContext, command: Of<'stopAcknowledged'>): CommandOutcome {

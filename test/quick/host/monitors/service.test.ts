@@ -1,6 +1,8 @@
 /** What simulated nodes report of the service as their TSAs see it. */
 
 import test from 'ava';
+import type { NodeCore } from '../../../../src/node/node.js';
+import { SHUT_DOWN } from '../../../../src/state-machine/audits/sessions.js';
 import { orderCommand, registrationOf } from '../../../support/simulation/genesis.js';
 import { LEASE_S, MonitoredCluster } from '../../../support/simulation/health/cluster.js';
 import type { Site } from '../../../support/simulation/health/site.js';
@@ -52,6 +54,47 @@ test('a dismissed loss of service stays a note beyond a restart, until the TSAs 
   cluster.heal();
   cluster.run(20);
   t.deepEqual(leader.board.shown, []);
+});
+
+/** The TSA of this site is switched off, and its node records that the TSA said so. */
+function shutDown(cluster: MonitoredCluster, site: Site): void {
+  cluster.switchedOff.add(site);
+  cluster.run(1);
+  site.node.core?.nodeCommands.sessionClose(
+    registrationOf(site.node.id).device,
+    new Uint8Array(16),
+    SHUT_DOWN,
+  );
+}
+
+test('TSAs that their owners shut down are notes and no loss of service, also after a restart of the node', (t) => {
+  const { cluster, leader, reporting } = served();
+  for (const site of cluster.sites) shutDown(cluster, site);
+  cluster.run(LEASE_S + 40);
+  t.deepEqual(reporting(), NONE);
+  t.like(
+    leader.board.shown,
+    cluster.sites.map(() => ({ subject: 'TSA_SHUT_DOWN', isNote: true })),
+  );
+  // A new process knows only what the board has kept.
+  ((leader.node.core as NodeCore).shutDowns as Map<string, unknown>).clear();
+  leader.startServiceMonitor();
+  cluster.run(40);
+  t.false(leader.reportsLostService);
+  cluster.heal();
+  cluster.run(20);
+  t.deepEqual(leader.board.shown, []);
+  for (const site of cluster.sites) site.isClientPortClosed = true;
+  cluster.run(LEASE_S + 40);
+  t.deepEqual(reporting(), ALL, 'an earlier shutdown hides no later loss');
+});
+
+test('a firewall before the last TSA that runs is a loss of service, although the others were shut down', (t) => {
+  const { cluster, leader, one, other, reporting } = served();
+  for (const site of [one, other]) shutDown(cluster, site);
+  leader.isClientPortClosed = true;
+  cluster.run(LEASE_S + 40);
+  t.deepEqual(reporting(), ALL);
 });
 
 test('the one site that TSAs can reach is critical', (t) => {
