@@ -30,21 +30,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Prometheus watches no node of a TAA cluster. Its configuration needs a job whose name begins with taa.
-          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
       - alert: TaaNodeDown
         expr: up{job=~"taa.*"} == 0
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} does not answer. Start it, or repair its power or network.'
-          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#the-cluster
       - alert: TaaNoLeader
         expr: max by (job) (taa_raft_has_leader) == 0 or max by (job) (up{job=~"taa.*"}) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'The cluster {{ $labels.job }} has no leader: nothing is certified. Bring back any node or link.'
-          runbook: docs/guides/troubleshooting.md#the-majority-is-lost
+          runbook: docs/guides/troubleshooting.md#the-cluster
       - alert: TaaServiceLost
         expr: max by (job) (taa_node_findings{code="SERVICE_LOST"}) > 0
         labels: { severity: critical }
@@ -57,22 +57,22 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: 'If the site {{ $labels.site }} is lost now, the service stops. Bring back the nodes that are down.'
-          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+          summary: 'If the site {{ $labels.site }} is lost now, the service stops. Run taactl doctor to see which node, clock or link does not work.'
+          runbook: docs/guides/troubleshooting.md#the-cluster
       - alert: TaaLinkBroken
         expr: max by (job, from, to) (taa_link_broken) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'Log entries cannot travel from {{ $labels.from }} to {{ $labels.to }}. Check the firewalls and the MTU between them.'
-          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#links
       - alert: TaaNotPublished
         expr: max by (job) (taa_node_impairment{reason="NOT_PUBLISHED"}) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: 'The cluster {{ $labels.job }} publishes nothing, so no audit ends. Too few nodes sign its log.'
-          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#the-cluster
       - alert: TaaNodeStalled
         expr: taa_node_impairment{reason=~".+_STALLED"} == 1
         for: 1m
@@ -96,13 +96,21 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has a finding ({{ $labels.code }}). taactl doctor gives its cause and remedy.'
           runbook: docs/guides/troubleshooting.md#findings
+      # An upgrade of one node after another takes a few hours.
+      - alert: TaaMixedVersions
+        expr: count by (job) (count by (job, version) (taa_node_info)) > 1
+        for: 6h
+        labels: { severity: warning }
+        annotations:
+          summary: 'The nodes of {{ $labels.job }} run different programs. Finish the upgrade, one node at a time.'
+          runbook: docs/guides/troubleshooting.md#versions
       - alert: TaaIndexIncomplete
         expr: taa_storage_unindexed_records > 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} answers no queries about past audits until its index is built. Upgrade no other node.'
-          runbook: docs/guides/troubleshooting.md#disk-and-process
+          runbook: docs/guides/troubleshooting.md#service
       # By the number of failures too: a token that is overloaded fails and recovers in turn.
       - alert: TaaSignerUnavailable
         expr: taa_node_signer_available == 0 or increase(taa_node_signer_failures_total[2m]) > 2
@@ -110,14 +118,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The {{ $labels.key }} key of {{ $labels.instance }} does not sign on its token; taactl status says why.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#signing-keys
       - alert: TaaNodeImpaired
         expr: taa_node_impairment{reason!~"CLOCK_.+|.+_STALLED|NOT_PUBLISHED|SIGNER_UNAVAILABLE"} == 1
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} does not do all of its work: {{ $labels.reason }}.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#findings
 
       - alert: TaaClockDoesNotServe
         expr: taa_node_impairment{reason=~"CLOCK_.+"} == 1
@@ -176,28 +184,28 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} saw a member break the rules ({{ $labels.code }}). Its journal says which one.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#the-cluster
       - alert: TaaTsaWithoutCertificate
         expr: job_state:taa_audit_devices:leader{state=~"expired|failed"} > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'TSAs of {{ $labels.job }} without a certificate in force, which may not issue: {{ $value }} ({{ $labels.state }}).'
-          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
       # Other sites take the audits over, so TaaTsaWithoutCertificate stays silent about a firewall or a password at one site.
       - alert: TaaTokenAuditsFail
         expr: increase(taa_audit_by_token_total{outcome=~"TSA_.*"}[1h]) > 2.5 or increase(taa_audit_by_token_total{outcome=~"TSA_WRONG_SIGNER|TSA_REPLAYED"}[1h]) > 0
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} got no usable token from a TSA within the last hour ({{ $labels.outcome }}). Its journal says from which one.'
-          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#service
 
       - alert: TaaAnchorOverdue
         expr: max by (job) (taa_node_anchors_overdue) > 0
         labels: { severity: warning }
         annotations:
           summary: 'Outside services that have not time-stamped a checkpoint of {{ $labels.job }} for two days: {{ $value }}. The records of type anchorFailed say why.'
-          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#service
 
       - alert: TaaOrderWaits
         expr: max by (job) (taa_node_waiting_orders) > 0
@@ -205,7 +213,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Orders of {{ $labels.job }} that wait for another signature: {{ $value }}. See taactl approval list.'
-          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
 
       # Every node knows the age, so this also fires if the leader does not even try.
       - alert: TaaNoticeWaits
@@ -214,7 +222,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A notice of {{ $labels.job }} has not reached a subscriber for {{ $value | humanizeDuration }}. taactl status says why.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#service
       # The node calls this alarm off when the notices leave.
       - alert: TaaNoticesBlocked
         expr: taa_node_alarm_age_seconds{code="NOTICES_WAIT"}
@@ -222,14 +230,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot send notices until somebody acts. taactl status says why.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#service
       # For a day: a refused notice waits no longer, so no other alert shows it.
       - alert: TaaNoticeRefused
         expr: taa_node_alarm_age_seconds{code="NOTICE_REFUSED"} < 86400
         labels: { severity: warning }
         annotations:
           summary: 'A contact of a subscriber has refused a notice. The journal of {{ $labels.instance }} says which one.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#service
 
       # One alert, not eighty on the first day.
       - alert: TaaCriteriaNotMet
@@ -238,7 +246,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Criteria for which {{ $labels.job }} has no evidence: {{ $value }}. See taactl compliance status.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#service
       # Route it by its label "responsible".
       - alert: TaaEntryDue
         expr: max by (job, entry, kind, responsible, colour) (taa_compliance_due_entry) == 1
@@ -246,7 +254,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Entry {{ $labels.entry }} of the register ({{ $labels.kind }}) is {{ $labels.colour }}. See taactl register show {{ $labels.entry }}.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#service
 
       # The limits at which the node itself begins to warn, and to raise alarms.
       - alert: TaaCertificateEnds
@@ -255,34 +263,34 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value }} days. Renew it.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#expiry
       - alert: TaaCertificateEndsSoon
         expr: taa_node_certificate_left_days < 30
         labels: { severity: critical }
         annotations:
           summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value }} days. Renew it now.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#expiry
       - alert: TaaExpiryDue
         expr: max by (job, kind) (taa_compliance_expiry_entries{urgency="soon"}) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: 'Entries of the kind {{ $labels.kind }} end or fill up soon. taactl expiry says what to do.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#expiry
       - alert: TaaExpiryUrgent
         expr: max by (job, kind) (taa_compliance_expiry_entries{urgency=~"urgent|over"}) > 0
         for: 1h
         labels: { severity: critical }
         annotations:
           summary: 'Entries of the kind {{ $labels.kind }} are at or near their end. Run taactl expiry now.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#expiry
       - alert: TaaDiskNearlyFull
         expr: taa_storage_data_directory_free_bytes < 4 * 2^30 or taa_storage_data_directory_free_bytes < 0.1 * taa_storage_data_directory_size_bytes
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: 'Only {{ $value | humanize1024 }}B are free for the data of {{ $labels.instance }}. The disks of the other nodes fill alike.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#disk-and-process
       - alert: TaaStorageDamaged
         expr: taa_storage_damage_age_seconds < 86400
         labels: { severity: warning }
@@ -302,7 +310,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The last {{ $labels.kind }} backup of {{ $labels.instance }} failed. taactl status says why.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#backups
+      # Only while every node answers, because the one that is down may have the backup.
+      - alert: TaaNoBackup
+        expr: min by (job) (up{job=~"taa.*"}) == 1 unless on (job) taa_storage_backup_age_seconds{kind="local"}
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'No node of {{ $labels.job }} has made a backup. Make one at each site, and enable taad-backup.timer.'
+          runbook: docs/guides/troubleshooting.md#backups
       # Also if nothing fails, because nothing runs.
       - alert: TaaBackupOverdue
         expr: taa_storage_backup_age_seconds > 2 * 86400
@@ -310,7 +326,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The last {{ $labels.kind }} backup of {{ $labels.instance }} is more than two days old. Check taad-backup.timer there.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#backups
 
       # The timer runs every four hours, so one run may fail. A publication that nobody watches counts as out of date.
       - alert: TaaPublicEvidenceStale
@@ -322,4 +338,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The public evidence is out of date, or the job coverage-{{ $labels.job }} does not fetch its metrics.txt. Check taa-coverage.service and the web server.'
-          runbook: docs/guides/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#other-codes-and-alerts

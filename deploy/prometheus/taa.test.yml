@@ -125,6 +125,8 @@ tests:
     alert_rule_test:
       - { eval_time: 2h, alertname: TaaPublicEvidenceStale, exp_alerts: [] }
       - { alertname: TaaNotWatched, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaNoBackup, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaMixedVersions, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeDown, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoLeader, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaServiceLost, eval_time: 2h, exp_alerts: [] }
@@ -184,14 +186,14 @@ tests:
           - exp_labels: { job: taa, kind: person, severity: warning }
             exp_annotations:
               summary: 'Entries of the kind person end or fill up soon. taactl expiry says what to do.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#expiry
       - alertname: TaaExpiryUrgent
         eval_time: 80m
         exp_alerts:
           - exp_labels: { job: taa, kind: cap, severity: critical }
             exp_annotations:
               summary: 'Entries of the kind cap are at or near their end. Run taactl expiry now.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#expiry
 
   - name: Prometheus was given no node
     interval: 1m
@@ -204,7 +206,7 @@ tests:
           - exp_labels: { severity: warning }
             exp_annotations:
               summary: 'Prometheus watches no node of a TAA cluster. Its configuration needs a job whose name begins with taa.'
-              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
 
   - name: one node is lost, and one of the two others would be one too many
     interval: 1m
@@ -221,14 +223,14 @@ tests:
           - exp_labels: { job: taa, instance: osaka, severity: warning }
             exp_annotations:
               summary: 'osaka does not answer. Start it, or repair its power or network.'
-              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#the-cluster
       - alertname: TaaOneMoreLossStopsService
         eval_time: 10m
         exp_alerts:
           - exp_labels: { job: taa, site: fukuoka, severity: critical }
             exp_annotations:
-              summary: 'If the site fukuoka is lost now, the service stops. Bring back the nodes that are down.'
-              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+              summary: 'If the site fukuoka is lost now, the service stops. Run taactl doctor to see which node, clock or link does not work.'
+              runbook: docs/guides/troubleshooting.md#the-cluster
       - { alertname: TaaNoLeader, eval_time: 10m, exp_alerts: [] }
 
   - name: the nodes do not reach each other
@@ -245,7 +247,7 @@ tests:
           - exp_labels: { job: taa, severity: critical }
             exp_annotations:
               summary: 'The cluster taa has no leader: nothing is certified. Bring back any node or link.'
-              runbook: docs/guides/troubleshooting.md#the-majority-is-lost
+              runbook: docs/guides/troubleshooting.md#the-cluster
 
   - name: every node is down
     interval: 1m
@@ -259,7 +261,7 @@ tests:
           - exp_labels: { job: taa, severity: critical }
             exp_annotations:
               summary: 'The cluster taa has no leader: nothing is certified. Bring back any node or link.'
-              runbook: docs/guides/troubleshooting.md#the-majority-is-lost
+              runbook: docs/guides/troubleshooting.md#the-cluster
 
   - name: too few nodes sign the log, and one lacks records
     interval: 1m
@@ -273,7 +275,7 @@ tests:
           - exp_labels: { job: taa, severity: critical }
             exp_annotations:
               summary: 'The cluster taa publishes nothing, so no audit ends. Too few nodes sign its log.'
-              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#the-cluster
       - { alertname: TaaNodeImpaired, eval_time: 5m, exp_alerts: [] }
       - alertname: TaaNodeImpaired
         eval_time: 15m
@@ -281,7 +283,7 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, reason: CATCHING_UP, severity: warning }
             exp_annotations:
               summary: 'tokyo does not do all of its work: CATCHING_UP.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#findings
 
   - name: a disk hangs, NTP keys cannot be read, and an index is rebuilt
     interval: 1m
@@ -314,7 +316,7 @@ tests:
           - exp_labels: { job: taa, instance: osaka, severity: warning }
             exp_annotations:
               summary: 'osaka answers no queries about past audits until its index is built. Upgrade no other node.'
-              runbook: docs/guides/troubleshooting.md#disk-and-process
+              runbook: docs/guides/troubleshooting.md#service
 
   - name: a token is unplugged for a minute, and later for good
     interval: 1m
@@ -328,7 +330,7 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, key: log, severity: warning }
             exp_annotations:
               summary: 'The log key of tokyo does not sign on its token; taactl status says why.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#signing-keys
 
   - name: half of a holdover of 80 minutes is spent, and then half of one of 72 hours
     interval: 1m
@@ -432,7 +434,7 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, code: FORGED_MEASUREMENT, severity: critical }
             exp_annotations:
               summary: 'tokyo saw a member break the rules (FORGED_MEASUREMENT). Its journal says which one.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#the-cluster
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
 
   - name: a cluster with two sites depends on both by design
@@ -485,7 +487,7 @@ tests:
           - exp_labels: { job: taa, state: expired, severity: warning }
             exp_annotations:
               summary: 'TSAs of taa without a certificate in force, which may not issue: 2 (expired).'
-              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
 
   - name: a link between two followers is broken
     interval: 1m
@@ -499,7 +501,7 @@ tests:
           - exp_labels: { severity: critical, job: taa, from: osaka, to: fukuoka }
             exp_annotations:
               summary: 'Log entries cannot travel from osaka to fukuoka. Check the firewalls and the MTU between them.'
-              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#links
   - name: one site cannot reach a TSA, another saw a wrong signer once; a single timeout is no alert
     interval: 1m
     input_series:
@@ -522,11 +524,11 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, outcome: TSA_UNREACHABLE, severity: warning }
             exp_annotations:
               summary: 'tokyo got no usable token from a TSA within the last hour (TSA_UNREACHABLE). Its journal says from which one.'
-              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#service
           - exp_labels: { job: taa, instance: osaka, outcome: TSA_WRONG_SIGNER, severity: warning }
             exp_annotations:
               summary: 'osaka got no usable token from a TSA within the last hour (TSA_WRONG_SIGNER). Its journal says from which one.'
-              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#service
 
   - name: an outside service stays down
     interval: 1m
@@ -539,7 +541,7 @@ tests:
           - exp_labels: { job: taa, severity: warning }
             exp_annotations:
               summary: 'Outside services that have not time-stamped a checkpoint of taa for two days: 1. The records of type anchorFailed say why.'
-              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#service
 
   - name: what ends, and what is full
     interval: 1m
@@ -583,25 +585,25 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, certificate: tls, severity: warning }
             exp_annotations:
               summary: 'The tls certificate of tokyo ends in 59 days. Renew it.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#expiry
       - alertname: TaaCertificateEndsSoon
         eval_time: 80m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, certificate: issuing, severity: critical }
             exp_annotations:
               summary: 'The issuing certificate of tokyo ends in 29 days. Renew it now.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#expiry
       - alertname: TaaDiskNearlyFull
         eval_time: 80m
         exp_alerts:
           - exp_labels: { job: taa, instance: osaka, severity: critical }
             exp_annotations:
               summary: 'Only 3GiB are free for the data of osaka. The disks of the other nodes fill alike.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#disk-and-process
           - exp_labels: { job: taa, instance: tokyo, severity: critical }
             exp_annotations:
               summary: 'Only 5GiB are free for the data of tokyo. The disks of the other nodes fill alike.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#disk-and-process
 
   - name: an order waits for a second signature
     interval: 1m
@@ -615,7 +617,7 @@ tests:
           - exp_labels: { job: taa, severity: warning }
             exp_annotations:
               summary: 'Orders of taa that wait for another signature: 1. See taactl approval list.'
-              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
 
   - name: the paper of a building has expired
     interval: 1m
@@ -631,7 +633,7 @@ tests:
           - exp_labels: { job: taa, severity: warning }
             exp_annotations:
               summary: 'Criteria for which taa has no evidence: 1. See taactl compliance status.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#service
       - alertname: TaaEntryDue
         eval_time: 80m
         exp_alerts:
@@ -646,7 +648,7 @@ tests:
               }
             exp_annotations:
               summary: 'Entry 7 of the register (fire-alarm) is red. See taactl register show 7.'
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#service
 
   - name: the mail account is rejected for two hours, and then one address is refused
     interval: 1m
@@ -675,14 +677,14 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: tokyo, code: NOTICES_WAIT }
             exp_annotations:
               summary: tokyo cannot send notices until somebody acts. taactl status says why.
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#service
       - eval_time: 90m
         alertname: TaaNoticeWaits
         exp_alerts:
           - exp_labels: { severity: warning, job: taa }
             exp_annotations:
               summary: A notice of taa has not reached a subscriber for 1h 30m 0s. taactl status says why.
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#service
       - { eval_time: 130m, alertname: TaaNoticeWaits, exp_alerts: [] }
       - { eval_time: 130m, alertname: TaaNoticesBlocked, exp_alerts: [] }
       - eval_time: 130m
@@ -691,7 +693,7 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: tokyo, code: NOTICE_REFUSED }
             exp_annotations:
               summary: A contact of a subscriber has refused a notice. The journal of tokyo says which one.
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#service
 
   - name: damage is found, and a scrub does not end
     interval: 1m
@@ -734,7 +736,7 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: tokyo, kind: offsite }
             exp_annotations:
               summary: The last offsite backup of tokyo failed. taactl status says why.
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#backups
       - { eval_time: 12m, alertname: TaaBackupFailed, exp_alerts: [] }
       - { eval_time: 10m, alertname: TaaBackupOverdue, exp_alerts: [] }
       - eval_time: 18m
@@ -743,7 +745,7 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: osaka, kind: local }
             exp_annotations:
               summary: The last local backup of osaka is more than two days old. Check taad-backup.timer there.
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#backups
 
   - name: a firewall cuts off every TSA for ten minutes
     interval: 1m
@@ -765,6 +767,33 @@ tests:
               summary: Most TSAs of taa have lost their leases together, and may not issue. Run taactl doctor.
               runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
       - { eval_time: 12m, alertname: TaaServiceLost, exp_alerts: [] }
+
+  - name: a cluster never made a backup and was only half upgraded, and the only node with a backup of another cluster is down
+    interval: 5m
+    input_series:
+      - { series: 'up{job="taa",instance="tokyo"}', values: '1x80' }
+      - { series: 'up{job="taa-2",instance="tokyo"}', values: '1x80' }
+      - { series: 'up{job="taa-2",instance="osaka"}', values: '0x80' }
+      - { series: 'taa_node_info{job="taa",instance="tokyo",version="0.7.0"}', values: '1x80' }
+      - { series: 'taa_node_info{job="taa",instance="osaka",version="0.6.0"}', values: '1x80' }
+      - { series: 'taa_node_info{job="taa-2",instance="tokyo",version="0.7.0"}', values: '1x80' }
+      - { series: 'taa_node_info{job="taa-2",instance="fukuoka",version="0.7.0"}', values: '1x80' }
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: TaaNoBackup
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa }
+            exp_annotations:
+              summary: No node of taa has made a backup. Make one at each site, and enable taad-backup.timer.
+              runbook: docs/guides/troubleshooting.md#backups
+      - { eval_time: 5h, alertname: TaaMixedVersions, exp_alerts: [] }
+      - eval_time: 6h5m
+        alertname: TaaMixedVersions
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa }
+            exp_annotations:
+              summary: The nodes of taa run different programs. Finish the upgrade, one node at a time.
+              runbook: docs/guides/troubleshooting.md#versions
 
   - name: public evidence that is old, lacks a day, or is not watched
     interval: 5m
@@ -789,12 +818,12 @@ tests:
           - exp_labels: { severity: warning, job: taa-old }
             exp_annotations:
               summary: The public evidence is out of date, or the job coverage-taa-old does not fetch its metrics.txt. Check taa-coverage.service and the web server.
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
           - exp_labels: { severity: warning, job: taa-overdue }
             exp_annotations:
               summary: The public evidence is out of date, or the job coverage-taa-overdue does not fetch its metrics.txt. Check taa-coverage.service and the web server.
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
           - exp_labels: { severity: warning, job: taa-unwatched }
             exp_annotations:
               summary: The public evidence is out of date, or the job coverage-taa-unwatched does not fetch its metrics.txt. Check taa-coverage.service and the web server.
-              runbook: docs/guides/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts

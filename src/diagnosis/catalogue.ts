@@ -27,17 +27,20 @@ export const codeIn = (sentence: string): string | undefined => /^([A-Z_]+): /.e
 
 export type Bilingual = Readonly<Record<Language, string>>;
 
-const guides: Bilingual = { en: 'docs/guides', ja: 'docs/ja' };
+const LINK = /\[([^\]]+)\]\(([^)#]*)[^)]*\)/g;
 
-/** The two parts of the texts. A link becomes the path of its page, for readers outside the guide. */
+const references: Readonly<Record<Language, (page: string) => string>> = {
+  en: (page) => ` See docs/guides/${page}.`,
+  ja: (page) => `手順は docs/ja/${page} にあります。`,
+};
+
+/** The two parts of the texts, for readers outside the guide. Instead of its link, a remedy ends with the path of that page. */
 export function wordingOf(texts: Bilingual): { readonly title: Bilingual; readonly remedy: Bilingual } {
-  const partsIn = (language: Language): readonly string[] =>
-    texts[language]
-      .replace(/\[([^\]]+)\]\(([^)#]*)[^)]*\)/g, (_link, text: string, page: string) => {
-        const path = `${guides[language]}/${page || 'troubleshooting.md'}`;
-        return language === 'en' ? `${text} (${path})` : `${text}（${path}）`;
-      })
-      .split(/(?:\.(?: |$)|。)(.*)/);
+  const partsIn = (language: Language): readonly string[] => {
+    const pages = [...texts[language].matchAll(LINK)].map(([, , page]) => page || 'troubleshooting.md');
+    const text = texts[language].replace(LINK, '$1') + pages.map(references[language]).join('');
+    return text.split(/(?:\.(?: |$)|。)(.*)/);
+  };
   const [[en = '', enRemedy = ''], [ja = '', jaRemedy = '']] = [partsIn('en'), partsIn('ja')];
   return { title: { en, ja }, remedy: { en: enRemedy, ja: jaRemedy } };
 }

@@ -16,8 +16,8 @@ import {
 
 const noTime: Texts = {
   alerts: ['TaaClockDoesNotServe'],
-  en: 'A clock does not serve time. `taactl clock status` and `taactl clock sources` say why. The clock recovers by itself once its reference answers and agrees.',
-  ja: '時刻を配信していない時計があります。理由は `taactl clock status` と `taactl clock sources` で確認できます。基準時刻源が正しく応答すれば、時計は自動的に復帰します。',
+  en: 'A clock does not serve time. `taactl clock status` shows whether the clock recovers by itself, and `taactl clock sources` shows its reference.',
+  ja: '時刻を配信していない時計があります。自動的に復帰するかどうかは `taactl clock status` で、基準時刻源の状態は `taactl clock sources` で確認できます。',
 };
 const waitsForRelease: Texts = {
   alerts: ['TaaClockDoesNotServe'],

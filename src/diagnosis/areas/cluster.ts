@@ -161,6 +161,7 @@ export const links = inArea('links', {
 
 export const versions = inArea('versions', {
   mixedVersions: problem(status, {
+    alerts: ['TaaMixedVersions'],
     en: 'The nodes run different programs. Finish the [upgrade](upgrading.md), one node at a time.',
     ja: 'ノードのプログラムのバージョンがそろっていません。1 台ずつ[更新](upgrading.md)を完了してください。',
   }),

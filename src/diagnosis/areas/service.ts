@@ -47,8 +47,8 @@ const practice: Texts = {
 };
 const noToken = note(check, {
   alerts: ['TaaTokenAuditsFail'],
-  en: 'A node gets no usable token from a TSA. Follow the message; the guide on [audits by token](token-audits.md) explains each cause.',
-  ja: 'ノードが、TSA から使用できるトークンを得られません。メッセージに従ってください。各原因は[タイムスタンプによる TSA の監査](token-audits.md)で説明しています。',
+  en: 'A node gets no usable token from a TSA. Remove [the cause](token-audits.md) that the message names.',
+  ja: 'ノードが、TSA から使用できるトークンを得られません。メッセージが示す[原因](token-audits.md)を取り除いてください。',
 });
 
 export const service = inArea('service', {
@@ -77,8 +77,8 @@ export const service = inArea('service', {
     ja: '過去の監査の索引が 30 秒間応答していません。ディスクと負荷を確認し、続くようならノードを再起動してください。',
   }),
   doubt: problem(status, {
-    en: 'The doubts need a decision or an entry. Run the command that the message names; see [doubts](doubts.md).',
-    ja: '疑義について、判断または登録が必要です。メッセージが示すコマンドを実行してください。詳しくは[疑義](doubts.md)を参照してください。',
+    en: 'The doubts need a decision or an entry. Run [the command](doubts.md) that the message names.',
+    ja: '疑義について、判断または登録が必要です。メッセージが示す[コマンド](doubts.md)を実行してください。',
   }),
   STOP_NOT_ON_RECORD: problem(check, {
     en: 'A TSA obeys a stop order whose record was lost in a recovery. Run `taactl recovery review`, and [enter the stop again](recovery.md).',

@@ -62,7 +62,7 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly F
 const inAreas = (finding: Finding, where: readonly Area[]): readonly Finding[] =>
   where.map((area) => ({ ...finding, area }));
 
-const silence = (node: string): Finding => found('noAnswer', node, 'the node does not answer');
+const silence = (node: string): Finding => reported(catalogue.noAnswer, node, 'the node does not answer');
 
 /** A code of a later release is kept. An unknown word may be any text, so it is not repeated. */
 const declaredAs = (subject: string): Declaration =>

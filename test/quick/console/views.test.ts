@@ -280,7 +280,10 @@ test('a warning that all nodes give is shown once, even if names and numbers dif
   const said = textOf(overviewView(found, 'en'));
   t.is(found.concerns.length, 2);
   t.is(said.split('no mail server is set').length, 2);
-  t.regex(said, /nearly full, or fails: fukuoka, osaka, tokyo.*the disk of tokyo is 92 % full/);
+  t.regex(
+    said,
+    /nearly full, or fails.*tokyo: the disk of tokyo is 92 % full.*fukuoka, osaka, tokyo: no mail server/,
+  );
 });
 
 test('the overview does not say that all is well while doubts, incidents or disruptions are unknown', (t) => {

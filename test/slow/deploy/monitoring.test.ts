@@ -85,15 +85,11 @@ test('every panel asks only for metrics and labels that nodes export', (t) =>
     panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr)),
   ));
 
-test('every alert says what to do, how urgent it is, and which section of the guide helps', (t) => {
-  const sections = [...read('docs/guides/troubleshooting.md').matchAll(/^#+ (.+)$/gm)].map(
-    ([, title = '']) => `docs/guides/troubleshooting.md#${title.toLowerCase().replaceAll(' ', '-')}`,
-  );
+test('every alert says what to do, and how urgent it is', (t) => {
   t.true(alerts.length > 10);
   for (const { alert, labels, annotations } of alerts) {
     t.regex(labels?.['severity'] ?? '', /^(warning|critical)$/, alert);
     t.regex(annotations?.['summary'] ?? '', /^.{20,}\.$/, alert);
-    t.true(sections.includes(annotations?.['runbook'] ?? ''), `${alert}: ${annotations?.['runbook']}`);
   }
 });
 

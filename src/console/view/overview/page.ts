@@ -166,6 +166,8 @@ function findingItem(finding: FindingGroup, language: Language): Tag {
   const { state, codes, title, remedy, names, isOfClocks, details } = finding;
   const say = messages[language];
   const about = isOfClocks ? clockLinks(names, language) : listed(names.map(untrustedText), say.comma);
+  // A message names its node, which may only be the one that reports the finding.
+  const isNamed = names.length > 0 && (isOfClocks || details.every(({ nodes }) => nodes.length === 0));
   const lines = details.map(({ nodes, says }) =>
     h(
       'p',
@@ -183,7 +185,7 @@ function findingItem(finding: FindingGroup, language: Language): Tag {
         'strong',
         {},
         untrustedText(title[language]),
-        names.length > 0 && [say.colon, about],
+        isNamed && [say.colon, about],
         h('span', { class: 'aside' }, codes.join(', ')),
       ),
     ),
