@@ -111,11 +111,12 @@ export class SnapshotPull {
 
   /**
    * Perhaps only the current source still has this snapshot, and the other peers have newer ones. While the source is merely late or
-   * disconnected, their refusals do not end the transfer.
+   * disconnected, their refusals do not end the transfer. A source that is no longer a peer cannot be asked again.
    */
   #waitsForAnother(peer: string): boolean {
     const source = this.#source;
-    return source !== null && source.peer !== peer && this.#deps.mono() - source.at < SNAPSHOT_RETENTION;
+    if (source === null || !this.#deps.peers().includes(source.peer)) return false;
+    return source.peer !== peer && this.#deps.mono() - source.at < SNAPSHOT_RETENTION;
   }
 
   #next(): SnapshotMessage | null {

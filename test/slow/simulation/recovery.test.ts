@@ -26,6 +26,10 @@ test('a new member joins in time after two overlapping bursts of packet loss (se
   t.is(runWorld(describeSeed(2000125)).violation, null);
 });
 
+test('a new member takes the snapshot of another peer when its first source is no longer a peer (seed 1632)', (t) => {
+  t.is(runWorld(describeSeed(1632)).violation, null);
+});
+
 test('a new member gets a snapshot from a survivor that the genesis does not name (seed 121)', (t) => {
   t.is(runWorld(describeRecovery(121)).violation, null);
 });
