@@ -22,6 +22,7 @@ import {
   type Totals,
 } from './rows.js';
 import { counted, isExpired, timeText, totalsAfter } from './table.js';
+import { closingSentences } from '../verify/answer/closing-messages.js';
 
 /** A TAA whose evidence was trusted. */
 export interface TrustedTaa {
@@ -172,6 +173,11 @@ function unheardLines(documents: readonly DocumentResult[]): readonly Bilingual[
   });
 }
 
+function closingLines(documents: readonly DocumentResult[]): readonly Bilingual[] {
+  const closings = documents.flatMap(({ rows }) => rows.flatMap(({ closed }) => closed ?? []));
+  return [...new Map(closings.map((closed) => [closed.at, closed])).values()].map(closingSentences);
+}
+
 export function noteLines({
   documents,
   skipped,
@@ -191,6 +197,7 @@ export function noteLines({
         `Warning: for ${counted(expired, 'document')}, the certificate of the newest stamp has expired. Other validators may refuse such a stamp.`,
         `注意：${expired} 件の文書で、最新のタイムスタンプの証明書が期限切れです。ほかの検証ツールでは無効とされることがあります。`,
       ),
+    ...closingLines(documents),
     ...unheardLines(documents),
     ...[...refusedEvidence].map(([file, { reason, isPartlyUsed }]) => {
       const [name, cause] = [file, reason].map(safeText);

@@ -4,6 +4,7 @@ import type { TaiNs } from '../time/types.js';
 import type { Answer } from '../verify/answer/answer.js';
 import type { Bilingual } from '../verify/answer/text.js';
 import type { OtherTaa, TaaName, TokenVerdict } from '../verify/answer/token-verdict.js';
+import type { Closing } from '../verify/doubts/closing.js';
 
 /** What a time-stamp in or beside a document covers. */
 export type StampKind =
@@ -120,6 +121,8 @@ export interface CheckRow extends Outcome {
   readonly isAccuracyUnchecked?: boolean;
   /** The lists of tokens that were needed, but not given. */
   readonly missingLists?: readonly string[] | null;
+  /** Present if the TAA that decided `clock` has closed. */
+  readonly closed?: Closing | undefined;
   /** The TAA whose evidence decided `clock`. */
   readonly taa?: TaaName | null;
   /** What each other TAA of the check says. */

@@ -153,6 +153,7 @@ export function rowOf(
     isAccuracyDisproved: clock?.isAccuracyDisproved === true,
     isAccuracyUnchecked: clock?.isAccuracyUnchecked === true,
     missingLists: clock?.missingLists ?? null,
+    ...(clock?.closed && { closed: clock.closed }),
     taa: clock?.taa ?? null,
     otherTaas: clock?.otherTaas ?? [],
   };

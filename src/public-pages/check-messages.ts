@@ -17,6 +17,7 @@ import { counted, timeText } from '../documents/table.js';
 import type { VerifiedGenesis } from '../verify/genesis.js';
 import { reportTitle } from './check-report.js';
 import type { Headline } from './markup.js';
+import { closingLines } from '../verify/answer/closing-messages.js';
 
 export const checkWords = {
   title: bilingual('Check time-stamped documents', 'タイムスタンプ付き文書の検証'),
@@ -142,8 +143,8 @@ function spanText({ span }: EvidenceSummary): Bilingual {
 }
 
 export function evidenceSection(evidence: EvidenceSummary, now: TaiNs, isBuiltIn = false): Section {
-  const { tsa, device, knownAt } = evidence;
-  const isOld = now - knownAt > MAX_DOUBTS_AGE;
+  const { tsa, device, knownAt, closed } = evidence;
+  const isOld = closed === undefined && now - knownAt > MAX_DOUBTS_AGE;
   const old = bilingual(
     '(more than seven days ago; get it again)',
     '（7 日以上前です。入手し直してください）',
@@ -160,6 +161,7 @@ export function evidenceSection(evidence: EvidenceSummary, now: TaiNs, isBuiltIn
         text: joinSentences(timeText(knownAt), isOld ? old : null),
         tone: isOld ? 'doubt' : 'plain',
       },
+      ...closingLines(closed),
     ],
   };
 }

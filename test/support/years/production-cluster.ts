@@ -45,10 +45,20 @@ export interface Result {
   readonly err: string;
 }
 
+export interface ClusterOptions {
+  readonly name?: string;
+  readonly rootYears?: number;
+  /** Further keys of the policy, in YAML's flow style and each after a comma. */
+  readonly policy?: string;
+  readonly records?: boolean;
+  /** The cluster whose TSA joins this one too, with its present unit, and the URL at which this cluster's gate reaches that TSA. */
+  readonly sharing?: { readonly cluster: ProductionCluster; readonly url: string };
+}
+
 export class ProductionCluster {
   readonly #directory: string;
   readonly #reference: ReferenceServer;
-  readonly #tsa: TimeStampServer;
+  readonly tsa: TimeStampServer;
   readonly #processes = new Map<string, ChildProcess>();
   #metricsUrls: readonly string[] = [];
   #gatePort = 0;
@@ -57,16 +67,23 @@ export class ProductionCluster {
   private constructor(directory: string, reference: ReferenceServer, tsa: TimeStampServer) {
     this.#directory = directory;
     this.#reference = reference;
-    this.#tsa = tsa;
+    this.tsa = tsa;
   }
 
-  /** @param birth POSIX seconds; without it the cluster lives today, and needs no libfaketime */
-  static async start(t: ExecutionContext, birth?: number): Promise<ProductionCluster> {
+  /** @param birth POSIX seconds; without it the cluster lives today, and needs no libfaketime. A cluster that shares a TSA takes the date of the other one */
+  static async start(
+    t: ExecutionContext,
+    birth?: number,
+    options: ClusterOptions = {},
+  ): Promise<ProductionCluster> {
     const build = alteredBuild([{ file: 'src/sdk/renewal.js', find: '1_800_000', replace: '1_000' }]);
-    const [reference, tsa] = [await startReferenceServer(), await startTimeStampServer()];
+    const [reference, tsa] = [
+      await startReferenceServer(),
+      options.sharing?.cluster.tsa ?? (await startTimeStampServer()),
+    ];
     const cluster = new ProductionCluster(directoryFor(t, 'taa-years-'), reference, tsa);
     t.teardown(async () => {
-      await Promise.all([cluster.#stop(), reference.stop(), tsa.close()]);
+      await Promise.all([cluster.stop(), reference.stop(), tsa.close()]);
       build.remove();
       if (!t.passed) for (const name of ['tokyo', 'agent']) t.log(cluster.journal(name).slice(-4_000));
     });
@@ -76,16 +93,21 @@ export class ProductionCluster {
       const script = `#!/bin/sh\nexport LD_PRELOAD=$TAA_TEST_PRELOAD\nexec '${process.execPath}' '${build.directory}/dist/cmd/${name}.js' "$@"\n`;
       writeFileSync(cluster.path(`bin/${name}`), script, { mode: 0o755 });
     }
-    if (birth !== undefined) cluster.#setDate(birth);
-    await cluster.#create();
+    if (options.sharing !== undefined) cluster.#shiftDate(options.sharing.cluster.#offsetSeconds);
+    else if (birth !== undefined) cluster.#shiftDate(birth - cluster.now);
+    await cluster.#create(options);
     await cluster.#startNodes();
-    await cluster.#enrolTsa();
+    await cluster.#enrolTsa(options);
     return cluster;
   }
 
   /** POSIX seconds. */
   get now(): number {
     return Math.floor(Date.now() / 1000) + this.#offsetSeconds;
+  }
+
+  get gateUrl(): string {
+    return `http://127.0.0.1:${this.#gatePort}/`;
   }
 
   path(name: string): string {
@@ -116,8 +138,8 @@ export class ProductionCluster {
 
   /** Running clocks would rightly take the jump for a fault, so all programs are stopped meanwhile. */
   async skipDays(days: number): Promise<void> {
-    await this.#stop();
-    this.#setDate(this.now + days * DAY_S);
+    await this.stop();
+    this.#shiftDate(days * DAY_S);
     await this.#startNodes();
     this.startAgent();
   }
@@ -129,7 +151,7 @@ export class ProductionCluster {
   /** Gives the TSA a new unit for ten years. @returns the file with its certificate */
   newUnit(): string {
     const unit = createUnit('unit', { notBefore: this.now - DAY_S, notAfter: this.now + 3650 * DAY_S });
-    this.#tsa.configure({ unit });
+    this.tsa.configure({ unit });
     writeFileSync(this.path('unit.crt'), encodePem('CERTIFICATE', unit.certificate));
     return 'unit.crt';
   }
@@ -142,17 +164,17 @@ export class ProductionCluster {
       wantsCertificate: true,
     });
     await until('a token', async () => {
-      const response = await post(`http://127.0.0.1:${this.#gatePort}/`, query);
+      const response = await post(this.gateUrl, query);
       writeFileSync(this.path(file), response);
-      return response.includes(Buffer.from(this.#tsa.unit.certificate));
+      return response.includes(Buffer.from(this.tsa.unit.certificate));
     });
   }
 
-  #setDate(posixSeconds: number): void {
-    this.#offsetSeconds += posixSeconds - this.now;
+  #shiftDate(seconds: number): void {
+    this.#offsetSeconds += seconds;
     const offsetNs = BigInt(this.#offsetSeconds) * NS_PER_S;
     this.#reference.setOffset(offsetNs);
-    this.#tsa.configure({ offsetNs });
+    this.tsa.configure({ offsetNs });
   }
 
   #shellOf(person: string) {
@@ -178,7 +200,12 @@ export class ProductionCluster {
   }
 
   /** Replaces the part of the script that an operator edits. */
-  async #create(): Promise<void> {
+  async #create({
+    name = 'taa.example.jp',
+    rootYears = 10,
+    policy = '',
+    sharing,
+  }: ClusterOptions): Promise<void> {
     const [peers, clients, administration, metrics, chronyd, gate = 0] = await freePorts(6);
     const hosts = NODES.map((node, i) => ({ node, host: `127.0.0.${i + 1}` }));
     const configuration = stringify({
@@ -205,27 +232,32 @@ export class ProductionCluster {
     writeFileSync(this.path('chrony.conf'), 'maxslewrate 7\n');
     // The first root lasts ten years, so that the test sees it end.
     await this.succeed(`
-      root_years=10 spare_root_years=30
-      cluster=taa.example.jp organization=Example witnesses='' administrators='${ADMINISTRATORS.join(' ')}'
+      root_years=${rootYears} spare_root_years=30
+      cluster=${name} organization=Example witnesses='' administrators='${ADMINISTRATORS.join(' ')}'
       sites='${hosts.map(({ node, host }) => `${node}=${host}`).join(' ')}'
       key_uri() { :; }
-      policy() { echo '{ audit: { interval: 3s }, approvals: { permits: 2 } }'; }
+      policy() { echo '{ audit: { interval: 3s }, approvals: { permits: 2 }${policy} }'; }
       configuration() { echo "${configuration}"; }
       ${script}`);
     this.#gatePort = gate;
     const chrony = { configuration: 'chrony.conf', commandPort: 0 };
     writeFileSync(
       this.path('agent.yaml'),
-      stringify({ directory: 'agent', chrony, gate: { listen: `127.0.0.1:${gate}`, tsa: this.#tsa.url } }),
+      stringify({
+        directory: 'agent',
+        chrony,
+        gate: { listen: `127.0.0.1:${gate}`, tsa: sharing?.url ?? this.tsa.url },
+      }),
     );
     this.#metricsUrls = hosts.map(({ host }) => `http://${host}:${metrics}`);
   }
 
-  async #enrolTsa(): Promise<void> {
+  async #enrolTsa({ records = false, sharing }: ClusterOptions): Promise<void> {
+    const unit = sharing?.cluster.path('unit.crt') ?? this.newUnit();
     await this.succeed(`
       taa-agent request --config agent.yaml --name tsa-1
       taactl client enrol agent/tsa.csr --subscriber s-0001 ${FIRST_ROOT} --out tsa-1.enrolment
-      taactl client add-unit tsa-1 ${this.newUnit()}
+      taactl client add-unit tsa-1 ${unit}${records ? ' --record-tokens' : ''}
       taa-agent enrol --config agent.yaml tsa-1.enrolment`);
     this.startAgent();
   }
@@ -239,6 +271,16 @@ export class ProductionCluster {
       );
   }
 
+  /** Renews the TLS certificates that have expired, as the guide says for a cluster that nobody can reach any more. */
+  async renewByHand(): Promise<void> {
+    await this.succeed(
+      `taactl ca renew people/*.crt nodes/*/tls.crt --genesis genesis ${FIRST_ROOT} --out by-hand`,
+    );
+    for (const name of ADMINISTRATORS)
+      await this.succeed(`cp by-hand/admin-${name}.crt taactl/${name}/${name}.crt`);
+    for (const node of NODES) await this.succeed(`cp by-hand/node-${node}.crt nodes/${node}/tls.crt`);
+  }
+
   async metrics(): Promise<string> {
     return (await fetch(`${this.#metricsUrls[0]}/metrics`)).text();
   }
@@ -249,7 +291,7 @@ export class ProductionCluster {
     closeSync(log);
   }
 
-  async #stop(): Promise<void> {
+  async stop(): Promise<void> {
     const running = [...this.#processes.values()].filter((child) => child.kill('SIGTERM'));
     await Promise.all(running.map((child) => once(child, 'exit')));
   }

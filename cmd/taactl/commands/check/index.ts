@@ -71,7 +71,7 @@ export const checkCommand = command(
       })
       .option('evidence', {
         ...optionalStrings(
-          'take the evidence from this evidence file or proof file, with --genesis; may be given again',
+          'take the evidence from this evidence file, proof file or doubts file, with --genesis; may be given again',
         ),
         nargs: 1,
       })

@@ -42,6 +42,7 @@ import {
 import { renderTable } from '../../../shared/output/table.js';
 import type { Session } from '../../cli/settings.js';
 import type { SavedProof } from './proofs.js';
+import { closingJson } from '../../../../src/operator/closing-text.js';
 
 export interface CheckReport extends CheckRecord {
   /** Of the files on the disk, whatever they hold. */
@@ -177,8 +178,9 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     genesis: geneses[0] ?? null,
     geneses,
     note: notJudgedNote[language],
-    rows: rows.map((row) => ({
+    rows: rows.map(({ closed, ...row }) => ({
       ...row,
+      ...(closed && { closed: closingJson(closed) }),
       time: utcOrNull(row.time),
       knownAt: utcOrNull(row.knownAt),
       certificateEnds: utcOrNull(row.certificateEnds),
