@@ -46,7 +46,7 @@ export class TrustedRoots {
     const isUsable =
       roots.length === genesis.trustAnchors.length ||
       isIssuedUnder(tls.chain, roots, Date.now() / 1000, nodeVerifier);
-    const message = `the TLS certificate of ${node} is issued under a distrusted root, so nodes and TSAs refuse it; put one of another root in its place (taactl ca issue --role node --public-key)`;
+    const message = `the TLS certificate of ${node} is issued under a distrusted root, so nodes and TSAs refuse it; have another root renew it with taactl ca renew, and put the new certificate in its place`;
     if (!isUsable && this.#warnings.length === 0)
       this.#logger.notify({ severity: 'alarm', code: 'ROOT_DISTRUSTED', message });
     this.#warnings = isUsable ? [] : [message];
