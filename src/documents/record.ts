@@ -161,7 +161,8 @@ function unheardLines(documents: readonly DocumentResult[]): readonly Bilingual[
   const unheard = documents
     .filter(({ answer }) => isCovered(answer))
     .flatMap(({ rows }) => {
-      const others = rows.flatMap(({ otherTaas }) => otherTaas);
+      // No theft takes the yes from a token that is on record.
+      const others = rows.flatMap(({ recordedAt, otherTaas }) => (recordedAt === null ? otherTaas : []));
       return [...new Set(others.filter(({ answer }) => answer === 'noEvidence').map(({ name }) => name))];
     });
   return [...new Set(unheard)].sort().map((name) => {

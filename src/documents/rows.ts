@@ -121,8 +121,8 @@ export interface CheckRow extends Outcome {
   readonly isAccuracyUnchecked?: boolean;
   /** The lists of tokens that were needed, but not given. */
   readonly missingLists?: readonly string[] | null;
-  /** Present if the TAA that decided `clock` has closed. */
-  readonly closed?: Closing | undefined;
+  /** Null unless the TAA that decided `clock` has closed. */
+  readonly closed?: Closing | null;
   /** The TAA whose evidence decided `clock`. */
   readonly taa?: TaaName | null;
   /** What each other TAA of the check says. */

@@ -153,7 +153,7 @@ export function rowOf(
     isAccuracyDisproved: clock?.isAccuracyDisproved === true,
     isAccuracyUnchecked: clock?.isAccuracyUnchecked === true,
     missingLists: clock?.missingLists ?? null,
-    ...(clock?.closed && { closed: clock.closed }),
+    closed: clock?.closed ?? null,
     taa: clock?.taa ?? null,
     otherTaas: clock?.otherTaas ?? [],
   };

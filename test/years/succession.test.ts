@@ -26,7 +26,6 @@ interface Checked {
 
 test('a TSA moves to a second TAA, the first TAA closes, and ten years later every document has its Yes', async (t) => {
   t.timeout(2 * HOUR_MS);
-  const show = (text: string): void => void (process.env['TAA_TEST_SHOW'] && console.log(text));
   const clock = { now: () => BIRTH };
   const outside = await serveTokens(t, (query) =>
     answerWithMlDsa('65', query, BigInt(clock.now()) * NS_PER_S),
@@ -53,7 +52,6 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
   const check = async (folder: string, flags: string): Promise<Record<string, string>> => {
     const { out, err } = await first.run(`taactl check ${folder} ${flags} -o json`, 'holder');
     if (out === '') throw new Error(err);
-    show((await first.run(`taactl check ${folder} ${flags}`, 'holder')).out);
     const { documents } = JSON.parse(out) as Checked;
     return Object.fromEntries(
       documents.map(({ file, answer }) => [/(\w+)\.txt/.exec(file)?.[1] ?? file, answer]),
@@ -99,7 +97,6 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
   await awaitRecord(second, 'after');
   const close = `taactl service close --successor ${second.path('genesis')} --reason replaced`;
   const early = await first.run(`${close} --dry-run`);
-  show(early.err);
   t.regex(early.err, /NOT_READY_TO_CLOSE: the 30 days .* the report on 2031-03 .* the coverage statements/s);
   t.regex((await first.run('taactl service export-final --out final')).err, /the cluster is not closed/);
 
@@ -109,7 +106,6 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
     async () => (await first.run(`${close} --dry-run`)).code === 0,
     CATCH_UP_MS,
   );
-  show(await first.succeed(`${close} --dry-run`));
   await operator.type(close);
   writeFileSync(first.path('roots.pem'), encodePem('CERTIFICATE', mlDsaSample('root.crt')));
   // A node asks a service at most every ten minutes, and has just asked after its start.
@@ -120,14 +116,11 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
     ) as Verified;
     return anchors.coverage.some(({ time }) => time >= closed.at.slice(0, 19));
   });
-  for (const line of [
-    'service list',
-    'service export-final --out final',
-    'audit verify --tsa-roots roots.pem',
-  ])
-    show(await first.succeed(`taactl ${line}`));
-  for (const line of ['taactl status', 'taactl doctor', 'find final | head -20'])
-    show((await first.run(line)).out);
+  t.regex(
+    await first.succeed('taactl service list'),
+    /^closed +The TAA closed on 2031-04-21 .* as its successor/m,
+  );
+  t.regex(await first.succeed('taactl service export-final --out final'), /^tsa-1 +\d+ +final\/s-0001$/m);
   t.regex((await first.run('taactl client stop tsa-1 --reason late')).err, /CLUSTER_CLOSED/);
 
   const backdated = (name: string, unit: TimeStampingUnit): void =>

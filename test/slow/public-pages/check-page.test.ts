@@ -15,7 +15,8 @@ import { DAY_MS, NS_PER_MS } from '../../../src/time/types.js';
 import { barriersOf, startBrowser } from '../../support/browser.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
-import { optIn, publishedEvidence } from '../../support/verify/coverage.js';
+import { close } from '../../support/verify/closing.js';
+import { evidenceFileOf, optIn, publishedEvidence } from '../../support/verify/coverage.js';
 import { requestFor } from '../../support/documents/documents.js';
 import { wholeMove } from '../../support/documents/moved-tsa.js';
 import { fixture } from '../../support/verify/fixtures.js';
@@ -252,5 +253,24 @@ test.serial(
     await field.fill(`${tsa.fingerprint('old')} ${tsa.fingerprint('new')}`);
     await field.blur();
     await says('8 documents: 5 Yes; 3 Not shown');
+  },
+);
+
+test.serial(
+  'ten years after its TAA has closed, the final page gives a recorded invoice its Yes',
+  async (t) => {
+    const { page, says } = await openPage(t, true);
+    const directory = directoryFor(t);
+    const { scene, genuine, forged, list, nowMs } = await recordedInvoice(directory, undefined, 11);
+    const { tsa } = scene;
+    await close(tsa);
+    const file = join(directory, 'tsa.html');
+    writeFileSync(file, checkPage({ evidence: await evidenceFileOf(tsa), genesis: tsa.genesisFile }));
+    await page.clock.setFixedTime(nowMs + 3_700 * DAY_MS);
+    await page.goto(pathToFileURL(file).href);
+    await page.getByLabel('Choose files').setInputFiles([genuine, forged, list]);
+    await says('2 documents: 1 Yes; 1 Not shown');
+    await says(/as known when the TAA closed on/);
+    t.notRegex(await page.locator('main').innerText(), /seven days|get it again/);
   },
 );

@@ -13,9 +13,9 @@ import { publishedEvidence } from './coverage.js';
 import { RecordingScene } from './recording-stories.js';
 
 /** @param reasonOfStop if the TSA is stopped soon afterwards */
-export async function recordedInvoice(directory: string, reasonOfStop?: string) {
+export async function recordedInvoice(directory: string, reasonOfStop?: string, version = 9) {
   const [scene, unit] = [
-    new RecordingScene(),
+    new RecordingScene(version),
     createUnit('Recording TSA', { notBefore: 1e9, notAfter: 4e9 }),
   ];
   const [{ tsa }, posixNs] = [scene, BigInt(scene.read.seconds) * NS_PER_S];

@@ -178,9 +178,9 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     genesis: geneses[0] ?? null,
     geneses,
     note: notJudgedNote[language],
-    rows: rows.map(({ closed, ...row }) => ({
+    rows: rows.map((row) => ({
       ...row,
-      ...(closed && { closed: closingJson(closed) }),
+      closed: row.closed && closingJson(row.closed),
       time: utcOrNull(row.time),
       knownAt: utcOrNull(row.knownAt),
       certificateEnds: utcOrNull(row.certificateEnds),
