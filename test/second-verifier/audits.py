@@ -91,11 +91,11 @@ def failure_between(evidence: Evidence, first: Audit | None, end: Audit | None) 
 def gate_opening(evidence: Evidence, moment: Moment) -> int | None:
     """When the first certificate within the moment came, if the evidence proves that nothing permitted the time before it."""
     first = next((audit for audit in evidence.audits if moment.earliest < audit.issued <= moment.latest), None)
-    if first is None or first.number is None:
+    in_force = audits_around(evidence.audits, moment).in_force
+    if first is None or first.number is None or first.recoveries != (in_force.recoveries if in_force else 0):
         return None
     if any(lapse["since"] < moment.earliest and lapse["certificates"] == first.number - 1 for lapse in evidence.lapses):
         return first.issued
-    in_force = audits_around(evidence.audits, moment).in_force
     failure = in_force and is_unbroken(span(evidence, in_force, first)) and failure_between(evidence, in_force, first)
     has_failed = failure and failure.record and failure.record["time"] <= moment.earliest
     return first.issued if has_failed and in_force.record.get("restrictions") == first.record.get("restrictions") else None

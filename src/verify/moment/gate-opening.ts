@@ -17,17 +17,26 @@ import type { Evidence, PassedAudit } from './evidence.js';
 export function gateOpeningDuring(evidence: Evidence, moment: TaiInterval): TaiNs | null {
   const first = evidence.passes.find(({ issued }) => moment.earliest < issued && issued <= moment.latest);
   if (first?.number == null) return null;
+  const { inForce } = auditsAround(evidence.passes, moment);
+  // A recovery may have lost the record of a lease that the gate still held.
+  if (first.recoveries !== (inForce?.recoveries ?? 0)) return null;
   const previous = first.number - 1;
   const hadNoLease = evidence.lapses.some(
     ({ since, certificates }) => since < moment.earliest && certificates === previous,
   );
-  return hadNoLease || followsOnlyFailures(first, evidence, moment) ? taiNs(first.issued) : null;
+  return hadNoLease || (inForce !== null && followsOnlyFailures(inForce, first, evidence, moment))
+    ? taiNs(first.issued)
+    : null;
 }
 
 /** A device that had not heard of a stop may have issued within its lease, so no restriction may lie between the two audits. */
-function followsOnlyFailures(audit: PassedAudit, evidence: Evidence, moment: TaiInterval): boolean {
-  const { inForce } = auditsAround(evidence.passes, moment);
-  if (inForce === null || !isUnbroken(passesBetween(evidence, inForce, audit))) return false;
+function followsOnlyFailures(
+  inForce: PassedAudit,
+  audit: PassedAudit,
+  evidence: Evidence,
+  moment: TaiInterval,
+): boolean {
+  if (!isUnbroken(passesBetween(evidence, inForce, audit))) return false;
   const failedAt = failureBetween(evidence, inForce, audit)?.time ?? null;
   return (
     failedAt !== null &&

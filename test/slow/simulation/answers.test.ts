@@ -115,6 +115,7 @@ for (const [title, seed] of keptSeeds)
 
 /** Unlike the seeds above, these need the traits that the seed draws for moving keys and long outages. */
 const keptWholeSeeds = [
+  ['a gate with a lease that a recovery lost does not count as closed', 1363],
   ['leaving out a renewal does not put a failure after the lease', 917],
   ['a token that is dated after the last lease before a long outage needs no record', 1019],
   ['a stolen key of a stopped device says nothing about the audits of its partner', 668],
