@@ -77,8 +77,8 @@ const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: str
   ],
   [
     headwords.provisional,
-    'Nothing speaks against the clock, but newer evidence is needed for a final answer: later measurements, or a current list of reported faults and thefts (“doubts”).',
-    '時計に問題は見つかっていませんが、確定には、その後の測定結果か、異常や盗難の報告（疑義）の最新の一覧が必要です。',
+    'Nothing speaks against the clock, but newer evidence is needed for a final answer: later measurements, or a current list of reported faults and thefts (“doubts”). If the TAA has closed, a stamp that is not on record stays provisional.',
+    '時計に問題は見つかっていませんが、確定には、その後の測定結果か、異常や盗難の報告（疑義）の最新の一覧が必要です。TAA が閉鎖した後は、記録のないタイムスタンプは暫定のままです。',
   ],
   [
     headwords.inDoubt,

@@ -22,7 +22,7 @@ export interface SavedProof {
   readonly file: string;
   /** Why it was not written; null if it was. */
   readonly failure: Bilingual | null;
-  /** Whether it alone gives a final yes or no for each of its stamps. */
+  /** Whether it alone gives a final yes or no for each of its stamps, or their TAA has closed and makes no newer evidence. */
   readonly isSettled: boolean;
   readonly saveAgainAt: TaiNs | null;
   /** What people wrote into its records. */
@@ -115,8 +115,9 @@ async function saveProof(
   return {
     file,
     failure: null,
-    isSettled: verdicts.every((verdict) =>
-      ['yes', 'yesWithoutInterlock', 'no'].includes(verdict?.answer ?? ''),
+    isSettled: verdicts.every(
+      (verdict) =>
+        verdict?.closed !== undefined || ['yes', 'yesWithoutInterlock', 'no'].includes(verdict?.answer ?? ''),
     ),
     saveAgainAt: dates.length === 0 ? null : dates.reduce((a, b) => (a > b ? a : b)),
     freeText: [
