@@ -347,12 +347,14 @@ export class TsaClient {
     if (this.tokenLog().waiting > 0) await this.#drain();
     this.#closed = true;
     this.#ended.abort();
+    const signedOff = this.#connections.signOff();
     this.#handle({ kind: 'close' });
     for (const timer of this.#timers) clearInterval(timer);
     this.#stopTicks();
     this.#connections.stop();
     await this.#renewal.close();
     await this.#store.close();
+    await signedOff;
     this.#connections.close();
     await this.#lastReport;
   }

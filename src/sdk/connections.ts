@@ -56,11 +56,19 @@ export class Connections {
     if (!this.#stopped) this.#scheduleSurvey((1 + Math.random()) * SURVEY_MS, SURVEY_MS);
   }
 
-  /** Ends the streams and the surveys, and refuses new calls. Calls in progress continue until `close`. */
+  /** Ends the session, and tells its node that this is on purpose. Otherwise the TAA could not tell a shutdown from a firewall. */
+  async signOff(): Promise<void> {
+    const streams = [...this.#streams.values()];
+    this.#streams.clear();
+    for (const stream of streams)
+      stream.send({ kind: 'timeQuery', nonce: new Uint8Array(8), shutsDown: true });
+    await Promise.all(streams.map((stream) => stream.flushAndHangUp()));
+  }
+
+  /** Ends the surveys, and refuses new calls. Calls in progress continue until `close`. */
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#nextSurvey);
-    for (const stream of this.#streams.values()) stream.hangUp();
   }
 
   close(): void {

@@ -40,6 +40,8 @@ export interface SessionStream {
   send(message: SessionRequest): void;
   /** Ends the stream. The listener is not called any more. */
   hangUp(): void;
+  /** Like `hangUp`, but resolves only when the node has read all that was sent, or after a second. */
+  flushAndHangUp(): Promise<void>;
 }
 
 /** `exchange` is null if the node has no time. */
@@ -217,6 +219,8 @@ export class NodeChannel {
   }
 }
 
+const FLUSH_MS = 1_000;
+
 class Stream implements SessionStream {
   readonly #stream: ClientDuplexStream<ProtoRequest, ProtoResponse>;
   readonly #listener: SessionListener;
@@ -240,6 +244,22 @@ class Stream implements SessionStream {
     // `end` closes the session in order; `cancel` discards what the node still sends.
     this.#stream.end();
     this.#stream.cancel();
+  }
+
+  flushAndHangUp(): Promise<void> {
+    if (this.#over) return Promise.resolve();
+    this.#over = true;
+    this.#stream.end();
+    return new Promise((resolve) => {
+      const done = (): void => {
+        clearTimeout(timer);
+        this.#stream.cancel();
+        resolve();
+      };
+      const timer = setTimeout(done, FLUSH_MS);
+      // The node answers the end of the stream with its status.
+      this.#stream.once('status', done);
+    });
   }
 
   #received(proto: ProtoResponse): void {

@@ -81,6 +81,7 @@ export class NodePool {
     });
     return {
       send: (message) => stream.send(message),
+      flushAndHangUp: () => stream.flushAndHangUp(),
       hangUp: () => {
         this.#noteIfUnreachable(node, channel);
         stream.hangUp();

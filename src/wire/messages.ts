@@ -56,7 +56,12 @@ export type SessionRequest =
       /** The client takes `deviceState`. */
       readonly deviceState?: boolean | undefined;
     }
-  | { readonly kind: 'timeQuery'; readonly nonce: Uint8Array; readonly reach?: ReachReport | undefined }
+  | {
+      readonly kind: 'timeQuery';
+      readonly nonce: Uint8Array;
+      readonly reach?: ReachReport | undefined;
+      readonly shutsDown?: boolean | undefined;
+    }
   | { readonly kind: 'auditRequest'; readonly request: number }
   | {
       readonly kind: 'probeReply';

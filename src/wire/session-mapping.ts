@@ -56,7 +56,11 @@ export const { toProto: requestToProto, fromProto: requestFromProto } = field.on
       follows: field.optionalFlag,
       deviceState: field.optionalFlag,
     },
-    timeQuery: { nonce, reach: field.later(field.message<ReachReport>({ reached: nodes, failed: nodes })) },
+    timeQuery: {
+      nonce,
+      reach: field.later(field.message<ReachReport>({ reached: nodes, failed: nodes })),
+      shutsDown: field.laterScalar(field.flag, false),
+    },
     auditRequest: { request: number },
     probeReply: {
       nonce: probeNonce,

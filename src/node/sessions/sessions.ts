@@ -4,6 +4,7 @@
  */
 
 import type { AuthorityEvent } from '../../state-machine/api.js';
+import { SHUT_DOWN } from '../../state-machine/audits/sessions.js';
 import type { OrderCommand } from '../../state-machine/commands/commands.js';
 import { NS_PER_S, type MonoNs } from '../../time/types.js';
 import type { Refusal, SessionResponse } from '../../wire/messages.js';
@@ -133,10 +134,14 @@ export class Sessions {
       end(reason);
     });
     this.#open.add(session);
+    let shutsDown = false;
     return {
-      receive: (message) => session.receive(message),
+      receive: (message) => {
+        session.receive(message);
+        if (message.kind === 'timeQuery') shutsDown = message.shutsDown === true;
+      },
       closed: () => {
-        ended('ENDED_BY_CLIENT');
+        ended(shutsDown ? SHUT_DOWN : 'ENDED_BY_CLIENT');
         session.closed();
       },
     };

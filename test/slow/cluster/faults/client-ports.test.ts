@@ -12,7 +12,7 @@ import { TIMEOUT_MS, until } from '../../../support/cluster/until.js';
 
 const [TOKYO, OSAKA, FUKUOKA] = LAB_SITES;
 
-test('closed client ports make the last site critical, and then are a loss of service until the TSA is back', async (t) => {
+test('closed client ports make the last site critical, and then are a loss of service until the TSA is back, whose shutdown is only a note', async (t) => {
   t.timeout(10 * 60_000);
   const directory = mkdtempSync(join(tmpdir(), 'taa-client-ports-'));
   const cluster = await LabCluster.prepare({ directory, policy: LAB_POLICY });
@@ -72,4 +72,8 @@ test('closed client ports make the last site critical, and then are a loss of se
   for (const proxy of ports.values()) proxy.heal();
   await shows(/^tsas +ok +1 of 1 has a lease$/m, 'doctor');
   await shows(/one site may fail +yes, any/, 'node', 'list');
+
+  await tsa.close();
+  for (const node of LAB_SITES)
+    await shows(new RegExp(`^\\[tsas\\] ${node}: note: TSA_SHUT_DOWN: \\S+tsa was shut down`, 'm'), 'doctor');
 });

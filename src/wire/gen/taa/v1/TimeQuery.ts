@@ -14,6 +14,11 @@ export interface TimeQuery {
    * Optional. It stands until the session ends or another query brings a new one.
    */
   'reach'?: (_taa_v1_ReachReport | null);
+  /**
+   * The client's owner shuts it down, so the end of its lease is no fault of the TAA. Close the stream after this query. Ignored up to
+   * release 0.6.0.
+   */
+  'shutsDown'?: (boolean);
 }
 
 /**
@@ -28,4 +33,9 @@ export interface TimeQuery__Output {
    * Optional. It stands until the session ends or another query brings a new one.
    */
   'reach': (_taa_v1_ReachReport__Output | null);
+  /**
+   * The client's owner shuts it down, so the end of its lease is no fault of the TAA. Close the stream after this query. Ignored up to
+   * release 0.6.0.
+   */
+  'shutsDown': (boolean);
 }
