@@ -16,6 +16,10 @@ export const tsas = inArea('tsas', {
     en: 'A TSA was shut down by its owner. If the TSA is gone for good, stop the device.',
     ja: '加入者が TSA を終了させました。その TSA が戻らない場合は、機器を停止してください。',
   }),
+  CLUSTER_CLOSED: note(status, {
+    en: 'The cluster is closed, and serves no TSA. Finish [the remaining steps](ending.md#4-give-each-tsa-its-final-evidence), and then stop the nodes.',
+    ja: 'クラスタは閉鎖されており、TSA にサービスを提供しません。[残りの手順](ending.md)を終えてから、ノードを停止してください。',
+  }),
   withoutLease: note(status, {
     alerts: ['TaaTsaWithoutCertificate'],
     en: 'Some TSAs have no lease. `taactl client list` names them.',

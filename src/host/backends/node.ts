@@ -51,6 +51,9 @@ import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
 import { maxTokensFor } from '../../state-machine/policy.js';
 
+const CLOSED_NOTE =
+  'CLUSTER_CLOSED: the cluster is closed, and accepts only anchors, erasures and new doubts (docs/guides/ending.md)';
+
 const SOURCES_REFRESH_MS = 1000;
 
 export interface NodeBackendOptions {
@@ -145,6 +148,8 @@ export class NodeBackendAdapter {
     const { certificateEnds, disk, backups, peers, clocks, notices, findings } = this.#options;
     const { progress, rebuildSpace, history, ntp, links, criteriaNotes } = this.#options;
     const gaps = ownBackupGaps(this.#core.authority, this.#core.options.node);
+    // A closed cluster refuses the entries that the register and the criteria would ask for.
+    const isOpen = this.#core.authority.closing() === null;
     const warnings = {
       // The leader goes on ignoring such a member after a person has dismissed the finding.
       member: findings.active('MEMBER_SUSPECT').length > 0 ? [] : suspicions(this.#core.raft.status()),
@@ -158,14 +163,15 @@ export class NodeBackendAdapter {
       backup: backups.warnings,
       BACKUP_NOT_RESUMED: gaps.warnings,
       notice: notices.warnings,
-      register: this.#register.warnings,
+      register: isOpen ? this.#register.warnings : [],
       doubt: this.#doubts.warnings,
       index: history.warnings ?? [],
       ntp: ntp?.warnings ?? [],
     };
     const notes = {
       clock: clocks.notes ?? [],
-      criteria: criteriaNotes(),
+      criteria: isOpen ? criteriaNotes() : [],
+      CLUSTER_CLOSED: isOpen ? [] : [CLOSED_NOTE],
       FETCHING_HISTORY: fetchingNotes(this.#core),
       BACKUP_ELSEWHERE: gaps.notes,
       ONE_ROOT_LEFT: this.#options.roots.notes ?? [],

@@ -167,11 +167,16 @@ export function allowsRecovery(membership: Membership, nodes: readonly string[])
 /** A warning if the copied log keys would not allow a recovery; otherwise null. */
 export function tooFewCopiesWarning(membership: Membership, copied: readonly string[]): string | null {
   if (allowsRecovery(membership, copied)) return null;
-  const { quorum, distinctSites } = membership;
   const voters = votersAmong(membership, copied);
   const known = voters.length === 0 ? 'none' : `only that of ${voters.map(({ id }) => id).join(', ')}`;
   return (
-    `if every site is lost, this backup can only be restored with the log keys of ${quorum} members at ${distinctSites} sites; ` +
+    `if every site is lost, this backup can only be restored with ${keysForRecovery(membership)}; ` +
     `${known} is known to have an encrypted copy. At each site, run taad backup once with --keys-passphrase-file FILE`
   );
 }
+
+/** What a recovery needs, in words. */
+export const keysForRecovery = ({ quorum, distinctSites }: Membership): string =>
+  quorum === 1
+    ? 'the log key of one member'
+    : `the log keys of ${quorum} members at ${distinctSites} ${distinctSites === 1 ? 'site' : 'sites'}`;

@@ -35,6 +35,7 @@ import { readGenesis } from '../config/genesis-file.js';
 import { compareExternalCheckpoints, readExternalCheckpoints } from './restore-checkpoints.js';
 import { RestorePieces, type FurtherCopy } from './restore-pieces.js';
 import { preparedBundles } from './restore-threads.js';
+import { keysForRecovery } from './keys.js';
 
 export interface RestoreOptions {
   readonly configFile: string;
@@ -239,11 +240,10 @@ const joinInstructions = ({ node }: NodeConfig): readonly string[] => [
 ];
 
 function recoveryInstructions({ node }: NodeConfig, state: PublishedState): readonly string[] {
-  const { quorum, distinctSites } = state.authority.membership().current;
   return [
     `${node} is the name of a member, so this directory starts only after a recovery. If another node still has its data, do not go on: ` +
       'empty this directory, and restore as a new member',
-    `If every site has lost its data, go on with taad recover, which needs the log keys of ${quorum} members at ${distinctSites} sites. ` +
+    `If every site has lost its data, go on with taad recover, which needs ${keysForRecovery(state.authority.membership().current)}. ` +
       `Every checkpoint of more than ${state.image.size} records is lost then, with the orders and certificates that it covers`,
   ];
 }

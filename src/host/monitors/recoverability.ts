@@ -1,7 +1,7 @@
 /** A recovery, and so every restore, needs the log keys of a quorum. These are the findings while backups or copies of keys are missing. */
 import type { Authority } from '../../state-machine/api.js';
 import type { NodeCore } from '../../node/node.js';
-import { allowsRecovery, votersAmong } from '../backup/keys.js';
+import { allowsRecovery, keysForRecovery, votersAmong } from '../backup/keys.js';
 
 type KeyRecords = Pick<Authority, 'membership' | 'backups'>;
 
@@ -13,7 +13,7 @@ function shortfallOf(authority: KeyRecords): string | null {
   if (allowsRecovery(current, copied)) return null;
   const known =
     copied.length === 0 ? 'no copy is on record' : `copies are on record only for ${copied.join(', ')}`;
-  return `a recovery needs the log keys of ${current.quorum} members at ${current.distinctSites} sites, but ${known}`;
+  return `a recovery needs ${keysForRecovery(current)}, but ${known}`;
 }
 
 /** The warning in `taactl status` of a node whose log key is on a token, and would be lost with that token. */
