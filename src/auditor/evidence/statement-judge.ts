@@ -92,26 +92,27 @@ export function statementJudge(
   };
 }
 
-/** Days are recorded in order, once they are due, so one page has the roots of a month. */
+/** Days are recorded in order, once they are due. A page has the roots of a month, which after a backlog may all be of earlier days. */
 function rootFinder(log: BracketSource): (day: number) => Promise<CoverageRoot | null> {
   const roots = new Map<number, CoverageRoot | null>();
-  return async (day) => {
-    if (!roots.has(day)) {
-      const end = await log.size();
-      const search = {
-        filter: { type: 'coverageRoot' },
-        start: await firstAt(log, dueAt(day), end),
-        end,
-        limit: ROOTS_PER_CALL,
-        newest: false,
-      };
-      const found = await fromHistory(() => log.find?.(search));
-      roots.set(day, null);
-      for (const { index, leaf } of found ?? []) {
-        const fields = strictFieldsOf('coverageRoot', recordOf(leaf) ?? new Map(), index);
-        roots.set(fields.day, { index, fields });
-      }
+  const fetchUpTo = async (day: number): Promise<void> => {
+    const end = await log.size();
+    for (let start = await firstAt(log, dueAt(day), end); start < end;) {
+      const search = { filter: { type: 'coverageRoot' }, start, end, limit: ROOTS_PER_CALL, newest: false };
+      const found = ((await fromHistory(() => log.find?.(search))) ?? []).map(({ index, leaf }) => ({
+        index,
+        fields: strictFieldsOf('coverageRoot', recordOf(leaf) ?? new Map(), index),
+      }));
+      for (const root of found) roots.set(root.fields.day, root);
+      const last = found[ROOTS_PER_CALL - 1];
+      if (last === undefined || last.fields.day >= day) return;
+      start = last.index + 1;
     }
-    return roots.get(day) ?? null;
+  };
+  return async (day) => {
+    if (!roots.has(day)) await fetchUpTo(day);
+    const root = roots.get(day) ?? null;
+    roots.set(day, root);
+    return root;
   };
 }

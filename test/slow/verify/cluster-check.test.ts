@@ -107,6 +107,24 @@ test('the documents of a covered TSA take calls for each day, and a bracket says
   t.deepEqual((await check(join(folder, 'good', '0-0.txt'), auditor)).answers, ['provisional']);
 });
 
+test('the statement of a day is found although forty days were recorded at once', async (t) => {
+  const [log, folder] = [new LongLog(), directoryFor(t)];
+  log.registerUnit();
+  optIn(log);
+  log.audits(2);
+  log.wait(40n * DAY);
+  for (let i = 0; i < 10; i++) {
+    log.audits(2);
+    log.stamp(join(folder, 'in'), String(i));
+  }
+  log.audits(2);
+  await publishedEvidence(log);
+  const { auditor, used } = await log.listen(t, folder);
+  const { answers, calls } = await check(join(folder, 'in'), auditor, used);
+  t.deepEqual(answers, Array(10).fill('yes'));
+  t.true(calls < 25, `${calls} calls`);
+});
+
 test('for a covered TSA, exactly those stamps have a remark whose own audits disprove their accuracy', async (t) => {
   const [log, folder] = [new LongLog(), directoryFor(t)];
   log.registerUnit();
