@@ -121,7 +121,6 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
     /^closed +The TAA closed on 2031-04-21 .* as its successor/m,
   );
   const { out: diagnosis } = await first.run('taactl doctor');
-  t.log(diagnosis);
   t.regex(diagnosis, /note: CLUSTER_CLOSED: /);
   t.notRegex(diagnosis, /SERVICE_LOST|ENTRY_DUE|taactl compliance status/);
   t.regex(await first.succeed('taactl service export-final --out final'), /^tsa-1 +\d+ +final\/s-0001$/m);
