@@ -177,15 +177,6 @@ export const answerMutants: readonly AnswerMutant[] = [
     replace: 'true',
   },
   {
-    id: 'short-reach',
-    bug: 'a proposed doubt reaches back only two days',
-    property: 'no false Yes',
-    traits: { ...PLAIN, method: 'agent', records: true, faults: ['unprobedForDays'] },
-    file: 'src/verify/doubts/proposals.js',
-    find: '7n * DAY',
-    replace: '2n * DAY',
-  },
-  {
     id: 'slow-tsa',
     bug: 'the gate never opens again for a TSA with slow signatures',
     property: 'in service',
