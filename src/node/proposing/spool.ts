@@ -5,7 +5,8 @@
  *
  * Invariants: a record leaves the queue only when the state machine has answered for it. A record with an unknown result is proposed again
  * under the same nonce, which the state machine remembers, so it is recorded exactly once, even after a crash between the commit and the
- * clearing of the file. Records that do not fit are counted, and the count is recorded.
+ * clearing of the file. Records that do not fit are counted, and the count is recorded. The events of the clock are recorded in the order
+ * in which they happened.
  */
 
 import {
@@ -29,6 +30,15 @@ const DELAYED_AFTER: DurNs = durNs(5n * NS_PER_S);
 /** Kinds of stored items. */
 const TAG_RECORD = 1;
 const TAG_LOST = 2;
+/**
+ * These are proposed one at a time, because a proposal that is retried can be overtaken. The state machine takes the last transition for the
+ * clock's state, and would tell subscribers that a stopped clock is back.
+ */
+const CLOCK_EVENTS: ReadonlySet<Command['kind']> = new Set([
+  'clockTransition',
+  'clockAnomaly',
+  'clockOutage',
+]);
 
 if (SPOOL_RECORDS * 2 > MAX_DELAYED)
   throw new RangeError('the state machine forgets nonces that still wait here');
@@ -66,6 +76,8 @@ const isDecided = ({ status }: CommandResult): boolean => status === 'accepted' 
 export class Spool {
   readonly #deps: SpoolDeps;
   #queue: Waiting[] = [];
+  /** The first attempts of clock events, of which only the oldest has begun. */
+  readonly #clockAttempts: (() => void)[] = [];
   /** Records that did not fit since the queue was last empty. */
   #lost = 0;
   #lostReported = 0;
@@ -115,14 +127,31 @@ export class Spool {
       this.drain();
       return;
     }
-    const keep = (): void => this.#keep(waiting, isOrder);
-    if (this.#queue.length > 0 || !this.#deps.hasLeader()) {
-      keep();
+    if (!CLOCK_EVENTS.has(statement.kind)) {
+      this.#firstAttempt(waiting, prompt, isOrder);
       return;
     }
-    this.#deps.submit(nonce, prompt, FIRST_TIMEOUT, (result) => {
-      if (isDecided(result)) answered?.(result);
-      else keep();
+    const attempts = this.#clockAttempts;
+    const beginNext = (): void => {
+      attempts.shift();
+      attempts[0]?.();
+    };
+    attempts.push(() => this.#firstAttempt(waiting, prompt, false, beginNext));
+    if (attempts.length === 1) attempts[0]?.();
+  }
+
+  /** @param ended runs when the record has its answer or is in the queue */
+  #firstAttempt(waiting: Waiting, prompt: Uint8Array, alwaysFits: boolean, ended?: () => void): void {
+    const isOverdue = this.#deps.mono() - waiting.since >= FIRST_TIMEOUT;
+    if (isOverdue || this.#queue.length > 0 || !this.#deps.hasLeader()) {
+      this.#keep(waiting, alwaysFits);
+      ended?.();
+      return;
+    }
+    this.#deps.submit(waiting.nonce, prompt, FIRST_TIMEOUT, (result) => {
+      if (isDecided(result)) waiting.answered?.(result);
+      else this.#keep(waiting, alwaysFits);
+      ended?.();
     });
   }
 

@@ -13,6 +13,7 @@ import { SpoolFile, readSpool, spoolItem } from '../../../../src/host/spool-file
 import { monoNs, taiNs } from '../../../../src/time/types.js';
 import { findPackageRoot } from '../../../../src/files/package-root.js';
 import { factsOf } from '../../../support/state-machine/cluster.js';
+import { clockChange } from '../../../support/state-machine/doubt-stories.js';
 import { Random } from '../../../support/verify/random.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { runs } from '../../../support/runs.js';
@@ -33,6 +34,8 @@ class FakeCluster {
   deaf = false;
   /** A proposal with this code is never answered for: its node is killed before. */
   lastWords = '';
+  /** If set, each proposal waits here until the test commits or loses it. */
+  inFlight: { commit: () => void; lose: () => void }[] | null = null;
   mono = 0n;
   /** Committed: code and whether it was marked as delayed. Each nonce once. */
   readonly log: string[] = [];
@@ -64,7 +67,12 @@ class FakeCluster {
       happened: () => ({ earliest: taiNs(1000n), latest: taiNs(2000n) }),
       hasLeader: () => this.leader,
       submit: (_nonce, payload, _patience, done) => {
-        if (this.lastWords === '' || !codeOf(payload).startsWith(this.lastWords))
+        if (this.inFlight !== null)
+          this.inFlight.push({
+            commit: () => done(this.#commit(payload)),
+            lose: () => done({ status: 'unknown', leader: null }),
+          });
+        else if (this.lastWords === '' || !codeOf(payload).startsWith(this.lastWords))
           done(this.deaf ? this.#lost(payload) : this.#commit(payload));
       },
       failed: (error) => {
@@ -115,6 +123,56 @@ test('with a leader, a record is committed at once and is not spooled', (t) => {
   spool.record(anomaly('a'));
   t.deepEqual(cluster.log, ['a']);
   t.deepEqual(cluster.items, []);
+});
+
+const transition = clockChange(second, 'synchronised', 'disrupted');
+
+function slowCluster() {
+  const inFlight: NonNullable<FakeCluster['inFlight']> = [];
+  const cluster = Object.assign(new FakeCluster(), { leader: true, inFlight });
+  const commitNewestFirst = () => {
+    while (inFlight.length > 0) inFlight.pop()?.commit();
+  };
+  return { cluster, spool: cluster.start(), inFlight, commitNewestFirst };
+}
+
+test('the events of a clock are recorded in their order, although a later proposal may travel faster', (t) => {
+  const { cluster, spool, commitNewestFirst } = slowCluster();
+  for (const command of [anomaly('a'), transition, anomaly('b')]) spool.record(command);
+  commitNewestFirst();
+  t.deepEqual([cluster.log, cluster.items], [['a', 'clockTransition', 'b'], []]);
+});
+
+test('the events of a clock keep their order if the first proposal is lost with its leader', (t) => {
+  const { cluster, spool, inFlight, commitNewestFirst } = slowCluster();
+  for (const command of [transition, anomaly('a')]) spool.record(command);
+  inFlight.shift()?.lose();
+  commitNewestFirst();
+  t.is(cluster.items.length, 2);
+  spool.drain();
+  commitNewestFirst();
+  t.deepEqual(cluster.log, ['clockTransition', 'a']);
+});
+
+test('events of a clock that have waited for two seconds behind slow commits survive a kill', (t) => {
+  const { cluster, spool, inFlight, commitNewestFirst } = slowCluster();
+  for (const code of 'abcd') spool.record(anomaly(code));
+  for (let commits = 0; commits < 2; commits++) {
+    cluster.mono += second;
+    inFlight.shift()?.commit();
+  }
+  inFlight.length = 0;
+  cluster.start().drain();
+  commitNewestFirst();
+  t.deepEqual(cluster.log, ['a', 'b', 'c delayed', 'd delayed']);
+});
+
+test('another fault is proposed without waiting for the event of a clock', (t) => {
+  const { cluster, spool, commitNewestFirst } = slowCluster();
+  spool.record(transition);
+  spool.record({ kind: 'diverged', detail: '' });
+  commitNewestFirst();
+  t.deepEqual(cluster.log, ['diverged', 'clockTransition']);
 });
 
 test('without a leader, records wait on disk in order, and are marked as delayed only after a long wait', (t) => {
