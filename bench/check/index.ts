@@ -28,12 +28,12 @@ import { coveredTsa, type CoveredTsa } from '../../test/support/verify/covered-t
 import { optIn, publishedEvidence } from '../../test/support/verify/coverage.js';
 import { LongLog } from '../../test/support/verify/long-log.js';
 import { withValidationData } from '../../test/support/documents/pdf-updates.js';
-import { buildsOf, compared, inTurns, type Build } from '../support/builds.js';
+import { buildsOf, compared, inTurns, type Build, type Figures } from '../support/builds.js';
 import { BenchError } from '../support/errors.js';
 import { whenInterrupted } from '../support/interrupt.js';
 import { optionsOf, positive } from '../support/options.js';
 import { print } from '../support/print.js';
-import { median, rounded } from '../support/statistics.js';
+import { rounded } from '../support/statistics.js';
 
 const USAGE =
   '--files 10000, --large-mb 1000, --cluster-files 300, --month-files 1000, --bracket-files 1720 (0 leaves a part out), --beside CHECKOUT, --dir /var/tmp';
@@ -42,6 +42,7 @@ const invoiceFiller = (): string => randomBytes(68_100).toString('base64');
 const TAACTL = join(import.meta.dirname, '../../cmd/taactl.js');
 /** Three certificates, an OCSP response and a revocation list. */
 const VALIDATION_BYTES = [1_500, 1_500, 1_500, 2_000, 20_000];
+const MONTH_ROUNDS = 5;
 
 export async function check(args: readonly string[]): Promise<void> {
   const values = optionsOf(
@@ -71,11 +72,7 @@ export async function check(args: readonly string[]): Promise<void> {
     print({ bench: 'check', of: 'one large PDF', megabytes, ...(await timedCheck(path, 1, tsa.flags)) });
   }
   if (clusterFiles > 0) await measureCluster(folder, clusterFiles);
-  if (monthFiles > 0) {
-    const plain = await measureMonth(mkdtempSync(join(folder, 'month-')), monthFiles, false);
-    const recorded = await measureMonth(mkdtempSync(join(folder, 'month-')), monthFiles, true);
-    print({ bench: 'check', of: 'a month in a cluster', recordedToUnrecorded: rounded(recorded / plain) });
-  }
+  if (monthFiles > 0) await measureMonths(folder, monthFiles);
   if (bracketFiles > 0) await measureBrackets(mkdtempSync(join(folder, 'brackets-')), bracketFiles, builds);
 }
 
@@ -155,8 +152,32 @@ async function measureMany(folder: string, files: number, { ask, flags }: Covere
   });
 }
 
-/** A month cannot pass in a real cluster, so its log is in memory, behind the listeners and the rate limit of a node. @returns seconds */
-async function measureMonth(folder: string, files: number, isRecording: boolean): Promise<number> {
+/** A recording unit and a plain unit take turns, so that a change of the machine's speed does not pass for the cost of recording. */
+async function measureMonths(folder: string, files: number): Promise<void> {
+  const ends: (() => unknown)[] = [];
+  try {
+    const months: (() => Promise<Figures>)[] = [];
+    for (const isRecording of [true, false])
+      months.push(await serveMonth(mkdtempSync(join(folder, 'month-')), files, isRecording, ends));
+    const rounds = await inTurns(months, MONTH_ROUNDS, (measure) => measure());
+    const { this: recorded, beside: unrecorded, ratio } = compared(rounds);
+    print({ bench: 'check', of: 'a month in a cluster', files, recorded, unrecorded, ratio });
+  } finally {
+    for (const end of ends) await end();
+  }
+}
+
+/**
+ * A month cannot pass in a real cluster, so its log is in memory, behind the listeners and the rate limit of a node.
+ * @param ends receives the functions that close the listeners
+ * @returns a function that times one check with the cluster and one with the evidence file
+ */
+async function serveMonth(
+  folder: string,
+  files: number,
+  isRecording: boolean,
+  ends: (() => unknown)[],
+): Promise<() => Promise<Figures>> {
   const [log, documents, site] = [new LongLog(), join(folder, 'documents'), join(folder, 'site')];
   log.registerUnit(isRecording);
   optIn(log);
@@ -176,33 +197,17 @@ async function measureMonth(folder: string, files: number, isRecording: boolean)
   }
   log.audits(1);
   await publishedEvidence(log);
-  const ends: (() => unknown)[] = [];
   const { auditor, genesis, used } = await log.listen({ teardown: (end) => void ends.push(end) }, folder);
-  try {
-    await timed(process.execPath, [TAACTL, 'coverage', 'publish', '--out', site, ...auditor]);
-    const rounds: { readonly offline: number; readonly online: number }[] = [];
-    while (rounds.length < 3) {
-      used.calls = 0;
-      const offline = await timedCheck(documents, files, [
-        '--evidence',
-        join(site, `${log.name}.evidence`),
-        ...genesis,
-      ]);
-      rounds.push({
-        offline: offline.seconds,
-        online: (await timedCheck(documents, files, auditor)).seconds,
-      });
-    }
-    const seconds = median(rounds.map(({ online }) => online));
-    print({
-      ...{ bench: 'check', of: 'a month in a cluster', files, isRecording, calls: used.calls },
-      seconds,
-      ratioToEvidenceFile: rounded(median(rounds.map(({ online, offline }) => online / offline))),
-    });
-    return seconds;
-  } finally {
-    for (const end of ends) await end();
-  }
+  await timed(process.execPath, [TAACTL, 'coverage', 'publish', '--out', site, ...auditor]);
+  const evidence = ['--evidence', join(site, `${log.name}.evidence`), ...genesis];
+  return async () => {
+    used.calls = 0;
+    const evidenceFileSeconds = (await timedCheck(documents, files, evidence)).seconds;
+    const { seconds } = await timedCheck(documents, files, auditor);
+    const figures = { seconds, calls: used.calls, evidenceFileSeconds };
+    print({ bench: 'check', of: 'a month in a cluster', files, isRecording, ...figures });
+    return figures;
+  };
 }
 
 async function measureCluster(folder: string, files: number): Promise<void> {
