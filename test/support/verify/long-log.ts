@@ -5,6 +5,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import type { BracketSource } from '../../../src/auditor/evidence/bracket.js';
 import { encode } from '../../../src/base/cbor.js';
@@ -131,9 +132,11 @@ export class LongLog extends TwoSubscribers {
       Promise.resolve(Array.from({ length }, (_, i) => this.#leafAt(start + i)));
     backend.history.records = (query, options) =>
       searchRecords(
-        (turn) => {
+        async (turn) => {
+          // A node's index has a thread of its own, so the node answers other calls between two searches.
+          await setImmediate();
           const spentAt = used.files + FILES_PER_TURN;
-          return Promise.resolve(answerTurn(segments, turn(size), () => used.files >= spentAt));
+          return answerTurn(segments, turn(size), () => used.files >= spentAt);
         },
         query,
         options,
