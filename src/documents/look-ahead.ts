@@ -4,7 +4,8 @@ import type { TokenJudge } from '../verify/answer/token-verdict.js';
 import type { ExaminedFile } from './examine-folder.js';
 import { isStamp, type FoundStamp } from './stamp.js';
 
-const DOCUMENTS_AHEAD = 256;
+/** The judge knows of two batches, so that it can fetch for the second while it judges the first. */
+const BATCH_DOCUMENTS = 256;
 
 /** Yields the same documents in the same order. @param isWanted whether a stamp is likely to be judged */
 export async function* lookAhead(
@@ -17,11 +18,12 @@ export async function* lookAhead(
     return;
   }
   const waiting: ExaminedFile[] = [];
-  const release = (): readonly ExaminedFile[] => {
+  const release = (count: number): readonly ExaminedFile[] => {
     const stamps = waiting.flatMap(({ findings }) => findings.filter(isStamp)).filter(isWanted);
     expect(stamps.map(({ token }) => token));
-    return waiting.splice(0);
+    return waiting.splice(0, count);
   };
-  for await (const document of documents) if (waiting.push(document) === DOCUMENTS_AHEAD) yield* release();
-  yield* release();
+  for await (const document of documents)
+    if (waiting.push(document) === 2 * BATCH_DOCUMENTS) yield* release(BATCH_DOCUMENTS);
+  yield* release(waiting.length);
 }

@@ -8,14 +8,10 @@ import { taiNs } from '../../time/types.js';
 import type { BundleTrust } from '../../verify/certificate/bundle.js';
 import { verifyEvidenceFile, type VerifiedEvidence } from '../../verify/coverage/file.js';
 import { judgeByCoverage } from '../../verify/coverage/judge.js';
-import { dayOf, dueAt } from '../../verify/coverage/statement.js';
+import { dayOf, dueAt, hasRecordingUnit } from '../../verify/coverage/statement.js';
 import type { TokenVerdict } from '../../verify/answer/token-verdict.js';
 import { recordOf } from '../../verify/log/audit-records.js';
-import {
-  decodeTokenListsFile,
-  verifyTokenLists,
-  type VerifiedTokenLists,
-} from '../../verify/moment/list-file.js';
+import type { VerifiedTokenLists } from '../../verify/moment/list-file.js';
 import type { TimeStampToken } from '../../verify/time-stamp-token.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import {
@@ -28,7 +24,7 @@ import {
 import type { BracketSource } from './bracket.js';
 import { memoize } from './cached-log.js';
 import { firstAt } from './receipt.js';
-import { listFileOfToken } from './token-lists.js';
+import { verifiedListsFinder } from './token-lists.js';
 
 /** A folder may hold ten years of documents in any order. */
 const MAX_CACHED_DAYS = 4_096;
@@ -67,6 +63,7 @@ export function statementJudge(
     }
   };
   const evidenceOf = memoize(fetchDay, undefined, MAX_CACHED_DAYS);
+  const listsOf = verifiedListsFinder(trust, verifier);
   return async (device, token) => {
     const evidence = await evidenceOf(device, dayOf(token.made.latest));
     if (evidence === null) return null;
@@ -74,18 +71,13 @@ export function statementJudge(
     // The doubts were fetched in this run, so their age is not judged by this machine's clock.
     const judge = (): TokenVerdict | null =>
       judgeByCoverage(evidence, token, { lists, now: taiNs(0n), verifier, cluster: trust.clusterId });
-    let verdict = judge();
-    for (const member of evidence.doubts) {
-      if (verdict?.missingLists === undefined) break;
-      const file = verifyTokenLists(
-        decodeTokenListsFile(
-          await listFileOfToken((await logOf(member.device)) ?? log, member.device, token),
-        ),
-        trust,
-        verifier,
-      );
-      if (file.ok) lists.push(file);
+    const mayBeRecorded = [...evidence.statements.values()].some(hasRecordingUnit);
+    let verdict = mayBeRecorded ? null : judge();
+    for (const member of mayBeRecorded ? evidence.doubts : []) {
+      const file = await listsOf((await logOf(member.device)) ?? log, member.device, token);
+      if (file !== null) lists.push(file);
       verdict = judge();
+      if (verdict?.missingLists === undefined) break;
     }
     if (verdict === null || verdict.isAccuracyDisproved || verdict.isAccuracyUnchecked) return null;
     return verdict.answer === 'yes' || verdict.answer === 'yesWithoutInterlock' ? verdict : null;

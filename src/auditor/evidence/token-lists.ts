@@ -1,15 +1,24 @@
 /** Builds list files from the log (src/verify/moment/list-file.ts): for one token, and for one hour. */
 
 import { commonOf, recordAs } from '../../state-machine/records/index.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
 import { fromHistory, type LogReader, type RecordSearch, type TokenSearch } from '../../client/log-reader.js';
 import { MINUTE, NS_PER_S } from '../../time/types.js';
+import type { BundleTrust } from '../../verify/certificate/bundle.js';
 import { hasFeature, introducesFeature } from '../../verify/features.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import type { Checkpoint } from '../../verify/log/checkpoint.js';
 import { HASH_BYTES } from '../../verify/log/merkle.js';
 import type { ProvenLeaf } from '../../verify/log/receipt.js';
-import { encodeTokenListsFile, MAX_TOKEN_LISTS_BYTES, periodOfHour } from '../../verify/moment/list-file.js';
+import {
+  encodeTokenListsFile,
+  MAX_TOKEN_LISTS_BYTES,
+  periodOfHour,
+  readProvenLists,
+  verifyTokenLists,
+  type VerifiedTokenLists,
+} from '../../verify/moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../../verify/time-stamp-token.js';
 import {
   CERTIFYING_FOR,
@@ -40,6 +49,30 @@ export async function listFileOfToken(
   const published = await log.checkpoint();
   const records = await findLists(log, device, token, checkpointIn(published.note));
   return encodeTokenListsFile({ ...checkpointFields(published), device, token: tokenHash(token), records });
+}
+
+/**
+ * `listFileOfToken` for many tokens, verified. The search proves each list against the checkpoint, so only the checkpoint's signatures and
+ * members are left, and those are verified once. The function gives null if the checkpoint or a list does not verify.
+ */
+export function verifiedListsFinder(
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+): (log: SearchedLog, device: string, token: TimeStampToken) => Promise<VerifiedTokenLists | null> {
+  const verify = (published: FetchedCheckpoint) => ({
+    checkpoint: checkpointIn(published.note),
+    empty: verifyTokenLists({ ...checkpointFields(published), device: '', records: [] }, trust, verifier),
+  });
+  const verified = new WeakMap<FetchedCheckpoint, ReturnType<typeof verify>>();
+  return async (log, device, token) => {
+    const published = await log.checkpoint();
+    const { checkpoint, empty } = verified.get(published) ?? verify(published);
+    verified.set(published, { checkpoint, empty });
+    if (!empty.ok) return null;
+    const records = await findLists(log, device, token, checkpoint);
+    const file = readProvenLists({ ...empty, device, token: tokenHash(token), records }, empty.signedAt);
+    return file.ok ? file : null;
+  };
 }
 
 /** Null if the token claims a time that no list can have. */

@@ -78,12 +78,16 @@ export function verifyTokenLists(
   const { checkpoint, members, records } = file;
   const proven = verifyLeaves({ checkpoint, ...(members && { members }) }, records, { ...trust, verifier });
   if (!proven.ok) return toBundleRefusal(proven.reasons, proven.detail);
-  const lists = records.flatMap((proof) => {
+  return readProvenLists(file, signedAtOf(proven.lines));
+}
+
+/** The last step of `verifyTokenLists`, for a caller that has verified the file's checkpoint and proofs itself. */
+export function readProvenLists(file: TokenListsFile, signedAt: TaiNs): VerifiedTokenLists | EvidenceRefusal {
+  const lists = file.records.flatMap((proof) => {
     const list = tokenListIn(recordOf(proof.leaf, 'tokenList'));
     return list?.device === file.device ? { ...list, proof } : [];
   });
-  if (lists.length === records.length)
-    return { ...file, ok: true, lists, signedAt: signedAtOf(proven.lines) };
+  if (lists.length === file.records.length) return { ...file, ok: true, lists, signedAt };
   const message = 'the list file holds a record that is not a token list of its device';
   return { ok: false, codes: ['OTHER_RECORDS'], message };
 }

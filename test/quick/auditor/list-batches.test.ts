@@ -37,3 +37,41 @@ test('with a node that knows no batches, each token gets a search of its own', a
 test('lists that were proved in a smaller tree are not used with a newer checkpoint', async (t) => {
   t.deepEqual((await search(6, [9, 9, 9, 12, 12, 12])).calls, [6, 3]);
 });
+
+/** A node that answers two tokens in a call. `calls` has the first token of each call. */
+function pairwiseNode(failingCalls: readonly number[] = []) {
+  const calls: number[] = [];
+  const batches = new ListBatches(
+    {
+      findLists: (_device, asked) =>
+        failingCalls.includes(calls.push(asked[0]?.hash[0] ?? -1))
+          ? Promise.reject(new Error('unreachable'))
+          : Promise.resolve(asked.slice(0, 2).map(({ hash }) => [{ index: hash[0] ?? -1, leaf: hash }])),
+    },
+    'd',
+  );
+  batches.expect(tokens);
+  const listOf = async (token: number, end = 9) =>
+    (await batches.listsOf(Uint8Array.of(token), end))?.[0]?.index;
+  return { calls, batches, listOf };
+}
+
+test('the node searches one batch ahead, from the first token on whose lists are needed', async (t) => {
+  const { calls, batches, listOf } = pairwiseNode();
+  t.deepEqual(calls, []);
+  t.deepEqual([await listOf(0), calls], [0, [0, 2]]);
+  batches.expect(tokens.slice(1));
+  t.deepEqual([await listOf(1), calls], [1, [0, 2]]);
+  t.deepEqual([await listOf(2), calls], [2, [0, 2, 4]]);
+});
+
+test('a search ahead that failed is repeated, and only a failure of the repetition is reported', async (t) => {
+  const [once, twice] = [pairwiseNode([2]), pairwiseNode([2, 3])];
+  t.deepEqual([await once.listOf(0), await once.listOf(2), await twice.listOf(0)], [0, 2, 0]);
+  await t.throwsAsync(twice.listOf(2), { message: 'unreachable' });
+});
+
+test('a batch that was searched ahead is searched again after a newer checkpoint', async (t) => {
+  const { calls, listOf } = pairwiseNode();
+  t.deepEqual([await listOf(0), await listOf(2, 12), calls], [0, 2, [0, 2, 2, 4]]);
+});

@@ -232,7 +232,7 @@ test('the recorded tokens of a covered TSA take one call for many documents', as
   log.registerUnit(true);
   optIn(log);
   log.audits(2);
-  for (let i = 0; i < 300; i++) {
+  for (let i = 0; i < 800; i++) {
     if (i % 10 === 0) log.audits(1);
     log.wait(NS_PER_S);
     const token = log.stamp(join(folder, 'in'), String(1000 + i));
@@ -246,5 +246,6 @@ test('the recorded tokens of a covered TSA take one call for many documents', as
     rows.flatMap(({ answer, basis }, at) => (answer === 'yes' && basis === 'recorded' ? [] : at)),
     [270],
   );
+  t.is(rows.length, 800);
   t.true(calls < 45, `${calls} calls`);
 });
