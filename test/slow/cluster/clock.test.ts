@@ -184,10 +184,11 @@ test.serial(
       const clock = record.get('clock') as CborMap;
       t.true(Number(clock.get('epoch')) > (epochs.get(name) as number), `${name}: the epoch grew`);
     }
+    // The node voids the audits of the old epoch, and so does the record of the clock's stop. Either may be committed first.
+    const reasons: unknown[] = ['CLOCK_DISRUPTED', 'CLOCK_OUT_OF_TOLERANCE'];
     const voided = await leafOf(
       'voided',
-      (record) =>
-        record.get('reason') === 'CLOCK_OUT_OF_TOLERANCE' && Number(record.get('sequence')) > confirmed,
+      (record) => reasons.includes(record.get('reason')) && Number(record.get('sequence')) > confirmed,
     );
     t.is(voided.get('device'), tsa.device);
     const certified = (await ofType('tokyo', 'certificate')).filter(
