@@ -23,7 +23,7 @@ import { DAY, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { chronydPath } from '../../support/clock/chronyd-launcher.js';
 import { commandLine } from '../../support/cluster/command-line.js';
-import { followReference } from '../../support/cluster/moved-reference.js';
+import { followReference, rebootHosts } from '../../support/cluster/moved-reference.js';
 import { until } from '../../support/cluster/until.js';
 
 /** The cluster's time minus this host's. */
@@ -228,6 +228,8 @@ test.serial(
     t.not(partly.code, 0);
     t.regex(partly.err, new RegExp(`${server.node} gave no key`));
     await cluster.reference.stop();
+    // After a mere restart, the clock would resume within a second, without its reference.
+    rebootHosts(cluster, [server.node]);
     cluster.launch(server.node);
     await until('leap indicator 3', async () => (await ask(server)).leap === 3);
     cluster.reference.setOffset(AHEAD + DAY);

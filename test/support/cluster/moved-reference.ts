@@ -8,9 +8,9 @@ import { clockOf } from './one-node.js';
 import { until } from './until.js';
 
 /** Makes the hosts of stopped nodes look rebooted. Otherwise their oscillators show that no days have passed. */
-export function rebootHosts(cluster: LabCluster): void {
+export function rebootHosts(cluster: LabCluster, names: readonly string[] = cluster.names): void {
   const identity = readOscillatorIdentity();
-  for (const name of cluster.names) {
+  for (const name of names) {
     const path = join(cluster.dataDirectory(name), 'clock', 'memory');
     const { memory } = loadMemory(path, identity, 0n, true);
     if (memory.continuity === undefined) continue;
