@@ -1,6 +1,6 @@
 /**
  * One device's month in a log of millions of records: how long its audits take to find, how long its report and the table of the criteria take, what the leader of a
- * cluster feels of that, and how much disk the history needs.
+ * cluster feels of that, how much disk the history needs, and how long a new node takes to build it.
  */
 
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -45,6 +45,7 @@ export async function month(args: readonly string[]): Promise<void> {
       ...{ bench: 'month', records: size, devices: records.devices.length },
       ...{ ledgerMiB: rounded(ledger / MIB), historyMiB: rounded(history / MIB) },
       historyPercent: rounded((100 * history) / ledger),
+      indexSeconds: await rebuildIndex(data),
     });
     const result = await inLeader(directory, {
       ...{ directory: data, device: records.devices[0] as string, subscriber: SUBSCRIBER },
@@ -85,6 +86,17 @@ async function write(records: MonthRecords, path: string): Promise<number> {
   await directory.caughtUp();
   await directory.close();
   return directory.size;
+}
+
+/** Builds the index from the ledger alone, as a restored or new node does. @returns seconds */
+async function rebuildIndex(path: string): Promise<number> {
+  rmSync(historyDirectoryOf(path), { recursive: true, force: true });
+  const startedMs = performance.now();
+  const directory = await MonthDirectory.open(path);
+  await directory.caughtUp();
+  const seconds = rounded((performance.now() - startedMs) / 1000);
+  await directory.close();
+  return seconds;
 }
 
 const bytesIn = (directory: string): number =>
