@@ -17,12 +17,15 @@ import type {
 const REPORT_MS = 100;
 /** Well within the time for which the SDK waits to learn the distances. */
 const FAR_MS = 100;
+/** TSAs that are being placed connect a few at a time, because a TSA that waits long for its node takes another node. */
+const PLACED_AT_ONCE = 4;
 
 type Sdk = { readonly connect: typeof connectTsa };
 
 const tell = (message: FromClients): void => void process.send?.(message);
 
 const clients: TsaClient[] = [];
+let servedCount = 0;
 let changes: CrowdChange[] = [];
 let errors: Record<string, CrowdErrors> = {};
 let connectAll = (): void => undefined;
@@ -51,6 +54,10 @@ async function load(connection: CrowdConnection, members: readonly CrowdClient[]
     const next = (at: number): void => {
       const member = members[at];
       if (member === undefined) return;
+      if (farPorts.length > 0 && at - servedCount >= PLACED_AT_ONCE) {
+        setTimeout(() => next(at), 10);
+        return;
+      }
       clients.push(
         watched(member.name, connect({ ...connection, trust, tls: member.pem, store: member.store })),
       );
@@ -66,6 +73,7 @@ function watched(name: string, client: TsaClient): TsaClient {
   client.on('state', ({ interlock, connection }) => {
     const served = interlock.open && connection.kind === 'connected';
     if (served !== wasServed) changes.push({ name, served, at: epochMs() });
+    servedCount += Number(served) - Number(wasServed);
     wasServed = served;
   });
   client.on('error', ({ code, message }) => count(code, message));
