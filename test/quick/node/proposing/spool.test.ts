@@ -138,9 +138,17 @@ function slowCluster() {
 
 test('the events of a clock are recorded in their order, although a later proposal may travel faster', (t) => {
   const { cluster, spool, commitNewestFirst } = slowCluster();
-  for (const command of [anomaly('a'), transition, anomaly('b')]) spool.record(command);
+  const outage = {
+    kind: 'clockOutage',
+    lastSample: taiNs(second),
+    ended: taiNs(2n * second),
+    source: 'nict',
+    address: '192.0.2.1',
+    contradicted: false,
+  } as const;
+  for (const command of [anomaly('a'), transition, outage, anomaly('b')]) spool.record(command);
   commitNewestFirst();
-  t.deepEqual([cluster.log, cluster.items], [['a', 'clockTransition', 'b'], []]);
+  t.deepEqual([cluster.log, cluster.items], [['a', 'clockTransition', 'clockOutage', 'b'], []]);
 });
 
 test('the events of a clock keep their order if the first proposal is lost with its leader', (t) => {
