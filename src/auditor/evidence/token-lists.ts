@@ -52,8 +52,9 @@ export async function listFileOfToken(
 }
 
 /**
- * `listFileOfToken` for many tokens, verified. The search proves each list against the checkpoint, so only the checkpoint's signatures and
- * members are left, and those are verified once. The function gives null if the checkpoint or a list does not verify.
+ * Makes a function that finds and verifies the lists of a token. Each checkpoint is verified once, and each list is proved against that
+ * checkpoint. The function gives null for a checkpoint that does not verify, or for a record that is no list of the device. It throws what
+ * `listFileOfToken` throws, such as a ProofError for a wrong proof.
  */
 export function verifiedListsFinder(
   trust: BundleTrust,
