@@ -30,6 +30,7 @@ export const RELEASES = {
   8: '4f9bdc70',
   9: '95081616',
   10: 'f8bac762',
+  11: '3c544acc',
 } as const;
 export type Release = (typeof RELEASES)[keyof typeof RELEASES];
 
