@@ -1,5 +1,10 @@
 // The slow tests that .ci/run takes for every change, each chosen for a risk that the quick tests cannot see. .ci/nightly runs the others.
 // The core should take at most ten minutes on two processors, so a new file needs a risk of its own, or replaces another file.
+import { readdirSync } from 'node:fs';
+
+const upgrades = readdirSync(new URL('../test/slow/cluster/releases', import.meta.url)).filter((name) =>
+  name.startsWith('upgrade-from-'),
+);
 
 export const core = {
   'a running cluster answers its operators and subscribers wrongly': ['cluster/shared'],
@@ -8,7 +13,7 @@ export const core = {
   'a cluster that lost its majority cannot be recovered': ['cluster/members/recovery.test.ts'],
   // Each of these takes the real directories of one release through an upgrade, node by node.
   'what a release stored does not open': [
-    ...[5, 6, 7, 8, 9, 10].map((version) => `cluster/releases/upgrade-from-${version}.test.ts`),
+    ...upgrades.map((name) => `cluster/releases/${name}`),
     'cluster/releases/released-directory.test.ts',
   ],
   'nodes of two releases judge a command differently': ['state-machine/released-limits.test.ts'],

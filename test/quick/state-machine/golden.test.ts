@@ -5,7 +5,7 @@
  */
 
 import { orderNames } from '../../../src/state-machine/orders/index.js';
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { decodeCommand, encodeCommand } from '../../../src/state-machine/commands/commands.js';
 import { recordCatalogue } from '../../../src/state-machine/records.js';
@@ -14,27 +14,17 @@ import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import { nodeCommandKinds, nodeCommands } from '../../../src/state-machine/commands/node-commands.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
 import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../../src/verify/members/recovery.js';
-import { statementCodec } from '../../../src/state-machine/audits/statements.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { decodeGenesis } from '../../../src/verify/genesis.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { hex } from '../../support/verify/random.js';
-import { bornAt, Cluster, directoryOf } from '../../support/state-machine/cluster.js';
-import { decodeStory, replay } from '../../support/state-machine/recorded-story.js';
+import { directoryOf } from '../../support/state-machine/cluster.js';
+import { goldenStories, newbornOf, replay } from '../../support/state-machine/recorded-story.js';
+import { releasedVersions } from '../../support/cluster/released-program.js';
 
-const storiesOf = (version: number) =>
-  readdirSync(fixture(`formats/version-${version}`)).map((file) => {
-    const story = decodeStory(readFileSync(fixture(`formats/version-${version}/${file}`)));
-    return [file.replace('.cbor', ''), story, version] as const;
-  });
-const stories = storiesOf(5);
+const stories = goldenStories(5);
 
-for (const [title, story, version] of [...stories, ...[6, 7, 8, 9, 10].flatMap(storiesOf)]) {
+for (const { title, story, version } of releasedVersions.flatMap(goldenStories)) {
   test(`at version ${version}, the history ${title} gives the records and the state of its release`, (t) => {
-    const cluster =
-      story.genesis === undefined
-        ? bornAt(story.born ?? (title.endsWith('.raised') ? 5 : version))
-        : new Cluster(decodeGenesis(story.genesis), { verifier: nodeVerifier, statements: statementCodec });
+    const cluster = newbornOf(story, title.endsWith('.raised') ? 5 : version);
     replay(cluster, story, (entry) => {
       // A restart from an image in the middle of the story changes nothing either.
       if (entry === Math.floor(story.entries.length / 2)) cluster.restart();
@@ -50,7 +40,10 @@ for (const [title, story, version] of [...stories, ...[6, 7, 8, 9, 10].flatMap(s
 
 test('golden commands decode and encode to the same bytes', (t) => {
   const kinds = new Set<string>();
-  for (const [title, { entries }] of stories) {
+  for (const {
+    title,
+    story: { entries },
+  } of stories) {
     if (title === 'random') continue;
     for (const { payload, isConfiguration } of entries) {
       const decoded = isConfiguration ? null : decodeCommand(payload, SUPPORTED_VERSION);
@@ -72,7 +65,7 @@ test('golden commands decode and encode to the same bytes', (t) => {
 
 test('the golden records hold one of each of the 39 types that a cluster at version 5 records', (t) => {
   const types = new Set(
-    stories.flatMap(([, { records }]) => records).map((leaf) => (decode(leaf) as CborMap).get('type')),
+    stories.flatMap(({ story }) => story.records).map((leaf) => (decode(leaf) as CborMap).get('type')),
   );
   t.is(recordCatalogue.filter(({ type }) => types.has(type)).length, types.size, 'each is still known');
   t.is(types.size, 39);

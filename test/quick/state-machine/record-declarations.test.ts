@@ -1,6 +1,5 @@
 /** The declarations of the record types agree with what is written, and the compiler and the readers enforce them. */
 
-import { readdirSync, readFileSync } from 'node:fs';
 import test from 'ava';
 import { ApplyContext } from '../../../src/state-machine/apply-context.js';
 import { orderKind } from '../../../src/state-machine/orders/kind.js';
@@ -25,9 +24,9 @@ import {
   type CborValue,
 } from '../../../src/base/cbor.js';
 import { orderFormat, uint } from '../../../src/verify/order-fields.js';
-import { decodeStory } from '../../support/state-machine/recorded-story.js';
+import { goldenStories } from '../../support/state-machine/recorded-story.js';
 import { runSeed } from '../../support/simulation/world.js';
-import { fixture } from '../../support/verify/fixtures.js';
+import { releasedVersions } from '../../support/cluster/released-program.js';
 
 const mapOf = (value: CborInput): CborMap => decode(encode(value)) as CborMap;
 
@@ -59,12 +58,9 @@ function misfitsIn(leaves: readonly Uint8Array[], version: number): string[] {
   return [...new Set(found)];
 }
 
-for (const version of [5, 6, 7, 8, 9, 10]) {
+for (const version of releasedVersions) {
   test(`every golden record of version ${version} fits its declaration exactly`, (t) => {
-    const folder = `formats/version-${version}`;
-    const leaves = readdirSync(fixture(folder)).flatMap(
-      (file) => decodeStory(readFileSync(fixture(`${folder}/${file}`))).records,
-    );
+    const leaves = goldenStories(version).flatMap(({ story }) => story.records);
     t.true(leaves.length > 100);
     t.deepEqual(misfitsIn(leaves, version), []);
   });

@@ -3,7 +3,6 @@
  * is set to values around every limit, and the last release judges the same bytes.
  */
 
-import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
@@ -14,10 +13,14 @@ import { nodeCommands } from '../../../src/state-machine/commands/node-commands.
 import { decodeSignedCommand } from '../../../src/state-machine/commands/node-signature.js';
 import * as policy from '../../../src/state-machine/policy.js';
 import { factFields } from '../../../src/state-machine/records/audits.js';
-import { releasedProgram, RELEASES } from '../../support/cluster/released-program.js';
+import {
+  LAST_RELEASED_VERSION,
+  releasedProgram,
+  releasedVersions,
+  RELEASES,
+} from '../../support/cluster/released-program.js';
 import { filled } from '../../support/state-machine/filled-fields.js';
-import { decodeStory } from '../../support/state-machine/recorded-story.js';
-import { fixture } from '../../support/verify/fixtures.js';
+import { goldenStories } from '../../support/state-machine/recorded-story.js';
 
 const around = (limits: readonly number[]) => limits.flatMap((limit) => [limit - 1, limit, limit + 1]);
 const DAY = 86_400_000_000_000n;
@@ -62,14 +65,13 @@ const stored = (value: object) => decode(encode(value as CborMap)) as CborMap;
 /** One body of each kind from the golden histories, and each declared body with all its fields. */
 function bodies(): (readonly [string, CborMap])[] {
   const golden = new Map<string, CborMap>();
-  for (const folder of [5, 6, 7, 8, 9, 10].map((version) => fixture(`formats/version-${version}`)))
-    for (const file of readdirSync(folder))
-      for (const { payload } of decodeStory(readFileSync(join(folder, file))).entries) {
-        const decoded = commands.decodeCommand(payload, 10);
-        if (!decoded.ok || decoded.envelope.command.kind === 'signed') continue;
-        const command = decode(decodeSignedCommand(payload).payload) as CborMap;
-        golden.set(decoded.envelope.command.kind, command.get('body') as CborMap);
-      }
+  for (const { story } of releasedVersions.flatMap(goldenStories))
+    for (const { payload } of story.entries) {
+      const decoded = commands.decodeCommand(payload, LAST_RELEASED_VERSION);
+      if (!decoded.ok || decoded.envelope.command.kind === 'signed') continue;
+      const command = decode(decodeSignedCommand(payload).payload) as CborMap;
+      golden.set(decoded.envelope.command.kind, command.get('body') as CborMap);
+    }
   const declared = Object.entries(nodeCommands).flatMap(([kind, { states }]) =>
     states ? [[kind, stored(filled(states.fields))] as const] : [],
   );
@@ -83,18 +85,18 @@ function bodies(): (readonly [string, CborMap])[] {
 }
 
 async function released<Module>(path: string): Promise<Module> {
-  const { directory } = await releasedProgram(RELEASES[10]);
+  const { directory } = await releasedProgram(RELEASES[LAST_RELEASED_VERSION]);
   return (await import(pathToFileURL(join(directory, 'dist/src', path)).href)) as Module;
 }
 
-test('under every released version, a command of a node is accepted exactly if release 0.6.0 accepts it', async (t) => {
+test('under every released version, a command of a node is accepted exactly if the last release accepts it', async (t) => {
   const release = await released<typeof commands>('state-machine/commands/commands.js');
   const counts = { accepted: 0, refused: 0 };
   const differing = new Set<string>();
   for (const [kind, whole] of bodies())
     for (const body of variantsOf(whole)) {
       const payload = encode({ v: 1, kind, node: 'n1', nonce: new Uint8Array(16), body });
-      for (const version of body === whole ? [5, 6, 7, 8, 9, 10] : [6, 10]) {
+      for (const version of body === whole ? releasedVersions : [6, ...releasedVersions.slice(-2)]) {
         const { ok } = commands.decodeCommand(payload, version);
         counts[ok ? 'accepted' : 'refused'] += 1;
         const changed = [...whole.keys()].filter((key) => whole.get(key) !== body.get(key));
@@ -106,11 +108,11 @@ test('under every released version, a command of a node is accepted exactly if r
   t.true(counts.accepted > 1000 && counts.refused > 1000);
 });
 
-test('a change of the policy is read exactly as release 0.6.0 reads it', async (t) => {
+test('a change of the policy is read exactly as the last release reads it', async (t) => {
   const release = await released<typeof policy>('state-machine/policy.js');
   const reader = await released<{ readMap: typeof readMap; parse: typeof parse }>('base/cbor-reader.js');
   const keys = Object.entries(policy.policyField.fields ?? {}).filter(
-    ([name, { since = 5 }]) => name !== 'version' && since <= 10,
+    ([name, { since = 5 }]) => name !== 'version' && since <= LAST_RELEASED_VERSION,
   );
   const approval = { signatures: 2, roles: ['admin'] };
   const whole = stored({

@@ -32,7 +32,10 @@ export const RELEASES = {
   10: 'f8bac762',
   11: '3c544acc',
 } as const;
-export type Release = (typeof RELEASES)[keyof typeof RELEASES];
+export type ReleasedVersion = keyof typeof RELEASES;
+export type Release = (typeof RELEASES)[ReleasedVersion];
+export const releasedVersions = Object.keys(RELEASES).map(Number) as readonly ReleasedVersion[];
+export const LAST_RELEASED_VERSION = Math.max(...releasedVersions) as ReleasedVersion;
 
 const root = process.cwd();
 const FONT = join('dist', 'src', 'report', 'rendering', 'BIZUDPGothic.ttf');

@@ -98,6 +98,7 @@ const questions = (device: string): readonly (readonly string[])[] => [
  * @returns the upgraded cluster, for further serial tests of that file
  */
 export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
+  const isRaised = version < SUPPORTED_VERSION;
   let directory: string;
   let stage: Stage;
   /** A device whose key was reported to the release as stolen, and a moment at which it was certified. */
@@ -177,7 +178,7 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
   );
 
   test.serial(
-    'three nodes of the release are replaced one by one under load, then the version is raised',
+    `three nodes of the release are replaced one by one under load, then ${isRaised ? 'the version is raised' : 'one goes back'}`,
     async (t) => {
       const { cluster, released, device, admin, oldAdmin, another, certificates } = stage;
       const [first, second, last] = cluster.names as readonly [string, string, string];
@@ -197,7 +198,7 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
       t.teardown(() => stop.abort());
       const loaded = load(cluster, stop.signal);
       const raise = (to = version + 1) => admin('node', 'raise-version', String(to));
-      for (const [i, name] of order.entries()) {
+      const expectRefusedRaise = async (i: number): Promise<void> => {
         let refused = await raise();
         const replaced = order.slice(0, i);
         // A node records the versions that it supports right after its start.
@@ -214,6 +215,9 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
         );
         for (const [n, other] of order.entries())
           t.is(refused.err.includes(`${other} (program`), n >= i, `${other} in ${refused.err}`);
+      };
+      for (const [i, name] of order.entries()) {
+        if (isRaised) await expectRefusedRaise(i);
         await cluster.process(name).stop();
         if (i === 0) cpSync(cluster.dataDirectory(name), join(directory, 'copy'), { recursive: true });
         await cluster.startNode(name, onlyNew);
@@ -244,17 +248,27 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
         }
       }
 
-      // Killed right after the version was raised, the node may have no image of the new version on its disk: then its log must
-      // tell. With the first compressed bundle after it, the directory itself does.
       await cluster.process(last).kill();
-      const back = cluster.launch(last);
-      t.not((await back.exited).code, 0);
-      t.regex(
-        readFileSync(cluster.logFile(last), 'utf8'),
-        new RegExp(
-          `STATE_NEWER: the (cluster has raised its state machine to|state image has (format|state machine)) version \\d+.*newer program|DIRECTORY_NEWER_VERSION".*Install the newer release`,
-        ),
-      );
+      if (isRaised) {
+        // Killed right after the version was raised, the node may have no image of the new version on its disk: then its log must
+        // tell. With the first compressed bundle after it, the directory itself does.
+        const back = cluster.launch(last);
+        t.not((await back.exited).code, 0);
+        t.regex(
+          readFileSync(cluster.logFile(last), 'utf8'),
+          new RegExp(
+            `STATE_NEWER: the (cluster has raised its state machine to|state image has (format|state machine)) version \\d+.*newer program|DIRECTORY_NEWER_VERSION".*Install the newer release`,
+          ),
+        );
+      } else {
+        await cluster.startNode(last);
+        // With another node down, no certificate is issued without the node that went back.
+        await cluster.process(first).stop();
+        await another('after the way back');
+        await another('that was measured after the way back');
+        await cluster.startNode(first, onlyNew);
+        await cluster.process(last).stop();
+      }
       await cluster.startNode(last, onlyNew);
       await another('with everybody back');
       stop.abort();

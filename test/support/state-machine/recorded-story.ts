@@ -3,10 +3,16 @@
  * file alone, so that the program that told it may change.
  */
 
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describeConfiguration } from '../../../src/raft/configuration.js';
 import { encode } from '../../../src/base/cbor.js';
 import { asBytes, decodeMap } from '../../../src/base/cbor-reader.js';
-import type { Cluster } from './cluster.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { statementCodec } from '../../../src/state-machine/audits/statements.js';
+import { decodeGenesis, encodeGenesis } from '../../../src/verify/genesis.js';
+import { fixture } from '../verify/fixtures.js';
+import { bornAt, Cluster } from './cluster.js';
 
 const LIMITS = { maxBytes: 1 << 24, maxDepth: 4 };
 
@@ -24,8 +30,10 @@ export interface RecordedStory {
   readonly state: Uint8Array;
 }
 
-export const encodeStory = ({ steps, leaves, authority }: Cluster): Uint8Array =>
+export const encodeStory = ({ steps, leaves, authority, genesis, deps }: Cluster): Uint8Array =>
   encode({
+    born: genesis.stateMachineVersion,
+    genesis: deps.verifier === nodeVerifier ? encodeGenesis(genesis) : undefined,
     entries: steps.map(({ time, payload, isConfiguration }) => ({ time, payload, isConfiguration })),
     records: leaves,
     state: authority.snapshot(),
@@ -52,6 +60,21 @@ export const decodeStory = (file: Uint8Array): RecordedStory =>
     }),
     LIMITS,
   );
+
+export const goldenFolder = (version: number): string => fixture(`formats/version-${version}`);
+
+export const goldenStories = (version: number) =>
+  readdirSync(goldenFolder(version)).map((file) => ({
+    title: file.replace('.cbor', ''),
+    story: decodeStory(readFileSync(join(goldenFolder(version), file))),
+    version,
+  }));
+
+/** The cluster with which the story begins. @param version of the genesis, unless the story states it */
+export const newbornOf = ({ genesis, born }: RecordedStory, version: number): Cluster =>
+  genesis === undefined
+    ? bornAt(born ?? version)
+    : new Cluster(decodeGenesis(genesis), { verifier: nodeVerifier, statements: statementCodec });
 
 /** Commits to a newborn cluster what the story committed. `each` sees every entry applied. */
 export function replay(cluster: Cluster, { entries }: RecordedStory, each?: (index: number) => void): void {

@@ -11,6 +11,7 @@ import { decode, encode, type CborMap, type CborValue } from '../../../../src/ba
 import { DAY } from '../../../../src/time/types.js';
 import { ArchivedLog, verified } from '../../../support/archive/archived-log.js';
 import { fixture } from '../../../support/verify/fixtures.js';
+import { releasedVersions } from '../../../support/cluster/released-program.js';
 
 function auditedOnce() {
   const { cluster, genesis } = new ArchivedLog().audit(1).tsa;
@@ -83,7 +84,7 @@ test('a log must not end with an overdue audit, or with other members than its c
 });
 
 test('every verdict that a released version recorded follows from its log', (t) => {
-  for (const folder of [5, 6, 7, 8, 9, 10].map((version) => fixture(`formats/version-${version}`)))
+  for (const folder of releasedVersions.map((version) => fixture(`formats/version-${version}`)))
     for (const file of readdirSync(folder)) {
       const history = decode(readFileSync(`${folder}/${file}`), {
         maxBytes: 1 << 26,

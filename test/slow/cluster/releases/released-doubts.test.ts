@@ -10,7 +10,12 @@ import {
   outageCommand,
   sampleCommand,
 } from '../../../support/state-machine/outage-story.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+import {
+  releasedProgram,
+  releasedVersions,
+  RELEASES,
+  type ReleasedVersion,
+} from '../../../support/cluster/released-program.js';
 import { audited, bracketOf, made, thefts, token } from '../../../support/verify/answer-stories.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { minuteBehind, WrongClockStory } from '../../../support/verify/wrong-clock-story.js';
@@ -19,7 +24,7 @@ async function releasedAnswer(
   tsa: AuditedDevice,
   asked: Asked,
   evidence?: readonly Uint8Array[],
-  version: 7 | 8 | 9 | 10 = 7,
+  version: ReleasedVersion = 7,
 ): Promise<string> {
   const { verify } = await releasedProgram(RELEASES[version]);
   const trust = verify.trustOfGenesis(verify.verifyGenesis(tsa.genesisFile, verify.nodeVerifier).genesis);
@@ -107,7 +112,7 @@ for (const [ending, offset, answer] of [
     },
   );
 
-for (const version of [7, 8, 9, 10] as const)
+for (const version of releasedVersions.filter((released) => released >= 7))
   test.serial(`the verifier of version ${version} applies doubts marked as automatic`, async (t) => {
     const story = new WrongClockStory(11).audits(10).audits(2, -60).audits(2).settle();
     const answers = [];

@@ -1,0 +1,39 @@
+/** Golden histories show that old commands keep their effect. The seal shows that a released version accepts no new ones. */
+
+import { existsSync } from 'node:fs';
+import test from 'ava';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
+import { LAST_RELEASED_VERSION, releasedVersions } from '../../support/cluster/released-program.js';
+import { changesOf, declarations, readSeal } from '../../support/state-machine/sealing/declarations.js';
+
+test('no released version gains or loses an order, a command, a field, a policy key or a feature', async (t) => {
+  t.deepEqual(changesOf(await declarations(), readSeal(), LAST_RELEASED_VERSION), []);
+});
+
+test('nothing is declared for a version that is not open', async (t) => {
+  const versions = [...(await declarations()).map(({ since }) => since), ...Object.values(readSeal())];
+  t.is(Math.max(...versions), SUPPORTED_VERSION);
+});
+
+test('the seal names what is added, removed or moved, and lets the open version grow', (t) => {
+  const seal = { kept: 5, removed: 6, moved: 6, 'later field': 7 };
+  const declared = [
+    { line: 'kept', since: 5 },
+    { line: 'moved', since: 7 },
+    { line: 'added', since: 6 },
+    { line: 'open', since: 7 },
+    { line: 'later field', since: 5, isUndated: true },
+    { line: 'unsealed field', since: 5, isUndated: true },
+  ] as const;
+  t.deepEqual(changesOf(declared, seal, 6), [
+    'version 6 gains added',
+    'version 5 gains unsealed field',
+    'version 6 loses removed',
+    'version 6 loses moved',
+  ]);
+});
+
+test('every release has a test that upgrades its data directories', (t) => {
+  for (const version of releasedVersions)
+    t.true(existsSync(`test/slow/cluster/releases/upgrade-from-${version}.test.ts`), `version ${version}`);
+});

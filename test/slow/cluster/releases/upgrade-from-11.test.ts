@@ -1,0 +1,3 @@
+import { testUpgradeFrom } from '../../../support/cluster/upgrade.js';
+
+testUpgradeFrom(11);
