@@ -30,7 +30,7 @@ export const agent: ProgramDescription = {
   ],
   examples: [
     '# Write a request, and send it to the operator of the TAA\ntaa-agent request --name tsa-1 --unit unit.crt --out tsa.csr',
-    "# Install the operator's answer\ntaa-agent enrol tsa-1.enrolment",
+    "# Install the operator's answer\ntaa-agent enrol tsa-1.enrolment --genesis-hash HASH",
     '# Start the audits\ntaa-agent run',
   ],
   commands: [

@@ -99,7 +99,7 @@ export function requestCommand(
     `Send ${out === STANDARD ? 'the request' : (out ?? request)} to the operator of the TAA, and compare this fingerprint by another channel:`,
     fingerprint,
     unitsSentence(config, units),
-    'With the answer, run: taa-agent enrol FILE',
+    'With the answer, run: taa-agent enrol FILE --genesis-hash HASH',
   );
 }
 

@@ -11,9 +11,10 @@ import { readFileOf } from './trust.js';
 import { usageError } from '../client/errors.js';
 import type { Order } from '../state-machine/orders/index.js';
 import type { Details } from './submit-order.js';
+import { fetchClients } from '../client/answers.js';
 import { lookUpDevice } from '../client/device-lookup.js';
 import { unitCertificatesIn } from '../files/unit-certificates.js';
-import { certificateRequestIn } from './enrolment/certificate-request.js';
+import { certificateRequestIn, type CertificateRequest } from './enrolment/certificate-request.js';
 import { subjectOf } from '../files/certificate-chain.js';
 
 /** The subject, hash and expiry of a time-stamping unit's certificate. */
@@ -37,30 +38,60 @@ export async function fetchUnits({ connection }: ClusterAccess, hash: Uint8Array
   return decodeUnits(new Uint8Array(value.body)) ?? [];
 }
 
+export interface UnitFile {
+  readonly file: string;
+  readonly units: readonly UnitCertificate[];
+  /** Null if the file holds the certificates themselves. */
+  readonly request: CertificateRequest | null;
+}
+
 /** All certificates in a file, or the units that a TSA's certificate request names. @throws CliError */
-export function readUnitCertificates(file: string): readonly UnitCertificate[] {
+export function readUnitFile(file: string): UnitFile {
   const bytes = readFileOf('CERTIFICATES', file, fileKinds.pem);
-  const units = unitCertificatesIn(bytes) ?? readRequestedUnits(file, bytes);
-  if (units.length > 0) return units;
+  const certificates = unitCertificatesIn(bytes);
+  const request = certificates === null ? certificateRequestIn(file, bytes) : null;
+  const units = request === null ? (certificates ?? []) : requestedUnits(file, request);
+  if (units.length > 0) return { file, units, request };
   throw usageError(
     `${file} is not a certificate in PEM or DER of at most 16 kB; give that of the time-stamping unit (openssl x509 -in ${file} -noout -subject)`,
   );
 }
 
-/** Empty if the file is not a certificate request, or names no unit. @throws CliError */
-export const readRequestedUnits = (file: string, bytes: Uint8Array): readonly UnitCertificate[] =>
-  (certificateRequestIn(file, bytes)?.units ?? []).flatMap((der) => {
+/**
+ * Refuses a request that no device of this device's subscriber has signed. Its units would be taken from their owner, and the choice about
+ * recording would be made for ever.
+ * @throws CliError usage
+ */
+export async function requireOwnRequest(
+  connected: ClusterAccess,
+  device: string,
+  { file, request }: UnitFile,
+): Promise<void> {
+  if (request === null) return;
+  const { subscriber } = await lookUpDevice(connected, device);
+  const ownKeys = (await fetchClients(connected, '')).flatMap((client) =>
+    client.subscriber === subscriber ? client.keys : [],
+  );
+  if (ownKeys.some(({ spki, suspended }) => !suspended && equalBytes(spki, request.spki))) return;
+  throw usageError(
+    `${file} is a request in the name ${JSON.stringify(request.commonName ?? '')}, and its key is not an active key of the subscriber ${subscriber}; give the request of ${device}, or the certificates of its units`,
+  );
+}
+
+/** @throws CliError */
+export const requestedUnits = (file: string, request: CertificateRequest): readonly UnitCertificate[] =>
+  request.units.flatMap((der) => {
     const units = unitCertificatesIn(der);
     if (units !== null) return units;
     throw usageError(`a time-stamping unit in ${file} is not a certificate; have the request made again`);
   });
 
+export const includesUnit = (units: Units, der: Uint8Array): boolean =>
+  units.some((unit) => equalBytes(unit, der));
+
 /** `known`, and those of `added` that are not among them. */
 export const withUnits = (known: Units, added: Units): Units =>
-  added.reduce(
-    (units, der) => (units.some((unit) => equalBytes(unit, der)) ? units : [...units, der]),
-    known,
-  );
+  added.reduce((units, der) => (includesUnit(units, der) ? units : [...units, der]), known);
 
 /**
  * The announced certificate with this SHA-256. Part of the hash would not do: a thief of the device's key could make a certificate for it.
@@ -84,6 +115,13 @@ export async function fetchAnnouncedUnit(
   );
 }
 
+export interface PreparedUnitsChange {
+  readonly order: Order<'registerUnits'>;
+  readonly details: Details | null;
+  readonly added: Units;
+  readonly removed: Units;
+}
+
 /**
  * The order that replaces a device's units, and its detached body.
  * @param change turns the registered units into the new ones
@@ -93,10 +131,11 @@ export async function prepareUnitsChange(
   connected: ClusterAccess,
   device: string,
   change: (known: Units) => Units,
-): Promise<{ readonly order: Order<'registerUnits'>; readonly details: Details | null }> {
+): Promise<PreparedUnitsChange> {
   const { detailsOf } = await import('./submit-order.js');
   const client = await lookUpDevice(connected, device);
-  const units = change(await fetchUnits(connected, client.units));
+  const known = await fetchUnits(connected, client.units);
+  const units = change(known);
   if (units.length > MAX_UNITS)
     throw usageError(`${device} would have ${units.length} time-stamping units, and ${MAX_UNITS} are kept`);
   const details = units.length === 0 ? null : detailsOf(encodeUnits(units));
@@ -104,5 +143,7 @@ export async function prepareUnitsChange(
   return {
     order: { command: 'registerUnits', device: client.device, replaces, details: details?.hash ?? null },
     details,
+    added: units.filter((der) => !includesUnit(known, der)),
+    removed: known.filter((der) => !includesUnit(units, der)),
   };
 }

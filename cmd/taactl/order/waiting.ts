@@ -16,7 +16,10 @@ export interface WaitingOutput {
 }
 
 /** Null if the order took effect. Sets the exit code if it waits. */
-export function noteWaiting({ waiting }: CommittedOrder, session: Session): WaitingOutput | null {
+export function noteWaiting(
+  { waiting }: Pick<CommittedOrder, 'waiting'>,
+  session: Session,
+): WaitingOutput | null {
   if (waiting === null) return null;
   session.exitCode = exitCodes.waiting;
   const { leafIndex, approvers, untilTaiNs } = waiting;

@@ -1,14 +1,16 @@
 /** The operator's step when a TSA joins: from its request to a certificate, the order that registers it, and the addresses of the nodes. */
 
+import { existsSync } from 'node:fs';
 import type { Order } from '../../state-machine/orders/index.js';
 import { equalBytes } from '../../base/bytes.js';
 import { posixLabel } from '../../base/calendar.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { CertificateError, checkChain, parseCertificate, type Certificate } from '../../base/x509.js';
-import type { EnrolmentFile } from '../../files/enrolment-file.js';
-import { fileKinds } from '../../files/named-file.js';
+import { EnrolmentFileError, parseEnrolment, type EnrolmentFile } from '../../files/enrolment-file.js';
+import { fileKinds, NamedFileError, readNamedText } from '../../files/named-file.js';
 import type { CertificateAuthority } from '../../pki/ca.js';
 import { certificatesOf } from '../../pki/foreign-files.js';
+import { pemContents } from '../../pki/pem.js';
 import { DAY_S, durNs } from '../../time/types.js';
 import { verifyGenesis, type VerifiedGenesis } from '../../verify/genesis.js';
 import { formatIdentity, isIdentityName, type Identity } from '../../verify/identity.js';
@@ -21,11 +23,12 @@ import { parseHostPort } from '../../wire/host-port.js';
 import { bestView, fetchAllStatuses } from '../../client/answers.js';
 import { certificateRequestIn } from './certificate-request.js';
 import type { Connection } from '../../client/connection.js';
-import { readCertificateFile } from '../../client/credentials.js';
+import { identityOf, readCertificateFile } from '../../client/credentials.js';
 import { CliError, exitCodes, usageError } from '../../client/errors.js';
+import { LogReader } from '../../client/log-reader.js';
 import { isPlainClock, plainClockCommand } from '../plain-clock.js';
 import { readFileOf } from '../trust.js';
-import { readRequestedUnits } from '../units.js';
+import { requestedUnits } from '../units.js';
 
 /** The TSA that wants to join. */
 export interface Applicant {
@@ -41,32 +44,47 @@ export interface Applicant {
 /**
  * @param file a certificate request, or the certificate that was issued for one
  * @param name replaces the common name of a request
+ * @param issued the file with the certificate that an offline CA issued for the request
  * @throws CliError usage
  */
-export function readApplicant(file: string, clusterId: string, name: string | undefined): Applicant {
+export function readApplicant(
+  file: string,
+  clusterId: string,
+  name: string | undefined,
+  issued?: string,
+): Applicant {
   const bytes = readFileOf('FILE', file, fileKinds.pem);
   const request = certificateRequestIn(file, bytes);
-  if (request !== null) {
-    if (request.joinDetails !== null)
+  if (request === null) {
+    if (certificatesOf(bytes).length === 0)
       throw usageError(
-        `${file} is the request of a node or a person, not of a TSA; give it to taactl ca enrol`,
+        `${file} holds neither a certificate request nor a certificate; name the TSA's file tsa.csr`,
       );
-    const chosen = name ?? request.commonName ?? '';
-    if (!isIdentityName(chosen))
-      throw usageError(
-        `${JSON.stringify(chosen)} cannot be the name of a TSA; give --name with up to 64 lower-case letters, digits, '.', '_' and '-'`,
-      );
-    return {
-      identity: { clusterId, role: 'client', name: chosen },
-      spki: request.spki,
-      chain: null,
-      units: readRequestedUnits(file, bytes),
-    };
+    if (issued !== undefined)
+      throw usageError(`${file} is a certificate; with --certificate, name the TSA's request tsa.csr first`);
+    return certifiedApplicant(file, clusterId, name);
   }
-  if (certificatesOf(bytes).length === 0)
+  if (request.joinDetails !== null)
     throw usageError(
-      `${file} holds neither a certificate request nor a certificate; name the TSA's file tsa.csr`,
+      `${file} is the request of a node or a person, not of a TSA; give it to taactl ca enrol`,
     );
+  const units = requestedUnits(file, request);
+  if (issued !== undefined) {
+    const certified = certifiedApplicant(issued, clusterId, name);
+    if (equalBytes(certified.spki, request.spki)) return { ...certified, units };
+    throw usageError(
+      `${issued} certifies another key than that of ${file}; give the request for which ${certified.identity.name} got this certificate`,
+    );
+  }
+  const chosen = name ?? request.commonName ?? '';
+  if (!isIdentityName(chosen))
+    throw usageError(
+      `${JSON.stringify(chosen)} cannot be the name of a TSA; give --name with up to 64 lower-case letters, digits, '.', '_' and '-'`,
+    );
+  return { identity: { clusterId, role: 'client', name: chosen }, spki: request.spki, chain: null, units };
+}
+
+function certifiedApplicant(file: string, clusterId: string, name: string | undefined): Applicant {
   const { certificate, identity, authorities } = readCertificateFile(file);
   const expected = formatIdentity({ clusterId, role: 'client', name: name ?? identity.name });
   if (formatIdentity(identity) !== expected)
@@ -77,6 +95,39 @@ export function readApplicant(file: string, clusterId: string, name: string | un
     chain: [certificate, ...authorities].map(({ der }) => der),
     units: [],
   };
+}
+
+/** The certificates that an earlier run wrote into the enrolment file `file` for this applicant; null for any other file, or none. */
+export function earlierChain(file: string, { identity, spki }: Applicant): readonly Uint8Array[] | null {
+  if (!existsSync(file)) return null;
+  try {
+    const { certificate } = parseEnrolment(readNamedText(file, fileKinds.genesis));
+    const chain = pemContents(certificate, 'CERTIFICATE');
+    const leaf = parseCertificate(chain[0] ?? new Uint8Array(0));
+    return equalBytes(leaf.spki, spki) && identityOf(file, leaf).name === identity.name ? chain : null;
+  } catch (error) {
+    if ([NamedFileError, EnrolmentFileError, CertificateError].some((kind) => error instanceof kind))
+      return null;
+    throw error;
+  }
+}
+
+/**
+ * Whether the units of the request are still to be registered. A renewal repeats the first request, whose units people may have removed
+ * since. Audits do not tell the two apart, because a TSA may start between the approval of its registration and the order for its units.
+ */
+export async function awaitsUnits(
+  connection: Connection,
+  { units }: Applicant,
+  known: Client__Output | undefined,
+): Promise<boolean> {
+  if (known === undefined) return true;
+  if (known.units.length > 0) return false;
+  if (Number(known.lastSequence) === 0) return true;
+  if (units.length === 0) return false;
+  const log = new LogReader(connection);
+  const filter = { type: 'units', device: known.device };
+  return (await log.find({ filter, start: 0, end: await log.size(), limit: 1, newest: true })).length === 0;
 }
 
 /** @throws IssueRefusedError */

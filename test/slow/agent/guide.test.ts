@@ -27,8 +27,8 @@ import { until } from '../../support/cluster/until.js';
 
 const readGuide = (name: string): string =>
   readFileSync(join(findPackageRoot(), 'docs/guides/tsa', name), 'utf8');
-const guide = readGuide('agent.md');
-const [, plainClockGuide = ''] = readGuide('joining.md').split('## A plain clock');
+const [joining = '', plainClockGuide = ''] = readGuide('joining.md').split('## A plain clock');
+const guide = readGuide('agent.md') + joining;
 const base = mkdtempSync(join(tmpdir(), 'taa-agent-guide-'));
 const file = (name: string): string => join(base, name);
 const [first, second, third] = [createUnit('Unit 1'), createUnit('Unit 2'), createUnit('Unit 3')];
@@ -42,7 +42,7 @@ let agent: AgentProcess;
 function argumentsInGuide(start: string, value = '', text = guide): string[] {
   const [, line = ''] = new RegExp(`^ *(?:sudo .*)?(${start}.*)$`, 'm').exec(text) ?? [];
   return line
-    .replace(/HASH|SHA256/, value)
+    .replace(/HASH|SHA256|[\da-f]{64}/, value)
     .split(' ')
     .slice(1);
 }
@@ -108,7 +108,9 @@ test.before(async () => {
     'chrony: { configuration: chrony.conf }',
   ];
   writeFileSync(file('agent.yaml'), lines.join('\n'));
-  writeFileSync(file('chrony.conf'), 'maxslewrate 500\n');
+  const [, chronyLines = ''] = /printf '(.*)'.*chrony\.conf/.exec(guide) ?? [];
+  // The first line is Debian's.
+  writeFileSync(file('chrony.conf'), `makestep 1 3\n${chronyLines.replaceAll('\\n', '\n')}`);
   writeFileSync(file('unit-1.crt'), pemOf(first.certificate) + pemOf(first.root));
   writeFileSync(file('unit-2.crt'), second.certificate);
 });

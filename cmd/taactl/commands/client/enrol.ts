@@ -1,5 +1,6 @@
 /** `taactl client enrol`: certifies and registers a TSA from its request, and writes the one file with which it joins. */
 
+import { readFileSync } from 'node:fs';
 import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { formatEnrolment, type EnrolmentFile } from '../../../../src/files/enrolment-file.js';
@@ -7,9 +8,12 @@ import { fetchClients, fingerprintOf, requireVersion } from '../../../../src/cli
 import type { ClusterAccess } from '../../../../src/client/connection.js';
 import type { Applicant } from '../../../../src/operator/enrolment/enrol.js';
 import { usageError, wholeNumber } from '../../../../src/client/errors.js';
-import type { Details } from '../../../../src/operator/submit-order.js';
+import type { CommittedOrder, Details } from '../../../../src/operator/submit-order.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
-import { describeUnit } from '../../../../src/operator/units.js';
+import type { Fields } from '../../../../src/operator/orders/text.js';
+import { describeUnit, fetchUnits, includesUnit } from '../../../../src/operator/units.js';
+import type { Units } from '../../../../src/verify/moment/units.js';
+import type { Client__Output } from '../../../../src/wire/gen/taa/v1/Client.js';
 import { formatIdentity } from '../../../../src/verify/identity.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -25,15 +29,16 @@ import {
   warnerOf,
 } from '../../cli/settings.js';
 import { checkBeforeProposing, printDryRun } from '../../order/submit.js';
-import { noteWaiting } from '../../order/waiting.js';
-import { warnOfKey, prepareAddition, recordTokens } from './units.js';
+import { noteWaiting, type WaitingOutput } from '../../order/waiting.js';
+import { warnOfKey, prepareAddition, recordTokens, unitField } from './units.js';
 import { isPlainClock, plainClockCommand } from '../../../../src/operator/plain-clock.js';
-import { notRecordingWarning, recordingWarning } from '../../../../src/operator/recording-units.js';
+import { isRecordingKey, notRecordingWarning, unitKeysOf } from '../../../../src/operator/recording-units.js';
 
 interface EnrolFlags extends GlobalFlags {
   readonly file: string;
   readonly subscriber: string;
   readonly out: string;
+  readonly certificate?: string | undefined;
   readonly authority?: string | undefined;
   readonly authorityPassphraseFile?: string | undefined;
   readonly name?: string | undefined;
@@ -49,7 +54,10 @@ export const enrolCommand = command(
   'enrol <file>',
   {
     summary: 'Certify and register a TSA from its request, and write its enrolment file',
+    details:
+      'It gives two orders, for the device and for its units. Repeat it after an approval or an interruption: it does only what remains.',
     examples: [
+      'taactl client enrol tsa.csr --certificate issued/tsa-1.crt --subscriber acme --record-tokens --out tsa-1.enrolment',
       'taactl client enrol tsa.csr --subscriber acme --authority ca --record-tokens --out tsa-1.enrolment',
       'taactl client enrol clock.csr --subscriber acme --authority ca --plain-clock --out clock-1.enrolment',
     ],
@@ -58,11 +66,12 @@ export const enrolCommand = command(
     withDryRun(sub)
       .positional(
         'file',
-        requiredString("the TSA's certificate request, or the certificate that an offline CA issued for it"),
+        requiredString("the TSA's certificate request, or only its certificate, which names no units"),
       )
       .option('subscriber', requiredString('id of the subscriber that runs the TSA, e.g. acme'))
       .option('out', requiredString('new file for the TSA, with certificate, genesis and endpoints'))
-      .option('authority', optionalString('directory of taactl ca init; needed for a request'))
+      .option('certificate', optionalString('the certificate that taactl ca issue made for the request'))
+      .option('authority', optionalString('directory of taactl ca init, to issue the certificate here'))
       .option('authority-passphrase-file', optionalString("file with the passphrase of the authority's key"))
       .option('name', optionalString('name of the TSA (the common name of the request)'))
       .option('days', {
@@ -87,55 +96,72 @@ export const enrolCommand = command(
   (flags, session) => withConnection(flags, session, (cluster) => enrol(flags, session, cluster)),
 );
 
-/** Everything that can be refused is checked before the order is signed. If writing the file fails, the command can be repeated. */
+/** What remains to be done for an applicant. */
+interface Plan {
+  readonly applicant: Applicant;
+  readonly key: string;
+  readonly known: Client__Output | undefined;
+  /** The order that admits the key; null if the key is registered. */
+  readonly order: Order | null;
+  readonly plainClock: boolean;
+  /** False for a plain clock, and for a TSA that has got its units. */
+  readonly isJoining: boolean;
+  /** The units to register. */
+  readonly units: Units;
+}
+
+const loadEnrolment = () => import('../../../../src/operator/enrolment/enrol.js');
+
+async function planOf(flags: EnrolFlags, session: Session, cluster: ClusterAccess): Promise<Plan> {
+  const { readApplicant, orderFor, awaitsUnits } = await loadEnrolment();
+  if (flags.certificate !== undefined && flags.authority !== undefined)
+    throw usageError('--authority would issue a second certificate; give --certificate or --authority');
+  const applicant = readApplicant(flags.file, cluster.connection.cluster, flags.name, flags.certificate);
+  if (flags.plainClock) checkPlainClock(flags, applicant);
+  const key = requireFingerprint(applicant, flags);
+  const identity = formatIdentity(applicant.identity);
+  const known = (await fetchClients(cluster, '')).find((client) => client.identity === identity);
+  const order = orderFor(applicant, known, flags);
+  const plainClock = known === undefined ? flags.plainClock : isPlainClock(known);
+  const isJoining = !plainClock && (await awaitsUnits(cluster.connection, applicant, known));
+  const units = isJoining ? applicant.units.map(({ der }) => der) : [];
+  for (const { spki } of applicant.units) warnOfKey(session, flags.file, spki);
+  if (flags.recordTokens && units.length === 0) await requireRecording(flags, cluster, applicant, known);
+  return { applicant, key, known, order, plainClock, isJoining, units };
+}
+
+/** Everything about the device and its file that can be refused is checked before the first order is signed. */
 async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess): Promise<void> {
-  const enrolment = await import('../../../../src/operator/enrolment/enrol.js');
+  const enrolment = await loadEnrolment();
   const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
   const { encodePem } = await import('../../../../src/pki/pem.js');
   const { connection } = cluster;
-  refuseExisting([flags.out]);
-  const applicant = enrolment.readApplicant(flags.file, connection.cluster, flags.name);
-  if (flags.plainClock) checkPlainClock(flags, applicant);
-  const identity = formatIdentity(applicant.identity);
-  const key = requireFingerprint(applicant, flags);
-  const known = (await fetchClients(cluster, '')).find((client) => client.identity === identity);
-  const order = enrolment.orderFor(applicant, known, flags);
+  const plan = await planOf(flags, session, cluster);
+  const { applicant, key, known, order, plainClock, units } = plan;
+  // Once all orders are given, --authority asks for a renewal, which must not pass the old certificate off as new.
+  const isRenewal = applicant.chain === null && order === null && units.length === 0;
+  const earlier = isRenewal ? null : enrolment.earlierChain(flags.out, applicant);
+  if (earlier === null) refuseExisting([flags.out]);
   const genesisFile = resolveFlags(flags, session).genesis;
   const expected = genesisFile === undefined ? null : readGenesisFile(genesisFile);
   const { genesis, hash, file, roots } = await enrolment.fetchGenesis(connection, expected);
   const endpoints = chosenEndpoints(flags) ?? (await enrolment.fetchClientEndpoints(connection));
-  const plainClock = known === undefined ? flags.plainClock : isPlainClock(known);
-  // A renewal repeats the first request, whose units people may have removed since.
-  const isJoining =
-    !plainClock && (known === undefined || (known.units.length === 0 && Number(known.lastSequence) === 0));
-  const units = isJoining ? applicant.units.map(({ der }) => der) : [];
-  for (const { spki } of applicant.units) warnOfKey(session, flags.file, spki);
-  checkRecording(flags, session, applicant.identity.name, units);
-  if (flags.dryRun === true)
-    return printDryRun(
-      flags,
-      session,
-      cluster,
-      order === null ? [] : [{ order, says: units.map(unitField) }],
-    );
-  const chain = await chainOf(applicant, flags, genesis.lab);
+  if (flags.dryRun === true) return preview(flags, session, cluster, plan);
+  const chain = applicant.chain ?? earlier ?? (await issue(applicant, flags, genesis.lab));
   const validUntil = enrolment.requireAccepted(chain, roots);
-  const committed = order === null ? null : await submit(order, session, cluster);
-  const waiting = committed === null ? null : noteWaiting(committed, session);
   const certificate = chain.map((der) => encodePem('CERTIFICATE', der)).join('');
-  writeTogether([{ file: flags.out, contents: formatEnrolment({ certificate, genesis: file, endpoints }) }]);
-  const device = known?.device ?? committed?.device ?? null;
-  const unitFields = isJoining
-    ? await registerUnits(flags, session, cluster, {
-        name: applicant.identity.name,
-        units,
-        isWaiting: waiting !== null,
-      })
-    : [];
+  const contents = formatEnrolment({ certificate, genesis: file, endpoints });
+  if (earlier !== null && readFileSync(flags.out, 'utf8') !== contents) refuseExisting([flags.out]);
+
+  const committed = order && (await submitOnce(order, session, cluster));
+  const keyWaiting = committed && noteWaiting(committed, session);
+  if (earlier === null) writeTogether([{ file: flags.out, contents }]);
+  if (plan.isJoining && units.length === 0) warnWithoutUnits(flags, session, applicant.identity.name);
+  const waiting = keyWaiting ?? (await registerUnits(flags, session, cluster, plan));
   const document = {
     file: flags.out,
-    identity,
-    device,
+    identity: formatIdentity(applicant.identity),
+    device: known?.device ?? committed?.device ?? null,
     key,
     validUntil,
     genesisHash: hexOf(hash),
@@ -148,19 +174,54 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
   };
   print(session, flags, document, () =>
     renderFields([
-      ['identity', identity],
-      ['device', device ?? '-'],
+      ['identity', document.identity],
+      ['device', document.device ?? '-'],
       ['key', key],
       ['valid until', validUntil],
       ['genesis', document.genesisHash],
       ...endpoints.map(({ node, address }) => [`node ${node}`, address] as const),
       ['record', committed === null ? 'none: this key is registered already' : `leaf ${committed.leaf}`],
+      ...unitFields(flags, plan),
       ...(waiting?.fields ?? []),
-      ...unitFields,
-      ...(plainClock ? [['plain clock', 'audited, with no lease and no unit'] as const] : []),
-      ['next', nextStep(flags.out, plainClock, waiting !== null)],
+      ['next', nextStep(flags.out, plainClock, keyWaiting !== null)],
     ]),
   );
+  if (keyWaiting !== null && units.length > 0)
+    warnerOf(session)(
+      'repeat this command after the approval, to register the units; until then no token gets a Yes',
+    );
+}
+
+async function preview(
+  flags: EnrolFlags,
+  session: Session,
+  cluster: ClusterAccess,
+  plan: Plan,
+): Promise<void> {
+  const { order, units } = plan;
+  // The order for the units, which gives this warning, can be prepared only for a registered device.
+  if (order !== null && units.length > 0 && !flags.recordTokens) warnerOf(session)(notRecordingWarning);
+  const next = order === null ? await prepareUnits(flags, session, cluster, plan) : { order };
+  await printDryRun(
+    flags,
+    session,
+    cluster,
+    next === null ? [] : [{ ...next, says: unitFields(flags, plan) }],
+  );
+}
+
+function unitFields({ recordTokens: isRecording }: EnrolFlags, { plainClock, units }: Plan): Fields {
+  if (plainClock) return [['plain clock', 'audited, with no lease and no unit']];
+  if (units.length === 0) return [];
+  return [
+    ...units.map((der) => unitField(der)),
+    [
+      'recording',
+      isRecording
+        ? 'yes, for ever: the TSA may issue only through the gate, or with recordToken of the SDK'
+        : 'no, for ever',
+    ],
+  ];
 }
 
 const nextStep = (file: string, plainClock: boolean, isWaiting: boolean): string =>
@@ -174,54 +235,66 @@ function checkPlainClock({ file, recordTokens: isRecording }: EnrolFlags, { unit
     );
 }
 
-/** A dry run never prepares the order for the units, which would give the warning. */
-function checkRecording(
-  { file, dryRun, recordTokens: isRecording }: EnrolFlags,
-  session: Session,
-  name: string,
-  units: readonly Uint8Array[],
-): void {
-  if (isRecording && units.length === 0)
+/** A run that registers no unit accepts --record-tokens only if an earlier run has done what the flag asks for. */
+async function requireRecording(
+  { file }: EnrolFlags,
+  cluster: ClusterAccess,
+  { identity: { name }, units }: Applicant,
+  known: Client__Output | undefined,
+): Promise<void> {
+  const requested = units.map(({ der }) => der);
+  const registered = known === undefined ? [] : await fetchUnits(cluster, known.units);
+  if (
+    known === undefined ||
+    requested.length === 0 ||
+    !requested.every((der) => includesUnit(registered, der))
+  )
     throw usageError(
       `${file} registers no unit; leave out --record-tokens, and give it to taactl client add-unit ${name} CERTIFICATE`,
     );
-  if (dryRun === true && units.length > 0)
-    warnerOf(session)(isRecording ? recordingWarning(name) : notRecordingWarning);
+  if (!unitKeysOf(requested).every((key) => isRecordingKey(known, key)))
+    throw usageError(
+      `${name} has a unit of ${file} without recording; --record-tokens needs a unit with a new key`,
+    );
 }
 
-function unitField(der: Uint8Array): readonly [string, string] {
-  const { subject, until } = describeUnit(der);
-  return ['unit', `${subject}, until ${until}`];
+function warnWithoutUnits({ file }: EnrolFlags, session: Session, name: string): void {
+  warnerOf(session)(
+    `warning: ${file} names no time-stamping unit, and no token gets a Yes until you run: taactl client add-unit ${name} CERTIFICATE --record-tokens. If ${name} is no TSA, make it a plain clock instead: ${plainClockCommand(name)}`,
+  );
 }
 
-/** Gives the second order of a joining, or says what remains to be done. @returns the fields to print */
+const prepareUnits = async (
+  flags: EnrolFlags,
+  session: Session,
+  cluster: ClusterAccess,
+  { applicant, units }: Plan,
+) =>
+  units.length === 0
+    ? null
+    : prepareAddition(
+        { ...flags, device: applicant.identity.name, isJoining: true },
+        session,
+        cluster,
+        units,
+      );
+
+/** Gives the second order of a joining. @returns null unless that order waits for signatures */
 async function registerUnits(
   flags: EnrolFlags,
   session: Session,
   cluster: ClusterAccess,
-  {
-    name,
-    units,
-    isWaiting,
-  }: { readonly name: string; readonly units: readonly Uint8Array[]; readonly isWaiting: boolean },
-): Promise<readonly (readonly [string, string])[]> {
-  const { file, out } = flags;
-  const remedy = `no token gets a Yes until you run: taactl client add-unit ${name} ${units.length === 0 ? 'CERTIFICATE' : file}${flags.recordTokens || units.length === 0 ? ' --record-tokens' : ''}`;
-  if (units.length === 0 || isWaiting) {
-    warnerOf(session)(
-      units.length === 0
-        ? `warning: ${file} names no time-stamping unit, and ${remedy}. If ${name} is no TSA, make it a plain clock instead: ${plainClockCommand(name)}`
-        : `warning: units can be registered only after the approval, and ${remedy}`,
-    );
-    return [];
-  }
+  plan: Plan,
+): Promise<WaitingOutput | null> {
   try {
-    const { order, details } = await prepareAddition({ ...flags, device: name }, session, cluster, units);
-    await requireVersion(cluster.connection, order);
-    const waiting = noteWaiting(await submit(order, session, cluster, details), session);
-    return [...units.map(unitField), ...(waiting?.fields ?? [])];
+    const change = await prepareUnits(flags, session, cluster, plan);
+    if (change === null) return null;
+    await requireVersion(cluster.connection, change.order);
+    return noteWaiting(await submitOnce(change.order, session, cluster, change.details), session);
   } catch (error) {
-    session.stderr.write(`taactl: ${name} is registered and ${out} is written, but ${remedy}\n`);
+    warnerOf(session)(
+      `${plan.applicant.identity.name} is registered and ${flags.out} is written, but no token gets a Yes without the units; repeat this command once the following is mended`,
+    );
     throw error;
   }
 }
@@ -243,33 +316,35 @@ function chosenEndpoints({ clientEndpoints }: EnrolFlags): EnrolmentFile['endpoi
   throw usageError('--client-endpoints needs the name of each node, e.g. tokyo=192.0.2.1:7402');
 }
 
-async function chainOf(
+async function issue(
   applicant: Applicant,
   flags: EnrolFlags,
   isLab: boolean,
 ): Promise<readonly Uint8Array[]> {
   const { authority, authorityPassphraseFile: passphraseFile, file } = flags;
-  if (applicant.chain !== null) return applicant.chain;
   if (authority === undefined)
     throw usageError(
-      `--authority is missing, and ${file} is a request; if your CA is offline, run taactl ca issue --authority CA_DIR --authority-passphrase-file FILE --cluster CLUSTER --role client --name NAME --public-key ${file} --out issued there, and name the certificate here`,
+      `--authority is missing, and ${file} is a request; if your CA is offline, run taactl ca issue --authority CA_DIR --authority-passphrase-file FILE --cluster CLUSTER --role client --name NAME --public-key ${file} --out issued there, and add --certificate issued/NAME.crt here`,
     );
   if (passphraseFile === undefined && !isLab)
     throw usageError('--authority-passphrase-file is missing: only a laboratory may have unencrypted keys');
   const { readPassphrase } = await import('../../../../src/client/credentials.js');
   const { openAuthorityDirectory } = await import('../../../../src/operator/issuing.js');
-  const { certify } = await import('../../../../src/operator/enrolment/enrol.js');
+  const { certify } = await loadEnrolment();
   const days = wholeNumber('--days', flags.days, 1, 3653);
   const passphrase = passphraseFile === undefined ? null : readPassphrase(passphraseFile);
   return [certify(applicant, openAuthorityDirectory(authority, passphrase), days)];
 }
 
-async function submit(
+async function submitOnce(
   order: Order,
   session: Session,
   { connection, credentials }: ClusterAccess,
   details: Details | null = null,
-) {
+): Promise<Pick<CommittedOrder, 'leaf' | 'device' | 'waiting'>> {
+  const { findSameWaitingOrder } = await import('../../../../src/operator/orders/same-order.js');
+  const waiting = await findSameWaitingOrder(connection, order, details);
+  if (waiting !== null) return { leaf: Number(waiting.leafIndex), device: null, waiting };
   const { signAndSubmit } = await import('../../../../src/operator/submit-order.js');
   await checkBeforeProposing(connection, session, order, details);
   return signAndSubmit(connection, credentials.person, order, details);

@@ -13,7 +13,7 @@ import { requiredString } from '../../../shared/options.js';
 import { command, withDryRun } from '../../cli/options.js';
 import { deviceId, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { submitOrder } from '../../order/submit.js';
-import { readUnitCertificates } from '../../../../src/operator/units.js';
+import { readUnitFile } from '../../../../src/operator/units.js';
 
 /** The URL in the form that the cluster keeps. It is not repeated in errors, because it may contain a password. @throws CliError */
 function tsaUrl(written: string): string {
@@ -95,7 +95,7 @@ const needsUnits = (name: string, files: readonly string[]): string =>
   `its audits begin only after: taactl client add-unit ${name} ${files.join(' ')}`;
 
 function auditableCertificates(file: string): readonly Uint8Array[] {
-  return readUnitCertificates(file).map(({ der, spki }) => {
+  return readUnitFile(file).units.map(({ der, spki }) => {
     const algorithm = unjudgedKey(spki);
     if (algorithm === null) return der;
     throw usageError(

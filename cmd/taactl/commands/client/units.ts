@@ -5,7 +5,6 @@
  */
 
 import type { Order } from '../../../../src/state-machine/orders/index.js';
-import type { Details } from '../../../../src/operator/submit-order.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { JUDGED_KEYS, unjudgedKey } from '../../../../src/verify/token/algorithms.js';
@@ -17,7 +16,10 @@ import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { usageError } from '../../../../src/client/errors.js';
 import {
   fetchAnnouncedUnit,
-  readUnitCertificates,
+  describeUnit,
+  readUnitFile,
+  requireOwnRequest,
+  type PreparedUnitsChange,
   prepareUnitsChange,
   withUnits,
 } from '../../../../src/operator/units.js';
@@ -36,8 +38,6 @@ import { expandWildcards } from '../../../../src/files/wildcards.js';
 export const recordTokens = flag(
   'tokens of this new key get a Yes only if the TSA has recorded them; with or without this flag, the choice is for ever',
 );
-
-type PreparedChange = Awaited<ReturnType<typeof prepareUnitsChange>>;
 
 export const unitCommands: readonly Command[] = [
   command(
@@ -62,12 +62,13 @@ export const unitCommands: readonly Command[] = [
         )
         .option('record-tokens', recordTokens),
     async (flags, session) => {
-      const added = expandWildcards(flags.certificates).flatMap((file) => {
-        const units = readUnitCertificates(file);
-        for (const { spki } of units) warnOfKey(session, file, spki);
-        return units.map(({ der }) => der);
+      const files = expandWildcards(flags.certificates).map(readUnitFile);
+      for (const { file, units } of files) for (const { spki } of units) warnOfKey(session, file, spki);
+      const added = files.flatMap(({ units }) => units.map(({ der }) => der));
+      await submitChange(flags, session, async (connected) => {
+        for (const file of files) await requireOwnRequest(connected, flags.device, file);
+        return prepareAddition(flags, session, connected, added);
       });
-      await submitChange(flags, session, (connected) => prepareAddition(flags, session, connected, added));
     },
   ),
   command(
@@ -133,22 +134,27 @@ export function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): 
   );
 }
 
+export function unitField(der: Uint8Array, label = 'unit'): readonly [string, string] {
+  const { subject, until } = describeUnit(der);
+  return [label, `${subject}, until ${until}`];
+}
+
 /** The order that adds units. It warns that the choice for or against recording is for ever. */
 export async function prepareAddition(
-  flags: { readonly device: string; readonly recordTokens: boolean },
+  flags: { readonly device: string; readonly recordTokens: boolean; readonly isJoining?: boolean },
   session: Session,
   connected: ClusterAccess,
   added: Units,
-): Promise<PreparedChange> {
+): Promise<PreparedUnitsChange> {
   const [warn, keys] = [warnerOf(session), unitKeysOf(added)];
   const client = await lookUpDevice(connected, flags.device);
-  const { order, details } = await prepareUnitsChange(connected, client.device, (known) =>
-    withUnits(known, added),
-  );
+  const change = await prepareUnitsChange(connected, client.device, (known) => withUnits(known, added));
   if (flags.recordTokens) {
     await requireNewKeys(connected, keys, warn);
-    warn(recordingWarning(flags.device, client));
-    return { order: { ...order, recording: keys }, details };
+    // A TSA that joins has had no chance yet to state that it can record.
+    if (flags.isJoining !== true || Number(client.lastSequence) > 0)
+      warn(recordingWarning(flags.device, client));
+    return { ...change, order: { ...change.order, recording: keys } };
   }
   const all = await fetchClients(connected, '');
   const ordinary = keys.filter((key) => !all.some((other) => isRecordingKey(other, key)));
@@ -160,19 +166,23 @@ export async function prepareAddition(
         ? `${flags.device} has recorded its tokens, but those of a new key never need a record: ${notRecordingWarning}`
         : notRecordingWarning,
     );
-  return { order, details };
+  return change;
 }
 
 async function submitChange(
   flags: GlobalFlags,
   session: Session,
-  change: (connected: ClusterAccess) => Promise<PreparedChange>,
+  change: (connected: ClusterAccess) => Promise<PreparedUnitsChange>,
 ): Promise<void> {
-  let details: Details | null = null;
+  let prepared: PreparedUnitsChange;
   const prepare = async (connected: ClusterAccess): Promise<Order> => {
-    const prepared = await change(connected);
-    details = prepared.details;
+    prepared = await change(connected);
     return prepared.order;
   };
-  await submitOrder(flags, session, prepare, () => details);
+  const unitFields = () =>
+    Promise.resolve([
+      ...prepared.added.map((der) => unitField(der)),
+      ...prepared.removed.map((der) => unitField(der, 'removed unit')),
+    ]);
+  await submitOrder(flags, session, prepare, () => prepared.details, unitFields);
 }
