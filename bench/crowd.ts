@@ -13,7 +13,7 @@
  */
 
 import { spawn } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -32,8 +32,6 @@ const USAGE =
   '--tsas 50,500, --processes 3, --scenes start,site,restart,busy, --at-leader third|all, --timeout 120, --beside CHECKOUT, --rounds 3, --profile DIRECTORY, --sdk MODULE, --taad PROGRAM, --dir /var/tmp';
 
 const SCENES = ['start', 'site', 'restart', 'busy'] as const;
-/** A connection that was reset is noticed at once; the processes of the crowd report ten times a second. */
-const NOTICED_MS = 500;
 /** The start before `site` is not measured, so it may take longer than `--timeout`, and its last work ends before the kill. */
 const PLACING_FACTOR = 3;
 const SETTLE_MS = 5_000;
@@ -118,9 +116,8 @@ async function measureBuild(build: Build, options: Options, directory: string): 
     policy: scenes.includes('site') ? RARE_AUDITS : new Map(),
     process: {
       ...(isOwn && options.taad !== '' ? { program: options.taad } : {}),
-      // In a session of its own, as a service is: Linux shares the processors among sessions first.
       // `--cpu-prof` is an option of Node, not of the program, and not allowed in NODE_OPTIONS.
-      wrapper: ['nice', '-n', priorityOf(build), 'setsid', 'sh', '-c', `exec "$0" ${profile.join(' ')} "$@"`],
+      wrapper: [...build.asService, 'sh', '-c', `exec "$0" ${profile.join(' ')} "$@"`],
     },
   });
   const costs: Costs = new Map();
@@ -193,7 +190,7 @@ async function play(cluster: LabCluster, tsas: Crowd, scene: Scene, timeoutMs: n
   const others = watchOthers([...pids, ...tsas.pids]);
   tsas.takeErrors();
   const begun = scene === 'start' ? tsas.connect() : epochMs();
-  const nodesReadyMs = await disturb(cluster, scene);
+  const nodesReadyMs = await disturb(cluster, tsas, scene);
   const served = await tsas.allServed(timeoutMs);
   free?.();
   const after = tsas.servedAfter(begun);
@@ -220,26 +217,15 @@ async function play(cluster: LabCluster, tsas: Crowd, scene: Scene, timeoutMs: n
 }
 
 /** What happens to the nodes. @returns after which time all were ready again; null if that is not waited for. Unit: ms */
-async function disturb(cluster: LabCluster, scene: Scene): Promise<number | null> {
+async function disturb(cluster: LabCluster, tsas: Crowd, scene: Scene): Promise<number | null> {
   if (scene === 'start') return null;
   const begun = performance.now();
-  if (scene === 'site') {
-    const { value } = await cluster.status();
-    await cluster.process(value.leader).kill();
-  } else {
-    await Promise.all(cluster.names.map((name) => cluster.process(name).kill()));
-    await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
-  }
-  const took = performance.now() - begun;
-  // Until every TSA has noticed.
-  await sleep(NOTICED_MS);
-  return scene === 'site' ? null : took;
-}
-
-/** Nodes run before other programs, as deploy/taad.service has it. Without the permission, `nice` only warns. */
-function priorityOf({ root }: Build): string {
-  const unit = readFileSync(join(root, 'deploy', 'taad.service'), 'utf8');
-  return /^Nice=(-?\d+)$/m.exec(unit)?.[1] ?? '0';
+  const victims = scene === 'site' ? [(await cluster.status()).value.leader] : cluster.names;
+  await Promise.all(victims.map((name) => cluster.process(name).kill()));
+  for (const name of victims) tsas.nodeKilled(name);
+  if (scene === 'site') return null;
+  await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
+  return performance.now() - begun;
 }
 
 /** A program that uses every processor all the time. @returns its end */

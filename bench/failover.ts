@@ -95,6 +95,8 @@ async function killLeader(
   load.leave(leader);
   await cluster.process(leader).kill();
   await sleep(AFTER_KILL_MS);
+  // Otherwise a gap that is still open would be cut short.
+  await load.nextAcknowledgement();
   const gapMs = load.longestGap(before);
   const otherCpu = others();
   await cluster.startNode(leader);
@@ -156,6 +158,14 @@ class SteadyLoad {
     }
     this.#times = this.#times.filter((time) => time >= since);
     return longest;
+  }
+
+  async nextAcknowledgement(): Promise<void> {
+    const [known, deadline] = [this.#times.length, performance.now() + WHOLE_TIMEOUT_MS];
+    while (this.#times.length === known) {
+      if (performance.now() > deadline) throw new BenchError('the survivors commit nothing');
+      await sleep(10);
+    }
   }
 
   stop(): void {

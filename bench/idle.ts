@@ -3,25 +3,19 @@
  * another build, both clusters run at the same time, so that whatever else the machine does affects both.
  */
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parse, stringify } from 'yaml';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
-import { freePorts } from '../src/lab/ports.js';
-import type * as Enrolment from '../src/operator/enrolment/node-configuration.js';
-import { buildsOf, compared, type Build, type Figures } from './support/builds.js';
+import { buildsOf, compared, type Figures } from './support/builds.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { cpuSeconds, watchWakeUps, workDirectory } from './support/machine.js';
 import { optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
 import { rounded } from './support/statistics.js';
+import { configureAsInProduction } from './support/production.js';
 
 const USAGE = '--beside CHECKOUT, --settle 75, --seconds 10, --rounds 3, --dir /var/tmp';
-
-interface Configuration {
-  readonly clock: object;
-}
 
 export async function idle(args: readonly string[]): Promise<void> {
   const defaults = { beside: '', settle: '75', seconds: '10', rounds: '3', dir: '/var/tmp' };
@@ -52,28 +46,6 @@ export async function idle(args: readonly string[]): Promise<void> {
     await Promise.all(clusters.map((cluster) => cluster.close()));
     orderly();
     removeDirectory();
-  }
-}
-
-/**
- * Keeps the laboratory's addresses and keys, and takes the rest from the generated file. The one reference on loopback needs the profile
- * `leased`, which polls every 16 s instead of every four minutes.
- */
-async function configureAsInProduction(cluster: LabCluster, build: Build): Promise<void> {
-  const { firstNodeConfiguration } = await build.import<typeof Enrolment>(
-    'src/operator/enrolment/node-configuration.js',
-  );
-  const [unusedPort] = await freePorts(1);
-  for (const [name, file] of cluster.files.configurations) {
-    const address = '127.0.0.1:1';
-    const generated = firstNodeConfiguration(
-      { role: 'node', name, site: name, kind: 'full', address, administration: address },
-      { join: false, peers: [], passphraseFile: '' },
-    );
-    const laboratory = parse(readFileSync(file, 'utf8')) as Configuration;
-    const hostClock = { chronyd: `127.0.0.1:${unusedPort}`, configuration: 'chrony.conf' };
-    const clock = { ...laboratory.clock, profile: 'leased', hostClock };
-    writeFileSync(file, stringify({ ...(parse(generated) as Configuration), ...laboratory, clock }));
   }
 }
 

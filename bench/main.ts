@@ -10,6 +10,7 @@ import { audit } from './audit.js';
 import { auditMemory } from './audit-memory.js';
 import { backups } from './aging/backups.js';
 import { beside } from './beside.js';
+import { capacity } from './capacity.js';
 import { catchUp } from './catch-up.js';
 import { check } from './check/index.js';
 import { clock } from './clock.js';
@@ -36,6 +37,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   'audit-memory': auditMemory,
   backups,
   beside,
+  capacity,
   'catch-up': catchUp,
   check,
   clock,

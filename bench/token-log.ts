@@ -5,11 +5,8 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hostClock, type LabCluster } from '../src/lab/lab-cluster.js';
-import { createUnit } from '../src/lab/rfc3161/unit.js';
-import { unitKeysOf } from '../src/operator/recording-units.js';
-import { detailsOf, signAndSubmit } from '../src/operator/submit-order.js';
+import { signAndSubmit } from '../src/operator/submit-order.js';
 import type { TsaClient } from '../src/sdk/index.js';
-import { encodeUnits } from '../src/verify/moment/units.js';
 import { MAX_TOKEN_QUOTA } from '../src/state-machine/audits/token-log.js';
 import { usageOf } from '../test/support/store/bytes-read.js';
 import { termOf } from './support/commit-monitor.js';
@@ -26,6 +23,7 @@ import { recordAs } from '../src/state-machine/records/index.js';
 import { recordOf } from '../src/verify/log/audit-records.js';
 import { treeOf } from '../test/support/store/aged-ledger.js';
 import { MAX_LIST_HASHES } from '../src/verify/token-lists.js';
+import { registerRecordingUnit } from './support/production.js';
 
 const USAGE = '--rate 5000, --seconds 60, --dir /var/tmp';
 const BATCH_MS = 20;
@@ -72,10 +70,7 @@ export async function tokenLog(args: readonly string[]): Promise<void> {
 async function recordingTsa(cluster: LabCluster): Promise<TsaClient> {
   const holder = await cluster.register('tsa-1');
   const [{ device }, { operator, files }] = [holder, cluster];
-  const units = [createUnit('Benchmark').certificate];
-  const details = detailsOf(encodeUnits(units));
-  const change = { device, replaces: null, details: details.hash, recording: unitKeysOf(units) };
-  await signAndSubmit(operator, files.administrator, { command: 'registerUnits', ...change }, details);
+  await registerRecordingUnit(cluster, device);
   await signAndSubmit(operator, files.administrator, {
     command: 'setTokenQuota',
     device,

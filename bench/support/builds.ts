@@ -1,6 +1,6 @@
 /** `--beside CHECKOUT`: this build and another one, each with its own nodes, SDK and systemd unit, measured in turns. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPackageRoot } from '../../src/files/package-root.js';
@@ -24,6 +24,15 @@ export class Build {
   /** The module that a TSA imports. */
   get sdk(): string {
     return join(this.root, 'dist', 'src', 'sdk', 'index.js');
+  }
+
+  /**
+   * Runs a node with the priority of its unit, and in a session of its own, because Linux shares the processors among sessions first.
+   * Without the permission, `nice` only warns.
+   */
+  get asService(): readonly string[] {
+    const unit = readFileSync(join(this.root, 'deploy', 'taad.service'), 'utf8');
+    return ['nice', '-n', /^Nice=(-?\d+)$/m.exec(unit)?.[1] ?? '0', 'setsid'];
   }
 
   /** @param path below `dist`, such as `src/lab/lab-cluster.js` */

@@ -1,10 +1,11 @@
 /** One process of a crowd: many TSAs with the SDK, which connect at one moment and are watched (./crowd.ts). */
 
+import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { pathToFileURL } from 'node:url';
 import type { connect as connectTsa, TsaClient } from '../../../src/sdk/index.js';
-import { epochMs } from './messages.js';
+import { epochMs, NO_WORK } from './messages.js';
 import type {
   CrowdChange,
   CrowdClient,
@@ -28,7 +29,8 @@ const clients: TsaClient[] = [];
 let servedCount = 0;
 let changes: CrowdChange[] = [];
 let errors: Record<string, CrowdErrors> = {};
-let connectAll = (): void => undefined;
+let work = { ...NO_WORK };
+let connectAll: (spreadMs: number) => void = () => undefined;
 
 let farPorts: readonly number[] = [];
 
@@ -49,7 +51,7 @@ async function load(connection: CrowdConnection, members: readonly CrowdClient[]
   const trust = new Uint8Array(readFileSync(connection.genesisFile));
   // As after a power failure: each has its store already.
   for (const { store } of members) mkdirSync(store, { recursive: true });
-  connectAll = () => {
+  connectAll = (spreadMs) => {
     // In turns of the event loop, as separate machines would be: the first must not wait for the last.
     const next = (at: number): void => {
       const member = members[at];
@@ -58,10 +60,11 @@ async function load(connection: CrowdConnection, members: readonly CrowdClient[]
         setTimeout(() => next(at), 10);
         return;
       }
-      clients.push(
-        watched(member.name, connect({ ...connection, trust, tls: member.pem, store: member.store })),
-      );
-      setImmediate(() => next(at + 1));
+      const client = connect({ ...connection, trust, tls: member.pem, store: member.store });
+      clients.push(watched(member.name, client));
+      if (connection.recordsTokens) recordEverySecond(client);
+      if (spreadMs > 0) setTimeout(() => next(at + 1), spreadMs / members.length);
+      else setImmediate(() => next(at + 1));
     };
     next(0);
   };
@@ -69,18 +72,36 @@ async function load(connection: CrowdConnection, members: readonly CrowdClient[]
 }
 
 function watched(name: string, client: TsaClient): TsaClient {
-  let wasServed = false;
+  let wasServedBy: string | null = null;
+  let wasOpen = false;
   client.on('state', ({ interlock, connection }) => {
-    const served = interlock.open && connection.kind === 'connected';
-    if (served !== wasServed) changes.push({ name, served, at: epochMs() });
-    servedCount += Number(served) - Number(wasServed);
-    wasServed = served;
+    const servedBy = interlock.open && connection.kind === 'connected' ? connection.node : null;
+    if (servedBy !== wasServedBy) changes.push({ name, servedBy, at: epochMs() });
+    servedCount += Number(servedBy !== null) - Number(wasServedBy !== null);
+    work.closings += Number(wasOpen && !interlock.open);
+    [wasServedBy, wasOpen] = [servedBy, interlock.open];
   });
+  client.on('certificate', () => work.certificates++);
   client.on('error', ({ code, message }) => count(code, message));
   client.on('verdict', ({ outcome, node }) => {
     if (outcome.verdict !== 'pass') count(`${outcome.verdict}: ${outcome.reason}`, `an audit by ${node}`);
   });
   return client;
+}
+
+function recordEverySecond(client: TsaClient): void {
+  let reported = 0;
+  setInterval(() => {
+    const { recorded } = client.tokenLog();
+    work.recordedTokens += recorded - reported;
+    reported = recorded;
+    const [at, now] = [process.hrtime.bigint(), client.now()];
+    if (!client.state().interlock.open || now.state === 'unsynchronised') return;
+    const check = { at, time: now.best, limit: client.limit() ?? 1n };
+    client
+      .recordTokenHashes([{ hash: randomBytes(32), time: now.best, check }])
+      .catch((error: unknown) => count('token not recorded', String(error)));
+  }, 1000);
 }
 
 function count(code: string, example: string): void {
@@ -90,6 +111,8 @@ function count(code: string, example: string): void {
 function report(): void {
   if (changes.length > 0) tell({ kind: 'changes', changes });
   if (Object.keys(errors).length > 0) tell({ kind: 'errors', errors });
+  if (Object.values(work).some((amount) => amount > 0)) tell({ kind: 'work', work });
+  work = { ...NO_WORK };
   changes = [];
   errors = {};
 }
@@ -101,7 +124,7 @@ process.on('message', (message: ToClients) => {
       void load(message.connection, message.clients);
       break;
     case 'connect':
-      connectAll();
+      connectAll(message.spreadMs);
       break;
     case 'placed':
       farPorts = [];

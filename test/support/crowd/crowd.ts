@@ -11,8 +11,8 @@ import { fileURLToPath } from 'node:url';
 import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { signAndSubmit } from '../../../src/operator/submit-order.js';
-import { epochMs } from './messages.js';
-import type { CrowdErrors, FromClients, ToClients } from './messages.js';
+import { epochMs, NO_WORK } from './messages.js';
+import type { CrowdChange, CrowdErrors, CrowdWork, FromClients, ToClients } from './messages.js';
 
 /** Registrations that wait for their commit at the same time. */
 const REGISTERED_TOGETHER = 32;
@@ -30,6 +30,8 @@ export interface CrowdOptions {
   readonly sdk?: string;
   /** The nodes that are nearest to the first process, the second, and so on in a circle. By default chance decides. */
   readonly homes?: readonly string[];
+  /** Whether each TSA records one token a second. */
+  readonly recordsTokens?: boolean;
   /** Options of Node for the processes, for instance `--cpu-prof`. */
   readonly execArgv?: readonly string[];
 }
@@ -38,7 +40,10 @@ export class Crowd {
   readonly #processes: readonly ChildProcess[];
   readonly #size: number;
   /** Of each, the last change. */
-  readonly #state = new Map<string, { readonly served: boolean; readonly at: number }>();
+  readonly #state = new Map<string, CrowdChange>();
+  /** When each node was last killed. */
+  readonly #killedAt = new Map<string, number>();
+  #work = NO_WORK;
   #errors = new Map<string, CrowdErrors>();
 
   private constructor(size: number, processes: readonly ChildProcess[]) {
@@ -59,6 +64,7 @@ export class Crowd {
       genesisFile: cluster.files.genesisFile,
       endpoints: cluster.clientEndpoints(),
       sdk,
+      recordsTokens: options.recordsTokens ?? false,
     };
     const processes = Array.from({ length: count }, () =>
       fork(own('./clients.js'), {
@@ -95,10 +101,10 @@ export class Crowd {
     return this.#processes.map(({ pid }) => pid as number);
   }
 
-  /** All at once. @returns the moment, as `epochMs` */
-  connect(): number {
+  /** All at once, or evenly over `spreadMs`. @returns the moment, as `epochMs` */
+  connect(spreadMs = 0): number {
     const begun = epochMs();
-    for (const process of this.#processes) say(process, { kind: 'connect' });
+    for (const process of this.#processes) say(process, { kind: 'connect', spreadMs });
     return begun;
   }
 
@@ -107,9 +113,20 @@ export class Crowd {
     for (const process of this.#processes) say(process, { kind: 'placed' });
   }
 
+  /** A TSA of this node counts as served only once it has reported a new session, however late it notices the loss. */
+  nodeKilled(node: string): void {
+    this.#killedAt.set(node, epochMs());
+  }
+
+  #servedOnes(): readonly CrowdChange[] {
+    return [...this.#state.values()].filter(
+      ({ servedBy, at }) => servedBy !== null && at > (this.#killedAt.get(servedBy) ?? 0),
+    );
+  }
+
   /** How many are served now. */
   get served(): number {
-    return [...this.#state.values()].filter(({ served }) => served).length;
+    return this.#servedOnes().length;
   }
 
   /** Resolves when all are served, or the timeout has passed. @returns how many are */
@@ -121,8 +138,8 @@ export class Crowd {
 
   /** How long after that moment each has been served without interruption; 0 if it was already. Ascending; unit: ms. */
   servedAfter(since: number): readonly number[] {
-    return [...this.#state.values()]
-      .flatMap(({ served, at }) => (served ? [Math.max(0, at - since)] : []))
+    return this.#servedOnes()
+      .map(({ at }) => Math.max(0, at - since))
       .sort((a, b) => a - b);
   }
 
@@ -133,13 +150,26 @@ export class Crowd {
     return errors;
   }
 
+  /** Since this was last asked. */
+  takeWork(): CrowdWork {
+    const work = this.#work;
+    this.#work = NO_WORK;
+    return work;
+  }
+
   async close(): Promise<void> {
     await Promise.all(this.#processes.map((process) => end(process)));
   }
 
   #told(message: FromClients): void {
     if (message.kind === 'changes')
-      for (const { name, served, at } of message.changes) this.#state.set(name, { served, at });
+      for (const change of message.changes) this.#state.set(change.name, change);
+    if (message.kind === 'work')
+      this.#work = {
+        certificates: this.#work.certificates + message.work.certificates,
+        recordedTokens: this.#work.recordedTokens + message.work.recordedTokens,
+        closings: this.#work.closings + message.work.closings,
+      };
     if (message.kind !== 'errors') return;
     for (const [code, { count, example }] of Object.entries(message.errors))
       this.#errors.set(code, { count: count + (this.#errors.get(code)?.count ?? 0), example });

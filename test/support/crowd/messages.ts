@@ -14,12 +14,14 @@ export interface CrowdConnection {
   readonly farPorts: readonly number[];
   /** Module with `connect`: the SDK of this build, or of another one. */
   readonly sdk: string;
+  /** Whether each TSA records one token a second. */
+  readonly recordsTokens: boolean;
 }
 
-/** `connect` makes all clients at once; `close` ends them, and is answered by the end of the process. */
+/** `connect` makes all clients, evenly over `spreadMs`; `close` ends them, and is answered by the end of the process. */
 export type ToClients =
   | { readonly kind: 'load'; readonly connection: CrowdConnection; readonly clients: readonly CrowdClient[] }
-  | { readonly kind: 'connect' }
+  | { readonly kind: 'connect'; readonly spreadMs: number }
   | { readonly kind: 'placed' }
   | { readonly kind: 'close' };
 
@@ -28,15 +30,26 @@ export type FromClients =
   | { readonly kind: 'loaded' }
   /** TSAs that are served now, or no longer. */
   | { readonly kind: 'changes'; readonly changes: readonly CrowdChange[] }
+  /** Since the last report. */
+  | { readonly kind: 'work'; readonly work: CrowdWork }
   /** Errors since the last report, by code, and one message of each. */
   | { readonly kind: 'errors'; readonly errors: Readonly<Record<string, CrowdErrors>> };
 
 export interface CrowdChange {
   readonly name: string;
-  /** It may issue, and has a session. */
-  readonly served: boolean;
+  /** The node of its session, if the TSA has a session and may issue. */
+  readonly servedBy: string | null;
   readonly at: number;
 }
+
+export interface CrowdWork {
+  readonly certificates: number;
+  readonly recordedTokens: number;
+  /** How often an open interlock closed. */
+  readonly closings: number;
+}
+
+export const NO_WORK: CrowdWork = { certificates: 0, recordedTokens: 0, closings: 0 };
 
 export interface CrowdErrors {
   readonly count: number;
