@@ -75,6 +75,20 @@ test('the end of the service for one subscriber does not let the cluster close',
   t.regex(missingFor(tsa), /^no termination for all subscribers/);
 });
 
+test('a suspension of the whole service does not let the cluster close', (t) => {
+  const tsa = audited();
+  const until = taiNs(tsa.cluster.now + 2n * DAY);
+  tsa.order({
+    command: 'suspendService',
+    scope: { of: 'all', name: '' },
+    from: null,
+    until,
+    reason: 'repairs',
+  });
+  pass(tsa, DAY);
+  t.regex(missingFor(tsa), /^no termination for all subscribers/);
+});
+
 test('a recovery that nobody has reviewed keeps the cluster open', async (t) => {
   const tsa = audited();
   await prepareClosing(tsa);
@@ -186,6 +200,11 @@ test('an auditor finds a forged final root, an early closing, and an audit after
   t.regex(
     faultsIn(changed(indexesOf('serviceTerminated')[0], 'from', tsa.cluster.now - 29n * DAY)),
     /less than 30 days/,
+  );
+  const oneSubscriber = new Map(Object.entries({ of: 'subscriber', name: 's-1' }));
+  t.regex(
+    faultsIn(changed(indexesOf('serviceTerminated')[0], 'scope', oneSubscriber)),
+    /ended for all subscribers/,
   );
   const { index, time } = Object.fromEntries(records.at(-1) ?? []);
   const late = encode({ v: 1, type: 'coverageRoot', ret: 'evidence', index, time, node: 'n1' });
