@@ -138,14 +138,31 @@ The node then checks the caller against the state in the log:
 - A client's key must be registered and not suspended.
 - A person of a subscriber must be registered, and receives only that subscriber's data.
 - A registered person must have the registered role and key, and not be suspended (but see below).
+- A key that was reported as stolen is refused. The exception is the signing key of a registered admin, operator, security-officer or
+  auditor, which works until its holder's suspension is confirmed. Otherwise one signature could lock out every administrator.
 - \`peers\` accepts the members that the log names, each with its TLS key and its data directory. A removed member is refused for good. A node
   that was away and hears no leader also accepts a member that its log does not name *yet*, if that member shows the administrator's order
   that added it.
 
-This also holds while a stream is open: a caller who is suspended receives nothing more, and when the certificate expires, the stream ends with
-\`CERTIFICATE_EXPIRED\`. Every refusal is recorded in the audit log.
+This also holds while a stream is open. A caller who is suspended, or whose key is reported, receives no further record, and the stream ends
+within a second. When the certificate expires, the stream ends with \`CERTIFICATE_EXPIRED\`. Every refusal is recorded in the audit log.
 
 The metrics listener is plain HTTP and serves \`/livez\`, \`/readyz\` and \`/metrics\` to anyone who can connect: bind it to an internal interface.
+
+## People who are not registered
+
+A certificate of the cluster's CA admits an admin, operator, security-officer or auditor whose name is not registered, such as a visiting
+auditor. That person may call every method of the role except \`IssueNtpKey\`. So the person reads the whole log with the subscribers' personal
+data, and an unregistered operator can also move the leader and dismiss findings. The person cannot sign orders, and is missing from
+\`taactl person list\`.
+
+To lock such a person out before the certificate expires, choose one of these ways:
+
+| Case | What to do |
+| --- | --- |
+| The key may be stolen | Run \`taactl key compromise NAME.crt --reason TEXT\`. One signature is enough, and an incident opens. |
+| The visit is over | Run \`taactl person register NAME.crt\`, and then \`taactl person suspend NAME --reason TEXT\`. Between the two orders, the person can sign. |
+| You lack the certificate, or the name has several | [Register the name](../guides/people.md#registering-a-person) with a new key of your own, and suspend it. Every other key is refused under that name. |
 
 ## Who may give which order
 

@@ -12,6 +12,9 @@ import type { KeyUses } from '../verify/doubts/causes.js';
 import type { Doubt } from '../verify/doubts/doubt.js';
 import { hasFeature } from '../verify/features.js';
 import { RpcError } from '../wire/rpc-error.js';
+import { keepsReportedKey } from '../verify/members/people.js';
+import { outstandingSuspensionText } from '../wire/reported-keys.js';
+import { fetchPeople } from '../operator/orders/approvers.js';
 import { fetchClosing } from '../client/closing.js';
 import type { ClusterAccess } from '../client/connection.js';
 import { CliError, exitCodes, usageError } from '../client/errors.js';
@@ -30,7 +33,10 @@ interface KeyHolders {
   readonly devices: readonly string[];
   /** Devices with a time-stamping unit that has the key. */
   readonly units: readonly string[];
+  /** People who sign with the key, and are not suspended. */
   readonly people: readonly string[];
+  /** Whether any device, unit or person has the key. */
+  readonly isRegistered: boolean;
 }
 
 interface Step {
@@ -45,6 +51,8 @@ export interface ReportPlan {
   readonly steps: readonly Step[];
   /** Devices whose unit had the key, and whose subscribers are not notified by a cluster before version 7. */
   readonly untold: readonly string[];
+  /** False if the key may be that of a person who has a certificate, but was never registered. */
+  readonly isRegistered: boolean;
 }
 
 /**
@@ -69,7 +77,8 @@ export async function planReport(
   const keepsDoubts = hasFeature(version, 'doubts');
   const uses = keepsDoubts ? await usesOf(connected, key.spki, holders) : undefined;
   const steps = await planSteps(connected, holders, { spki: key.spki, since, uses, reason });
-  return { key, steps, untold: keepsDoubts ? [] : holders.units };
+  const isRegistered = holders.isRegistered || typeof uses?.node === 'string';
+  return { key, steps, untold: keepsDoubts ? [] : holders.units, isRegistered };
 }
 
 /**
@@ -147,9 +156,12 @@ async function holdersOf(connected: ClusterAccess, spki: Uint8Array): Promise<Ke
     if (certificates.some((der) => equalBytes(readUnitCertificate(der)?.spki ?? new Uint8Array(0), spki)))
       units.push(client.device);
   }
+  const devices = clients.filter(({ keys }) => keys.some(isIt)).map(({ device }) => device);
   return {
-    devices: clients.filter(({ keys }) => keys.some(isIt)).map(({ device }) => device),
+    devices,
     units,
+    isRegistered:
+      devices.length + units.length > 0 || people.some((one) => isIt(one) || one.tlsKeys.some(isIt)),
     people: people.filter((person) => isIt(person) && !person.suspended).map(({ name }) => name),
   };
 }
@@ -228,7 +240,7 @@ export async function submitSteps(
   const done: StepResult[] = [];
   for (const { order, details, whom } of steps) {
     const committed = await signAndSubmit(connection, credentials.person, order, details).catch(
-      nullIfAlreadyReported,
+      order.command === 'suspendPerson' ? failSuspension : nullIfAlreadyReported,
     );
     done.push({ command: order.command, whom, committed });
   }
@@ -240,6 +252,17 @@ const step = (order: Order, whom: string, details: Details | null = null): Step 
 function nullIfAlreadyReported(error: unknown): null {
   if (error instanceof RpcError && error.detail.startsWith('KEY_COMPROMISED')) return null;
   throw error;
+}
+
+/** The report is on record by now, so the bare error would hide that the key is left half refused. */
+function failSuspension(error: unknown): never {
+  if (!(error instanceof RpcError)) throw error;
+  const remedy =
+    error.reason === 'COMMAND_REFUSED'
+      ? 'Replace the key now: taactl person rotate'
+      : 'Run this command again';
+  const detail = `${error.detail.replace(/\.$/, '')}. The key is reported, but STILL WORKS while its holder's suspension is outstanding. ${remedy}`;
+  throw new RpcError(error.reason, detail, { cause: error });
 }
 
 /** Removes only the time-stamping units that have this key from the device. */
@@ -302,6 +325,31 @@ export async function prepareRevocationRequest(
 }
 
 // ---- output --------------------------------------------------------------------------------------------------------
+
+/**
+ * Why nodes that have applied the report still accept the key, with the remedy; empty if they refuse it.
+ * @returns null if the caller has reported their own key, and is now refused
+ */
+export async function remainingAccess(
+  { connection }: ClusterAccess,
+  { key, isRegistered }: ReportPlan,
+): Promise<readonly string[] | null> {
+  if (!isRegistered)
+    return (await connection.callAll('ListPeople', {}))
+      .filter((answer) => 'value' in answer && !answer.value.refusesReportedKeys)
+      .map(
+        ({ node }) =>
+          `${node} runs an older program, which accepts the key from a person who is not registered. Upgrade ${node}, or register that person's name with another key.`,
+      );
+  try {
+    return (await fetchPeople(connection))
+      .filter((person) => equalBytes(person.spki, key.spki) && keepsReportedKey(person))
+      .map(outstandingSuspensionText);
+  } catch (error) {
+    if (RpcError.from(error).reason === 'CREDENTIAL_SUSPENDED') return null;
+    throw error;
+  }
+}
 
 export interface KeyFindings {
   readonly doubts: readonly Doubt[];

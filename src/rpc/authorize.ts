@@ -4,6 +4,7 @@
  * authentication or authorisation in the audit log.
  */
 
+import type { Http2Session } from 'node:http2';
 import {
   ServerInterceptingCall,
   status as grpcStatus,
@@ -16,6 +17,7 @@ import { mayCall, recordedReadMethods, type ListenerName } from './access.js';
 import { hasExpired, whenExpired } from './certificate-expiry.js';
 import type { Caller, NodeBackend } from './backend.js';
 import { statusOf } from './errors.js';
+import { http2StreamOf } from './http2-stream.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { IdentityLimits, type RpcLimits } from './limits.js';
 import { limitReceived } from './peers/received-messages.js';
@@ -23,6 +25,11 @@ import { resetStreamNow, GRACE_MS } from './reset-stream.js';
 import type { Refusal } from '../wire/messages.js';
 import { posixLabel, type PosixSeconds } from '../base/calendar.js';
 import type { Role } from '../verify/identity.js';
+
+/** How often the caller of an open stream is checked against replicated state again. */
+const READMISSION_MS = 1_000;
+/** The node ends a session itself, as soon as it applies the order. */
+const SESSION = '/taa.v1.TimeService/Session';
 
 /** One call, for metrics. */
 export interface CallEvent {
@@ -63,8 +70,11 @@ export class AuthInterceptor {
   readonly #identities: IdentityLimits;
   /** The caller of each call, by the metadata object that grpc-js passes from the interceptor to the handler. */
   readonly #callers = new WeakMap<Metadata, Caller>();
-  /** Parsed certificates, by fingerprint and remote address: parsing costs more than a call. */
-  readonly #certificates = new Map<string, CertifiedCaller>();
+  /**
+   * Fetching the certificate from the socket costs a fifth of a call, and under TLS 1.3 a connection cannot change it. Only the identity
+   * is kept: whether the caller is admitted changes with the log.
+   */
+  readonly #callersByConnection = new WeakMap<Http2Session, CertifiedCaller>();
 
   constructor(options: AuthInterceptorOptions) {
     this.#options = options;
@@ -78,7 +88,7 @@ export class AuthInterceptor {
     return caller;
   }
 
-  /** Checks again whether replicated state admits the caller, for long-lived streams. @throws RpcError if not */
+  /** Checks again whether replicated state admits the caller, before a stream sends data. @throws RpcError if not */
   requireAdmitted(call: { readonly metadata: Metadata }): void {
     const refused = this.#refusalOf(this.callerOf(call), false);
     if (refused) throw refused;
@@ -109,6 +119,7 @@ export class AuthInterceptor {
     const started = performance.now();
     const stream = method.requestStream || method.responseStream;
     let status = 'CANCELLED';
+    let caller: CertifiedCaller | null = null;
     let release: (() => void) | null = null;
     let stopWaiting: (() => void) | null = null;
     // Runs at the end of every call: grpc-js reports each as cancelled after its status was sent.
@@ -126,34 +137,37 @@ export class AuthInterceptor {
         stream,
       });
     };
-    /** Ends the stream with a status, and resets it if the client does not read that (./reset-stream.ts). */
-    const expired = (caller: CertifiedCaller): void => {
-      const error = expiryOf(caller);
-      this.reportDenial(error, caller, caller.identity);
-      const refusal = statusOf(error);
+    const refuse = (caught: unknown): void => {
+      const refusal = statusOf(caught);
       status = grpcStatus[refusal.code];
       call.sendStatus(refusal);
+    };
+    /** Ends an open call with a status, and resets it if the client does not read that (./reset-stream.ts). */
+    const end = (caught: unknown): void => {
+      stopWaiting?.();
       const timer = setTimeout(() => resetStreamNow(call), GRACE_MS);
       stopWaiting = () => clearTimeout(timer);
+      refuse(caught);
     };
     return new ServerInterceptingCall(call, {
       start: (next) => {
         next({
           onReceiveMetadata: (metadata, proceed) => {
             try {
-              const caller = this.#admit(method.path, call);
+              caller = this.#admit(method.path, call);
               release = stream ? this.#openStream(caller) : this.#openCall(caller);
               this.#callers.set(metadata, caller);
-              // Streams between nodes are exempt: expired certificates must not break up a running cluster.
-              if (stream && caller.role !== 'node')
-                stopWaiting = whenExpired(caller.notAfter, () => expired(caller));
+              if (stream) stopWaiting = this.#watchStream(method.path, caller, end);
             } catch (caught) {
-              const refusal = statusOf(caught);
-              status = grpcStatus[refusal.code];
-              call.sendStatus(refusal);
+              refuse(caught);
               return;
             }
             proceed(metadata);
+          },
+          // A single request is handled only now, which a caller can put off until long after the call was admitted.
+          onReceiveHalfClose: (proceed) => {
+            if (method.requestStream || (caller !== null && this.#readmit(method.path, caller, end)))
+              proceed();
           },
           onCancel: finished,
         });
@@ -168,13 +182,8 @@ export class AuthInterceptor {
   #admit(method: string, call: InterceptedCall): CertifiedCaller {
     const { listener, clusterId } = this.#options;
     const caller = this.#authenticate(call);
-    const refuse = (error: RpcError): RpcError => {
-      this.reportDenial(error, caller, caller.identity);
-      return error;
-    };
-    // Expiry is ignored between nodes: the peers listener admits only known keys (./peers/member-certificates.ts).
-    const isPeer = listener === 'peers' && caller.role === 'node';
-    if (hasExpired(caller.notAfter) && !isPeer) throw refuse(expiryOf(caller));
+    const refuse = (error: RpcError): RpcError => this.#denied(caller, error);
+    if (hasExpired(caller.notAfter) && !this.#isPeer(caller)) throw refuse(expiryOf(caller));
     if (!caller.identity.startsWith(`taa://${clusterId}/`)) {
       throw refuse(new RpcError('WRONG_CLUSTER', `${caller.identity} is not of the cluster ${clusterId}`));
     }
@@ -187,25 +196,65 @@ export class AuthInterceptor {
       );
     }
     if (!this.#identities.mayCall(caller.identity)) throw new RpcError('RATE_LIMITED');
-    // Methods open to auditors count as reads; a submitted order is authorised by its own signature.
-    const refused = this.#refusalOf(caller, !mayCall(listener, method, 'auditor'));
-    if (refused) throw refuse(refused);
+    this.#requireAdmission(method, caller);
     if (listener === 'administration' && recordedReadMethods.has(method)) this.#options.backend.read(caller);
     this.#options.onAdmitted?.(caller.identity, caller.der);
     return caller;
   }
 
+  /**
+   * Peers are judged by their keys alone (./peers/admission.ts), so that neither an expired certificate nor one person's reports of stolen
+   * keys can break up a running cluster.
+   */
+  #isPeer({ role }: Caller): boolean {
+    return this.#options.listener === 'peers' && role === 'node';
+  }
+
+  /** Calls `end` when the certificate expires, or replicated state refuses the caller. @returns a function that stops watching */
+  #watchStream(method: string, caller: CertifiedCaller, end: (error: unknown) => void): (() => void) | null {
+    if (this.#isPeer(caller)) return null;
+    const cancelExpiry = whenExpired(caller.notAfter, () => end(this.#denied(caller, expiryOf(caller))));
+    if (method === SESSION) return cancelExpiry;
+    const timer = setInterval(() => this.#readmit(method, caller, end), READMISSION_MS).unref();
+    return () => {
+      cancelExpiry();
+      clearInterval(timer);
+    };
+  }
+
+  /** @returns false, after calling `end`, if the caller of an open call has lost access */
+  #readmit(method: string, caller: Caller, end: (error: unknown) => void): boolean {
+    try {
+      this.#requireAdmission(method, caller);
+      return true;
+    } catch (caught) {
+      end(caught);
+      return false;
+    }
+  }
+
+  #requireAdmission(method: string, caller: Caller): void {
+    // Methods open to auditors count as reads; a submitted order is authorised by its own signature.
+    const refused = this.#refusalOf(caller, !mayCall(this.#options.listener, method, 'auditor'));
+    if (refused) throw this.#denied(caller, refused);
+  }
+
   #refusalOf(caller: Caller, acts: boolean): RpcError | null {
-    const refused = caller.role === 'node' ? null : this.#options.backend.admission(caller, acts);
+    const refused = this.#isPeer(caller) ? null : this.#options.backend.admission(caller, acts);
     return refused && errorOfRefusal(refused);
   }
 
+  #denied(caller: Caller, error: RpcError): RpcError {
+    this.reportDenial(error, caller, caller.identity);
+    return error;
+  }
+
   #authenticate(call: InterceptedCall): CertifiedCaller {
+    const connection = http2StreamOf(call)?.session;
+    const known = connection && this.#callersByConnection.get(connection);
+    if (known) return known;
     const context = call.getAuthContext();
     const address = call.getPeer();
-    const name = `${context.sslPeerCertificate?.fingerprint256 ?? ''} ${address}`;
-    const known = this.#certificates.get(name);
-    if (known) return known;
     try {
       const { identity, uri, certificate } = callerOf(context);
       const caller: CertifiedCaller = {
@@ -217,8 +266,7 @@ export class AuthInterceptor {
         notAfter: certificate.notAfter,
         der: certificate.der,
       };
-      if (this.#certificates.size >= 8_192) this.#certificates.clear();
-      this.#certificates.set(name, caller);
+      if (connection) this.#callersByConnection.set(connection, caller);
       return caller;
     } catch (cause) {
       const detail = cause instanceof Error ? cause.message : undefined;

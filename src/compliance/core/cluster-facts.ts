@@ -54,7 +54,9 @@ export interface MemberFacts {
 export interface PersonFacts {
   readonly name: string;
   readonly role: string;
+  readonly spki: Uint8Array;
   readonly suspended: boolean;
+  readonly unconfirmed: boolean;
   /** The subscriber that the person belongs to; empty for TAA staff. */
   readonly subscriber: string;
 }
@@ -113,9 +115,7 @@ export function factsOf(
       drillDays: policy.drillDays ?? {},
       ...(policy.anchors?.[0] !== undefined && { anchors: policy.anchors }),
     },
-    people: authority
-      .people()
-      .map(({ name, role, suspended, subscriber = '' }) => ({ name, role, suspended, subscriber })),
+    people: authority.people().map((person) => ({ unconfirmed: false, subscriber: '', ...person })),
     devices: authority.devices().map((device) => {
       const { limit, lease } = authority.policyFor(device);
       return {

@@ -1,4 +1,4 @@
-/** The keys with which nodes sign, and whatever ends or fills up. */
+/** The keys with which nodes and people sign, and whatever ends or fills up. */
 
 import { check, inArea, note, problem, setUp, status, type Texts } from '../declaration.js';
 
@@ -22,6 +22,10 @@ export const signers = inArea('signers', {
   ISSUING_CERTIFICATE_EXPIRED: problem(status, {
     en: 'The issuing certificate of a node has expired. [Renew the certificate](certificates.md); `taactl expiry` gives the next step.',
     ja: 'ノードの発行用証明書の期限が切れています。[証明書を更新](certificates.md)してください。次の手順は `taactl expiry` が表示します。',
+  }),
+  SUSPENSION_OUTSTANDING: problem(status, {
+    en: 'A stolen key of a person still works. [Complete the suspension](people.md#suspending-a-person), or replace the key.',
+    ja: '盗まれた担当者の鍵がまだ使えます。[資格の停止](people.md#資格の停止)を完了するか、鍵を交換してください。',
   }),
   logKey: problem(status, {
     en: 'A log key would be lost with its PKCS#11 token. Keep a [spare token](hsm.md) elsewhere, and name it to the backup with `--spare-log-key`.',

@@ -22,6 +22,7 @@ import type { NodeCore } from '../../node/node.js';
 import { suspicions } from '../../node/membership/participant-monitor.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import { fetchingNotes, lastCopyWarnings } from '../monitors/history-copies.js';
+import { outstandingSuspensions } from '../monitors/reported-keys.js';
 import { ownBackupGaps, recoverabilityWarnings } from '../monitors/recoverability.js';
 import { expiryWarnings, type CertificateExpiry } from '../keys/certificate-expiry.js';
 import { clockStatus } from '../timekeeping/status.js';
@@ -157,6 +158,7 @@ export class NodeBackendAdapter {
       certificate: expiryWarnings(certificateEnds()),
       root: this.#options.roots.warnings,
       logKey: recoverabilityWarnings(this.#core),
+      SUSPENSION_OUTSTANDING: outstandingSuspensions(this.#core.authority),
       disk: [...disk.warnings, ...rebuildSpace.warnings, ...progress.warnings],
       link: [...peers.warnings, ...links.warnings],
       clock: clocks.warnings,

@@ -27,9 +27,13 @@ export interface AdmittedCaller {
  * and not while suspended, unless others have yet to confirm that: then the person still reads and votes. A person who is not
  * registered may read, on the strength of a certificate of the cluster's CA, but can order nothing: every order is signed with a
  * registered key and judged at apply. The people of subscribers must be registered.
+ *
+ * A key that was reported as compromised is refused, except the signing key of registered staff: one signature reports a key, and must not
+ * lock out every administrator. That key ends with its holder's suspension.
  * @param acts the call does more than read and submit signed orders
  */
 export function admissionRefusal(authority: Authority, caller: AdmittedCaller, acts = false): Refusal | null {
+  if (caller.role === 'node') return reportedKeyRefusal(authority, caller.spki);
   if (caller.role === 'subscriber') return subscriberRefusal(authority, caller);
   if (caller.role !== 'client') return personRefusal(authority, caller, acts);
   const device = authority.deviceByIdentity(caller.identity);
@@ -44,6 +48,11 @@ export function admissionRefusal(authority: Authority, caller: AdmittedCaller, a
     : null;
 }
 
+const reportedKeyRefusal = (authority: Authority, spki: Uint8Array): Refusal | null =>
+  authority.isKeyRetired(spki)
+    ? { reason: 'CREDENTIAL_SUSPENDED', detail: 'this key was reported as compromised' }
+    : null;
+
 const nameIn = (identity: string): string => identity.slice(identity.lastIndexOf('/') + 1);
 
 /** Without the registered key, a caller cannot learn whether this name exists. */
@@ -54,9 +63,7 @@ function subscriberRefusal(authority: Authority, { identity, spki }: AdmittedCal
     return { reason: 'CREDENTIAL_NOT_REGISTERED', detail };
   }
   if (person.suspended) return { reason: 'CREDENTIAL_SUSPENDED', detail: `${person.name} is suspended` };
-  return authority.isKeyRetired(spki)
-    ? { reason: 'CREDENTIAL_SUSPENDED', detail: 'this key was reported as compromised' }
-    : null;
+  return reportedKeyRefusal(authority, spki);
 }
 
 function personRefusal(
@@ -65,20 +72,17 @@ function personRefusal(
   acts: boolean,
 ): Refusal | null {
   const person = personNamed(authority.people(), nameIn(identity));
-  if (person === undefined) return null;
+  if (person === undefined) return reportedKeyRefusal(authority, spki);
   if (person.suspended && (acts || person.unconfirmed !== true)) {
     return { reason: 'CREDENTIAL_SUSPENDED', detail: `${person.name} is suspended (taactl person list)` };
   }
   const isTlsKey = equalBytes(tlsKeyInForce(authority.tlsKeys(), person)?.spki ?? person.spki, spki);
   const isSigningKey = equalBytes(person.spki, spki);
-  if (isTlsKey && !isSigningKey && authority.isKeyRetired(spki))
-    return { reason: 'CREDENTIAL_SUSPENDED', detail: 'this TLS key was reported as compromised' };
-  return person.role === role && (isSigningKey || isTlsKey)
-    ? null
-    : {
-        reason: 'CREDENTIAL_NOT_REGISTERED',
-        detail: `${person.name} is registered as ${person.role} with another key (taactl person list)`,
-      };
+  if (person.role !== role || !(isSigningKey || isTlsKey)) {
+    const detail = `${person.name} is registered as ${person.role} with another key (taactl person list)`;
+    return { reason: 'CREDENTIAL_NOT_REGISTERED', detail };
+  }
+  return isSigningKey ? null : reportedKeyRefusal(authority, spki);
 }
 
 /** Whether a permission given now could still be valid when a leap second that is in doubt takes place. */

@@ -80,6 +80,7 @@ export function adminHandlers(
     GetPolicy: () => policyToProto(admin.policy()),
 
     ListPeople: () => ({
+      refusesReportedKeys: true,
       people: admin.people().map(({ name, role, subscriber, spki, suspended, unconfirmed, formerKeys }) => ({
         name,
         role,

@@ -53,6 +53,13 @@ export function personWithKey(people: People, spki: Uint8Array): Person | undefi
   );
 }
 
+/** Whether the person's signing key would still work although it was reported as compromised. Only a confirmed suspension ends it. */
+export const keepsReportedKey = (person: {
+  readonly role: string;
+  readonly suspended: boolean;
+  readonly unconfirmed?: boolean;
+}): boolean => person.role !== 'subscriber' && (!person.suspended || person.unconfirmed === true);
+
 export type PersonFault =
   | 'PERSON_UNKNOWN'
   | 'PERSON_EXISTS'

@@ -155,6 +155,15 @@ test('dismissing the incident of a stolen key as mistaken does not settle it', a
   t.notRegex(await story.faults('O1.4'), /a key is refused/);
 });
 
+test('the stolen key of a person is red until the suspension, even if its incident is closed', async (t) => {
+  const story = new Story();
+  story.order({ command: 'compromiseKey', spki: keyOf('olga'), since: null, reason: 'stolen' });
+  story.close(1);
+  t.regex(await story.faults('O1.4'), /red: the key of olga was reported/);
+  story.order({ command: 'suspendPerson', name: 'olga', reason: 'stolen' });
+  t.notRegex(await story.faults('O1.4'), /the key of olga/);
+});
+
 test('a stolen key that was only refused for its device is amber until it is reported', async (t) => {
   const story = new Story();
   const key = { spki: keyOf('tsa'), reason: 'stolen' };

@@ -32,6 +32,7 @@ import {
   prepareRevocationRequest,
   type KeyFindings,
   findingsOf,
+  remainingAccess,
 } from '../../../../src/procedures/key-compromise.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 import { importCommand, showCommand, tryCommand } from './token.js';
@@ -39,7 +40,9 @@ import { importCommand, showCommand, tryCommand } from './token.js';
 const compromise = command(
   'compromise <lost-key>',
   {
-    summary: 'Report a key as stolen, so that it is refused everywhere, at once and for ever',
+    summary: 'Report a key as stolen, so that it is refused everywhere and for ever',
+    details:
+      'The signing key of a registered person works until that person is suspended. The command orders the suspension, and says if it is outstanding.',
     examples: [
       'taactl key compromise tsa-1.crt --since 2026-11-24T09:00:00+09:00 --reason "the server was broken into"',
     ],
@@ -69,7 +72,8 @@ const compromise = command(
       const leap = await approvedLeapTable(connected.connection);
       const since = flags.since === undefined ? null : parsePeriodBound('--since', flags.since, leap);
       const sinceText = since === null ? null : formatUtc(since, leap);
-      const { key, steps, untold } = await planReport(connected, flags.lostKey, since, flags.reason);
+      const plan = await planReport(connected, flags.lostKey, since, flags.reason);
+      const { key, steps, untold } = plan;
       if (flags.dryRun === true)
         return printDryRun(
           flags,
@@ -81,7 +85,8 @@ const compromise = command(
       const done = await submitSteps(connected, steps);
       request?.write();
       const last = Math.max(...done.map(({ committed }) => committed?.raftIndex ?? 0));
-      const late = await findLaggingNodes(connected.connection, last);
+      const stillAccepted = await remainingAccess(connected, plan);
+      const late = await findLaggingNodes(connected.connection, last, stillAccepted === null);
       const found = await findingsOf(connected, key.spki);
       printResult(session, flags, {
         key,
@@ -89,6 +94,7 @@ const compromise = command(
         leap,
         done,
         late,
+        stillAccepted,
         found,
         isRecording: await isStolenUnitRecording(connected.connection, found?.doubts ?? []),
         untold,
@@ -110,6 +116,8 @@ interface CompromiseResult {
   readonly leap: LeapTable;
   readonly done: readonly StepResult[];
   readonly late: readonly string[];
+  /** Null if the caller has reported their own key, and can ask nothing more. */
+  readonly stillAccepted: readonly string[] | null;
   readonly found: KeyFindings | null;
   readonly isRecording: boolean | null;
   /** Devices whose unit had the key, and whose subscribers are not notified by a cluster before version 7. */
@@ -120,7 +128,7 @@ interface CompromiseResult {
 function printResult(
   session: Session,
   flags: GlobalFlags,
-  { key, since, leap, done, late, found, isRecording, untold, files }: CompromiseResult,
+  { key, since, leap, done, late, stillAccepted, found, isRecording, untold, files }: CompromiseResult,
 ): void {
   const listed = found?.certificates ?? null;
   const doubtful = listed?.devices ?? null;
@@ -138,11 +146,22 @@ function printResult(
       waits: committed !== null && committed.waiting !== null,
     })),
     notAppliedYet: late,
+    stillAccepted: stillAccepted ?? [],
     ...certificatesJson(listed, leap),
     doubts: found?.doubts.map((doubt) => doubtJson(doubt, leap)) ?? null,
     subscribersNotToldOf: untold,
     revocationRequest: files,
   };
+  const allApplied =
+    stillAccepted === null
+      ? 'none of your endpoints: they refuse you from now on'
+      : stillAccepted.length === 0
+        ? 'none: every node refuses it'
+        : 'none';
+  const whyUnknown =
+    stillAccepted === null
+      ? 'not known; a colleague can run taactl doubt list'
+      : 'not known, because no node has indexed its log yet; run taactl doubt list later';
   const stateOf = ({ committed }: StepResult): string =>
     committed === null
       ? 'reported before'
@@ -154,7 +173,8 @@ function printResult(
       renderFields([
         ['key', document.keySha256],
         ...done.map((each) => [each.command, `${each.whom}: ${stateOf(each)}`] as const),
-        ['not applied yet', late.length === 0 ? 'none: every node refuses it' : late.join(', ')],
+        ['not applied yet', late.length === 0 ? allApplied : late.join(', ')],
+        ...document.stillAccepted.map((text) => ['STILL ACCEPTED', text] as const),
         ...files.map((file) => ['for the authority', file] as const),
         [
           'next',
@@ -182,7 +202,7 @@ function printResult(
         [
           'in doubt',
           doubtful === null
-            ? 'not known, because no node has indexed its log yet; run taactl doubt list later'
+            ? whyUnknown
             : doubtful.length === 0
               ? 'no certificate'
               : 'the certificates below',

@@ -1,9 +1,10 @@
 /** Compliance checks that every adverse event was followed up by its own incident, and that people closed it. */
 
-import { hexOf } from '../../../base/bytes.js';
+import { equalBytes, hexOf } from '../../../base/bytes.js';
 import { sha256 } from '../../../base/crypto.js';
 import { EVERYBODY } from '../../../register/entry.js';
 import { firstVersionWith, hasFeature } from '../../../verify/features.js';
+import { keepsReportedKey } from '../../../verify/members/people.js';
 import { fieldsOf, lastStepOf, type EntryHistory } from '../entry-history.js';
 import {
   amber,
@@ -87,6 +88,16 @@ const compromisesHandled = sinceVersion6((context) => {
   const reported = context.past.records({ type: 'keyCompromised' }, EVENTS);
   const findings = reported.flatMap((record): readonly Finding[] => {
     const date = dateOf(record.time);
+    const { spki } = record.fields('keyCompromised');
+    const holder = context.facts.people.find((person) => equalBytes(person.spki, spki));
+    if (holder !== undefined && keepsReportedKey(holder))
+      return [
+        red(
+          `the key of ${holder.name} was reported on ${date}, and works until the suspension is complete`,
+          `${holder.name} の鍵は ${date} に報告されましたが、停止が完了するまで使用できます`,
+          { records: [record], remedy: [`taactl person suspend ${holder.name} --reason REASON`] },
+        ),
+      ];
     // No incident is opened automatically while the register is full.
     const incident = causedBy(context, record) ?? explainedAfter(context, record.leaf)[0];
     const more =

@@ -7,6 +7,10 @@ export interface ListPeopleResponse {
    * In the order in which they were registered.
    */
   'people'?: (_taa_v1_Person)[];
+  /**
+   * This node refuses a key that was reported as compromised even if its holder is not registered. False up to release 0.7.0.
+   */
+  'refusesReportedKeys'?: (boolean);
 }
 
 export interface ListPeopleResponse__Output {
@@ -14,4 +18,8 @@ export interface ListPeopleResponse__Output {
    * In the order in which they were registered.
    */
   'people': (_taa_v1_Person__Output)[];
+  /**
+   * This node refuses a key that was reported as compromised even if its holder is not registered. False up to release 0.7.0.
+   */
+  'refusesReportedKeys': (boolean);
 }
