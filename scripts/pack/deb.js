@@ -1,7 +1,7 @@
 // Builds the Debian package: program, systemd units, manual pages and shell completion. Maintainer scripts are in deploy/debian, and
 // those of the agent in deploy/agent/debian.
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { writeSbom } from './sbom.js';
@@ -73,14 +73,14 @@ function addControl(program, fields) {
   const files = run('find', [root, '-type', 'f', '-print0']).split('\0').filter(Boolean).sort();
   const kibibytes = files.reduce((sum, file) => sum + Math.ceil(statSync(file).size / 1024), 0);
   const md5 = (file) => createHash('md5').update(readFileSync(file)).digest('hex');
-  const conffiles = files.filter((file) => file.startsWith(join(root, 'etc/')));
-  const sums = files.filter((file) => !conffiles.includes(file));
   const lines = Object.entries({ ...fields, 'Installed-Size': kibibytes }).map(
     (field) => `${field.join(': ')}\n`,
   );
   write(join(root, 'DEBIAN/control'), lines.join('') + deployed(program, 'debian/control'));
-  write(join(root, 'DEBIAN/md5sums'), sums.map((file) => `${md5(file)}  ${relative(root, file)}\n`).join(''));
-  write(join(root, 'DEBIAN/conffiles'), conffiles.map((file) => `/${relative(root, file)}\n`).join(''));
+  write(
+    join(root, 'DEBIAN/md5sums'),
+    files.map((file) => `${md5(file)}  ${relative(root, file)}\n`).join(''),
+  );
   for (const script of ['preinst', 'postinst', 'prerm', 'postrm'])
     if (existsSync(join(program.home, 'deploy/debian', script)))
       write(join(root, 'DEBIAN', script), deployed(program, `debian/${script}`), 0o755);
@@ -100,11 +100,11 @@ export async function packDeb(program, destination) {
   // Debian Policy 10.1: /lib is a link into /usr, and no package may install files through it.
   for (const unit of program.units)
     write(join(program.root, 'usr/lib/systemd/system', unit), deployed(program, unit));
-  const files = {
-    ...program.files,
-    [`etc/needrestart/conf.d/${program.name}.conf`]: 'debian/needrestart.conf',
-  };
-  for (const [path, source] of Object.entries(files))
+  // postinst fills these folders. A file of the package in /etc would be a conffile, and dpkg stops an upgrade with a question about
+  // an edited conffile as soon as the packaged copy changes, if only in a comment.
+  for (const folder of ['etc/needrestart/conf.d', ...program.folders])
+    mkdirSync(join(program.root, folder), { recursive: true });
+  for (const [path, source] of Object.entries(program.files))
     write(join(program.root, path), deployed(program, source));
   if (program.name === 'taad') await addTaadHelp(program);
   else await addAgentHelp(program);

@@ -111,22 +111,23 @@ const products = {
       'taa-coverage.timer',
     ],
     files: {},
+    folders: [],
     command: ['--config', '/etc/taad/taad.yaml'],
   },
   'taa-agent': {
     copy: writeAgent,
     units: ['taa-agent.service'],
     files: {
-      'etc/taa-agent/agent.yaml': 'agent.yaml',
       'usr/share/polkit-1/rules.d/50-taa-agent.rules': '50-taa-agent.rules',
     },
+    folders: ['etc/taa-agent'],
     command: ['run'],
   },
 };
 
 /** Fills the folder `root`, which stands for `/`. @param name of the product: of its package, account, folders and main program */
 export async function layOutProgram(root, node, name, options) {
-  const { copy, units, files, command } = products[name];
+  const { copy, units, files, folders, command } = products[name];
   const home = join(root, 'usr/lib', name);
   const { version, description, bin, components, binaries = [] } = await copy(home, node, options);
   const nodeFile = join(home, 'bin', 'node');
@@ -148,6 +149,7 @@ export async function layOutProgram(root, node, name, options) {
     home,
     units,
     files,
+    folders,
     command,
     version,
     description,
