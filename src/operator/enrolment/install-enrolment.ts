@@ -92,13 +92,15 @@ export async function enrolNode(
 /**
  * An administrator of a genesis that nobody has signed yet signs it, in every enrolment file at `path` that holds it.
  * @param addresses of administration listeners, if the enrolment file names none
- * @returns also the files that were signed
+ * @returns also the files that were signed, and the genesis if it names this person; a later one would read outdated people and rules
  * @throws CliError usage, GenesisError
  */
 export async function enrolPerson(
   options: EnrolOptions,
   addresses: readonly string[] | undefined,
-): Promise<Enrolled & { readonly signed: readonly string[] }> {
+): Promise<
+  Enrolled & { readonly signed: readonly string[]; readonly founded: VerifiedGenesis['genesis'] | null }
+> {
   const { directory } = options;
   requireOwnDirectory(directory);
   const keyFile = (name: string): string => join(directory, `${name}.key`);
@@ -144,7 +146,12 @@ export async function enrolPerson(
     : [...answers.filter((other) => other !== found && equalBytes(other.enrolment.genesis, received)), found];
   for (const { file, enrolment } of unsigned)
     await updatePublicFile(file, formatEnrolment({ ...enrolment, genesis }));
-  return { ...enrolled, signed: unsigned.map(({ file }) => file) };
+  const isFounder = verified.genesis.administrators.some(({ spki }) => equalBytes(spki, signer.spki));
+  return {
+    ...enrolled,
+    signed: unsigned.map(({ file }) => file),
+    founded: isFounder ? verified.genesis : null,
+  };
 }
 
 function readAnswers(path: string): readonly Answer[] {

@@ -237,6 +237,34 @@ test.serial('a genesis needs as many administrators as its policy asks signature
   await succeed(found);
 });
 
+test.serial(
+  'maker and signer see whom a genesis empowers, and are warned if one person can act alone',
+  async (t) => {
+    for (const [policy, signatures] of [
+      ['', 1],
+      [' --policy deploy/policy.yaml', 2],
+    ] as const) {
+      cpSync(at('sato'), at(`signer-${signatures}`), { recursive: true });
+      const made = await run(
+        `ca enrol @alone --cluster taa.example.jp ${authority} --out @shown-${signatures}${policy}`,
+      );
+      const signed = await run(`person enrol @shown-${signatures} --directory @signer-${signatures}`);
+      for (const { out, err } of [made, signed]) {
+        t.regex(
+          out,
+          new RegExp(`^person +sato .*\nperson +yamada \\(admin\\), key ${String(fingerprints[1])}$`, 'm'),
+        );
+        t.regex(out, /^root +CN=root, until/m);
+        t.regex(
+          out,
+          new RegExp(`^signatures +${signatures} for orders that permit something, 1 for routine`, 'm'),
+        );
+        t.is(err.includes('one administrator alone'), signatures === 1);
+      }
+    }
+  },
+);
+
 test.serial('a running cluster admits no name of its genesis, and nobody through another root', async (t) => {
   const later = '--genesis @tokyo/genesis --out @refused';
   t.regex((await run(`ca enrol @tokyo/tokyo.csr ${later} ${authority}`)).err, /names are never reused/);
@@ -299,7 +327,8 @@ test.serial('an answer is refused if its holder has made a key anew since the re
 test.serial('a later person must be told the address of a node', async (t) => {
   await succeed(`ca enrol @requests/sven.csr --genesis @tokyo/genesis ${authority} --out @for-sven`);
   t.regex((await run('person enrol @for-sven --directory @sven')).err, /--endpoints is missing/);
-  await succeed('person enrol @for-sven --directory @sven --endpoints 192.0.2.1:7403');
+  const enrolled = await succeed('person enrol @for-sven --directory @sven --endpoints 192.0.2.1:7403');
+  t.false('people' in enrolled, 'the people of the genesis may have changed since');
   t.regex(textAt('sven', 'config.yaml'), /endpoints: 192\.0\.2\.1:7403/);
 });
 

@@ -15,7 +15,7 @@ import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { print, warnerOf, type Session } from '../../cli/settings.js';
 import { readPolicyFile } from '../policy/file.js';
-import { checkFirstPolicy, readAuthorityPassphrase } from './shared.js';
+import { checkFirstPolicy, readAuthorityPassphrase, reviewGenesis } from './shared.js';
 import { authorityKeyOption } from './token-keys.js';
 
 export const enrolCommand = command(
@@ -86,18 +86,24 @@ export const enrolCommand = command(
     writeTogether(files, out);
 
     const genesis = decodeGenesis(document);
-    const summary = {
-      cluster: genesis.clusterId,
-      genesisHash: hexOf(genesisHash(document)),
-      ...(flags.cluster === undefined
+    const review = flags.cluster === undefined ? null : await reviewGenesis(genesis, session);
+    const named = { cluster: genesis.clusterId, genesisHash: hexOf(genesisHash(document)) };
+    const outlook =
+      review === null
         ? { next: 'admit each with taactl node add, taactl node replace or taactl person register' }
         : {
             losses: describeSiteLoss(membershipOfGenesis(genesis)),
-            next: `an administrator signs the genesis: taactl person enrol ${shellQuote(out)}`,
-          }),
+            next: `an administrator signs the genesis: taactl person enrol ${shellQuote(out)} --genesis-hash HASH`,
+          };
+    const json = {
+      requests: listed,
+      files: files.map(({ file }) => file),
+      ...named,
+      ...review?.json,
+      ...outlook,
     };
-    const json = { requests: listed, files: files.map(({ file }) => file), ...summary };
-    print(session, flags, json, () => `${lines}\n${renderFields(Object.entries(summary))}`);
+    const fields = [...Object.entries(named), ...(review?.fields ?? []), ...Object.entries(outlook)];
+    print(session, flags, json, () => `${lines}\n${renderFields(fields)}`);
   },
 );
 

@@ -8,7 +8,6 @@ import {
   membershipOfGenesis,
   describeSiteLoss,
 } from '../../../../src/verify/members/membership.js';
-import { parseCertificate } from '../../../../src/base/x509.js';
 import {
   checkedClusterId,
   requireNames,
@@ -27,7 +26,7 @@ import { wholeNumber, usageError } from '../../../../src/client/errors.js';
 import { expandWildcards } from '../../../../src/files/wildcards.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 import { enrolCommand } from './enrol.js';
-import { checkFirstPolicy, readAuthorityPassphrase, readNewKeyPassphrase } from './shared.js';
+import { checkFirstPolicy, reviewGenesis, readAuthorityPassphrase, readNewKeyPassphrase } from './shared.js';
 import { authorityKeyOption, existingKeysFlag, tokenChoice, tokenKeyOption } from './token-keys.js';
 
 const labFlag = flag('for a laboratory: the key files are not encrypted');
@@ -245,7 +244,7 @@ const genesis = command(
     const authority = requireSetting(resolved, 'ca', 'its root becomes the trust anchor');
     const { readCredentials } = await import('../../../../src/client/credentials.js');
     const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
-    const { makeGenesis, subjectOf } = await import('../../../../src/operator/genesis-making.js');
+    const { makeGenesis } = await import('../../../../src/operator/genesis-making.js');
     refuseExisting([flags.out]);
     const credentials = readCredentials({
       ca: authority,
@@ -274,11 +273,8 @@ const genesis = command(
     if (shortage !== null)
       warnerOf(session)(`warning: ${shortage}; fewer signatures suffice until more people are registered`);
     writeTogether([{ file: flags.out, contents: file }]);
-    const { trust, members, trustAnchors } = made.genesis;
-    const roots = trustAnchors.map((der) => ({
-      subject: subjectOf(der),
-      notAfter: posixLabel(parseCertificate(der).notAfter),
-    }));
+    const { trust, members } = made.genesis;
+    const review = await reviewGenesis(made.genesis, session);
     const losses = describeSiteLoss(membershipOfGenesis(made.genesis));
     const document: Json = {
       genesis: flags.out,
@@ -286,7 +282,7 @@ const genesis = command(
       hash: hexOf(made.hash),
       laboratory: flags.lab,
       members: members.map(({ id, site, kind }) => ({ node: id, site, kind })),
-      roots,
+      ...review.json,
       quorum: trust.quorum,
       distinctSites: trust.distinctSites,
       losses,
@@ -297,7 +293,7 @@ const genesis = command(
         ['cluster', made.genesis.clusterId],
         ['hash', hexOf(made.hash)],
         ['members', members.map(({ id, site }) => `${id} (${site})`).join(', ')],
-        ...roots.map(({ subject, notAfter }) => ['root', `${subject}, until ${notAfter}`] as const),
+        ...review.fields,
         ['published by', `${trust.quorum} cosigners at ${trust.distinctSites} sites`],
         ['losses', losses],
         ['laboratory', flags.lab ? 'yes, for ever' : 'no'],

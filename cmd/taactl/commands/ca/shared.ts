@@ -1,11 +1,12 @@
-/** What the commands of `taactl ca` share: passphrases, and the check of a new cluster's policy. */
+/** What the commands of `taactl ca` share: passphrases, and the checks of a new genesis. */
 
 import { canApprove } from '../../../../src/state-machine/approval/approvals.js';
 import { usageError } from '../../../../src/client/errors.js';
+import type { GenesisSummary } from '../../../../src/operator/enrolment/genesis-summary.js';
 import { requireNoGaps, stopLimitWarning } from '../../../../src/operator/orders/policy-gaps.js';
 import type { Genesis } from '../../../../src/verify/genesis.js';
 import { peopleOfGenesis } from '../../../../src/verify/members/people.js';
-import type { Session } from '../../cli/settings.js';
+import { warnerOf, type Session } from '../../cli/settings.js';
 import { warnWithoutSpare } from '../../order/approvers.js';
 
 /**
@@ -69,4 +70,12 @@ export async function checkFirstPolicy(genesis: Genesis, session: Session): Prom
     return `the policy asks for ${approvals.permits.signatures} signatures (approvals: permits), but the genesis has too few people who may sign`;
   warnWithoutSpare(session, people, approvals);
   return null;
+}
+
+/** Warns if one person can act alone. @returns what to print about the genesis */
+export async function reviewGenesis(genesis: Genesis, session: Session): Promise<GenesisSummary> {
+  const { summariseGenesis } = await import('../../../../src/operator/enrolment/genesis-summary.js');
+  const summary = summariseGenesis(genesis);
+  if (summary.warning !== null) warnerOf(session)(summary.warning);
+  return summary;
 }

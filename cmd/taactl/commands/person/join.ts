@@ -6,8 +6,10 @@ import { usageError } from '../../../../src/client/errors.js';
 import { isIdentityName } from '../../../../src/verify/identity.js';
 import { personRoles } from '../../../../src/verify/members/person-orders.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
+import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import { parseEndpoints, printFields, type Session } from '../../cli/settings.js';
+import { parseEndpoints, print, printFields, type Session } from '../../cli/settings.js';
+import { reviewGenesis } from '../ca/shared.js';
 
 const directoryOption = optionalString('directory of your key and configuration (~/.config/taactl)');
 const defaultDirectory = ({ environment }: Session): string =>
@@ -50,10 +52,10 @@ export const enrolCommand = command(
   {
     summary: 'Install the answer to your request on your own machine',
     details:
-      'The first administrator of a new cluster also signs its genesis, in every enrolment file of the folder.',
+      'The first administrator of a new cluster also signs its genesis, in every enrolment file of the folder. Read the people, roots and signatures that it shows before you pass the folder on.',
     examples: [
-      'taactl person enrol answers',
-      'taactl person enrol sato.enrolment --endpoints 192.0.2.1:7403',
+      'taactl person enrol answers --genesis-hash "$HASH"',
+      'taactl person enrol sato.enrolment --genesis-hash "$HASH" --endpoints 192.0.2.1:7403',
     ],
     offline: ['passphrase-file', 'endpoints'],
   },
@@ -68,10 +70,15 @@ export const enrolCommand = command(
       flags.endpoints === undefined
         ? undefined
         : parseEndpoints(flags.endpoints).map(({ address }) => address);
-    const { signed, ...enrolled } = await enrolPerson(
+    const { signed, founded, ...enrolled } = await enrolPerson(
       { ...flags, directory: flags.directory ?? defaultDirectory(session) },
       addresses,
     );
-    printFields(session, flags, { ...enrolled, signedFiles: signed.length });
+    const review = founded && (await reviewGenesis(founded, session));
+    const result = { ...enrolled, signedFiles: signed.length };
+    const fields = Object.entries(result).map(([name, value]) => [name, String(value)] as const);
+    print(session, flags, { ...result, ...review?.json }, () =>
+      renderFields([...fields, ...(review?.fields ?? [])]),
+    );
   },
 );

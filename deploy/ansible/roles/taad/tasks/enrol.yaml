@@ -34,7 +34,17 @@
 
     - name: Install the certificate and the genesis
       ansible.builtin.command:
-        argv: '{{ taad_as_node + ["taactl", "node", "enrol", "/etc/taad/" ~ taad_node ~ ".enrolment"] }}'
+        argv: >-
+          {{ taad_as_node + ['taactl', 'node', 'enrol', '/etc/taad/' ~ taad_node ~ '.enrolment']
+             + (['--genesis-hash', taad_genesis_hash | trim] if taad_genesis_hash is truthy else []) }}
         chdir: /
+      register: taad_enrolment
+
+    - name: Warn that nothing has checked the genesis
+      ansible.builtin.debug:
+        msg: >-
+          WARNING: taad_genesis_hash is not set, so {{ taad_node }} trusts whichever genesis its answer held. Compare
+          {{ taad_enrolment.stdout | regex_search('[0-9a-f]{64}') }} with the genesisHash that taactl ca enrol printed.
+      when: taad_genesis_hash is falsy
 
     - ansible.builtin.import_tasks: inspect.yaml
