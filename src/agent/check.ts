@@ -25,6 +25,8 @@ import { REWRITE_MS } from './tokens/state-writer.js';
 
 /** The SDK allows for a rate error of 600 ppm, of which the crystal takes 100. */
 const MAX_SLEW_PPM = 500;
+/** chrony-wait holds the agent back until the error is this small, but for no longer than three minutes. */
+const MAX_STEP_THRESHOLD_S = 0.1;
 const NTP_PORT = 123;
 const FOLLOW_THE_NODES =
   'It slews the monotonic clock from which the agent derives its time, so the two would correct each other. Let it follow the nodes, and add "noselect" to a line that only monitors the agent';
@@ -167,7 +169,7 @@ function checkChronyFiles(config: AgentConfig): readonly Finding[] {
   } catch (error) {
     return [finding('problem', 'CHRONY_SLEW', `chronyd's maxslewrate is not known: ${errorText(error)}`)];
   }
-  const { maxSlewPpm, atLeapSecond } = moves;
+  const { maxSlewPpm, stepThresholdS, atLeapSecond } = moves;
   const { ntp } = config;
   const slew = `${file} lets chronyd slew the clock by ${maxSlewPpm} ppm`;
   const findings = [
@@ -179,6 +181,14 @@ function checkChronyFiles(config: AgentConfig): readonly Finding[] {
           `${slew}, so leases and distributed time may be wrong; add "maxslewrate ${MAX_SLEW_PPM}", and restart chronyd`,
         ),
   ];
+  if (stepThresholdS > MAX_STEP_THRESHOLD_S)
+    findings.push(
+      finding(
+        'note',
+        'CHRONY_STEP',
+        `${file} lets chronyd slew ${stepThresholdS === Infinity ? 'any error' : `an error of up to ${stepThresholdS} s`} after a boot, so audits may fail for many minutes; add "makestep ${MAX_STEP_THRESHOLD_S} 3" at its end`,
+      ),
+    );
   if (atLeapSecond === 'slew' || atLeapSecond === 'ignore')
     findings.push(
       finding(

@@ -51,6 +51,9 @@ const ownRemedies = {
   // Overrides the general remedy, which addresses people who sign orders. Here a node's record about this TSA was refused.
   COMMAND_REFUSED:
     'Do nothing: the client tries another node. If it lasts, tell the operator of the TAA, whose audit log says why.',
+  // Overrides the general remedy: this is all that a TSA sees of a firewall that drops its packets.
+  DEADLINE_EXCEEDED:
+    'If no node answers, check that this host may reach their ports directly: no HTTP proxy is used.',
   SESSION_ENDED: 'Do nothing: the client opens another session.',
   NOT_PERMITTED_IN_TIME:
     'Look at the state and the errors of the client: they say what closes the interlock.',

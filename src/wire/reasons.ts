@@ -305,7 +305,7 @@ export const reasons = {
   UNREACHABLE: call('UNAVAILABLE', 'retry', {
     meaning: 'The node could not be reached, or the TLS handshake failed.',
     remedy:
-      'Check the address and the network, and that both certificates are valid and issued by the same CA.',
+      'Check the address, and that this host may reach the port directly: no HTTP proxy is used. After a failed handshake, check that both certificates are valid and issued by the same CA.',
   }),
   DEADLINE_EXCEEDED: call('DEADLINE_EXCEEDED', 'retry', {
     meaning: 'No answer came in time.',

@@ -27,6 +27,8 @@ export const findChronyFile = (exists: (file: string) => boolean = existsSync): 
 export interface ClockAdjustments {
   /** The fastest slew, parts per million. */
   readonly maxSlewPpm: number;
+  /** The largest error that chronyd slews at its start, instead of stepping the clock. */
+  readonly stepThresholdS: number;
   readonly atLeapSecond: LeapSecondMode;
 }
 
@@ -40,6 +42,7 @@ export function readClockAdjustments(
 ): ClockAdjustments {
   let files = 0;
   let maxSlewPpm = DEFAULT_MAX_SLEW_PPM;
+  let stepThresholdS = Infinity;
   let atLeapSecond: LeapSecondMode = 'system';
   const read = (path: string, depth: number): void => {
     files++;
@@ -48,12 +51,13 @@ export function readClockAdjustments(
     visit?.(text);
     for (const line of parseChronyConf(text)) {
       if (line.kind === 'maxslewrate') maxSlewPpm = line.ppm;
+      else if (line.kind === 'makestep') stepThresholdS = line.thresholdS;
       else if (line.kind === 'leapsecmode') atLeapSecond = line.mode;
       else for (const more of filesOf(line)) read(more, depth + 1);
     }
   };
   read(configuration, 0);
-  return { maxSlewPpm, atLeapSecond };
+  return { maxSlewPpm, stepThresholdS, atLeapSecond };
 }
 
 function filesOf(line: Extract<ChronyLine, { kind: 'include' | 'confdir' }>): readonly string[] {

@@ -70,7 +70,12 @@ test("the agent's alerts ask only for metrics that it has", (t) => {
 });
 
 /** The codes of the problems on a host with this chrony.conf, in which DIR stands for its folder. */
-function problems(t: ExecutionContext, chronyConf: string, settings: object = {}): readonly string[] {
+function problems(
+  t: ExecutionContext,
+  chronyConf: string,
+  settings: object = {},
+  wanted = 'problem',
+): readonly string[] {
   const directory = directoryFor(t);
   mkdirSync(join(directory, 'sources.d'));
   writeFileSync(join(directory, 'sources.d', 'agent.sources'), 'server localhost port 1123\n');
@@ -83,7 +88,7 @@ function problems(t: ExecutionContext, chronyConf: string, settings: object = {}
     ...settings,
   };
   const findings = checkHostFiles(parseAgentConfig(join(directory, 'agent.yaml'), JSON.stringify(yaml)));
-  return findings.filter(({ level }) => level === 'problem').map(({ code }) => code);
+  return findings.filter(({ level }) => level === wanted).map(({ code }) => code);
 }
 
 test('check finds a chronyd that slews too fast, or that may follow the agent', (t) => {
@@ -98,6 +103,18 @@ test('check finds a chronyd that slews too fast, or that may follow the agent', 
     'maxslewrate 7\nserver 127.0.0.1 port 1123 noselect\nserver 127.0.0.1\nserver 192.0.2.1 port 1123': [],
   };
   for (const [conf, expected] of Object.entries(cases)) t.deepEqual(problems(t, conf), expected, conf);
+});
+
+test('check notes a chronyd that would take minutes to correct the error of a boot', (t) => {
+  const cases = {
+    '': ['CHRONY_STEP'],
+    'makestep 0.1 0': ['CHRONY_STEP'],
+    'makestep 0.1 3\nmakestep 1 3': ['CHRONY_STEP'],
+    'makestep 1 3\r\nMakeStep 0.1 3\r\n': [],
+    'makestep 0.01 -1': [],
+  };
+  for (const [conf, expected] of Object.entries(cases))
+    t.deepEqual(problems(t, conf, {}, 'note'), expected, conf);
 });
 
 test('check finds commands that cannot run, and an agent that stops nothing', (t) => {

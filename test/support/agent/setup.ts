@@ -31,7 +31,7 @@ export function writeAgentFiles(
     genesis: trust,
     'tsa.crt': tls.cert,
     'tsa.key': tls.key,
-    'chrony.conf': 'maxslewrate 500\n',
+    'chrony.conf': 'maxslewrate 500\nmakestep 0.1 3\n',
     'agent.yaml': stringify({ directory: '.', ...names, endpoints, chrony, ...settings }),
   };
   mkdirSync(directory, { recursive: true });

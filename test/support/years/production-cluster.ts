@@ -229,7 +229,7 @@ export class ProductionCluster {
     });
     const [, fixedPart = ''] = readFileSync('deploy/new-cluster.sh', 'utf8').split(/^# -{20,}$/m);
     const script = fixedPart.replace(':7403', `:${administration}`);
-    writeFileSync(this.path('chrony.conf'), 'maxslewrate 7\n');
+    writeFileSync(this.path('chrony.conf'), 'maxslewrate 7\nmakestep 0.1 3\n');
     // The first root lasts ten years, so that the test sees it end.
     await this.succeed(`
       root_years=${rootYears} spare_root_years=30

@@ -1,6 +1,6 @@
 /**
  * Parses the chrony directives that say how chronyd may move the host's clock: its maximum slew rate, which also affects the monotonic
- * clock that we measure with, and its leap-second mode. Never throws: other lines are skipped.
+ * clock that we measure with, its step at a start, and its leap-second mode. Never throws: other lines are skipped.
  */
 
 import { tuning } from '../profile.js';
@@ -18,6 +18,8 @@ const leadingNumber = (text: string): number =>
 /** A relevant directive. Order matters: the last `maxslewrate` counts, and included files are read in place. */
 export type ChronyLine =
   | { readonly kind: 'maxslewrate'; readonly ppm: number }
+  /** chronyd steps a larger error at its start. Infinity if the directive allows no step. */
+  | { readonly kind: 'makestep'; readonly thresholdS: number }
   | { readonly kind: 'leapsecmode'; readonly mode: LeapSecondMode }
   /** A path or a glob pattern. */
   | { readonly kind: 'include'; readonly pattern: string }
@@ -31,6 +33,10 @@ function parseLine(line: string): readonly ChronyLine[] {
     case 'maxslewrate': {
       const ppm = leadingNumber(value);
       return ppm >= 0 ? [{ kind: 'maxslewrate', ppm }] : [];
+    }
+    case 'makestep': {
+      const [threshold = NaN, updates] = values.map(leadingNumber);
+      return threshold >= 0 ? [{ kind: 'makestep', thresholdS: updates === 0 ? Infinity : threshold }] : [];
     }
     case 'leapsecmode': {
       const mode = leapSecondModes.find((known) => known === value.toLowerCase());
