@@ -28,13 +28,13 @@ export function startFailure(error: unknown): Readonly<Record<string, unknown>> 
 
 /**
  * The stack to log, if any. Conditions that the operator can correct have a code and a remedy, and need none; anything else is a bug. A
- * storage failure gets both, unless the disk is merely full.
+ * failure of apply or storage gets both, unless the disk is merely full.
  */
 export function stackOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const { code, cause } = error as { code?: unknown; cause?: unknown };
   if (isDiskFull(error) || (cause instanceof Error && isDiskFull(cause))) return undefined;
-  return code === 'RAFT_STORAGE' || code === 'STORAGE_FAILED' || typeof code !== 'string'
+  return typeof code !== 'string' || ['APPLY_FAILED', 'RAFT_STORAGE', 'STORAGE_FAILED'].includes(code)
     ? error.stack
     : undefined;
 }

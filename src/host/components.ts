@@ -192,7 +192,7 @@ export function openComponents(
       logger,
     }),
   );
-  closers.add(startExpiryLog(() => expiry.list(), logger));
+  closers.add(startExpiryLog(() => expiry.list(), logger, core.faults));
   const served = closers.add(
     new NodeBackendAdapter(core, hostEnvironment.clock, {
       genesisFile: hostEnvironment.genesisBytes,

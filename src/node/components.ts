@@ -26,6 +26,8 @@ import { CaughtUp } from './health/caught-up.js';
 import type { ClockGossip } from './cluster-time/clock-gossip.js';
 import type { ClusterTime } from './cluster-time/cluster-time.js';
 import type { NodeCondition } from './health/condition.js';
+import { ErrorBoundary, type ContainedFaults } from './health/contained-faults.js';
+import { asError } from '../base/thrown.js';
 import { Issuance } from './sessions/issuance.js';
 import { noteRecordsSought } from './catch-up/former-ledger.js';
 import type { LastKnownTime } from './cluster-time/last-known.js';
@@ -61,6 +63,7 @@ export interface NodeContext {
   /** The random id of this process. */
   readonly run: Uint8Array;
   readonly condition: NodeCondition;
+  readonly faults: ContainedFaults;
   /** The same object as `env.signer`, with the health of the keys. */
   readonly signer: SupervisedSigner;
   readonly clusterTime: ClusterTime;
@@ -152,7 +155,7 @@ export class Components {
       measured,
     );
     this.publication = this.#createPublication();
-    this.receipts = new Receipts(authority, this.ledger, this.publication, statements);
+    this.receipts = new Receipts(authority, this.ledger, this.publication, statements, node.faults);
     this.issuance = this.#createIssuance();
     this.replica = this.#createReplica(loaded);
     this.outcomes = this.#createOutcomes();
@@ -297,11 +300,13 @@ export class Components {
 
   #createOutcomes(): Outcomes {
     const { node, hooks } = this.#node.options;
+    // A session asks for the checkpoint, but must not contain a throw of the cosigner, whose state all clients share.
+    const shared = new ErrorBoundary((thrown) => hooks.fatal(asError(thrown)));
     return new Outcomes(
       {
         current: (audit) => this.authority.audit(audit.device, audit.sequence),
         publishedSize: () => this.publication.publishedSize,
-        wanted: () => this.publication.wanted(),
+        wanted: () => shared.run(() => this.publication.wanted()),
         receipt: (audit, done) => {
           hooks.step?.('deliver', audit);
           this.receipts.of(audit, (_error, receipt) => done(receipt ?? null));

@@ -108,6 +108,8 @@ export interface LogEvent {
   readonly about?: string;
   /** The warning is advice, and no problem. */
   readonly isNote?: boolean;
+  /** Where a bug threw. */
+  readonly stack?: string | undefined;
 }
 
 /**

@@ -21,6 +21,7 @@ import type { ClockChange } from './cluster-time/clock-monitor.js';
 import { ClockGossip } from './cluster-time/clock-gossip.js';
 import { ClusterTime } from './cluster-time/cluster-time.js';
 import { CATCHING_UP, NodeCondition } from './health/condition.js';
+import { ContainedFaults } from './health/contained-faults.js';
 import { LeapTableMonitor, type LeapListHolder } from './cluster-time/leap-table-monitor.js';
 import type { Denial } from './sessions/denials.js';
 import type { MembershipReconciler } from './membership/reconciler.js';
@@ -105,6 +106,7 @@ export class NodeCore {
       options: this.options,
       run: env.random(16),
       condition: new NodeCondition(env.logger),
+      faults: new ContainedFaults(env.logger, env.mono),
       signer,
       clusterTime,
       clockGossip: new ClockGossip(env, clusterTime, this.options.timing.heartbeat),
@@ -184,6 +186,10 @@ export class NodeCore {
 
   get signer(): SupervisedSigner {
     return this.#node.signer;
+  }
+
+  get faults(): ContainedFaults {
+    return this.#node.faults;
   }
 
   get receipts(): Receipts {

@@ -6,6 +6,7 @@ import { textsEn } from './texts-en.js';
 import { textsJa } from './texts-ja.js';
 import type { Values } from './variables.js';
 import type { Language } from '../base/language.js';
+import { safeText } from '../base/safe-text.js';
 
 /** The text that is sent unless an operator has given another one. */
 export const builtinText = (kind: NoticeKind, language: Language): string =>
@@ -20,6 +21,26 @@ export function messageOf(kind: NoticeKind, language: Language, own: string | nu
   const template = parsed.get(key) ?? parseTemplate(kind, text);
   if (own === null) parsed.set(key, template);
   return fill(template, values);
+}
+
+const apologies = {
+  en: (kind: NoticeKind) => ({
+    subject: `Notice from your TAA: ${kind}`,
+    text: 'An error on our side prevents the usual text of this notice. The notice may need your action, so please ask us what it means.',
+  }),
+  ja: (kind: NoticeKind) => ({
+    subject: `TAA からの通知：${kind}`,
+    text: '当方の障害により、この通知の本文を作成できませんでした。ご対応が必要な場合がありますので、内容をお問い合わせください。',
+  }),
+};
+
+/** Stands in for a message that cannot be worded. It uses no template, because the bug may be there. */
+export function bareMessageOf(kind: NoticeKind, language: Language, values: Values): Message {
+  const { subject, text } = apologies[language](kind);
+  const lines = Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : safeText(`${name}: ${value}`),
+  );
+  return { subject, text: `${text}\n\n${lines.join('\n')}\n` };
 }
 
 /** The line above the text of an e-mail to which some files could not be attached. */

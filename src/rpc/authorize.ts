@@ -50,7 +50,7 @@ export interface CallObserver {
 export interface AuthInterceptorOptions {
   readonly listener: ListenerName;
   readonly clusterId: string;
-  readonly backend: Pick<NodeBackend, 'admission' | 'denied' | 'read'>;
+  readonly backend: Pick<NodeBackend, 'admission' | 'denied' | 'failed' | 'read'>;
   readonly limits: RpcLimits;
   readonly calls: CallObserver;
   /** Called for each admitted call, with the caller's certificate in DER. */
@@ -113,6 +113,12 @@ export class AuthInterceptor {
     this.#options.backend.denied(caller, identity, error.reason);
   }
 
+  /** Tells the operator of an error whose cause the caller is not told; ignores all other errors. */
+  reportFailure(error: RpcError, method: string, caller: Caller | null): void {
+    if (error.reason === 'INTERNAL' && error.cause !== undefined)
+      this.#options.backend.failed(method, caller, error.cause);
+  }
+
   readonly interceptor: ServerInterceptor = (method, call) => {
     // Laboratory appends are exempt, because they are sent as fast as possible.
     if (!method.path.startsWith('/taa.v1.LabService/')) limitReceived(call);
@@ -138,6 +144,7 @@ export class AuthInterceptor {
       });
     };
     const refuse = (caught: unknown): void => {
+      this.reportFailure(RpcError.from(caught), method.path, caller);
       const refusal = statusOf(caught);
       status = grpcStatus[refusal.code];
       call.sendStatus(refusal);

@@ -266,4 +266,6 @@ export interface NodeBackend {
   readonly denied: (caller: Caller | null, identity: string, reason: string) => void;
   /** Records in the audit log, summarised, that a person was admitted to a call that reveals data about others. */
   readonly read: (caller: Caller) => void;
+  /** Raises the finding for a call that met a bug. @param caller null if it is not known at that point */
+  readonly failed: (method: string, caller: Caller | null, thrown: unknown) => void;
 }

@@ -47,6 +47,23 @@ export function withTolerantDecoder<Input, Output, InputOut, OutputOut>(
   };
 }
 
+/** The same method with a serialiser that reports its errors. grpc-js ends such a call with INTERNAL, and tells nobody else. */
+export const withReportingEncoder = (
+  definition: MethodDefinition<object, object>,
+  auth: AuthInterceptor,
+): MethodDefinition<object, object> => ({
+  ...definition,
+  responseSerialize: (value) => {
+    try {
+      return definition.responseSerialize(value);
+    } catch (cause) {
+      const error = new RpcError('INTERNAL', undefined, { cause });
+      auth.reportFailure(error, definition.path, null);
+      throw error;
+    }
+  },
+});
+
 export function requireReadable<T>(message: T | Unreadable): T {
   if (message instanceof Unreadable) throw message.error;
   return message;
@@ -129,11 +146,12 @@ const internalErrorStatus = (): ReturnType<typeof statusOf> => statusOf(new RpcE
 /** The status of a failed call. A refusal by the node is recorded like one by the auth interceptor. */
 export function failureStatus(
   auth: AuthInterceptor,
-  call: Parameters<AuthInterceptor['callerOf']>[0],
+  call: Parameters<AuthInterceptor['callerOf']>[0] & { getPath(): string },
   caught: unknown,
 ): ReturnType<typeof statusOf> {
   const error = RpcError.from(caught);
   const caller = auth.callerOf(call);
   auth.reportDenial(error, caller, caller.identity);
+  auth.reportFailure(error, call.getPath(), caller);
   return statusOf(error);
 }

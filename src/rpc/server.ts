@@ -22,7 +22,13 @@ import { isIssuedUnder } from '../verify/roots.js';
 import { SeenCertificates } from './seen-certificates.js';
 import type { NodeBackend } from './backend.js';
 import { AuthInterceptor, type CallObserver } from './authorize.js';
-import { failureStatus, requireReadable, withTolerantDecoder, type Unreadable } from './handlers.js';
+import {
+  failureStatus,
+  requireReadable,
+  withReportingEncoder,
+  withTolerantDecoder,
+  type Unreadable,
+} from './handlers.js';
 import { expiryHandlers } from './services/expiry.js';
 import { Health } from './services/health.js';
 import { startOperationsListener, type MetricsPage, type OperationsListener } from './http.js';
@@ -201,7 +207,10 @@ function createListener(
     );
     server.addService(
       Object.fromEntries(
-        methods.map(([method, definition]) => [method, withTolerantDecoder(definition, maxBytes)]),
+        methods.map(([method, definition]) => [
+          method,
+          withTolerantDecoder(withReportingEncoder(definition, auth), maxBytes),
+        ]),
       ),
       handlers,
     );

@@ -16,6 +16,7 @@ import type { State } from './state.js';
 import type { StatementCodec } from './audits/statements.js';
 import type { DelayFields } from './records/declaration.js';
 import type { Exact } from './records/fields.js';
+import type { ApplyProgress } from './apply-failure.js';
 
 export interface AuthorityDeps {
   readonly verifier: SignatureVerifier;
@@ -40,6 +41,8 @@ export class ApplyContext {
   node = '';
   /** When the event happened, if it could not be committed at that time. */
   happened: Happened | undefined = undefined;
+  /** Only for the message of a failure. */
+  progress: ApplyProgress = { at: 'deadlines' };
   readonly leaves: Uint8Array[] = [];
   readonly bodies: DetachedBody[] = [];
   readonly events: AuthorityEvent[] = [];

@@ -5,7 +5,7 @@
  * Invariants:
  *
  *  - Apply never throws, whatever the command. The one exception is a state machine version that this program does not
- *    know, because continuing would produce another log.
+ *    know, because continuing would produce another log. Any other throw is a bug, and becomes an `ApplyFailure`.
  *  - A refused command changes nothing; it only adds the record of its refusal.
  *  - A command that is committed twice takes effect once.
  */
@@ -74,6 +74,8 @@ import { mailboxOf } from './subscribers/subscribers.js';
 import { RecordTooLong, ApplyContext, type AuthorityDeps } from './apply-context.js';
 import { approvesEndedOrder, waitingAfter, listWaitingOrders } from './approval/waiting-view.js';
 import type { AuditSummary } from './audits/summary.js';
+import { ApplyFailure, type ApplyProgress } from './apply-failure.js';
+import { AuthorityError } from './errors.js';
 
 export type { AuthorityDeps } from './apply-context.js';
 
@@ -113,6 +115,16 @@ class StateMachine implements Authority {
   }
 
   apply(entry: AppliedEntry, nextLeaf: LeafIndex): Applied {
+    const progress: ApplyProgress = { at: entry.payload };
+    try {
+      return this.#apply(entry, nextLeaf, progress);
+    } catch (error) {
+      if (error instanceof AuthorityError && error.code === 'STATE_NEWER') throw error;
+      throw new ApplyFailure(this.#state, entry.index, progress, error);
+    }
+  }
+
+  #apply(entry: AppliedEntry, nextLeaf: LeafIndex, progress: ApplyProgress): Applied {
     const state = this.#state;
     const batch =
       hasFeature(state.version, 'signedBatches') && entry.configuration === undefined
@@ -130,9 +142,12 @@ class StateMachine implements Authority {
       sha256(entry.payload),
       nextLeaf,
     );
+    context.progress = progress;
+    progress.at = 'deadlines';
     runMinutelyTasks(context);
     expireAudits(context);
     advanceInterruptions(context);
+    progress.at = entry.configuration === undefined ? entry.payload : 'configuration';
     const kind =
       batch !== null
         ? applyBatch(context, batch)
@@ -473,6 +488,7 @@ function applyBatch(context: ApplyContext, batch: SignedBatch): 'other' {
   let signer: string | null = null;
   let fault: RefusalReason | null = null;
   for (const payload of batch.payloads) {
+    context.progress.at = payload;
     const decoded = decodeCommand(payload, state.version);
     if (!decoded.ok) {
       refuseUnreadable(context, decoded.unreadable);

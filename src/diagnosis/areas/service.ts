@@ -67,6 +67,10 @@ export const service = inArea('service', {
     en: 'Mail to the staff cannot be sent. Repair the mail account, and try it with `taactl notice test`.',
     ja: '担当者へのメールを送信できません。メールアカウントを直し、`taactl notice test` で確認してください。',
   }),
+  INTERNAL_ERROR: problem(hours(24), {
+    en: 'A node has met a bug in one session, query or job, and goes on with the others. The message names the device or the job, and what was left undone. Send the output of `journalctl -u taad -g INTERNAL_ERROR` to the maintainers.',
+    ja: 'ノードが 1 つのセッション、問い合わせ、または処理でバグに遭遇しましたが、ほかの業務は続けています。対象の機器または処理と、その影響は、メッセージに示されます。`journalctl -u taad -g INTERNAL_ERROR` の出力を保守担当者に送ってください。',
+  }),
   ntp: problem(status, ntp),
   NTP_FAILED: problem(hours(2), ntp),
   index: problem(status, index),

@@ -124,6 +124,10 @@ export class NodeBackendAdapter {
       admission: (caller, acts) => core.admission(caller, acts),
       read: ({ identity, address }) => core.logRead({ identity, address }),
       denied: (caller, identity, reason) => core.denied({ identity, reason, address: caller?.address }),
+      failed: (method, caller, thrown) => {
+        const name = `the call ${method}${caller === null ? '' : ` of ${caller.identity}`}`;
+        core.faults.report({ name, consequence: 'The caller got the error INTERNAL' }, thrown);
+      },
     };
   }
 
@@ -288,17 +292,10 @@ export class NodeBackendAdapter {
       submit: async (command) => {
         requireUnexpiredIssuer(command.statement);
         await this.#register.requireDocuments(command.statement);
-        return new Promise((resolve, reject) => {
-          core.submitSigned(command, (result) => {
-            if (result.status === 'accepted')
-              resolve({
-                leaf: result.leaf ?? 0,
-                raftIndex: result.raftIndex,
-                waiting: core.authority.waitingAfter(command.statement),
-              });
-            else reject(errorOf(result));
-          });
-        });
+        const result = await new Promise<CommandResult>((done) => core.submitSigned(command, done));
+        if (result.status !== 'accepted') throw errorOf(result);
+        const waiting = core.authority.waitingAfter(command.statement);
+        return { leaf: result.leaf ?? 0, raftIndex: result.raftIndex, waiting };
       },
       clients: (id) =>
         core.authority

@@ -13,9 +13,11 @@ import { DeliveryAlarms, type PendingDelivery } from './alarms.js';
 import type { Attachment, DeliveryAttempt, DeliveryFailure, Transport } from './transport.js';
 import { HOUR_MS, DAY_MS } from '../../time/types.js';
 import { MAX_NOTICES_SENT, type NoticeSent } from '../../state-machine/subscribers/delivery-results.js';
+import type { ContainedFaults, Job } from '../../node/health/contained-faults.js';
 
 /** What the dispatcher needs of its node. */
 export interface DispatcherHost {
+  readonly faults: ContainedFaults;
   readonly isLeader: () => boolean;
   /** A subscriber's value is replaced on every change, so comparing by identity detects one. */
   readonly subscribers: () => ReadonlyMap<string, object>;
@@ -59,6 +61,19 @@ const noMailServer = {
   reply: 'no mail server',
   cause: 'this node, which leads, has no mail server; add notices.smtp to its configuration',
 };
+
+const failedAttempt = {
+  isOperatorFault: false,
+  isAlarming: true,
+  reply: 'internal error',
+  cause: 'the node has met a bug, which INTERNAL_ERROR names',
+};
+
+const DELIVERY: Job = { name: 'the delivery of notices', consequence: 'The node tries again' };
+const deliveryTo = (subscriber: string): Job => ({
+  ...DELIVERY,
+  name: `the delivery of notices to subscriber ${subscriber}`,
+});
 
 /** The delivery state of one contact. Times are in ms, of the clock `now`. */
 interface ContactState {
@@ -127,7 +142,7 @@ export class Dispatcher {
     this.#transports = transports;
     this.#alarms = new DeliveryAlarms(logger);
     this.#now = now;
-    this.#timer = setInterval(() => this.poll(), POLL_MS);
+    this.#timer = setInterval(() => host.faults.attempt(DELIVERY, () => this.poll()), POLL_MS);
   }
 
   /** For `taactl status`. */
@@ -151,9 +166,11 @@ export class Dispatcher {
     for (const [subscriber, state] of subscribers) {
       const idle = this.#queues.get(subscriber)?.idle;
       if (idle?.state === state && idle.newest === newest && idle.until > this.#now()) continue;
-      const mailbox = this.#host.mailbox(subscriber);
-      const queue = this.#queueOf(subscriber, mailbox);
-      queue.idle = { state, newest, until: this.#startDue(subscriber, mailbox, queue) };
+      this.#host.faults.attempt(deliveryTo(subscriber), () => {
+        const mailbox = this.#host.mailbox(subscriber);
+        const queue = this.#queueOf(subscriber, mailbox);
+        queue.idle = { state, newest, until: this.#startDue(subscriber, mailbox, queue) };
+      });
     }
     this.#alarms.update(this.#failing());
   }
@@ -193,10 +210,17 @@ export class Dispatcher {
       if (lane.notBefore > this.#now()) return lane.notBefore;
       if (this.#countInFlight(lane.way) >= MAX_IN_FLIGHT) return 0;
       this.#inFlight.add(lane);
-      void this.#attempt({ subscriber, contact, details, notice }, lane).finally(() => {
-        this.#inFlight.delete(lane);
-        queue.idle = null;
-      });
+      const target = { subscriber, contact, details, notice };
+      void this.#attempt(target, lane)
+        .catch((error: unknown) => {
+          this.#host.faults.report(deliveryTo(subscriber), error);
+          this.#backOff(lane);
+          this.#defer(target, lane, { ...failedAttempt, way: lane.way ?? 'email' });
+        })
+        .finally(() => {
+          this.#inFlight.delete(lane);
+          queue.idle = null;
+        });
       return Infinity;
     });
     return Math.min(...due, Infinity);
@@ -345,8 +369,12 @@ export class Dispatcher {
     if (this.#isRecording || this.#results.length === 0) return;
     this.#isRecording = true;
     const results = this.#results.splice(0, MAX_NOTICES_SENT);
+    const isRecorded = await this.#host.record(results).catch((error: unknown) => {
+      this.#host.faults.report(DELIVERY, error);
+      return false;
+    });
     // This leader will not send these notices again, so it must record them. Apply ignores a result that it has already.
-    if (!(await this.#host.record(results)) && this.#host.isLeader()) this.#results.unshift(...results);
+    if (!isRecorded && this.#host.isLeader()) this.#results.unshift(...results);
     this.#isRecording = false;
   }
 }

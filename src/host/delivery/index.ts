@@ -58,6 +58,7 @@ export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, logger
 }
 
 const createDispatcherHost = (core: NodeCore, reports: ReportAttachments): DispatcherHost => ({
+  faults: core.faults,
   isLeader: () => !core.impairments().includes('SHUTTING_DOWN') && core.raft.status().role === 'leader',
   subscribers: () => core.authority.subscribers(),
   newest: () => core.authority.notices(null, 1)[0]?.leaf,

@@ -19,6 +19,8 @@ import type { Attachment } from './transport.js';
 import { ReportRenderer } from '../reporting/report-renderer.js';
 import type { NamesRequest } from '../reporting/report-worker.js';
 import { subjectOf } from '../../files/certificate-chain.js';
+import { LedgerError } from '../../audit/errors.js';
+import { StoreError } from '../../store/errors.js';
 
 type Files = readonly Attachment[] | null;
 
@@ -44,8 +46,13 @@ export class ReportAttachments {
     const key = `${notice} ${to.language} ${to.name}`;
     const known = this.#recent.get(key);
     if (known !== undefined) return known;
-    // A node that has just caught up may still be fetching the records.
-    const made = this.#make(notice, to).catch(() => null);
+    const made = this.#make(notice, to).catch((error: unknown) => {
+      // A node that has just caught up may still be fetching the records, and damage has its own finding.
+      const isExpected = this.#isClosed || error instanceof LedgerError || error instanceof StoreError;
+      const consequence = `Notice ${notice} is sent without files; taactl report get writes them`;
+      if (!isExpected) this.#core.faults.report({ name: 'attaching a report', consequence }, error);
+      return null;
+    });
     this.#recent.set(key, made);
     void made.then((files) =>
       setTimeout(() => this.#recent.delete(key), files === null ? 0 : CACHE_MS).unref(),

@@ -29,8 +29,10 @@ export class SmtpTransport implements Transport {
     const { files, address } = envelope;
     for (let attached = files; ; attached = withoutLargest(attached)) {
       if (attached.reduce((sum, { bytes }) => sum + bytes.length, 0) > MAX_ATTACHED_BYTES) continue;
+      // Outside the `try`: a bug in one message would pass for an outage of the server, and hold up the mail of all subscribers.
+      const mail = this.#compose(envelope, attached);
       try {
-        const codes = statusCodes(await this.#client.send(this.#compose(envelope, attached)));
+        const codes = statusCodes(await this.#client.send(mail));
         const reply = files.length === 0 ? codes : `${codes}, ${attached.length} of ${files.length} files`;
         return { kind: 'delivered', reply };
       } catch (error) {

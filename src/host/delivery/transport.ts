@@ -43,7 +43,7 @@ export interface Envelope {
 }
 
 export interface Transport {
-  /** Never rejects. */
+  /** Rejects only for a bug. */
   send(envelope: Envelope): Promise<DeliveryAttempt>;
   close(): void;
 }

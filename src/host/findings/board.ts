@@ -83,8 +83,8 @@ export class FindingBoard implements Logger {
     this.#store = store;
   }
 
-  notify({ severity, code, message, about = '', isNote = false, data = [] }: BoardEvent): void {
-    this.#journal.notify({ severity, code, message });
+  notify({ severity, code, message, about = '', isNote = false, data = [], stack }: BoardEvent): void {
+    this.#journal.notify({ severity, code, message, ...(stack !== undefined && { stack }) });
     const lifetime = lifetimeOf(code);
     if (!['check', 'kept', 'event'].includes(lifetime.kind)) return;
     const entries = this.#entries.get(code) ?? new Map<string, Entry>();

@@ -5,14 +5,21 @@ import { warningLine, warningsOf } from '../../state-machine/expiry/texts.js';
 import type { Logger } from '../../node/environment.js';
 import type { PulledMetrics, Sample } from '../../daemon/pulled-metric.js';
 import { DailyJob } from '../reporting/daily-job.js';
+import type { ContainedFaults } from '../../node/health/contained-faults.js';
 
-export const startExpiryLog = (list: () => readonly Expiry[], logger: Logger): DailyJob =>
+export const startExpiryLog = (
+  list: () => readonly Expiry[],
+  logger: Logger,
+  faults: ContainedFaults,
+): DailyJob =>
   new DailyJob(() => {
-    for (const warning of warningsOf(list(), Date.now() / 1000)) {
+    const job = { name: 'the daily list of what expires', consequence: 'The node tries again' };
+    const warnings = faults.attempt(job, () => warningsOf(list(), Date.now() / 1000));
+    for (const warning of warnings ?? []) {
       const severity = warning.urgency === 'soon' ? 'warning' : 'alarm';
       logger.notify({ severity, code: 'EXPIRY_DUE', message: warningLine(warning) });
     }
-    return Promise.resolve(true);
+    return Promise.resolve(warnings !== null);
   });
 
 export const expiryMetrics: PulledMetrics<{ readonly expiries: readonly Expiry[] }> = {

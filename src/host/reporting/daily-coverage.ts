@@ -15,6 +15,7 @@ import { deriveCoverage, type CoverageLog } from '../../report/coverage/derive.j
 import { dueAt, formatDay } from '../../verify/coverage/statement.js';
 import { digestOfStatements } from '../../verify/coverage/tree.js';
 import { isUpToDate } from './monthly-reports.js';
+import { stackOf } from '../../daemon/failure.js';
 
 const POLL_MS = 1_000;
 /** After an error, or while no other node derives the same. */
@@ -27,9 +28,14 @@ const STEP_MS = 4;
 const TIME_SLOT = 10n * MINUTE;
 const PAGE = 64;
 
+const SCHEDULING = { name: 'scheduling the coverage statements', consequence: 'The node tries again' };
+
 export class DailyCoverage {
   readonly #core: NodeCore;
-  readonly #timer = setInterval(() => void this.#poll(), POLL_MS);
+  readonly #timer = setInterval(
+    () => void this.#poll().catch((error: unknown) => this.#core.faults.report(SCHEDULING, error)),
+    POLL_MS,
+  );
   readonly #closed = new AbortController();
   #isBusy = false;
   #retry = { task: '', at: 0 };
@@ -115,7 +121,12 @@ export class DailyCoverage {
     const reason = messageOf(error);
     const message = `the coverage statements for ${formatDay(day)} cannot be derived here: ${reason}; this node tries again in an hour`;
     if (!this.#closed.signal.aborted)
-      this.#core.options.environment.logger.notify({ severity: 'warning', code: 'COVERAGE_FAILED', message });
+      this.#core.options.environment.logger.notify({
+        severity: 'warning',
+        code: 'COVERAGE_FAILED',
+        message,
+        stack: stackOf(error),
+      });
     return null;
   }
 }

@@ -19,12 +19,15 @@ import { taiNs } from '../../time/types.js';
 import { hasFeature } from '../../verify/features.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { policyValue } from '../../state-machine/policy.js';
+import { stackOf } from '../../daemon/failure.js';
 
 const POLL_MS = 5_000;
 /** After an error. */
 const RETRY_MS = 600_000;
 /** The retry delay until the clocks have recorded the end of the month, which each does soon after midnight. */
 const SOON_MS = 15_000;
+
+const SCHEDULING = { name: 'scheduling the monthly reports', consequence: 'The node tries again' };
 
 export class MonthlyReports {
   readonly #core: NodeCore;
@@ -40,7 +43,7 @@ export class MonthlyReports {
   constructor(core: NodeCore, log: (size: number) => ReportLog) {
     this.#core = core;
     this.#log = log;
-    this.#timer = setInterval(() => this.#poll(), POLL_MS);
+    this.#timer = setInterval(() => core.faults.attempt(SCHEDULING, () => this.#poll()), POLL_MS);
   }
 
   close(): void {
@@ -146,7 +149,12 @@ export class MonthlyReports {
     this.#retryAt.set(nameOf(task), performance.now() + RETRY_MS);
     const reason = messageOf(error);
     const message = `the report of ${task.subscriber} on ${formatMonth(task.month)} cannot be made here: ${reason}`;
-    this.#core.options.environment.logger.notify({ severity: 'warning', code: 'REPORT_FAILED', message });
+    this.#core.options.environment.logger.notify({
+      severity: 'warning',
+      code: 'REPORT_FAILED',
+      message,
+      stack: stackOf(error),
+    });
   }
 }
 

@@ -216,9 +216,10 @@ export class AuditSession {
   closed(): void {
     this.#closed = true;
     this.#live = false;
+    // First, because other clients wait for the place, and the rest may throw.
+    this.#finishAdmission();
     this.#notices?.close();
     this.#reports?.close();
-    this.#finishAdmission();
     this.#measuring?.cancel();
     this.#measuring = null;
     for (const cancel of this.#awaited.values()) cancel();

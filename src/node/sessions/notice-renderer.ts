@@ -1,6 +1,9 @@
 /**
  * Renders a notice for a subscriber from the log: the notice, the record that it is about, and their detached bodies. Anything that has
  * been erased meanwhile is left out. What this node has yet to fetch is never left out: the notice waits for it.
+ *
+ * If a bug keeps a notice from being worded, its bare facts are sent. A notice that waited would hold up later ones, such as that of a stolen
+ * key, and one that was passed over would count as acknowledged with the next.
  */
 
 import type { DetachedBody } from '../../audit/types.js';
@@ -9,7 +12,7 @@ import type { NoticeKind } from '../../state-machine/subscribers/notice-kinds.js
 import { decodeDetails, type SubscriberDetails } from '../../state-machine/subscribers/details.js';
 import { decode, type CborMap } from '../../base/cbor.js';
 import { isMap, parse } from '../../base/cbor-reader.js';
-import { messageOf } from '../../notices/index.js';
+import { bareMessageOf, messageOf } from '../../notices/index.js';
 import { severalLines, type Message } from '../../notices/template.js';
 import type { CatchUp } from '../catch-up/catch-up.js';
 import type { NodeContext } from '../components.js';
@@ -17,6 +20,8 @@ import { readNoticeRecord, plainValuesOf, valuesOf, type NoticeRecord } from '..
 import { builtinLeapTable, type LeapTable } from '../../time/leap-table.js';
 import { parseIdentity } from '../../verify/identity.js';
 import { recordAs } from '../../state-machine/records/index.js';
+import type { Language } from '../../base/language.js';
+import type { ContainedFaults, Job } from '../health/contained-faults.js';
 
 const utf8 = new TextDecoder('utf-8');
 
@@ -32,6 +37,7 @@ type Done<T> = (value: T) => void;
 
 export interface NoticeRendererDeps {
   readonly cluster: string;
+  readonly faults: ContainedFaults;
   readonly authority: Pick<Authority, 'device' | 'noticeText'>;
   /** Null if this node cannot read it now. */
   readonly leaf: (index: number, done: Done<Uint8Array | null>) => void;
@@ -51,6 +57,19 @@ interface Sources {
   readonly template: Uint8Array | null;
 }
 
+const READING_DETAILS: Job = {
+  name: "reading a subscriber's details",
+  consequence: 'Its e-mails and webhooks wait',
+};
+
+function wordingOf({ leaf, kind, facts }: NoticeRecord): Job {
+  const device = facts.get('device');
+  return {
+    name: `wording a notice ${kind}${typeof device === 'string' ? ` about ${device}` : ''}`,
+    consequence: `Notice ${leaf} is sent as bare facts, so explain it to the subscriber`,
+  };
+}
+
 export class NoticeRenderer {
   readonly #deps: NoticeRendererDeps;
 
@@ -65,14 +84,21 @@ export class NoticeRenderer {
 
   /** Name, language and contacts; null if they were erased, or were never given. */
   details(hash: Uint8Array | null, done: Done<SubscriberDetails | null>): void {
-    this.#body(hash, (bytes) => done(bytes === null ? null : decodeDetails(bytes)));
+    this.#body(hash, (bytes) =>
+      done(bytes && this.#deps.faults.attempt(READING_DETAILS, () => decodeDetails(bytes))),
+    );
   }
 
   /** Null if the notice cannot be read here, or is of a kind that this program does not know. */
   write(leaf: number, to: SubscriberDetails | null, done: Done<RenderedNotice | null>): void {
     const language = to?.language ?? 'en';
+    const { authority, faults } = this.#deps;
+    const reading = {
+      name: 'reading a notice',
+      consequence: `Notice ${leaf} is not sent, so tell the subscriber yourself`,
+    };
     this.#record(leaf, (record) => {
-      const notice = record === null ? null : readNoticeRecord(leaf, record);
+      const notice = record && faults.attempt(reading, () => readNoticeRecord(leaf, record));
       if (notice === null || !this.#deps.catchUp().hasBodies) {
         done(null);
         return;
@@ -82,17 +108,24 @@ export class NoticeRenderer {
           done(null);
           return;
         }
-        this.#body(textHashOf(behind), (words) => {
-          this.#body(this.#deps.authority.noticeText(notice.kind, language), (template) =>
-            done(this.#render({ notice, behind, words, template }, to)),
-          );
+        const wording = wordingOf(notice);
+        const hashes = faults.attempt(wording, () => ({
+          words: textHashOf(behind),
+          template: authority.noticeText(notice.kind, language),
+        }));
+        this.#body(hashes?.words ?? null, (words) => {
+          this.#body(hashes?.template ?? null, (template) => {
+            const sources = { notice, behind, words, template };
+            const rendered = hashes && faults.attempt(wording, () => this.#render(sources, to));
+            done(rendered ?? this.#renderBare(sources, language));
+          });
         });
       });
     });
   }
 
   #render({ notice, behind, words, template }: Sources, to: SubscriberDetails | null): RenderedNotice {
-    const { cluster, contact, leapTable } = this.#deps;
+    const { cluster, contact, faults, leapTable } = this.#deps;
     const language = to?.language ?? 'en';
     const reader = { language, leapTable: leapTable(), nameOf: (id: string) => this.#nameOf(id) };
     const values = {
@@ -102,12 +135,35 @@ export class NoticeRenderer {
       subscriber: to?.name,
       words: words === null ? undefined : severalLines(utf8.decode(words)),
     };
-    const own = template === null ? null : utf8.decode(template);
+    // Only taactl checks a template. Apply accepts any text.
+    const job = {
+      name: `your own text of ${notice.kind} (${language})`,
+      consequence: 'The built-in text is used instead',
+    };
+    const own =
+      template && faults.attempt(job, () => messageOf(notice.kind, language, utf8.decode(template), values));
     return {
       notice: notice.leaf,
       topic: notice.kind,
       values: plainValuesOf(notice, reader.leapTable),
-      ...messageOf(notice.kind, language, own, values),
+      ...(own ?? messageOf(notice.kind, language, null, values)),
+    };
+  }
+
+  #renderBare({ notice, words }: Sources, language: Language): RenderedNotice {
+    const { cluster, contact, faults, leapTable } = this.#deps;
+    const values = faults.attempt(wordingOf(notice), () => plainValuesOf(notice, leapTable())) ?? {};
+    const shown = {
+      ...values,
+      words: words === null ? undefined : utf8.decode(words),
+      service: cluster,
+      contact,
+    };
+    return {
+      notice: notice.leaf,
+      topic: notice.kind,
+      values,
+      ...bareMessageOf(notice.kind, language, shown),
     };
   }
 
@@ -130,9 +186,10 @@ export class NoticeRenderer {
 }
 
 /** Creates a renderer that always reads the node's current components. */
-export const createNoticeRenderer = ({ env, options, components }: NodeContext): NoticeRenderer =>
+export const createNoticeRenderer = ({ env, options, faults, components }: NodeContext): NoticeRenderer =>
   new NoticeRenderer({
     cluster: options.genesis.clusterId,
+    faults,
     authority: {
       device: (id) => components().authority.device(id),
       noticeText: (...which) => components().authority.noticeText(...which),

@@ -10,6 +10,7 @@ import { encodeReceipt, type ProvenLeaf } from '../../verify/log/receipt.js';
 import { encodeRecordProof } from '../../verify/log/record-proof.js';
 import type { AuditSummary } from '../../state-machine/audits/summary.js';
 import { readCertificateRecord } from '../../verify/log/audit-records.js';
+import type { ContainedFaults } from '../health/contained-faults.js';
 
 /** Where the newest published checkpoint is found. */
 export interface PublishedCheckpoint {
@@ -29,17 +30,20 @@ export class Receipts {
   readonly #ledger: Ledger;
   readonly #published: PublishedCheckpoint;
   readonly #codec: Pick<StatementCodec, 'signerOf'>;
+  readonly #faults: ContainedFaults;
 
   constructor(
     authority: Authority,
     ledger: Ledger,
     published: PublishedCheckpoint,
     codec: Pick<StatementCodec, 'signerOf'>,
+    faults: ContainedFaults,
   ) {
     this.#authority = authority;
     this.#ledger = ledger;
     this.#published = published;
     this.#codec = codec;
+    this.#faults = faults;
   }
 
   of(audit: AuditSummary, done: Done<Uint8Array>): void {
@@ -64,14 +68,11 @@ export class Receipts {
           done(failed);
           return;
         }
-        const certificate = readCertificateRecord(issuance.leaf)?.der;
-        if (certificate === undefined) {
-          done(new Error(`leaf ${outcome.leaf} is not the record of a certificate`));
-          return;
-        }
-        done(
-          null,
-          encodeReceipt({
+        this.#encode(`a receipt for ${audit.device}`, done, () => {
+          const certificate = readCertificateRecord(issuance.leaf)?.der;
+          if (certificate === undefined)
+            throw new Error(`leaf ${outcome.leaf} is not the record of a certificate`);
+          return encodeReceipt({
             issuance,
             measurement,
             checkpoint: checkpoint.note,
@@ -80,8 +81,8 @@ export class Receipts {
             chain: [this.#codec.signerOf(certificate)],
             policyVersion: audit.policyVersion,
             ...(members.length === 0 ? {} : { members }),
-          }),
-        );
+          });
+        });
       });
     });
   }
@@ -96,8 +97,18 @@ export class Receipts {
     const members = this.#authority.membershipSteps(checkpoint.size);
     this.#prove(leaf, checkpoint.size, (error, record) => {
       if (error !== null || record === undefined) done(error);
-      else done(null, encodeRecordProof({ checkpoint: checkpoint.note, members, record }));
+      else
+        this.#encode('the proof of a record for a TSA', done, () =>
+          encodeRecordProof({ checkpoint: checkpoint.note, members, record }),
+        );
     });
+  }
+
+  /** Runs on the stack of a read, outside the session or query that has asked. */
+  #encode(name: string, done: Done<Uint8Array>, encode: () => Uint8Array): void {
+    const bytes = this.#faults.attempt({ name, consequence: 'The client got an error instead' }, encode);
+    if (bytes === null) done(new Error(`${name} cannot be made`));
+    else done(null, bytes);
   }
 
   #prove(index: number, size: number, done: Done<ProvenLeaf>): void {

@@ -1,6 +1,9 @@
 /**
  * The client sessions of this node. It opens them for callers that the replicated state admits, gives them the components that a
  * measurement needs, and ends them all when the node stops serving.
+ *
+ * Every call into a session passes its error boundary. A session that throws is closed, because it might otherwise miss a stop order; the
+ * Welcome of the next session states the stop.
  */
 
 import type { AuthorityEvent } from '../../state-machine/api.js';
@@ -15,6 +18,7 @@ import { AuditSession, type SessionNode } from './audit-session.js';
 import { DistrustProofs, MembersAnnouncement } from './cluster-updates.js';
 import { MOVE_LIMITS } from './moves.js';
 import type { NoticeRenderer } from './notice-renderer.js';
+import { ErrorBoundary } from '../health/contained-faults.js';
 import { measuringRefusal } from '../health/impairments.js';
 import type { Progress } from '../health/stall-timer.js';
 import { RecoveryGate } from '../recovery/gate.js';
@@ -30,6 +34,11 @@ const NO_LOG_KEY: Refusal = {
   detail: 'this node cannot sign at the moment; connect to another',
 };
 
+const FAILED: Refusal = {
+  reason: 'INTERNAL',
+  detail: 'the session met a bug in the node, whose operator is told',
+};
+
 /** A shorter wait is ordinary work, such as that of a stopped client which keeps connecting and asks for no audit. */
 const LONG_WAIT = NS_PER_S;
 
@@ -37,7 +46,7 @@ export class Sessions {
   readonly #node: NodeContext;
   readonly #certified: () => boolean;
   readonly #noticeRenderer: NoticeRenderer;
-  readonly #open = new Set<AuditSession>();
+  readonly #open = new Map<AuditSession, ErrorBoundary>();
   readonly #lastAudits = new Map<string, MonoNs>();
   readonly #admissionQueue: AdmissionQueue;
   readonly #moveQueue: AdmissionQueue;
@@ -84,19 +93,21 @@ export class Sessions {
   /** The work as clients see it: only a verdict that is sent to one is progress. */
   get progress(): Progress {
     const now = this.#node.env.mono();
-    const isWaiting = [...this.#open].some(({ waitingSince }) => now - (waitingSince ?? now) >= LONG_WAIT);
+    const isWaiting = [...this.#open.keys()].some(
+      ({ waitingSince }) => now - (waitingSince ?? now) >= LONG_WAIT,
+    );
     return { isWaiting, position: this.#verdictsSent };
   }
 
   /** A device has one voice, however many sessions it opens. */
   get reach(): ReachTally {
-    const live = [...this.#open].filter((session) => session.live);
+    const live = [...this.#open.keys()].filter((session) => session.live);
     const reports = new Map(live.map(({ device, reach }) => [device, reach]));
     return tallyReports(this.#node.options.node, [...reports.values()]);
   }
 
   isConnected(device: string): boolean {
-    for (const session of this.#open) if (session.live && session.device === device) return true;
+    for (const session of this.#open.keys()) if (session.live && session.device === device) return true;
     return false;
   }
 
@@ -110,7 +121,7 @@ export class Sessions {
     send: (message: SessionResponse) => boolean,
     end: (reason: Refusal | null) => void,
   ): SessionPeer {
-    const { condition, components, signer } = this.#node;
+    const { condition, components, signer, faults } = this.#node;
     const { authority } = components();
     // The opening of a session is a signed command.
     const unable = condition.unable ?? (signer.isAvailable('log') ? null : NO_LOG_KEY);
@@ -129,21 +140,42 @@ export class Sessions {
       if (message.kind === 'welcome' && this.isCrowded) components().signedProposals.expectCrowd();
       return send(message);
     };
-    const session: AuditSession = new AuditSession(this.#sessionNode(), device, caller, write, (reason) => {
-      ended(reason?.reason ?? 'ENDED_BY_NODE');
-      end(reason);
+    const job = {
+      name: `the session of ${device.identity} (${device.id})`,
+      consequence: 'The session was closed, and the TSA connects again',
+    };
+    let hasFailed = false;
+    const boundary = new ErrorBoundary((thrown) => {
+      faults.report(job, thrown);
+      if (hasFailed) return;
+      hasFailed = true;
+      // One by one, because the bug may be in any of these steps.
+      boundary.run(() => session.closed());
+      boundary.run(() => ended(FAILED.reason));
+      boundary.run(() => end(FAILED));
     });
-    this.#open.add(session);
+    const session: AuditSession = new AuditSession(
+      this.#sessionNode(boundary),
+      device,
+      caller,
+      write,
+      (reason) => {
+        ended(reason?.reason ?? 'ENDED_BY_NODE');
+        end(reason);
+      },
+    );
+    this.#open.set(session, boundary);
     let shutsDown = false;
     return {
       receive: (message) => {
-        session.receive(message);
+        boundary.run(() => session.receive(message));
         if (message.kind === 'timeQuery') shutsDown = message.shutsDown === true;
       },
-      closed: () => {
-        ended(shutsDown ? SHUT_DOWN : 'ENDED_BY_CLIENT');
-        session.closed();
-      },
+      closed: () =>
+        boundary.run(() => {
+          ended(shutsDown ? SHUT_DOWN : 'ENDED_BY_CLIENT');
+          session.closed();
+        }),
     };
   }
 
@@ -151,7 +183,7 @@ export class Sessions {
     this.#reported.applied(event);
     if (event.kind === 'shutDown') this.shutDowns.set(event.deviceId, event.at);
     if (event.kind === 'sessionOpened') this.shutDowns.set(event.device.id, null);
-    for (const session of this.#open) session.applied(event);
+    for (const [session, boundary] of this.#open) boundary.run(() => session.applied(event));
   }
 
   /**
@@ -172,18 +204,30 @@ export class Sessions {
   }
 
   #sendStop(device: string, reason: string | null): void {
-    for (const session of this.#open) if (session.device === device) session.stopAhead(reason);
+    for (const [session, boundary] of this.#open)
+      if (session.device === device) boundary.run(() => session.stopAhead(reason));
   }
 
   /** Every client is told to go elsewhere, and why. */
   endAll(reason: Refusal): void {
-    for (const session of [...this.#open]) session.goAway(reason);
+    for (const [session, boundary] of [...this.#open]) boundary.run(() => session.goAway(reason));
   }
 
-  #sessionNode(): SessionNode {
-    const { env, options, run, components } = this.#node;
-    const { authority, nodeCommands, issuance, outcomes, receipts, holds, ledger, caughtUp } = components();
-    const noticeRenderer = this.#noticeRenderer;
+  /** Guards every component that calls a session back. */
+  #sessionNode(boundary: ErrorBoundary): SessionNode {
+    const { options, run, components } = this.#node;
+    const { timers, storage } = this.#node.env;
+    const env = {
+      ...this.#node.env,
+      timers: boundary.guard(timers),
+      storage: { ...storage, ledger: boundary.guard(storage.ledger) },
+    };
+    const { authority, issuance, holds, caughtUp } = components();
+    const nodeCommands = boundary.guard(components().nodeCommands);
+    const outcomes = boundary.guard(components().outcomes);
+    const receipts = boundary.guard(components().receipts);
+    const ledger = boundary.guard(components().ledger);
+    const noticeRenderer = boundary.guard(this.#noticeRenderer);
     return {
       env,
       cluster: options.genesis.clusterId,
@@ -204,8 +248,8 @@ export class Sessions {
           ...client,
         ),
       recovery: new RecoveryGate({ authority, holds, ledger, caughtUp, reported: this.#reported }),
-      arrivals: this.#admissionQueue,
-      moves: this.#moveQueue,
+      arrivals: boundary.guard(this.#admissionQueue),
+      moves: boundary.guard(this.#moveQueue),
       lastAudits: this.#lastAudits,
       observer: options.observer,
       mayMeasure: (reading) => measuringRefusal(this.#node, reading),

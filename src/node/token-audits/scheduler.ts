@@ -15,6 +15,7 @@ import { OPEN_END } from '../../verify/doubts/doubt.js';
 import { hasFeature } from '../../verify/features.js';
 import type { NodeContext } from '../components.js';
 import { CheckAlarm } from '../health/check-alarm.js';
+import { ErrorBoundary } from '../health/contained-faults.js';
 import { measuringRefusal } from '../health/impairments.js';
 import { MAX_DURATION, TokenAuditRun, type TokenAuditResult } from './measurement.js';
 import { backOff, isRateLimit, RATE_LIMIT_REMEDY, retryAfterIn } from './back-off.js';
@@ -242,22 +243,44 @@ export class TokenAuditScheduler {
           : last.judgement,
       judge: (facts: MeasurementFacts) => judgeTokens(facts, criteria),
     };
-    const audit = new TokenAuditRun(env, this.#transport, plan, (result) => {
-      if (result.problem !== null) this.#retryAt.set(url, env.mono() + retryAfterIn(result.problem));
-      // If nothing comes to the log, this node still spends its budget only once in an interval.
-      next.due = this.#notBeforeRetry(device, env.mono() + policy.interval);
-      const hasPassed = result.facts !== null && plan.judge(result.facts).verdict === 'pass';
-      const rest = rotation.advance(units, round, result, env.mono());
-      // With pauses, a second audit would run into the next node's turn. The units then take turns from round to round.
-      if (hasPassed && rest !== null && !isSpaced)
-        this.#rounds.set(device.id, { ...rest, after: plan.binding.seed });
-      this.#measured(device, next, result);
-    });
+    const boundary = this.#boundaryOf(device, next, policy.interval);
+    const timers = boundary.guard(env.timers);
+    const audit = new TokenAuditRun(
+      { ...env, timers },
+      guardTransport(this.#transport, boundary),
+      plan,
+      (result) => {
+        if (result.problem !== null) this.#retryAt.set(url, env.mono() + retryAfterIn(result.problem));
+        // If nothing comes to the log, this node still spends its budget only once in an interval.
+        next.due = this.#notBeforeRetry(device, env.mono() + policy.interval);
+        const hasPassed = result.facts !== null && plan.judge(result.facts).verdict === 'pass';
+        const rest = rotation.advance(units, round, result, env.mono());
+        // With pauses, a second audit would run into the next node's turn. The units then take turns from round to round.
+        if (hasPassed && rest !== null && !isSpaced)
+          this.#rounds.set(device.id, { ...rest, after: plan.binding.seed });
+        this.#measured(device, next, result);
+      },
+    );
     next.cancel = () => {
       audit.cancel();
       options.observer?.tokenAudit?.('abandoned', audit.requests);
     };
-    audit.advance();
+    boundary.run(() => audit.advance());
+  }
+
+  /** An audit that throws is abandoned. The next waits for an interval, because tokens may cost money. */
+  #boundaryOf({ id, identity }: Device, next: NextAudit, interval: bigint): ErrorBoundary {
+    const { env, faults } = this.#node;
+    const job = {
+      name: `the audit by token of ${identity} (${id})`,
+      consequence: 'What the audit found is not on record',
+    };
+    return new ErrorBoundary((thrown) => {
+      faults.report(job, thrown);
+      faults.attempt(job, () => next.cancel?.());
+      next.cancel = null;
+      next.due = env.mono() + interval;
+    });
   }
 
   #measured(device: Device, next: NextAudit, { facts, requests, problem }: TokenAuditResult): void {
@@ -341,6 +364,13 @@ export class TokenAuditScheduler {
     this.#logged.delete(device);
   }
 }
+
+const guardTransport = (transport: TsaTransport, boundary: ErrorBoundary): TsaTransport => ({
+  connect: (url, timeout, done) =>
+    boundary
+      .guard(transport)
+      .connect(url, timeout, (result) => done('failure' in result ? result : boundary.guard(result))),
+});
 
 type AuditedDevice = Device & { readonly tokenAudit: TokenDevice };
 

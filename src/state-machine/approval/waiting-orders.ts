@@ -138,7 +138,9 @@ export function voteOn(
     return accept(leaf);
   }
   state.people.waiting.delete(key);
-  return vote === 'approved' ? executeWaitingOrder(context, order, nonce, waiting) : accept(leaf);
+  if (vote !== 'approved') return accept(leaf);
+  context.progress.approved = waiting.signed;
+  return executeWaitingOrder(context, order, nonce, waiting);
 }
 
 function checkVote(

@@ -86,7 +86,7 @@ const envelopeVersion = 1;
 const kinds = [...nodeCommandKinds, 'signed'] as const;
 const kindsOf = (version: number): readonly Command['kind'][] =>
   kinds.filter((kind) => kind === 'signed' || nodeCommands[kind].since <= version);
-const LIMITS = { maxBytes: 1 << 24, maxDepth: 6 };
+export const COMMAND_LIMITS = { maxBytes: 1 << 24, maxDepth: 6 };
 
 /** @throws CborError for a value that CBOR cannot carry, such as a lone surrogate */
 export function encodeCommand(
@@ -142,7 +142,7 @@ export function decodeCommand(bytes: Uint8Array, version: number): DecodedComman
             : readNodeCommandBody(kind, reader.value('body'), version);
         return { node, nonce, command, happened: readHappened(reader, kind), opened };
       },
-      LIMITS,
+      COMMAND_LIMITS,
     ),
   );
   return read.ok

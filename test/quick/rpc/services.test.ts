@@ -13,6 +13,7 @@ import type { SignedCommandSubmission } from '../../../src/node/node-api.js';
 import type { LabAcknowledgement } from '../../../src/wire/lab-messages.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { answerOf, endOf, startFake, until } from '../../support/rpc/fake-node.js';
+import { planted } from '../../support/node/contained-faults.js';
 
 const reasonOf = (answer: unknown): string => (answer instanceof RpcError ? answer.reason : 'OK');
 
@@ -251,7 +252,27 @@ test.serial('an internal error is reported as INTERNAL, without its text', async
   const answer = await answerOf((done) => admin.SubmitCommand(request, done));
   t.is(reasonOf(answer), 'INTERNAL');
   t.notRegex((answer as RpcError).message, /secret/);
+  t.deepEqual(node.failures, [
+    '/taa.v1.AdminService/SubmitCommand olga TypeError: secret of the implementation',
+  ]);
 });
+
+test.serial(
+  'a throw in the encoding of an answer or in the admission is reported, and a refusal is not',
+  async (t) => {
+    const { node, client } = await startFake(t);
+    const admin = client('taa.v1.AdminService', 'administration', ['operator', 'olga']);
+    const reason = async () => reasonOf(await answerOf((done) => admin.GetStatus({}, done)));
+    const status = node.backend.admin.status();
+    Object.assign(node.backend.admin, { status: () => ({ ...status, warnings: [{ toString: planted }] }) });
+    t.is(await reason(), 'INTERNAL');
+    node.refuse = planted;
+    t.is(await reason(), 'INTERNAL');
+    node.refuse = () => ({ reason: 'CATCHING_UP', detail: '' });
+    t.is(await reason(), 'CATCHING_UP');
+    t.deepEqual(node.failures, Array(2).fill('/taa.v1.AdminService/GetStatus - TypeError: planted'));
+  },
+);
 
 test.serial(
   'appends of one commit are acknowledged with one message a stream; refusals stay apart',

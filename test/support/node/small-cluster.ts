@@ -87,6 +87,8 @@ export class SmallCluster {
   readonly #options: Partial<NodeCoreOptions>;
   readonly fatal: string[] = [];
   readonly notices: string[] = [];
+  /** Unless the story plants a bug, one that a node contains ends the story like a fatal error. */
+  hasPlantedBug = false;
   readonly #logKeys: ReadonlyMap<string, Uint8Array>;
 
   constructor(seed: number, options: Partial<NodeCoreOptions> = {}, genesis = makeGenesis(3)) {
@@ -180,7 +182,13 @@ export class SmallCluster {
         releasesOnRecord: (releases) =>
           node.releases.push(...releases.map((release) => ({ ...release, how: 'onRecord' as const }))),
         clockReading: () => clock.reading(),
-        logger: { notify: ({ code, message }) => this.notices.push(`${node.id} ${code} ${message}`) },
+        logger: {
+          notify: ({ code, message, stack }) => {
+            this.notices.push(`${node.id} ${code} ${message}`);
+            if (code === 'INTERNAL_ERROR' && !this.hasPlantedBug)
+              this.fatal.push(`${node.id}: ${stack ?? message}`);
+          },
+        },
       },
       genesis: this.genesis,
       node: node.id,

@@ -69,6 +69,7 @@ export interface FakeNode {
   readonly denials: { readonly caller: Caller | null; readonly identity: string; readonly reason: string }[];
   /** Whoever was admitted to a call that tells of others. */
   readonly readers: string[];
+  readonly failures: string[];
   /** Grows the log and tells those who follow it. */
   append(leaf: Uint8Array): void;
   clockState: ClockState;
@@ -91,6 +92,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
     sessions: [],
     denials: [],
     readers: [],
+    failures: [],
     clockState: 'synchronised',
     refuse: () => null,
     onMessage: () => undefined,
@@ -336,6 +338,8 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
       lab,
       admission: (caller, acts) => node.refuse(caller, acts),
       read: ({ identity }) => void node.readers.push(identity),
+      failed: (method, caller, thrown) =>
+        void node.failures.push(`${method} ${caller?.name ?? '-'} ${String(thrown)}`),
       denied: (caller, identity, reason) => {
         node.denials.push({ caller, identity, reason });
       },

@@ -441,8 +441,10 @@ export class SimulatedNode {
       releaseClock: () => undefined,
       releasesOnRecord: () => undefined,
       logger: {
-        notify: ({ code, message }) =>
-          demand(code !== 'MEMBER_CONTRADICTS', 'NoContradiction', () => message),
+        notify: ({ code, message, stack }) => {
+          demand(code !== 'MEMBER_CONTRADICTS', 'NoContradiction', () => message);
+          demand(code !== 'INTERNAL_ERROR', 'NoContainedBug', () => stack ?? message);
+        },
       },
     };
   }

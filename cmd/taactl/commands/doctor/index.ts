@@ -8,9 +8,22 @@ import { diagnose, valuesOf } from '../../../../src/operator/doctor/findings.js'
 import { observe } from '../../../../src/operator/doctor/observe.js';
 import { CliError, exitCodes } from '../../../../src/client/errors.js';
 import { refuseExisting, writeTogether } from '../../../../src/operator/new-files.js';
+import { RpcError } from '../../../../src/wire/rpc-error.js';
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { doctorText } from './text.js';
+
+const READ_JOURNALS =
+  'If no node answers, read journalctl -u taad -g FATAL at each site: one bug can end them all (docs/guides/troubleshooting.md#every-node-crashes)';
+
+/** This is no finding, because discovering the nodes or checking their genesis fails before any diagnosis. */
+function pointToJournals(error: unknown): never {
+  if (!(error instanceof RpcError) || !['UNREACHABLE', 'DEADLINE_EXCEEDED'].includes(error.reason))
+    throw error;
+  throw new RpcError(error.reason, `${error.detail.slice(0, 400).replace(/\.$/, '')}. ${READ_JOURNALS}`, {
+    cause: error,
+  });
+}
 
 export const doctorCommand = command(
   'doctor',
@@ -94,5 +107,5 @@ export const doctorCommand = command(
       if (valuesOf(statuses).length === 0 && first !== undefined && 'error' in first) throw first.error;
       if (state !== 'ok')
         session.exitCode = state === 'problem' ? exitCodes.failed : exitCodes.notFullyChecked;
-    }),
+    }).catch(pointToJournals),
 );

@@ -9,6 +9,7 @@ import type { RenderedNotice } from '../../../../src/node/sessions/notice-render
 import { NOTICE_LIFETIME } from '../../../../src/state-machine/subscribers/outbox.js';
 import { taiNs } from '../../../../src/time/types.js';
 import type { NoticeSent } from '../../../../src/state-machine/subscribers/delivery-results.js';
+import { faultsInto, planted } from '../../../support/node/contained-faults.js';
 
 const HOUR = 3_600_000;
 
@@ -29,6 +30,7 @@ function cluster(
   const record: NoticeSent[] = [];
   const sent: string[] = [];
   const told: string[] = [];
+  const faults: string[] = [];
   const notices: number[] = [];
   const deferred: string[] = [];
   let now = 0;
@@ -46,11 +48,12 @@ function cluster(
     new Dispatcher(
       {
         isLeader,
+        faults: faultsInto(faults),
         subscribers: () => new Map(names.map((name) => [name, record])),
         newest: () => notices.at(-1),
         numberOf: (leaf) => leaf + log.numberOffset,
         mailbox: (subscriber) => ({
-          details: Uint8Array.of(subscriber.startsWith('hook') ? 1 : 0),
+          details: subscriber === 'throws' ? planted() : Uint8Array.of(subscriber.startsWith('hook') ? 1 : 0),
           contacts: [
             notices
               .filter((leaf) => leaf >= settled(subscriber))
@@ -90,7 +93,7 @@ function cluster(
       for (let turn = 0; turn < 20; turn++) await Promise.resolve();
     }
   };
-  return { log, record, deferred, sent, told, notices, open, pass };
+  return { log, faults, record, deferred, sent, told, notices, open, pass };
 }
 
 const delivered = { kind: 'delivered', reply: '250 2.0.0' } as const;
@@ -384,4 +387,31 @@ test('a notice that the leader cannot read raises the alarm, and is sent once it
   await pass(dispatcher, 60_000);
   t.deepEqual(sent, ['a 5']);
   dispatcher.close();
+});
+
+test('a throw in the mail to one subscriber delays only that mail, which is tried again after a pause', async (t) => {
+  const { record, sent, deferred, faults, notices, open, pass } = cluster(['a', 'b'], ({ subscriber }, now) =>
+    subscriber === 'a' && now === 0 ? planted() : delivered,
+  );
+  notices.push(5);
+  const dispatcher = open(() => true);
+  t.teardown(() => dispatcher.close());
+  await pass(dispatcher, 50_000);
+  t.deepEqual([sent, deferred], [['a 5', 'b 5'], ['day 0: a 5 internal error']]);
+  t.regex(faults.join(), /^the delivery of notices to subscriber a failed \(TypeError: planted\)/);
+  await pass(dispatcher, 50_000);
+  t.deepEqual(
+    record.map(({ subscriber }) => subscriber),
+    ['b', 'a'],
+  );
+});
+
+test("a throw in one subscriber's mailbox does not keep the others' notices back", async (t) => {
+  const { sent, faults, notices, open, pass } = cluster(['throws', 'b'], () => delivered);
+  notices.push(5);
+  const dispatcher = open(() => true);
+  t.teardown(() => dispatcher.close());
+  await pass(dispatcher, 20_000);
+  t.deepEqual(sent, ['b 5']);
+  t.regex(faults.join(), /subscriber throws failed/);
 });

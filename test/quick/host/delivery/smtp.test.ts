@@ -21,6 +21,7 @@ import {
   type SmtpServerOptions,
   type Stage,
 } from '../../../support/host/delivery/smtp-server.js';
+import { planted } from '../../../support/node/contained-faults.js';
 
 async function mailServer(t: ExecutionContext, options?: SmtpServerOptions) {
   const server = await SmtpServer.start(options);
@@ -406,4 +407,10 @@ test('the mail test sends a whole message, so it finds what a server says only a
     /554 5\.2\.252 SendAsDenied.*may send as notices\.smtp\.sender/,
   );
   t.regex((await sendTestMail(null, from, null)).problem, /add notices\.smtp/);
+});
+
+test('a bug in one e-mail is not taken for an outage of the mail server', async (t) => {
+  const { transport } = await mailServer(t);
+  const letter = Object.defineProperty({ ...envelope.letter }, 'text', { get: planted });
+  await t.throwsAsync(transport().send({ ...envelope, letter }), { message: 'planted' });
 });

@@ -17,6 +17,7 @@ import { assembleSignedData, signedAttributes } from '../../../../src/verify/cer
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import { genesisFixture } from '../../../support/verify/genesis-fixture.js';
 import { encode } from '../../../../src/base/cbor.js';
+import { faultsInto } from '../../../support/node/contained-faults.js';
 
 /** @param outcome of the audit that is asked for */
 function logOf(outcome: AuditOutcome | null): LogBackend {
@@ -86,7 +87,7 @@ test('a receipt names the certificate under which its audit was signed, whatever
       membership: () => ({ current: { members } }),
       membershipSteps: () => [],
     } as unknown as Authority;
-    new Receipts(authority, ledger, { newest }, statementCodec).of(audit, (error, made) => {
+    new Receipts(authority, ledger, { newest }, statementCodec, faultsInto([])).of(audit, (error, made) => {
       t.is(error, null);
       t.deepEqual(decodeReceipt(made ?? new Uint8Array(0)).chain, [der]);
     });

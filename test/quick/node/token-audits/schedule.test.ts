@@ -7,6 +7,7 @@ import { S, SmallCluster } from '../../../support/node/small-cluster.js';
 import { makeGenesis } from '../../../support/simulation/genesis.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { SimulatedTokenTsa } from '../../../support/simulation/token-audits/tsa.js';
+import { planted } from '../../../support/node/contained-faults.js';
 
 const auditors = ['osaka/o1', 'tokyo/t1', 'tokyo/t2', 'fukuoka/f1'].map((text) => {
   const [site = '', id = ''] = text.split('/');
@@ -208,4 +209,18 @@ test('at version 7 nodes keep to SHA-256, and the log names the setting and the 
     stage.cluster.notices.join(),
     /badAlg.*set "hash" for this URL in tsaAccess, which needs state machine version 8/,
   );
+});
+
+test('an audit by token that throws is abandoned, ends no node, and is repeated only after an interval', (t) => {
+  const { cluster, tsa, certificates } = audited();
+  certificates(1);
+  cluster.hasPlantedBug = true;
+  const authorities = cluster.nodes.flatMap(({ core }) => core?.authority ?? []);
+  for (const authority of authorities) authority.unitsInForce = planted;
+  const before = tsa.requests;
+  cluster.run(3n * INTERVAL);
+  t.true(tsa.requests - before <= 3 * cluster.nodes.length);
+  t.regex(cluster.notices.join('\n'), new RegExp(`INTERNAL_ERROR the audit by token of .*${tsa.device}`));
+  for (const authority of authorities) Reflect.deleteProperty(authority, 'unitsInForce');
+  t.is(certificates(2).length, 2);
 });

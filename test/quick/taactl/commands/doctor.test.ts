@@ -251,6 +251,7 @@ test('doctor calls no area ok while a member is not asked or does not answer', a
   first.backend.admin.status = unreachable;
   const none = await ask('doctor');
   t.is(none.code, 3);
+  t.regex(none.err, /journalctl -u taad -g FATAL at each site/);
   for (const { out } of [unasked, silent, none]) t.notRegex(out, /^\w+ +ok /m);
 });
 
