@@ -1,5 +1,6 @@
 /** The limits of the replicated state that a cluster approaches over the years, and how much of each is used. */
 
+import { MAX_COVERED_DEVICES } from '../../verify/coverage/tree.js';
 import {
   countOf,
   doubtCapUsage,
@@ -35,6 +36,7 @@ export function capUsage(state: State): Readonly<Record<CapName, readonly [used:
       Math.max(0, ...Array.from(devices.values(), ({ device }) => device.credentials.length)),
       MAX_CREDENTIALS,
     ],
+    publicDevices: [state.coverage?.devices.length ?? 0, MAX_COVERED_DEVICES],
     subscribers: [state.outbox.subscribers.size, MAX_SUBSCRIBERS],
     personalData: [register.names.kept.size, MAX_PERSONAL_DATA],
     staff: [staff, MAX_PEOPLE],

@@ -63,11 +63,13 @@ const WARNING_SHARE = 0.8;
 const ALARM_SHARE = 0.95;
 
 export function urgencyOf(
-  { kind, source, until, hasSuccessor, used, limit }: Expiry,
+  { kind, name, source, until, hasSuccessor, used, limit }: Expiry,
   now: PosixSeconds,
 ): Urgency {
   if (kind === 'approvers') return used > limit ? 'over' : used === limit ? 'soon' : 'ok';
   if (kind === 'cap') {
+    // Public evidence is optional, so a sound cluster may use every place for years. That must not wake anybody.
+    if (name === 'publicDevices') return used >= WARNING_SHARE * limit ? 'soon' : 'ok';
     if (used >= limit) return 'over';
     return used >= ALARM_SHARE * limit ? 'urgent' : used >= WARNING_SHARE * limit ? 'soon' : 'ok';
   }

@@ -34,6 +34,10 @@ const cap = (en: string, ja: string, advice = NEW_CLUSTER) => ({ title: { en, ja
 const caps = {
   devices: cap('devices, including retired ones', '機器（廃止済みを含む）'),
   deviceKeys: cap('keys of one device', '1 台の機器の鍵', NEW_NAME),
+  publicDevices: cap('devices with public evidence', '証拠を公開している機器', {
+    en: 'free the places of retired devices with taactl coverage disable, or plan a second cluster',
+    ja: '廃止した機器の枠を taactl coverage disable で空けるか、別のクラスタを計画してください',
+  }),
   subscribers: cap('subscribers', '加入者'),
   personalData: cap('versions of subscribers’ details', '加入者情報の版', {
     en: 'erase former subscribers with taactl subscriber erase',

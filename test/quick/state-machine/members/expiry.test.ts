@@ -16,6 +16,7 @@ import { encodeUnits } from '../../../../src/verify/moment/units.js';
 import {
   Cluster,
   S,
+  bornAt,
   deps,
   genesisOf,
   keyOf,
@@ -242,6 +243,32 @@ test('the cluster warns when a cap is 80 % full, and counts suspended keys towar
     [79, 80, 95, 100].map((used) => urgencyOf(newExpiry('cap', 'devices', { used, limit: 100 }), 0)),
     ['ok', 'soon', 'urgent', 'over'],
   );
+});
+
+test('the cluster warns before the places for public evidence run out, and raises no alarm when they have', (t) => {
+  const cluster = bornAt(11);
+  const warnings = () =>
+    warningsOf(
+      cluster.authority
+        .expiry()
+        .list()
+        .filter(({ kind }) => kind === 'cap'),
+      0,
+    ).map(({ urgency, problem }) => `${urgency}: ${problem.en}`);
+  const optIn = (n: number) =>
+    cluster.order('ada', {
+      command: 'setCoverage',
+      device: cluster.device(`tsa-${n}`),
+      choice: 'public',
+      reason,
+    });
+  for (let n = 1; n <= 51; n++) optIn(n);
+  t.deepEqual(warnings(), []);
+  for (let n = 52; n <= 64; n++) {
+    optIn(n);
+    t.deepEqual(warnings(), [`soon: the cluster has ${n} of at most 64 devices with public evidence`]);
+  }
+  t.is(optIn(65).reason, 'COVERAGE_FULL');
 });
 
 const keyLife = (days: bigint): Order => ({
