@@ -88,9 +88,17 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} reports {{ $labels.code }}. taactl status says what to do.'
           runbook: docs/guides/troubleshooting.md#disk-and-process
+      # The finding outlasts a flood by up to ten minutes, so a short flood raises no alert.
+      - alert: TaaDeviceFillsLedger
+        expr: max by (job) (taa_node_findings{code="DEVICE_FILLS_LEDGER"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A TSA fills the ledgers of {{ $labels.job }}. taactl doctor names the TSA, and the bytes that a year would take.'
+          runbook: docs/guides/troubleshooting.md#findings
       # Whatever else a node knows to be wrong. The codes that are left out have alerts of their own.
       - alert: TaaFindingStands
-        expr: taa_node_findings{level="problem",code!~"backup|certificate|index|link|notice|SERVICE_LOST"}
+        expr: taa_node_findings{level="problem",code!~"backup|certificate|index|link|notice|DEVICE_FILLS_LEDGER|SERVICE_LOST"}
         for: 15m
         labels: { severity: warning }
         annotations:

@@ -127,6 +127,7 @@ tests:
       - { alertname: TaaNotWatched, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoBackup, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaMixedVersions, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaDeviceFillsLedger, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeDown, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoLeader, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaServiceLost, eval_time: 2h, exp_alerts: [] }
@@ -746,6 +747,22 @@ tests:
             exp_annotations:
               summary: The last local backup of osaka is more than two days old. Check taad-backup.timer there.
               runbook: docs/guides/troubleshooting.md#backups
+
+  - name: a TSA floods the log for half an hour
+    interval: 1m
+    input_series:
+      - series: 'taa_node_findings{job="taa",instance="tokyo",code="DEVICE_FILLS_LEDGER",level="problem"}'
+        values: '1x30 stale'
+    alert_rule_test:
+      - { eval_time: 12m, alertname: TaaDeviceFillsLedger, exp_alerts: [] }
+      - { eval_time: 20m, alertname: TaaFindingStands, exp_alerts: [] }
+      - eval_time: 20m
+        alertname: TaaDeviceFillsLedger
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa }
+            exp_annotations:
+              summary: A TSA fills the ledgers of taa. taactl doctor names the TSA, and the bytes that a year would take.
+              runbook: docs/guides/troubleshooting.md#findings
 
   - name: a firewall cuts off every TSA for ten minutes
     interval: 1m

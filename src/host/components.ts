@@ -36,6 +36,7 @@ import { startNoticeDelivery, oldestWaitingAge } from './delivery/index.js';
 import { ReplicationMonitor } from './monitors/replication.js';
 import { diskProbeIn } from './monitors/disk-probe.js';
 import { ProgressMonitor } from './monitors/progress.js';
+import { RecordFloodMonitor } from './monitors/record-floods.js';
 import { ServiceMonitor } from './monitors/service.js';
 import { RebuildSpaceMonitor } from './monitors/rebuild-space.js';
 import { currentSiteSafety } from './backends/node-status.js';
@@ -152,6 +153,7 @@ export function openComponents(
   const service = closers.add(
     new ServiceMonitor({ core, findings, replication: serving, links: hostEnvironment.links }),
   );
+  closers.add(new RecordFloodMonitor(core, logger));
   const rebuildSpace = closers.add(
     new RebuildSpaceMonitor(
       () =>

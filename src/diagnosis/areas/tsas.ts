@@ -1,6 +1,6 @@
 /** Whether the TSAs are served. */
 
-import { inArea, kept, note, notChecked, problem, status } from '../declaration.js';
+import { check, inArea, kept, note, notChecked, problem, status } from '../declaration.js';
 
 export const tsas = inArea('tsas', {
   SERVICE_LOST: problem(kept, {
@@ -15,6 +15,11 @@ export const tsas = inArea('tsas', {
   TSA_SHUT_DOWN: note(kept, {
     en: 'A TSA was shut down by its owner. If the TSA is gone for good, stop the device.',
     ja: '加入者が TSA を終了させました。その TSA が戻らない場合は、機器を停止してください。',
+  }),
+  DEVICE_FILLS_LEDGER: problem(check, {
+    alerts: ['TaaDeviceFillsLedger'],
+    en: 'A TSA keeps causing over ten times the records that its policy implies. Have the subscriber mend the TSA, or accept the pace with `taactl client set-policy`. `taactl client suspend-key` shuts the TSA out.',
+    ja: 'ポリシーから見込まれる量の 10 倍を超える記録を、TSA が発生させ続けています。加入者に修正を依頼するか、`taactl client set-policy` でその頻度を認めてください。TSA を遮断するには `taactl client suspend-key` を使います。',
   }),
   CLUSTER_CLOSED: note(status, {
     en: 'The cluster is closed, and serves no TSA. Finish [the remaining steps](ending.md#4-give-each-tsa-its-final-evidence), and then stop the nodes.',
