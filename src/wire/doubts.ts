@@ -88,7 +88,7 @@ export const DOUBTS_NOT_ENTERED =
   'Earlier doubts are unknown, so verifiers answer "provisional" at best. Run taactl doubt enter.';
 
 export const proposedDoubtsText = (count: number): string =>
-  `Proposed doubts: ${count}. They await your decision. Run taactl doubt list, then taactl doubt confirm or withdraw.`;
+  `Proposed doubts: ${count}. They await your decision. Run taactl doubt list, then taactl doubt confirm or withdraw.${count > 1 ? ' With --device, they take all proposals of one TSA.' : ''}`;
 
 /** A TSA may pass its audits with another unit or at another URL, and still get no yes. Empty if every doubt has an end. */
 export function openDoubtsAdvice(doubts: readonly Doubt[]): readonly string[] {

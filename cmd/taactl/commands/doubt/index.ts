@@ -14,7 +14,8 @@ import {
   parseEnd,
   parsePeriodBound,
 } from './text.js';
-import { command, group, reason, withDryRun } from '../../cli/options.js';
+import { command, group, reason, withDryRun, type Command } from '../../cli/options.js';
+import type { CommandHelp } from '../../../shared/help/description.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
@@ -207,18 +208,48 @@ const add = command(
   },
 );
 
-const confirm = command(
-  'confirm <number>',
-  {
-    summary: 'Confirm a doubt as it stands, which puts a proposed doubt in force',
-    examples: ['taactl doubt confirm 3 --reason "the TSA confirmed the fault"'],
-  },
-  (sub) => withDryRun(sub).positional('number', doubtNumber).option('reason', reason),
-  (flags, session) => {
-    const id = numberOf(flags.number);
-    return submitOrder(flags, session, (connected) => prepareConfirmation(connected, id, flags.reason));
-  },
-);
+/** A command that decides one doubt, or all proposals about one device. */
+const decisionCommand = (
+  decision: 'confirm' | 'withdraw',
+  prepare: typeof prepareConfirmation,
+  help: CommandHelp,
+): Command =>
+  command(
+    `${decision} [number]`,
+    help,
+    (sub) =>
+      withDryRun(sub)
+        .positional('number', optionalString(doubtNumber.describe))
+        .option(
+          'device',
+          optionalString(
+            `instead of a number: ${decision} all proposed doubts about the clock of this device`,
+          ),
+        )
+        .option('yes', flag('with --device: sign without asking'))
+        .option('reason', reason),
+    async (flags, session) => {
+      const { number, device } = flags;
+      if (device !== undefined && number === undefined) {
+        const { decideInBulk } = await import('./bulk.js');
+        return decideInBulk(flags, session, { decision, device, reason: flags.reason });
+      }
+      if (device !== undefined || number === undefined)
+        throw usageError('give either the number of a doubt or --device');
+      const id = numberOf(number);
+      return submitOrder(flags, session, (connected) => prepare(connected, id, flags.reason));
+    },
+  );
+
+const confirm = decisionCommand('confirm', prepareConfirmation, {
+  summary: 'Confirm a doubt as it stands, which puts a proposed doubt in force',
+  details:
+    'With --device, it shows a summary and asks once. It skips proposals without an end, and then exits with 6.',
+  examples: [
+    'taactl doubt confirm 3 --reason "the TSA confirmed the fault"',
+    'taactl doubt confirm --device tsa-1 --reason "its clock failed all night"',
+  ],
+});
 
 const correct = command(
   'correct <number>',
@@ -265,19 +296,15 @@ const correct = command(
   },
 );
 
-const withdraw = command(
-  'withdraw <number>',
-  {
-    summary: 'Withdraw a doubt',
-    details: 'The doubt stays visible, and a stolen key stays refused.',
-    examples: ['taactl doubt withdraw 3 --reason "the clock was right"'],
-  },
-  (sub) => withDryRun(sub).positional('number', doubtNumber).option('reason', reason),
-  (flags, session) => {
-    const id = numberOf(flags.number);
-    return submitOrder(flags, session, (connected) => prepareWithdrawal(connected, id, flags.reason));
-  },
-);
+const withdraw = decisionCommand('withdraw', prepareWithdrawal, {
+  summary: 'Withdraw a doubt',
+  details:
+    "The doubt stays visible, and a stolen key stays refused. With --device, it shows a summary and asks once. It approves your colleagues' withdrawals for that device, and lets at most 12 of your orders wait. It skips proposals that have no end or are partly in force, and then exits with 6.",
+  examples: [
+    'taactl doubt withdraw 3 --reason "the clock was right"',
+    'taactl doubt withdraw --device tsa-1 --reason "no token left that night"',
+  ],
+});
 
 const enter = command(
   'enter',
