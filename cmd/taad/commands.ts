@@ -10,6 +10,10 @@ import type * as Run from './run.js';
 /** Commands with options of their own. The laboratory and the script that compiles RocksDB read theirs when they start. */
 const tools: Readonly<Record<string, (args: readonly string[]) => Action | Promise<Action>>> = {
   lab: (args) => async () => (await import('./lab.js')).laboratory({ arguments: args, name: 'taad lab' }),
+  request: async (args) => (await import('./site.js')).requestCommand(args),
+  up: async (args) => (await import('./site.js')).upCommand(args),
+  'fill-safe': async (args) => (await import('./site.js')).fillSafeCommand(args),
+  'unpack-safe': async (args) => (await import('./site.js')).unpackSafeCommand(args),
   ready: async (args) => (await import('./ready.js')).readyCommand(args),
   backup: async (args) => (await import('./backup.js')).backupCommand(args),
   offsite: async (args) => (await import('./backup.js')).offsiteCommand(args),

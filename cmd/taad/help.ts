@@ -2,6 +2,7 @@
 
 import { shells } from '../shared/completion.js';
 import { helpAndVersion, simpleCommand, type ProgramDescription } from '../shared/help/description.js';
+import { siteCommands } from './site-help.js';
 
 const config = { name: 'config', value: 'FILE', isRequired: true, describe: "the node's configuration file" };
 
@@ -169,9 +170,16 @@ export const taad: ProgramDescription = {
   ],
   examples: ['taad --config /etc/taad/taad.yaml', 'taad --check-config /etc/taad/taad.yaml'],
   commands: Object.entries({
+    'Make a site, with sudo': siteCommands,
     'Run nodes': running,
     'Back up and recover': backups,
     'Maintain the installation': installation,
   }).flatMap(([heading, commands]) => commands.map((command) => ({ ...command, heading }))),
-  exitCodes: { 0: 'ok', 1: 'failed', 2: 'wrong usage', 70: 'the running node met a fatal error' },
+  exitCodes: {
+    0: 'ok',
+    1: 'failed',
+    2: 'wrong usage',
+    7: 'taad up still waits for the node',
+    70: 'the running node met a fatal error',
+  },
 };

@@ -132,7 +132,9 @@ const modules = {
     // The restore drill opens and restores a backup as taad does.
     'store',
     'host',
+    'site',
   ],
+  site: [...foundation, 'files', 'wire', 'daemon', 'pki', 'clock', 'store', 'host', 'operator'],
 };
 
 /** A program, cmd/NAME.ts with cmd/NAME/, may import cmd/shared and all modules but these. It never imports another program. */

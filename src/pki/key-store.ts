@@ -245,8 +245,11 @@ export function withOpenFile(file: string, use: (descriptor: number) => void): v
  * The passphrase in a file, without the line end; never an argument or an environment variable, which other users can see.
  * @throws KeyFileError when it is empty or the file is open to others
  */
-export function readPassphrase(file: string): Uint8Array {
-  const raw = readSecretFile(file, fileKinds.passphrase);
+export const readPassphrase = (file: string): Uint8Array =>
+  passphraseIn(file, readSecretFile(file, fileKinds.passphrase));
+
+/** Like `readPassphrase`, for a file that the caller has read. */
+export function passphraseIn(file: string, raw: Uint8Array): Uint8Array {
   const end = raw.at(-1) === 0x0a ? (raw.at(-2) === 0x0d ? -2 : -1) : raw.length;
   const passphrase = raw.subarray(0, end);
   if (typedPassphrase(passphrase).length === 0) {

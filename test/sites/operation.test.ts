@@ -32,10 +32,9 @@ import { HOME, type Machine } from './support/machine.js';
 import {
   addSecondMember,
   copyKeys,
-  loseEverySite,
+  loseAndRestore,
   releaseDevices,
   replaceLostIssuingKey,
-  restore,
 } from './support/recovery.js';
 import { copiesOf, privateKeyFiles } from './support/secrets.js';
 import {
@@ -281,8 +280,7 @@ test.serial('the keys of a running site move to a token as the guide says', asyn
 
 test.serial('a cluster that lost every site and a token goes on from the safes', async (t) => {
   for (const site of [tokyo, fukuoka]) await copyKeys(site);
-  await loseEverySite(tokyo, fukuoka);
-  t.regex(await restore(tokyo, fukuoka), /contained/);
+  t.regex(await loseAndRestore(tokyo, fukuoka), /contained/);
   for (const unit of ['taad', 'taad-backup.timer'])
     t.is(await tokyo.run(`systemctl is-enabled ${unit}`), 'enabled\n');
   await addSecondMember(tokyo, osaka);

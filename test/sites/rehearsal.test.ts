@@ -1,6 +1,6 @@
 /**
  * A new operator and a subscriber follow operator.md, backup.md, joining.md and agent.md on fresh machines, with the real packages, systemd,
- * sudo, chronyd, restic and OpenSSL. They edit a generated file only where a guide says so. Only the surroundings are the test's own:
+ * sudo, chronyd, restic and OpenSSL. They later replace a site, and lose every site. Only the surroundings are the test's own:
  * ntp.nict.jp is on the router, and chronyd runs with -x, because all machines share the clock of the host.
  */
 
@@ -12,17 +12,37 @@ import PdfDocument from 'pdfkit';
 import { findPackageRoot } from '../../src/files/package-root.js';
 import { until } from '../support/cluster/until.js';
 import { currentPackage, rootFileSystem } from './support/artifacts.js';
-import { outputOf, untilOutput, untilReady, untilSuccess } from './support/cluster.js';
+import {
+  outputOf,
+  publishHash,
+  publishedHash,
+  startTimes,
+  untilOutput,
+  untilReady,
+  untilSuccess,
+} from './support/cluster.js';
 import { block, commandsOf, inlineCommand } from './support/guides.js';
-import { filled } from './support/installation.js';
+import { filled, order } from './support/installation.js';
 import type { Machine } from './support/machine.js';
 import { AFTER_OTHER_PROGRAM } from './support/nict.js';
 import { Reader } from './support/reader.js';
-import { loseEverySite, recoverFromCopy } from './support/recovery.js';
 import {
+  bringPassphrase,
+  keepPassphrase,
+  loseEverySite,
+  recoverFromCopy,
+  releaseDevices,
+  unpackSafe,
+} from './support/recovery.js';
+import { REFERENCE_KEY } from './support/reference-key.js';
+import { copiesOf } from './support/secrets.js';
+import {
+  REFERENCE,
   administrators,
   authority,
+  deliver,
   endTestbed,
+  fukuoka,
   keeper,
   nictRequests,
   office,
@@ -48,10 +68,31 @@ const hashIn = (output: string, label = ''): string =>
 
 async function installPackage(machine: Machine): Promise<void> {
   await machine.receive(await currentPackage('taad'));
-  await operator.type(machine, 'dpkg -i');
+  await operator.type(machine, sites.includes(machine) ? 'chrony restic' : 'apt install');
 }
 
-test.serial('operator.md: the package is installed, and every site and person is enrolled', async (t) => {
+const MAIL_ACCOUNT = 'taa@example.jp\nk7Vq-mail-password\n';
+
+/** The settings of the guide, with a keyed monitor on the router in place of the public ones. */
+async function writeSettings(site: Machine): Promise<void> {
+  const monitor = `{ name: line, operator: Carrier, role: monitor, address: ${REFERENCE}:123, key: { id: ${REFERENCE_KEY.id}, file: line.key } }`;
+  await site.write(
+    'site.yaml',
+    filled(block('operator.md', 'monitors:', 'yaml'), { public: `[${monitor}]` }),
+  );
+  await site.write('line.key', REFERENCE_KEY.digits);
+  await site.write('smtp.account', MAIL_ACCOUNT);
+  await site.run('chmod 600 line.key smtp.account');
+}
+
+/** The machines reach no S3, so the repository is in a mounted directory, as the guide also describes. */
+const nameRepository = (site: Machine, name: string): Promise<void> =>
+  site.write('offsite.env', filled(inlineCommand('backup.md', 'RESTIC_REPOSITORY='), { osaka: name }));
+
+const upCommand = async (): Promise<string> =>
+  filled(operator.read('taad up').trim(), { $HASH: await publishedHash() });
+
+test.serial('operator.md: the package is installed, and every request is answered', async (t) => {
   const people = Object.entries(administrators);
   await currentPackage('taad');
   await Promise.all(
@@ -61,14 +102,14 @@ test.serial('operator.md: the package is installed, and every site and person is
     operator.type(authority, 'ca init'),
     operator.type(secondAuthority, '--out ca2'),
     operator.type(keeper, '--name spare'),
-    atEverySite((site) => operator.type(site, 'node request', { SITE: site.name, ADDRESS: site.address })),
+    atEverySite((site) => operator.type(site, 'taad request', { SITE: site.name, ADDRESS: site.address })),
     ...people.map(([NAME, machine]) => operator.type(machine, 'person request', { NAME })),
   ]);
   for (const [name, machine] of [...people, ...sites.map((site) => [site.name, site] as const)])
     await machine.carry('.', `${name}.csr`, authority, 'requests');
   await keeper.carry('.', 'spare.csr', authority, 'requests');
   await secondAuthority.carry('.', 'ca2/ca.crt', authority, '.');
-  const HASH = hashIn(await operator.type(authority, 'ca enrol'), 'genesis');
+  const HASH = await publishHash(await operator.type(authority, 'ca enrol'));
   await authority.carry('.', 'answers', office, '.');
   for (const [, machine] of people) {
     if (machine !== office) await office.carry('.', 'answers', machine, '.');
@@ -78,26 +119,78 @@ test.serial('operator.md: the package is installed, and every site and person is
   await operator.type(keeper, 'answers --directory spare', { HASH });
   await atEverySite(async (site) => {
     await office.carry('.', 'answers', site, '.');
-    await operator.type(site, 'node enrol', { SITE: site.name, HASH });
+    await writeSettings(site);
+    await nameRepository(site, site.name);
   });
   await office.carry('.config/taactl', 'genesis', authority, '.');
   await secondAuthority.run('rm -r ca2 ca2.pass');
   t.is(await tokyo.run('sudo ls -A /var/lib/taad'), '');
 });
 
-test.serial('operator.md: the nodes start with the time of ntp.nict.jp, and serve metrics', async (t) => {
-  // As release 0.5.0 leaves it.
-  await osaka.run('sudo -u taad mkdir /var/lib/taad/.cache');
-  await atEverySite(async (site) => {
-    for (const words of ['restart chrony', 'tcp_mtu_probing', 'metrics: ', 'enable --now taad'])
-      await operator.type(site, words);
-  });
-  // The subscriber prepares meanwhile.
-  await Promise.all([untilReady(), setUpTsa()]);
-  t.regex(await office.run(`curl -sS ${inlineCommand('operator.md', 'http://192')}`), /^taa_raft_role/m);
-  t.regex(await tokyo.run(commandsOf(operator.read('--check-config'))[0] ?? ''), /3 voters by the log/);
-  t.regex(await operator.type(keeper, 'person list'), /^spare +admin/m);
+test.serial('neither a dry run of taad up nor wrong input changes the machine', async (t) => {
+  const up = await upCommand();
+  const files = (): Promise<string> =>
+    tokyo.run('sudo find /etc /mnt /home /var/lib/taad -type f -exec sha256sum {} + | sort | sha256sum');
+  const before = await files();
+  t.regex(await tokyo.run(`${up} --dry-run`), /would write \/etc\/chrony[^]*would start the node/);
+  const mistakes = [
+    ['sudo ', '', /needs root/],
+    ['--genesis-hash "', '--genesis-hash "0', /do not use this file/],
+    ['--settings site.yaml', '', /monitors: public/],
+    ['/mnt/safe', '/mnt', /SAFE_NOT_MOUNTED/],
+    ['file safe.pass', 'file /mnt/safe/safe.pass', /on the medium that it protects/],
+  ] as const;
+  for (const [right, wrong, message] of mistakes)
+    await t.throwsAsync(tokyo.run(up.replace(right, wrong)), { message });
+  t.is(await files(), before);
 });
+
+/** Kills the command as soon as it announces this step. @throws if it never does */
+const killAt = (site: Machine, command: string, announcement: string): Promise<string> =>
+  site.run(`sudo bash -e <<'END'
+    exec 3< <(exec ${command.replace('sudo ', '')} </dev/null)
+    grep --max-count=1 --extended-regexp '^${announcement}' <&3
+    kill -KILL $!\nEND`);
+
+test.serial(
+  'taad up is killed at each step before the founding, and then names the missing sites',
+  async (t) => {
+    // As release 0.5.0 leaves it.
+    await osaka.run('sudo -u taad mkdir /var/lib/taad/.cache');
+    const up = await upCommand();
+    for (const step of [
+      'check',
+      'enrol',
+      'settings',
+      'host',
+      'off-site',
+      'safe +fill',
+      'start +start',
+      'start .*no connection',
+    ])
+      await killAt(osaka, up, step);
+    const { code, output } = await osaka.attempt(`${up} --wait-seconds 5`);
+    t.is(code, 7, output);
+    t.regex(output, /no connection to fukuoka, tokyo/);
+  },
+);
+
+test.serial(
+  'operator.md: every site comes up with the time of ntp.nict.jp, and serves metrics',
+  async (t) => {
+    const [up, started] = [await upCommand(), await startTimes([osaka])];
+    const outputs = await atEverySite(async (site) => {
+      if (site === osaka) for (const step of ['backup +write', 'backup +send']) await killAt(site, up, step);
+      return site.run(up);
+    });
+    for (const output of outputs) t.regex(output, /^The site is up\.$/m);
+    t.deepEqual(await startTimes([osaka]), started);
+    t.is(await osaka.run('cat /proc/sys/net/ipv4/tcp_mtu_probing'), '1\n');
+    await untilOutput('taactl doctor', /^backups +ok[^]*off-site:(\s+\w+\s+\d+\s+\w+,?){3}/m);
+    t.regex(await office.run(`curl -sS ${inlineCommand('operator.md', 'http://192')}`), /^taa_raft_role/m);
+    t.regex(await operator.type(keeper, 'person list'), /^spare +admin/m);
+  },
+);
 
 /** What the subscriber has before it reads the guides, and the agent's package. */
 async function setUpTsa(): Promise<void> {
@@ -116,20 +209,18 @@ async function setUpTsa(): Promise<void> {
 }
 
 test.serial('joining.md and agent.md: a TSA joins, and its gate opens', async (t) => {
+  await setUpTsa();
   const FINGERPRINT = hashIn(await joining.type(tsa, 'taa-agent request'));
   await tsa.carry('.', 'tsa.csr', authority, '.');
   await joining.type(authority, 'ca issue');
   await authority.carry('.', 'issued tsa.csr', office, '.');
-  const HASH = hashIn(await joining.type(office, 'client enrol issued', { FINGERPRINT }), 'genesis');
-  await joining.type(office, 'client add-unit');
+  const HASH = hashIn(await joining.type(office, '--certificate', { FINGERPRINT }), 'genesis');
   await office.carry('.', 'tsa-1.enrolment', tsa, '.');
   await tsa.run(joining.read('taa-agent enrol').replace(/[\da-f]{64}/, HASH));
-  // agent.md repeats both commands of the TSA, which must do no harm.
-  await tsa.run(filled(agent.read('taa-agent request'), { HASH }));
-  await tsa.run(`
-    sudo tee -a /etc/taa-agent/agent.yaml <<'END'\n${block('tsa/agent.md', 'gate:', 'yaml')}END
-    echo ${inlineCommand('tsa/agent.md', 'maxslewrate')} | sudo tee -a /etc/chrony/chrony.conf
-    sudo systemctl restart chrony`);
+  await tsa.run(
+    `sudo tee -a /etc/taa-agent/agent.yaml <<'END'\n${block('tsa/agent.md', 'gate:', 'yaml')}END`,
+  );
+  await agent.type(tsa, 'makestep');
   t.is(joining.read('enable --now taa-agent'), agent.read('enable --now taa-agent'));
   const [start = '', check = ''] = commandsOf(agent.read('enable --now taa-agent'));
   await tsa.run(start);
@@ -146,20 +237,18 @@ test.serial('agent.md: a document is stamped through the gate', async (t) => {
   await tsa.carry('.', 'document.pdf document.tsr', office, 'documents');
 });
 
-/** The machines reach no S3, so the repository is in a mounted directory, as the guide also describes. */
-const REPOSITORY = '/mnt/offsite';
-
-test.serial('backup.md: every site makes backups, and copies its keys for the safe', async (t) => {
-  await atEverySite((site) => backup.type(site, 'taad-backup.timer'));
-  await atEverySite((site) => site.run(filled(backup.read('/mnt/safe/osaka'), { osaka: site.name })));
-  await tokyo.run(`
-    sudo install -d -o taad -m 0700 ${REPOSITORY}
-    printf '[Service]\\nReadWritePaths=${REPOSITORY}\\n' |
-      sudo install -D -m 0644 /dev/stdin /etc/systemd/system/taad-offsite.service.d/override.conf
-    sudo systemctl daemon-reload`);
-  await tokyo.run(backup.read('RESTIC_REPOSITORY').replace(/s3:\S+/, REPOSITORY));
-  t.regex(await untilSuccess(office, 'taactl status', /^off-site backups +tokyo/m), /^backups .*tokyo/m);
-});
+test.serial(
+  'backup.md: a running site keeps its edited configuration, and fills its safe again',
+  async (t) => {
+    await tokyo.run(`echo 'store: { syncSeconds: 5 }' | sudo tee -a /etc/taad/taad.yaml`);
+    await tokyo.run(await upCommand());
+    t.regex(await tokyo.run('sudo cat /etc/taad/taad.yaml'), /syncSeconds/);
+    await backup.type(osaka, 'fill-safe');
+    await backup.type(fukuoka, 'taad up', { HASH: await publishedHash() });
+    t.is(await osaka.run('ls /mnt/safe/osaka'), 'SHA256SUMS\ngenesis\nkeys\nsite.enc\n');
+    t.deepEqual(copiesOf(osaka, 'safe.pass'), ['osaka:/home/staff1/safe.pass']);
+  },
+);
 
 test.serial('agent.md: the TSA announces its next unit, and the operator approves it', async (t) => {
   const SHA256 = hashIn(await agent.type(tsa, 'taa-agent announce'));
@@ -176,7 +265,7 @@ test.serial('the stamped document gets Provisional or Yes', async (t) => {
 });
 
 test.serial('taactl doctor finds no problem', async (t) => {
-  const report = await untilSuccess(office, 'taactl doctor');
+  const report = await untilSuccess(office, operator.read('taactl doctor'));
   t.log(report);
   t.notRegex(report, /^\S+ +(problem|not checked)/im);
 });
@@ -233,34 +322,102 @@ test.serial(
   },
 );
 
+/** Follows members.md on an empty machine, with the settings from the safe of the site's former node. */
+async function joinAs(site: Machine, node: string, former: string, orderText: string): Promise<string> {
+  const step = (words: string, values: Readonly<Record<string, string>>): string =>
+    filled(block('members.md', words), values);
+  await installPackage(site);
+  await site.run(
+    step('--site osaka', {
+      '--site osaka': `--site ${site.name}`,
+      'osaka-2': node,
+      '198.51.100.2': site.address,
+    }),
+  );
+  await site.carry('.', `${node}.csr`, authority, '.');
+  await authority.run(step('ca enrol', { nagoya: node }));
+  for (const machine of [office, site]) await authority.carry('.', `answers/${node}.*`, machine, '.');
+  await order(orderText);
+  await bringPassphrase(site);
+  await nameRepository(site, node);
+  return site.run(step('taad up', { $HASH: await publishedHash(), 'site.yaml': `/mnt/safe/${former}` }));
+}
+
+test.serial('members.md: a lost site is replaced, and taactl doctor finds no problem', async (t) => {
+  await keepPassphrase(fukuoka);
+  await fukuoka.destroy();
+  await deliver(fukuoka);
+  const replace = filled(block('members.md', 'node replace'), { osaka: 'fukuoka' });
+  t.regex(await joinAs(fukuoka, 'fukuoka-2', 'fukuoka', replace), /^The site is up\.$/m);
+  t.regex(await untilSuccess(office, block('members.md', 'taactl doctor')), /^backups +ok .*fukuoka-2/m);
+});
+
+test.serial('drills.md: the restore drill passes with two safes and a backup', async (t) => {
+  await tokyo.carry('/var/backups/taad', '.', office, '/mnt/copy', 'root');
+  await office.run('sudo chown -R $USER /mnt/copy');
+  for (const site of [tokyo, osaka]) {
+    await site.carry('/mnt/safe', site.name, office, 'safe');
+    await keepPassphrase(site);
+  }
+  const output = await office.runOrWait(commandsOf(block('drills.md', 'drill restore'))[0] ?? 'false');
+  t.regex(output, /safe of osaka was unpacked.* 2 named files[^]*would allow a recovery[^]*passed/);
+});
+
+const oldRepository = (): Promise<string> =>
+  office.run('sudo find /mnt/offsite/tokyo -printf "%p %T@\\n" | sort | sha256sum');
+
 test.serial(
-  'backup.md: after the loss of every site, the off-site backup gives the same answer',
+  'after the loss of every site, the safes and the off-site backup give the same answer',
   async (t) => {
     // What the timers do the next night. The second command waits for the off-site run that the backup has begun.
     await tokyo.run('sudo systemctl start taad-backup && sudo systemctl start taad-offsite');
     await tokyo.run(block('audit/archiving.md', 'taad-archive.timer'));
-    await tokyo.carry(
-      '/',
-      `${REPOSITORY.slice(1)} etc/taad-offsite.env var/backups/taad-archive`,
-      office,
-      '/kept',
-      'root',
-    );
+    await tokyo.carry('/var/backups', 'taad-archive', office, '/kept', 'root');
     await loseEverySite(tokyo, osaka);
+    const untouched = await oldRepository();
 
     await installPackage(tokyo);
-    await operator.type(tokyo, 'restart chrony');
-    await office.carry('/kept', `${REPOSITORY.slice(1)} etc/taad-offsite.env`, tokyo, '/', 'root');
-    await tokyo.run(`sudo apt install restic && sudo chown -R taad ${REPOSITORY}`);
+    await unpackSafe(tokyo);
+    const up = filled(block('troubleshooting.md', 'taad up'), { $HASH: await publishedHash() });
+    await t.throwsAsync(tokyo.run(up), { message: /SITE_NOT_RESTORED/ });
     await backup.type(tokyo, 'restore latest');
     t.regex(await recoverFromCopy(tokyo, osaka), /contained/);
+    await nameRepository(tokyo, 'tokyo');
+    for (const old of ['offsite.env', '/etc/taad-restore.env'])
+      await t.throwsAsync(tokyo.run(up.replace('offsite.env', old)), { message: /OFFSITE_NOT_NEW/ });
+    await nameRepository(tokyo, 'tokyo-recovered');
+    t.regex(await tokyo.run(up), /send the backup off-site\nThe node runs alone/);
+    t.is(await oldRepository(), untouched);
     t.regex(await untilSuccess(office, 'taactl check documents'), GOOD_ANSWER);
     t.regex(
-      await office.run(
-        'sudo taactl archive verify /kept/var/backups/taad-archive --genesis .config/taactl/genesis',
-      ),
+      await office.run('sudo taactl archive verify /kept/taad-archive --genesis .config/taactl/genesis'),
       /intact/,
     );
+  },
+);
+
+test.serial(
+  'two new members take their settings and secrets from the safes, and the TSA is certified again',
+  async (t) => {
+    const before = await sizeOfReceipts();
+    for (const [site, node, former] of [
+      [osaka, 'osaka-2', 'osaka'],
+      [fukuoka, 'fukuoka-3', 'fukuoka-2'],
+    ] as const)
+      t.regex(
+        await joinAs(site, node, former, filled(block('members.md', 'node add'), { nagoya: node })),
+        /^The site is up\.$/m,
+      );
+    await releaseDevices();
+    await until('a new certificate', async () => (await sizeOfReceipts()) !== before, 300_000);
+    await untilOutput('taactl doctor', /^backups +ok/m);
+    for (const site of sites)
+      t.is(
+        await site.run('sudo -u taad cat /etc/taad/smtp.account /etc/taad/line.key'),
+        MAIL_ACCOUNT + REFERENCE_KEY.digits,
+      );
+    t.log(await office.run('taactl clock sources'));
+    t.regex(await office.run('taactl audit verify'), /^verdict +intact/m);
   },
 );
 

@@ -41,6 +41,7 @@ import {
 } from './keys.js';
 import { withOutcome } from './last-runs.js';
 import { writeBackupMarker } from './records.js';
+import { readSafeNote, type SafeNote } from './safe-note.js';
 import { BackupError, verifyBackupState, withBackupSource } from './source.js';
 import { proveStoredHistory } from './stored-history.js';
 import { readConfig, type NodeConfig } from '../config/index.js';
@@ -89,6 +90,7 @@ async function writeBackup(config: NodeConfig, options: BackupOptions, output: B
   const weakness = passphrase && passphraseWeakness(passphrase);
   if (weakness !== null)
     output.warn(`the passphrase in ${keysPassphraseFile} is weak: ${weakness}; use a random one`);
+  const safe = readSafeNote(options.configFile, config.node);
   const { dataDirectory } = config;
   const { marker, damage, until } = await RunningNode.withReader(dataDirectory, (node) => {
     const { genesis } = verifyGenesis(node.genesis, nodeVerifier);
@@ -101,7 +103,7 @@ async function writeBackup(config: NodeConfig, options: BackupOptions, output: B
       return withBackupSource(node, genesis, (source) =>
         proveStoredHistory(writer, source.state.ledger)
           .then((stored) =>
-            run({ node, genesis, source, writer, recheck, stored, nowMs, keys, tell: output }),
+            run({ node, genesis, source, writer, recheck, stored, nowMs, keys, safe, tell: output }),
           )
           .catch(rethrowAsLedgerDamage),
       );
@@ -120,6 +122,7 @@ interface BackupRun extends CopyRun {
   readonly node: RunningNode;
   readonly nowMs: number;
   readonly keys: KeyCopies | null;
+  readonly safe: SafeNote | null;
   readonly tell: BackupOutput;
 }
 
@@ -148,7 +151,8 @@ async function run(context: BackupRun): Promise<BackupResult> {
     await writer.write(LAST_RUN_FILE, encodeLastRun({ timeMs: context.nowMs, size: image.size }));
   const retired = await removeRetiredKeys(writer, authority);
   const withKeys = await nodesWithKeys(writer.path);
-  for (const warning of warnings(context, retired, withKeys, lost.length)) tell.warn(warning);
+  const copied = context.safe?.hasLogKey === true ? [...withKeys, nodeId] : withKeys;
+  for (const warning of warnings(context, retired, copied, lost.length)) tell.warn(warning);
   if (lacking.length > 0) throw incomplete(writer.path, nodeId, lacking);
   const keyFiles = await verifyKeyFiles(writer.path);
   const keyDamage = keyDamageText(writer.path, keyFiles);
@@ -178,7 +182,8 @@ async function run(context: BackupRun): Promise<BackupResult> {
     until,
     documents: documents.length,
     head: sha256(bytes),
-    keys: withKeys.includes(nodeId),
+    // The safe is reported once, because no later run sees its medium.
+    keys: (authority.backups().get(nodeId)?.keysCopied === true ? withKeys : copied).includes(nodeId),
     sharesVolume: hasFeature(authority.stateMachineVersion(), 'safeguards') ? writer.sharesVolume : undefined,
   });
   return { marker, damage, until };
@@ -192,7 +197,7 @@ function checkedText({ recheck, source }: BackupRun, unverified: string): string
 }
 
 function warnings(
-  { source: { state }, writer, node, recheck }: BackupRun,
+  { source: { state }, writer, node, recheck, safe }: BackupRun,
   retired: readonly string[],
   withKeys: readonly string[],
   lostBodies: number,
@@ -212,6 +217,9 @@ function warnings(
       `${node.identity.nodeId} has no published records of the last hour; is it stopped, or cut off from the others?`,
     retired.length > 0 &&
       `removed, because they may not be used any more: ${retired.join(', ')}; destroy their other copies, and copy their successors with --keys-passphrase-file FILE`,
+    safe !== null &&
+      safe.changedFiles.length > 0 &&
+      `the safe lacks the present ${safe.changedFiles.join(', ')}; run taad fill-safe`,
     tooFew !== null &&
       (hasFeature(authority.stateMachineVersion(), 'backupRecords')
         ? tooFew

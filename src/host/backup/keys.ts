@@ -32,7 +32,7 @@ import { openKeys } from '../keys/credentials.js';
 import { rejectedPinsFile, type KeySource } from '../keys/signing-keys.js';
 
 /** The log key is written last, so a directory that has it is complete. */
-const KEYS = ['tls', 'issuing', 'log'] as const;
+export const KEYS = ['tls', 'issuing', 'log'] as const;
 
 /** Files by name, in the order in which they are to be written. */
 export type KeyCopies = ReadonlyMap<string, Uint8Array>;
@@ -102,7 +102,11 @@ function proveSpare(config: NodeConfig, own: KeySource, uri: TokenUri): Uint8Arr
  * Every copy is encrypted anew, so the old checksums are deleted first. An interrupted run leaves intact files without checksums, which the
  * next run reports, and never intact files that look damaged.
  */
-export async function copyKeys(writer: BackupWriter, node: string, copies: KeyCopies): Promise<void> {
+export async function copyKeys(
+  writer: Pick<BackupWriter, 'path' | 'write' | 'mended'>,
+  node: string,
+  copies: KeyCopies,
+): Promise<void> {
   const directory = `keys/${node}`;
   const { damaged, checksums: before } = verifyChecksums(join(writer.path, directory));
   await rm(join(writer.path, directory, CHECKSUMS), { force: true });

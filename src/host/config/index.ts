@@ -98,8 +98,9 @@ export function readConfig(file: string): NodeConfig {
   }
 }
 
-export function parseConfig(file: string, text: string): NodeConfig {
-  const root = rootSection(file, text);
+export const parseConfig = (file: string, text: string): NodeConfig => configOf(rootSection(file, text));
+
+export function configOf(root: Section): NodeConfig {
   root.allow([
     'node',
     'dataDirectory',

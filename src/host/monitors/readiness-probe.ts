@@ -7,7 +7,7 @@ import { httpExchange } from '../delivery/http-client.js';
 import { errorText } from '../delivery/network-errors.js';
 
 const TIMEOUT_MS = 5_000;
-const MAX_RESPONSE_BYTES = 65_536;
+const MAX_RESPONSE_BYTES = 2 ** 24;
 
 /** A listener on all addresses is reached on loopback. */
 const loopbackOf: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' };
@@ -16,19 +16,36 @@ const loopbackOf: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '
 export async function probeReadiness(
   configFile: string,
 ): Promise<{ readonly isReady: boolean; readonly text: string }> {
+  const { isOk, text } = await askNode(configFile, '/readyz');
+  return { isReady: isOk, text };
+}
+
+/** The configured peers from which the running node receives nothing. @throws ConfigError */
+export async function silentPeers(configFile: string): Promise<readonly string[]> {
+  const { isOk, text } = await askNode(configFile, '/metrics');
+  const peers = isOk ? readConfig(configFile).peers.map(({ node }) => node) : [];
+  return peers.filter(
+    (node) => !new RegExp(`^taa_rpc_peer_receiving{.*peer="${node}".*} 1$`, 'm').test(text),
+  );
+}
+
+async function askNode(
+  configFile: string,
+  path: string,
+): Promise<{ readonly isOk: boolean; readonly text: string }> {
   const { metrics } = readConfig(configFile).listen;
   if (metrics === null)
     throw new ConfigError(`${configFile}: listen.metrics serves /readyz, and is missing; add it`);
   const address = addressText({ ...metrics, host: loopbackOf[metrics.host] ?? metrics.host });
   try {
-    const { status, body } = await httpExchange(new URL(`http://${address}/readyz`), {
+    const { status, body } = await httpExchange(new URL(`http://${address}${path}`), {
       method: 'GET',
       maxResponseBytes: MAX_RESPONSE_BYTES,
       signal: AbortSignal.timeout(TIMEOUT_MS),
       variables: {},
     });
-    return { isReady: status === 200, text: body.toString().trim() };
+    return { isOk: status === 200, text: body.toString().trim() };
   } catch (error) {
-    return { isReady: false, text: `the node does not answer at ${address} (${errorText(error)})` };
+    return { isOk: false, text: `the node does not answer at ${address} (${errorText(error)})` };
   }
 }

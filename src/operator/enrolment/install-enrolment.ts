@@ -58,14 +58,25 @@ interface Answer {
   readonly identity: Identity;
 }
 
-/** `join` is true for a node that the genesis does not name. @throws CliError usage, GenesisError */
-export async function enrolNode(
+/** `join` is true for a node that the genesis does not name. */
+type EnrolledNode = Enrolled & { readonly join: boolean; readonly fingerprint: string };
+
+/** The texts of enrolment files, by path. */
+export type AnswerFiles = ReadonlyMap<string, string>;
+
+/** @throws CliError usage, GenesisError */
+export const enrolNode = async (options: EnrolOptions): Promise<EnrolledNode> =>
+  checkNodeAnswer(options, readAnswerFiles(options.path)).install();
+
+/** Writes nothing before `install`. @returns also the text of the node's first configuration @throws CliError usage, GenesisError */
+export function checkNodeAnswer(
   options: EnrolOptions,
-): Promise<Enrolled & { readonly join: boolean; readonly fingerprint: string }> {
+  files: AnswerFiles,
+): { readonly node: string; readonly configuration: string; install(): Promise<EnrolledNode> } {
   const { directory } = options;
   requireOwnDirectory(directory);
   const requestFile = (name: string): string => join(directory, name + REQUEST_SUFFIX);
-  const answer = ownAnswer(readAnswers(options.path), options, 'node', requestFile);
+  const answer = ownAnswer(parseAnswers(files), options, 'node', requestFile);
   const request = savedRequest(requestFile(answer.identity.name));
   if (request?.role !== 'node' || !equalBytes(request.spki, answer.certificate.spki))
     throw forOtherKey(answer, options);
@@ -81,12 +92,16 @@ export async function enrolNode(
     peers: answer.enrolment.endpoints,
     passphraseFile,
   });
-  const enrolled = await install(answer, verified, directory, {
-    certificate: 'tls.crt',
-    configuration: 'taad.yaml',
-    text,
-  });
-  return { ...enrolled, fingerprint: requestFingerprint(request), join: isLater };
+  const names = { certificate: 'tls.crt', configuration: 'taad.yaml', text };
+  return {
+    node: request.name,
+    configuration: text,
+    install: async () => ({
+      ...(await install(answer, verified, directory, names)),
+      fingerprint: requestFingerprint(request),
+      join: isLater,
+    }),
+  };
 }
 
 /**
@@ -104,7 +119,7 @@ export async function enrolPerson(
   const { directory } = options;
   requireOwnDirectory(directory);
   const keyFile = (name: string): string => join(directory, `${name}.key`);
-  const answers = readAnswers(options.path);
+  const answers = parseAnswers(readAnswerFiles(options.path));
   const found = ownAnswer(answers, options, 'person', keyFile);
   const { name, role, clusterId } = found.identity;
   const passphraseFile = personPassphraseFile(options, name);
@@ -154,21 +169,26 @@ export async function enrolPerson(
   };
 }
 
-function readAnswers(path: string): readonly Answer[] {
-  return pathsAt(path)
-    .filter((file) => file === path || file.endsWith(ENROLMENT_SUFFIX))
-    .map((file) => {
-      try {
-        const enrolment = parseEnrolment(readNamedText(file, fileKinds.genesis));
-        const [der = new Uint8Array(0)] = pemContents(enrolment.certificate, 'CERTIFICATE');
-        const certificate = parseCertificate(der);
-        return { file, enrolment, certificate, identity: identityOf(file, certificate) };
-      } catch (cause) {
-        if (!(cause instanceof EnrolmentFileError || cause instanceof CertificateError)) throw cause;
-        const fault = cause instanceof CertificateError ? 'holds a damaged certificate' : cause.message;
-        throw usageError(`${file} ${fault}; use the file NAME.enrolment of taactl ca enrol`, { cause });
-      }
-    });
+export const readAnswerFiles = (path: string): AnswerFiles =>
+  new Map(
+    pathsAt(path)
+      .filter((file) => file === path || file.endsWith(ENROLMENT_SUFFIX))
+      .map((file) => [file, readNamedText(file, fileKinds.genesis)]),
+  );
+
+function parseAnswers(files: AnswerFiles): readonly Answer[] {
+  return [...files].map(([file, text]) => {
+    try {
+      const enrolment = parseEnrolment(text);
+      const [der = new Uint8Array(0)] = pemContents(enrolment.certificate, 'CERTIFICATE');
+      const certificate = parseCertificate(der);
+      return { file, enrolment, certificate, identity: identityOf(file, certificate) };
+    } catch (cause) {
+      if (!(cause instanceof EnrolmentFileError || cause instanceof CertificateError)) throw cause;
+      const fault = cause instanceof CertificateError ? 'holds a damaged certificate' : cause.message;
+      throw usageError(`${file} ${fault}; use the file NAME.enrolment of taactl ca enrol`, { cause });
+    }
+  });
 }
 
 /** @param ownFile the file that the request of this name has left on this machine */

@@ -11,14 +11,18 @@ interface Settings {
   readonly passphraseFile: string;
 }
 
+/** Items of `clock.sources`, in YAML. */
+export const PUBLIC_MONITORS: readonly string[] = [
+  '{ name: ptb, operator: PTB, role: monitor, nts: { server: ptbtime1.ptb.de } }',
+  '{ name: netnod, operator: Netnod, role: monitor, nts: { server: nts.netnod.se } }',
+  '{ name: cloudflare, operator: Cloudflare, role: monitor, nts: { server: time.cloudflare.com } }',
+];
+
 /** It continues `clock.sources`. Whether a node may contact servers abroad is for its operator to decide. */
 const OFFERED_MONITORS = `\
     # Only authenticated monitors of two named operators stop the clock if the reference is false. To use these, remove the "#",
     # and let this host reach them on TCP 4460 and by UDP.
-    #- { name: ptb, operator: PTB, role: monitor, nts: { server: ptbtime1.ptb.de } }
-    #- { name: netnod, operator: Netnod, role: monitor, nts: { server: nts.netnod.se } }
-    #- { name: cloudflare, operator: Cloudflare, role: monitor, nts: { server: time.cloudflare.com } }
-`;
+${PUBLIC_MONITORS.map((source) => `    #- ${source}\n`).join('')}`;
 
 /** The listener for TSAs gets the port after that for the peers. */
 export function firstNodeConfiguration(node: NodeDetails, { join, peers, passphraseFile }: Settings): string {

@@ -11,6 +11,9 @@ import { formatUpTo } from '../../host/backup/index.js';
 import { openVerifiedBackup, restoreInto } from '../../host/backup/restore.js';
 import { LogReader } from '../../client/log-reader.js';
 import { readLogKey } from '../../operator/recovery-file.js';
+import { readPassphrase } from '../../pki/key-store.js';
+import type { SynchronousSigner } from '../../pki/signer.js';
+import { trySafe } from '../../site/safe/trial.js';
 import { keyDamageText, verifyKeyFiles } from '../../store/backup-key-files.js';
 import { chooseEngine, isBackup, type Backup } from '../../store/index.js';
 import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
@@ -26,7 +29,9 @@ export interface RestoreDrillOptions {
   readonly from: string;
   /** Directories with `log.key`. */
   readonly keys: readonly string[];
-  /** One file for all key directories, or one for each. */
+  /** Folders that `taad up` or `taad fill-safe` wrote. */
+  readonly safes?: readonly string[] | undefined;
+  /** One file for all key directories and safes, or one for each, those of the key directories first. */
   readonly passphraseFiles: readonly string[];
   /** The file of `taactl audit verify --state`. */
   readonly stateFile?: string | undefined;
@@ -38,10 +43,12 @@ export async function restoreDrill(
   { connection }: ClusterAccess,
   given: RestoreDrillOptions,
 ): Promise<Drill> {
-  const { from, keys, passphraseFiles } = given;
+  const { from, keys, safes = [], passphraseFiles } = given;
   if (!isBackup(from)) throw usageError(`--from: ${from} is not a backup, or this account may not enter it`);
-  if (passphraseFiles.length > 1 && passphraseFiles.length !== keys.length)
-    throw usageError('give one --keys-passphrase-file for all --keys, or one for each');
+  if (passphraseFiles.length > 1 && passphraseFiles.length !== keys.length + safes.length)
+    throw usageError('give one --keys-passphrase-file for all --keys and --safe, or one for each');
+  if (safes.length > 0 && passphraseFiles.length === 0)
+    throw usageError('--safe needs --keys-passphrase-file');
   const genesisBytes = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
   const genesis = verifyGenesis(genesisBytes, nodeVerifier);
   const verified = given.stateFile === undefined ? undefined : readStateFile(given.stateFile, genesis.hash);
@@ -53,7 +60,7 @@ export async function restoreDrill(
     );
     await requirePrefixOfLog(context, state);
     await requireSoundKeyFiles(context, backup);
-    tryKeys(context, state.authority.membership().current, given);
+    tryKeys(context, state.authority.membership().current, await openLogKeys(context, state, genesis, given));
     await restoreAndVerify(context, backup, state, genesis, verified);
   };
   return { kind: 'drill-restore', title: 'Restore from a backup', sites: [], hold };
@@ -80,21 +87,38 @@ async function requireSoundKeyFiles({ note }: DrillContext, { path }: Backup): P
     note(`${directory} has no checksums: a damaged key there cannot be told from a wrong passphrase`);
 }
 
-/** Has the log keys sign a test message, which is not a recovery and authorises nothing. */
-function tryKeys(
+type LogKeys = readonly (readonly [directory: string, key: SynchronousSigner])[];
+
+async function openLogKeys(
   { note }: DrillContext,
-  membership: Membership,
-  { keys, passphraseFiles }: RestoreDrillOptions,
-): void {
+  { authority }: State,
+  genesis: VerifiedGenesis,
+  { keys, safes = [], passphraseFiles }: RestoreDrillOptions,
+): Promise<LogKeys> {
+  const passphraseFileAt = (at: number): string | null => passphraseFiles[at] ?? passphraseFiles[0] ?? null;
+  const opened = keys.map(
+    (directory, at) => [directory, readLogKey(directory, passphraseFileAt(at))] as const,
+  );
+  for (const [at, folder] of safes.entries()) {
+    const passphrase = readPassphrase(passphraseFileAt(keys.length + at) ?? '');
+    const { logKey, summary } = await withScratch('taa-drill-', (scratch) =>
+      trySafe({ folder, passphrase, genesis, scratch, isRetired: (spki) => authority.isKeyRetired(spki) }),
+    );
+    note(summary);
+    opened.push([folder, logKey]);
+  }
+  return opened;
+}
+
+/** Has the log keys sign a test message, which is not a recovery and authorises nothing. */
+function tryKeys({ note }: DrillContext, membership: Membership, keys: LogKeys): void {
   if (keys.length === 0) {
     note('the copies of the log keys, which a recovery needs, were NOT tried');
     return;
   }
   const message = bytesOf('taa drill v1');
-  const holders = keys.map((directory, at) => {
-    const signature = readLogKey(directory, passphraseFiles[at] ?? passphraseFiles[0] ?? null).signNow(
-      message,
-    );
+  const holders = keys.map(([directory, key]) => {
+    const signature = key.signNow(message);
     const member = membership.members.find(({ logKey }) =>
       nodeVerifier.verify('ed25519', ed25519Spki(logKey), message, signature),
     );

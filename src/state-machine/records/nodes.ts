@@ -182,8 +182,10 @@ export const nodeRecords = {
       until: int64('The cluster time at which the backup ends, in TAI ns.'),
       documents: uint('How many documents the backup holds.'),
       head: bytes('The SHA-256 hash of the backup’s file `head`.'),
-      keys: bool('True if the backup holds the node’s keys, encrypted.'),
-      keysCopied: bool('True if this backup or an earlier one of the node held them.'),
+      keys: bool(
+        'True if the backup holds the node’s keys, encrypted, or is the first after they were copied for the safe.',
+      ),
+      keysCopied: bool('True if this backup or an earlier one of the node had `keys`.'),
       sharesVolume: optional(bool('True if the backup is on the volume of the node’s data.'), 7),
     },
   ),

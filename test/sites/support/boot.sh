@@ -23,7 +23,11 @@ mkdir -p "$name/root/etc/systemd/system/chrony.service.d"
 printf '%s\n' '[Unit]' 'ConditionCapability=' '[Service]' 'ExecStart=' 'ExecStart=!/usr/sbin/chronyd -x' \
   >"$name/root/etc/systemd/system/chrony.service.d/container.conf"
 
+# The medium for the machine's safe, and the storage of all off-site backups. Both outlive the machine.
+mkdir -p "$name.safe" offsite
+media=(--bind="$PWD/$name.safe:/mnt/safe" --bind="$PWD/offsite:/mnt/offsite")
+
 # The settings under /proc/sys/net belong to the network namespace of this machine alone.
 export SYSTEMD_NSPAWN_API_VFS_WRITABLE=network
 exec systemd-nspawn --directory="$name/root" --machine="$name" --boot --register=no --keep-unit --console=pipe --resolv-conf=off \
-  --link-journal=no --drop-capability=CAP_SYS_TIME --network-namespace-path="/run/netns/$namespace"
+  "${media[@]}" --link-journal=no --drop-capability=CAP_SYS_TIME --network-namespace-path="/run/netns/$namespace"

@@ -30,6 +30,14 @@ export async function startChrony(site: Machine): Promise<void> {
     chronyc waitsync 0 0 1 2`);
 }
 
+/** Keeps the genesis hash in the output of `taactl ca enrol` at the office, where it outlives a test's process. */
+export async function publishHash(output: string): Promise<string> {
+  await office.write('genesis-hash', /^genesisHash +(\w+)/m.exec(output)?.[1] ?? 'none');
+  return publishedHash();
+}
+
+export const publishedHash = (): Promise<string> => office.run('cat genesis-hash');
+
 /** Runs the playbook as the guide does. */
 export const playbook = (flags = ''): Promise<Result> =>
   office.attempt(

@@ -8,6 +8,7 @@ import {
   changesOf,
   install,
   playbook,
+  publishHash,
   untilOutput,
   writeYaml,
 } from './cluster.js';
@@ -112,14 +113,14 @@ export async function installCluster(hosts: Record<string, object> = {}): Promis
   await office.carry('.', 'requests', authority, '.');
   await typist.type(secondAuthority, '--out ca2');
   await secondAuthority.carry('.', 'ca2/ca.crt', authority, '.');
-  await typist.type(authority, 'ca enrol');
+  const $HASH = await publishHash(await typist.type(authority, 'ca enrol'));
   await authority.carry('.', 'answers', office, '.');
   for (const [, machine] of people) {
     if (machine !== office) await office.carry('.', 'answers', machine, '.');
-    await typist.type(machine, 'person enrol');
+    await typist.type(machine, 'person enrol', () => ({ $HASH }));
   }
   await office.carry('.', 'answers', keeper, '.');
-  await typist.type(keeper, 'answers --directory spare');
+  await typist.type(keeper, 'answers --directory spare', () => ({ $HASH }));
   await typist.type(office, 'taactl status');
   await typist.type(keeper, 'person list');
   return typist;
@@ -138,17 +139,18 @@ export async function addNode(node: string, round: number): Promise<void> {
 /** Follows joining.md. The TSA is audited every two seconds, so that a pause shows at once. */
 export async function joinTsa(): Promise<void> {
   await install(tsa, await currentPackage('taa-agent'));
-  await tsa.run(`
+  const request = await tsa.run(`
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -keyout unit-1.key -out unit-1.crt -days 400 \\
       -subj '/CN=Unit 1' -addext extendedKeyUsage=critical,timeStamping -addext basicConstraints=CA:false
     ${block('tsa/joining.md', 'taa-agent request')}`);
   await tsa.carry('.', 'tsa.csr', authority, '.');
   await authority.run(block('tsa/joining.md', 'taactl ca issue'));
-  await authority.carry('issued', 'tsa-1.crt', office, '.');
-  const enrolled = await order('taactl client enrol tsa-1.crt --subscriber s-0001 --out tsa-1.enrolment');
-  await tsa.carry('.', 'tsa.csr', office, '.');
+  await authority.carry('.', 'issued tsa.csr', office, '.');
+  const $FINGERPRINT = /[\da-f]{64}/.exec(request)?.[0] ?? 'none';
   // This TSA has no gate.
-  await order(block('tsa/joining.md', 'taactl client add-unit').replace(' --record-tokens', ''));
+  const enrolled = await order(
+    filled(block('tsa/joining.md', '--certificate'), { $FINGERPRINT, ' --record-tokens': '' }),
+  );
   await writeYaml(office, 'change.yaml', { audit: { interval: '2s' } });
   await order('taactl policy change change.yaml --based-on 1');
   await office.carry('.', 'tsa-1.enrolment', tsa, '.');

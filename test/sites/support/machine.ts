@@ -59,7 +59,7 @@ export class Machine {
         .map((file) => file.slice(1));
     const files = [
       ...list(join(STATE, this.name, 'changes'), '.'),
-      ...list(this.path('/'), './run', './tmp', './dev/shm'),
+      ...list(this.path('/'), './run', './tmp', './dev/shm', './mnt/safe'),
     ];
     return [...new Set(files)].filter((file) => !/^\/usr\/(?!local)|\.deb$/.test(file));
   }

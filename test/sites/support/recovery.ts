@@ -1,53 +1,71 @@
 /** The loss of every site, and the way back as troubleshooting.md and recovery.md describe it. */
 
 import { currentPackage } from './artifacts.js';
-import { install, startChrony, untilOutput, writeYaml } from './cluster.js';
-import { block, commandsOf, partsOf } from './guides.js';
+import { install, publishedHash, untilOutput, writeYaml } from './cluster.js';
+import { block, commandsOf, inlineCommand, partsOf } from './guides.js';
 import { addNode, filled, order, readInventory } from './installation.js';
 import type { Machine } from './machine.js';
 import { authority, deliver, office, sites, tsa } from './testbed.js';
 import { until } from '../../support/cluster/until.js';
 
-/** Makes the backup for the safe, with a new passphrase unless the site has one. */
-export async function copyKeys(site: Machine): Promise<void> {
-  const [newPassphrase, ...rest] = commandsOf(
-    block('backup.md', '/mnt/safe/osaka').replaceAll('osaka', site.name),
-  );
-  await site.run([`[ -e safe.pass ] || ${newPassphrase}`, ...rest].join('\n'));
-}
+export const copyKeys = (site: Machine): Promise<string> => site.run(block('backup.md', 'fill-safe'));
 
-/** The office stands in for the safes of these sites, which have copied their keys. The hosting companies then deliver empty machines. */
+/** The office keeps the passphrases of these sites, and gets copies of their media. The hosting companies then deliver empty machines. */
 export async function loseEverySite(...withSafes: readonly Machine[]): Promise<void> {
   for (const site of withSafes) {
-    await site.carry('/mnt/safe', site.name, office, '/mnt/safe', 'root');
-    await site.carry('.', 'safe.pass', office, '.');
-    await office.run(`mv safe.pass ${site.name}.pass`);
-    await office.write(`${site.name}.yaml`, await site.run('sudo cat /etc/taad/taad.yaml'));
+    await site.carry('/mnt/safe', '.', office, '/mnt/safe', 'root');
+    await keepPassphrase(site);
   }
   await Promise.all(sites.map((site) => site.destroy()));
   await Promise.all(sites.map(deliver));
   await office.run('rm -f .ssh/known_hosts');
 }
 
-/** @param cosigner the member whose log key from the safe completes the quorum @returns what `taad restore` printed */
-export async function restore(survivor: Machine, cosigner: Machine): Promise<string> {
-  await install(survivor, await currentPackage('taad'));
-  await startChrony(survivor);
-  await office.carry(`/mnt/safe/${survivor.name}`, '--exclude=keys .', survivor, '/mnt/copy', 'root');
-  return recoverFromCopy(survivor, cosigner);
+export async function keepPassphrase(site: Machine): Promise<void> {
+  await site.carry('.', 'safe.pass', office, '.');
+  await office.run(`mv safe.pass ${site.name}.pass`);
 }
 
-/** Like `restore`, on a machine that has the package, a clock, and the backup at /mnt/copy. */
+export async function bringPassphrase(site: Machine): Promise<void> {
+  await office.carry('.', `${site.name}.pass`, site, '.');
+  await site.run(`mv ${site.name}.pass safe.pass`);
+}
+
+export async function unpackSafe(site: Machine): Promise<string> {
+  await bringPassphrase(site);
+  return site.run(
+    filled(block('troubleshooting.md', 'unpack-safe'), { osaka: site.name, $HASH: await publishedHash() }),
+  );
+}
+
+/**
+ * Loses every site except for a disk with the survivor's backup.
+ * @param cosigner the member whose log key from the safe completes the quorum
+ * @returns what `taad restore` printed
+ */
+export async function loseAndRestore(survivor: Machine, cosigner: Machine): Promise<string> {
+  await survivor.carry('/var/backups/taad', '.', office, '/mnt/copy', 'root');
+  await loseEverySite(survivor, cosigner);
+  await install(survivor, await currentPackage('taad'));
+  await survivor.run('sudo apt install chrony');
+  await unpackSafe(survivor);
+  await office.carry('/mnt/copy', '.', survivor, '/mnt/copy', 'root');
+  await survivor.run(inlineCommand('backup.md', 'sudo chown -R taad /mnt/copy'));
+  const report = await recoverFromCopy(survivor, cosigner);
+  await survivor.run(
+    filled(block('troubleshooting.md', 'taad up'), {
+      '--offsite offsite.env': '',
+      $HASH: await publishedHash(),
+    }),
+  );
+  return report;
+}
+
+/** On a machine with an unpacked safe, and the backup at /mnt/copy. @returns what `taad restore` printed */
 export async function recoverFromCopy(survivor: Machine, cosigner: Machine): Promise<string> {
-  const { name } = survivor;
-  await office.carry('/mnt/safe', name, survivor, '/mnt/safe', 'root');
-  await survivor.write('safe.pass', await office.run(`cat ${name}.pass`));
-  await survivor.write('taad.yaml', await office.run(`cat ${name}.yaml`));
-  await office.carry('.config/taactl', 'genesis', survivor, '.');
   await tsa.run('sudo cp -r /var/lib/taa-agent/store . && sudo chown -R $USER store');
   await tsa.run(`mkdir kept && cp $(find store -name '*.receipt' | sort -V | sed -n '1p;$p') kept`);
   await tsa.carry('.', 'kept', survivor, '.');
-  await survivor.run(block('troubleshooting.md', '/etc/taad/keys.pass').replaceAll('osaka', name));
   const report = await survivor.run(block('troubleshooting.md', '--checkpoint'));
 
   const [outline = '', sign = '', recover = ''] = partsOf(
@@ -58,7 +76,6 @@ export async function recoverFromCopy(survivor: Machine, cosigner: Machine): Pro
   await office.run(sign.replaceAll('osaka', cosigner.name));
   await office.carry('.', 'recovery.taa', survivor, '.');
   await survivor.run(recover);
-  await survivor.run(block('backup.md', 'enable --now taad-backup.timer'));
   return report;
 }
 

@@ -67,6 +67,12 @@ const restore = command(
         optionalStrings("copy of a member's directory of keys; together they must allow a recovery"),
       )
       .option(
+        'safe',
+        optionalStrings(
+          "like --keys, but a member's whole folder from the safe, which is unpacked for a test",
+        ),
+      )
+      .option(
         'keys-passphrase-file',
         optionalStrings('file with the passphrase of these keys: one for all, or one for each'),
       )
@@ -79,10 +85,16 @@ const restore = command(
       .option('entry', entry),
   async (flags, session) => {
     const { restoreDrill } = await import('../../../../src/procedures/drills/restore.js');
-    const { from, keys = [], keysPassphraseFile: passphraseFiles = [], state: stateFile } = flags;
+    const {
+      from,
+      keys = [],
+      safe: safes,
+      keysPassphraseFile: passphraseFiles = [],
+      state: stateFile,
+    } = flags;
     if (stateFile !== undefined) requireWritable('--state', stateFile);
     await holdInTerminal(flags, session, (connected) =>
-      restoreDrill(connected, { from, keys, passphraseFiles, stateFile }),
+      restoreDrill(connected, { from, keys, safes, passphraseFiles, stateFile }),
     );
   },
 );

@@ -1,6 +1,6 @@
 /** docs/guides/ceremony.md against a real node: the minutes reach log, register and criteria. */
 
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
@@ -36,7 +36,6 @@ test('the ceremony of the guide is entered, and the criteria list the keys of a 
   }
   const [generate, sign] = blocks;
   const script = `${generate}for NAME in yamada suzuki; do export TAACTL_KEY=people/$NAME.key\n${sign}done`;
-  writeFileSync(join(directory, 'ca.pass'), 'n5Vq0sKx8LrT2eWz7YhB4mCd\n', { mode: 0o600 });
   const held = runInShell(script, directory);
   t.is(held.code, 0, held.err);
   const entered = await taactl('ceremony', 'enter', join(directory, 'root.minutes'));

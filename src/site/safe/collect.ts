@@ -1,0 +1,98 @@
+/** Gathers what goes into the safe, under the node's account. */
+
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { operatorMessage } from '../../daemon/failure.js';
+import { fileKinds, readNamedFile, readNamedText } from '../../files/named-file.js';
+import { encryptKeyCopies, KEYS } from '../../host/backup/keys.js';
+import { checksumAt, type FilledSafe } from '../../host/backup/safe-note.js';
+import { readGenesis } from '../../host/config/genesis-file.js';
+import { readConfig, type NodeConfig } from '../../host/config/index.js';
+import { readNtpKeys } from '../../host/ntp/key-file.js';
+import { encodeDeviceKeys } from '../../host/ntp/keys.js';
+import { readPassphrase } from '../../pki/key-store.js';
+import { readKeyReference } from '../../pki/signers/pkcs11/reference.js';
+import { namedFiles, readValues } from '../configuration.js';
+import { SiteError } from '../errors.js';
+import type { OffsiteAccess, Safe, SafeContents } from './format.js';
+
+export interface Collected extends Pick<Safe, 'genesis' | 'keys'>, Pick<FilledSafe, 'checksums'> {
+  readonly contents: Omit<SafeContents, 'chrony' | 'offsite'>;
+}
+
+/** @throws SiteError, and the errors of the configuration, the keys and the named files */
+export async function collectSafe(
+  configFile: string,
+  passphrase: Uint8Array,
+  spareLogKey: string | null,
+): Promise<Collected> {
+  const config = readConfig(configFile);
+  const configuration = readNamedText(configFile, fileKinds.configuration);
+  const named = [...namedFiles(readValues(configFile, configuration))].map(
+    ([key, name]) => [key, resolve(dirname(configFile), name)] as const,
+  );
+  const keyFiles = KEYS.map((name) => join(config.keys.directory, `${name}.key`));
+  const sources = [configFile, config.keys.ntpFile, ...keyFiles, ...named.map(([, file]) => file)];
+  return {
+    checksums: Object.fromEntries(sources.map((file) => [file, checksumAt(file)])),
+    genesis: readGenesis(config).genesisBytes,
+    keys: encryptKeyCopies(config, passphrase, spareLogKey),
+    contents: {
+      configuration,
+      files: new Map(named.map(([key, file]) => [key, readForSafe(config, file)])),
+      ntpKeys: await plainNtpKeys(config),
+    },
+  };
+}
+
+async function plainNtpKeys({
+  keys: { ntpFile: path, passphraseFile },
+}: NodeConfig): Promise<Uint8Array | null> {
+  if (!existsSync(path)) return null;
+  const passphrase = passphraseFile === null ? null : readPassphrase(passphraseFile);
+  try {
+    return encodeDeviceKeys(await readNtpKeys({ path, passphrase }));
+  } catch (cause) {
+    throw new SiteError(
+      'SAFE_INCOMPLETE',
+      `${path} cannot be copied (${operatorMessage(cause)}); move it away, and issue the NTP keys again`,
+      { cause },
+    );
+  }
+}
+
+/** @param paths values of restic's variables, of which those that name files are read */
+export function readAccessFiles(
+  configFile: string,
+  paths: readonly string[],
+  sshDirectory: string,
+): Omit<OffsiteAccess, 'environment'> {
+  const config = readConfig(configFile);
+  const read = (directory: string, names: readonly string[]): Map<string, Uint8Array> => {
+    const files = names.filter(
+      (name) => existsSync(join(directory, name)) && statSync(join(directory, name)).isFile(),
+    );
+    return new Map(files.map((name) => [name, readForSafe(config, join(directory, name))]));
+  };
+  return {
+    files: read('/', paths),
+    ssh: read(sshDirectory, existsSync(sshDirectory) ? readdirSync(sshDirectory) : []),
+  };
+}
+
+/** With the node's passphrase or PIN, whoever opens the safe could also use a stolen disk or token. */
+function readForSafe({ keys }: NodeConfig, file: string): Uint8Array {
+  const pinFiles = (['issuing', 'log'] as const).map((name) => {
+    const source = (keys[name] ?? readKeyReference(join(keys.directory, `${name}.key`))?.uri)?.pinSource;
+    return source != null && 'file' in source ? source.file : null;
+  });
+  const bytes = readNamedFile(file, fileKinds.pem);
+  const secret = [keys.passphraseFile, keys.pinFile, ...pinFiles].find(
+    (other) => other != null && checksumAt(other) === checksumAt(file),
+  );
+  if (secret == null) return bytes;
+  throw new SiteError(
+    'SAFE_INCOMPLETE',
+    `${file} belongs into the safe, but holds the secret of ${secret}, which never does; give each use a secret of its own`,
+  );
+}

@@ -1,0 +1,94 @@
+/** Starts the node of a prepared site, waits for it, and makes its first backups through the units that will make all later ones. */
+
+import { existsSync, statSync } from 'node:fs';
+import { backupUnits } from '../host/backup/last-runs.js';
+import { SiteError } from './errors.js';
+import { pauseAfterChrony } from './host-setup.js';
+import { awaitEnd, change, giveDirectory, isRunning, run, unitProperty, type Machine } from './machine.js';
+
+const POLL_MS = 2_000;
+/** The survivor of a recovery stays unready until people add a member, which they may do once nothing else is wrong. */
+const ALONE = 'SECOND_MEMBER_NEEDED';
+/** Long enough for the history of a young cluster. That of an old one takes a day. */
+const HISTORY_WAIT_MS = 30_000;
+
+/** Enables the timer at once, so that the backups begin even if nobody waits for the node. */
+export async function startNode(machine: Machine): Promise<void> {
+  const { backups, data } = machine.paths;
+  const wasRunning = await isRunning(machine, 'taad');
+  if (!wasRunning) await pauseAfterChrony(machine);
+  await change(
+    machine,
+    `${wasRunning ? 'leave the node running' : 'start the node'}, and enable the daily backup`,
+    async () => {
+      // A volume that was just mounted belongs to root.
+      for (const path of [data, backups])
+        if (!existsSync(path) || statSync(path).uid === 0) await giveDirectory(machine, path);
+      await run(machine, 'systemctl', 'enable', '--now', 'taad', 'taad-backup.timer');
+    },
+  );
+}
+
+/** @throws SiteError if the node ends */
+export async function awaitNode(machine: Machine, waitMs: number): Promise<'ready' | 'alone' | 'waiting'> {
+  const endMs = machine.uptimeMs() + waitMs;
+  const restarts = async (): Promise<number> => Number(await unitProperty(machine, 'taad', 'NRestarts'));
+  const restartsBefore = await restarts();
+  for (let last = ''; ; await machine.sleep(POLL_MS)) {
+    const { reasons, silent } = await machine.asNode('readiness');
+    if (reasons.every((reason) => reason === ALONE)) return reasons.length === 0 ? 'ready' : 'alone';
+    // One restart may be that which takes up corrected settings.
+    if ((await restarts()) > restartsBefore + 1 || !(await isRunning(machine, 'taad')))
+      throw await startFailure(machine);
+    const missing =
+      reasons.includes(ALONE) || silent.length === 0 ? '' : `; no connection to ${silent.join(', ')}`;
+    const line = `not ready: ${reasons.join(', ')}${missing}`;
+    if (line !== last) machine.say(line);
+    last = line;
+    if (machine.uptimeMs() >= endMs) return 'waiting';
+  }
+}
+
+async function startFailure(machine: Machine): Promise<SiteError> {
+  const { stdout } = await machine.attempt(
+    'journalctl',
+    '_SYSTEMD_UNIT=taad.service',
+    '--priority=err',
+    '--lines=1',
+    '--output=cat',
+  );
+  return new SiteError(
+    'SITE_STEP_FAILED',
+    `the node does not keep running; see journalctl -u taad, whose last alarm is: ${stdout.trim() || 'none'}`,
+  );
+}
+
+/** @returns false if the node lacks its history, and the timer must make the first backup @throws SiteError */
+export async function makeBackups(machine: Machine): Promise<boolean> {
+  const { backups, data, offsite } = machine.paths;
+  for (const unit of Object.values(backupUnits)) await awaitEnd(machine, unit);
+  for (
+    const endMs = machine.uptimeMs() + HISTORY_WAIT_MS;
+    !(await machine.asNode('canBackUp'));
+    await machine.sleep(POLL_MS)
+  )
+    if (machine.uptimeMs() >= endMs) return false;
+  await change(machine, `write and verify the backup in ${backups}`, () => runBackup(machine, 'local'));
+  if (statSync(backups).dev === statSync(data).dev)
+    machine.warn(
+      `${backups} is on the volume of the node, so one disk failure destroys both; mount another volume there`,
+    );
+  if (existsSync(offsite))
+    await change(machine, 'send the backup off-site', () => runBackup(machine, 'offsite'));
+  return true;
+}
+
+async function runBackup(machine: Machine, kind: keyof typeof backupUnits): Promise<void> {
+  const unit = backupUnits[kind];
+  if ((await machine.attempt('systemctl', 'start', unit)).isOk) return;
+  const { failure } = await machine.asNode('lastRuns', kind);
+  throw new SiteError(
+    'SITE_STEP_FAILED',
+    `${unit} failed (${failure ?? 'it could not start'}); see journalctl -u ${unit}, and repeat this command`,
+  );
+}
