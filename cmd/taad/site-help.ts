@@ -114,7 +114,7 @@ export const siteCommands: readonly CommandDescription[] = [
     examples: ['taad fill-safe /mnt/safe --safe-passphrase-file safe.pass'],
   }),
   simpleCommand('unpack-safe', {
-    summary: 'Prepare an empty machine for a restore, from the safe of a lost node',
+    summary: 'Install a lost node from its safe, ready for a restore',
     details:
       'It fills /etc/taad, sets up chronyd, and writes the access to the off-site backup to /etc/taad-restore.env.',
     synopsis: '<folder>',

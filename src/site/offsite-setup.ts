@@ -60,12 +60,11 @@ const hasVariable = (environment: string, prefix: string): boolean =>
 export async function prepareOffsite(machine: Machine, given: string | null): Promise<void> {
   const { offsite: file } = machine.paths;
   const present = contentsOf(file)?.toString();
-  if (present === undefined)
-    return given === null
-      ? machine.warn('without --offsite FILE, a fire destroys the backup together with this node')
-      : change(machine, `create the restic repository, and write ${file}`, () =>
-          createRepository(machine, given),
-        );
+  if (present === undefined) {
+    if (given === null) machine.warn('without --offsite FILE, a fire destroys the backup together with this node');
+    else await change(machine, `create the restic repository, and write ${file}`, () => createRepository(machine, given));
+    return;
+  }
   const differing = [...variablesOf(given ?? '')].filter(
     ([name, value]) => value !== '' && variablesOf(present).get(name) !== value,
   );
@@ -73,8 +72,8 @@ export async function prepareOffsite(machine: Machine, given: string | null): Pr
     machine.warn(
       `${file} is kept, although it has another ${differing.map(([name]) => name).join(', ')}. To have it replaced, move it away`,
     );
-  if (await machine.asNode('hasSentOffsite')) return machine.say(`${file} is in use`);
-  await change(machine, `check that the repository of ${file} is new`, () =>
+  if (await machine.asNode('hasSentOffsite')) machine.say(`${file} is in use`);
+ else await change(machine, `check that the repository of ${file} is new`, () =>
     requireNewRepository(machine, file),
   );
 }

@@ -55,7 +55,7 @@ export function readSettings(file: string, first: string): Settings {
   if (fixed !== undefined) throw root.error(fixed, 'is set by taad up', 'remove the line');
   const { monitors, chronySources, ...given } = yaml.value as Values;
   const base = merge(readValues(file, first), given);
-  configOf(new Section(file, yaml, [], base));
+  configOf(new Section(file, yaml, [], base), ['monitors', 'chronySources']);
 
   const sources = sourcesOf(base);
   const isDecided = monitors === undefined && sources.some(isMonitor);

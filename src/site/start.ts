@@ -34,7 +34,7 @@ export async function awaitNode(machine: Machine, waitMs: number): Promise<'read
   const endMs = machine.uptimeMs() + waitMs;
   const restarts = async (): Promise<number> => Number(await unitProperty(machine, 'taad', 'NRestarts'));
   const restartsBefore = await restarts();
-  for (let last = ''; ; await machine.sleep(POLL_MS)) {
+  for (let last = ''; ; ) {
     const { reasons, silent } = await machine.asNode('readiness');
     if (reasons.every((reason) => reason === ALONE)) return reasons.length === 0 ? 'ready' : 'alone';
     // One restart may be that which takes up corrected settings.
@@ -46,6 +46,7 @@ export async function awaitNode(machine: Machine, waitMs: number): Promise<'read
     if (line !== last) machine.say(line);
     last = line;
     if (machine.uptimeMs() >= endMs) return 'waiting';
+await machine.sleep(POLL_MS);
   }
 }
 
@@ -63,16 +64,23 @@ async function startFailure(machine: Machine): Promise<SiteError> {
   );
 }
 
-/** @returns false if the node lacks its history, and the timer must make the first backup @throws SiteError */
-export async function makeBackups(machine: Machine): Promise<boolean> {
-  const { backups, data, offsite } = machine.paths;
+/** The first founder is ready before the clocks of the others can date a checkpoint. @returns what the node still lacks for a backup */
+export async function awaitBackupSource(machine: Machine, waitMs: number): Promise<'history' | 'checkpoint' | null> {
+  const begunMs = machine.uptimeMs();
   for (const unit of Object.values(backupUnits)) await awaitEnd(machine, unit);
-  for (
-    const endMs = machine.uptimeMs() + HISTORY_WAIT_MS;
-    !(await machine.asNode('canBackUp'));
-    await machine.sleep(POLL_MS)
-  )
-    if (machine.uptimeMs() >= endMs) return false;
+  for (let last = null; ; ) {
+    const obstacle = await machine.asNode('backupObstacle');
+    if (obstacle === null) return null;
+    if (obstacle !== last) machine.say(`not yet: the node lacks ${obstacle === 'history' ? 'its history' : 'a published checkpoint'}`);
+    last = obstacle;
+    if (machine.uptimeMs() - begunMs >= (obstacle === 'history' ? HISTORY_WAIT_MS : waitMs)) return obstacle;
+    await machine.sleep(POLL_MS);
+  }
+}
+
+/** @throws SiteError */
+export async function makeBackups(machine: Machine): Promise<void> {
+  const { backups, data, offsite } = machine.paths;
   await change(machine, `write and verify the backup in ${backups}`, () => runBackup(machine, 'local'));
   if (statSync(backups).dev === statSync(data).dev)
     machine.warn(
@@ -80,7 +88,6 @@ export async function makeBackups(machine: Machine): Promise<boolean> {
     );
   if (existsSync(offsite))
     await change(machine, 'send the backup off-site', () => runBackup(machine, 'offsite'));
-  return true;
 }
 
 async function runBackup(machine: Machine, kind: keyof typeof backupUnits): Promise<void> {

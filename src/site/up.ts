@@ -18,7 +18,7 @@ import { prepareOffsite, readOffsiteAccess } from './offsite-setup.js';
 import { checkMedium, fillSafe, readSafePassphrase, type SafeOptions } from './safe/fill.js';
 import { readSafe, requireGenesisHash } from './safe/format.js';
 import { inheritSettings, MONITOR_CHOICES, readSettings, type Settings } from './settings.js';
-import { awaitNode, makeBackups, startNode } from './start.js';
+import { awaitBackupSource, awaitNode, makeBackups, startNode } from './start.js';
 
 export interface UpOptions {
   /** Null for a node that has its configuration and its data, such as the survivor of a recovery. */
@@ -88,10 +88,11 @@ export async function bringUp(machine: Machine, options: UpOptions): Promise<UpO
   const readiness = await awaitNode(machine, options.waitMs);
   if (readiness === 'waiting') return readiness;
   machine.step('backup');
-  const isBackedUp = await makeBackups(machine);
-  if (!isBackedUp) machine.say('none yet, because the node is still fetching its history');
+  const obstacle = await awaitBackupSource(machine, options.waitMs);
+  if (obstacle === 'checkpoint') return 'waiting';
+  if (obstacle === null) await makeBackups(machine);
   if (readiness === 'alone') return readiness;
-  return isBackedUp ? 'up' : 'awaitsHistory';
+  return obstacle === null ? 'up' : 'awaitsHistory';
 }
 
 async function checkNewNode(
@@ -161,7 +162,7 @@ async function checkConfiguration(machine: Machine): Promise<void> {
     for (const line of (await machine.asNode('checkConfiguration')).trim().split('\n')) machine.say(line);
   } catch (error) {
     // A survivor whose token has burnt must run before it can get a new issuing key.
-    if (!String(codeOf(error)).startsWith('PKCS11_') || !(await machine.asNode('hasData'))) throw error;
+    if (!codeOf(error).startsWith('PKCS11_') || !(await machine.asNode('hasData'))) throw error;
     machine.warn(operatorMessage(error));
   }
 }

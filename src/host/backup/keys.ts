@@ -175,7 +175,7 @@ export function tooFewCopiesWarning(membership: Membership, copied: readonly str
   const known = voters.length === 0 ? 'none' : `only that of ${voters.map(({ id }) => id).join(', ')}`;
   return (
     `if every site is lost, this backup can only be restored with ${keysForRecovery(membership)}; ` +
-    `${known} is known to have an encrypted copy. At each site, run taad backup once with --keys-passphrase-file FILE`
+    `${known} is known to have an encrypted copy. At each site, run taad fill-safe, or add --keys-passphrase-file FILE to one backup`
   );
 }
 

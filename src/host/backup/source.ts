@@ -38,6 +38,9 @@ export interface BackupSource {
   readonly documents: ReadonlyMap<string, SaltedName>;
 }
 
+/** The only cause of BACKUP_NOT_YET that lasts for hours. */
+export const LACKS_HISTORY = 'is still fetching old records';
+
 const authorityDeps = { verifier: nodeVerifier, statements: statementCodec };
 
 /** Together the attempts outlast the two seconds within which a cluster publishes what it has committed. */
@@ -81,7 +84,7 @@ async function readSource(node: RunningNode, store: LedgerStore, genesis: Genesi
       `${node.identity.nodeId} ${why}; wait until taactl status shows it as ok and without FETCHING_HISTORY, or make the backup at another site`,
     );
   const origin = await promisifyCall<LedgerOrigin | null>((done) => store.loadOrigin(done));
-  if (origin !== null && origin.next !== null) throw notYet('is still fetching old records');
+  if (origin !== null && origin.next !== null) throw notYet(LACKS_HISTORY);
   const checkpoint = await promisifyCall<Uint8Array | null>((done) => store.newestCheckpoint(done));
   if (checkpoint === null) throw notYet('knows of no published checkpoint');
   const encoded = await promisifyCall<Uint8Array | null>((done) => store.loadKept(done));

@@ -100,23 +100,24 @@ export function readConfig(file: string): NodeConfig {
 
 export const parseConfig = (file: string, text: string): NodeConfig => configOf(rootSection(file, text));
 
-export function configOf(root: Section): NodeConfig {
+/** @param furtherKeys are read by the caller */
+export function configOf(root: Section, furtherKeys: readonly string[] = []): NodeConfig {
   root.allow([
-    'node',
-    'dataDirectory',
-    'genesis',
-    'store',
-    'keys',
-    'lab',
-    'join',
-    'listen',
-    'advertise',
-    'peers',
-    'timing',
-    'clock',
-    'notices',
-    'tsaAccess',
-  ]);
+  'node',
+  'dataDirectory',
+  'genesis',
+  'store',
+  'keys',
+  'lab',
+  'join',
+  'listen',
+  'advertise',
+  'peers',
+  'timing',
+  'clock',
+  'notices',
+  'tsaAccess',
+...furtherKeys]);
   const lab = root.boolean('lab', false);
   const node = nodeName(root);
   const config: Omit<NodeConfig, 'advertise'> = {

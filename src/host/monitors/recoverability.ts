@@ -38,7 +38,7 @@ export function ownBackupGaps(
   if (member === undefined || own?.keysCopied === true || shortfallOf(authority) !== null)
     return { warnings: [], notes: [] };
   const lacks = own === undefined ? 'neither a backup nor a copy of its keys' : 'no copy of its keys';
-  const remedy = `${own === undefined ? 'Enable taad-backup.timer, and run' : 'Run'} taad backup there once with --keys-passphrase-file FILE (docs/guides/backup.md)`;
+  const remedy = `${own === undefined ? 'Enable taad-backup.timer, and run' : 'Run'} taad fill-safe there; the next backup reports the copy (docs/guides/backup.md)`;
   const former = current.former.findLast(({ id, site }) => {
     const made = backups.get(id);
     return site === member.site && made !== undefined && (own === undefined || made.keysCopied);
@@ -62,6 +62,6 @@ export function missingKeysProblem(authority: KeyRecords, node: string): string 
     backups.size > 0 && isVoter && !backups.get(node)?.keysCopied ? shortfallOf(authority) : null;
   return (
     shortfall &&
-    `no backup could be restored after the loss of the sites: ${shortfall}. Copy the keys of ${node} for the safe: run taad backup there once with --keys-passphrase-file FILE (docs/guides/backup.md)`
+    `no backup could be restored after the loss of the sites: ${shortfall}. Copy the keys of ${node} for the safe: run taad fill-safe there; the next backup reports the copy (docs/guides/backup.md)`
   );
 }

@@ -4,11 +4,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { bytesOf, hexOf } from '../../base/bytes.js';
-import { codeOf } from '../../base/thrown.js';
+import { codeOf, messageOf } from '../../base/thrown.js';
 import { fileKinds, readNamedText } from '../../files/named-file.js';
 import { lastBackupsFile, readLastRuns } from '../../host/backup/last-runs.js';
 import { readSafeNote, writeSafeNote, type FilledSafe } from '../../host/backup/safe-note.js';
-import { withBackupSource } from '../../host/backup/source.js';
+import { LACKS_HISTORY, withBackupSource } from '../../host/backup/source.js';
 import { checkConfiguration } from '../../host/config/check.js';
 import { readGenesis } from '../../host/config/genesis-file.js';
 import { readConfig } from '../../host/config/index.js';
@@ -33,12 +33,13 @@ export interface Answers {
 
 interface NodePaths {
   readonly node: string;
-  /** Also the home of the account. */
+  /** The home of the account, and the usual data directory. */
   readonly data: string;
 }
 
-function tasksIn({ node: directory, data }: NodePaths) {
+function tasksIn({ node: directory, data: home }: NodePaths) {
   const configFile = join(directory, 'taad.yaml');
+  const data = (): string => (existsSync(configFile) ? readConfig(configFile).dataDirectory : home);
   const installed = new InstalledFiles(directory);
   const answerTo = (answers: Answers) => checkNodeAnswer({ ...answers, directory }, answers.files);
   return {
@@ -67,39 +68,41 @@ function tasksIn({ node: directory, data }: NodePaths) {
       return Object.keys(wanted).filter((key) => !isDeepStrictEqual(present[key], wanted[key]));
     },
     checkConfiguration: () => checkConfiguration(configFile),
-    hasData: async () => (await readVersion(layoutOf(data))) === 'complete',
-    requireRecovered: () => requireRecovered(data),
+    hasData: async () => (await readVersion(layoutOf(data()))) === 'complete',
+    requireRecovered: () => requireRecovered(data()),
     /** The node's reasons not to be ready, and the configured peers that it does not hear. */
     async readiness() {
       const { isReady, text } = await probeReadiness(configFile);
+      // Explanations follow the codes, after an empty line.
+ const [codes = ''] = text.split('\n\n');
       return isReady
         ? { reasons: [], silent: [] }
-        : { reasons: text.split('\n'), silent: await silentPeers(configFile) };
+        : { reasons: codes.split('\n'), silent: await silentPeers(configFile) };
     },
-    /** Unlike a backup that fails, this raises no alarm. */
-    async canBackUp() {
+    /** What the node lacks for a backup. Unlike a backup that fails, this raises no alarm. */
+    async backupObstacle(): Promise<'history' | 'checkpoint' | null> {
       const { genesis } = readGenesis(readConfig(configFile)).genesis;
       try {
-        return await RunningNode.withReader(data, (node) =>
-          withBackupSource(node, genesis, () => Promise.resolve(true)),
+        return await RunningNode.withReader(data(), (node) =>
+          withBackupSource(node, genesis, () => Promise.resolve(null)),
         );
       } catch (error) {
-        if (codeOf(error) === 'BACKUP_NOT_YET') return false;
-        throw error;
+        if (codeOf(error) !== 'BACKUP_NOT_YET') throw error;
+ return messageOf(error).includes(LACKS_HISTORY) ? 'history' : 'checkpoint';
       }
     },
-    lastRuns: (kind: 'local' | 'offsite') => readLastRuns(data, kind),
+    lastRuns: (kind: 'local' | 'offsite') => readLastRuns(data(), kind),
     /** Whether this data directory has ever begun an off-site backup. */
     hasSentOffsite: async () =>
-      (await listDirectory(lastBackupsFile(data, ''))).some((name) => name.startsWith('offsite')),
+      (await listDirectory(lastBackupsFile(data(), ''))).some((name) => name.startsWith('offsite')),
     safeNote: (node: string) => readSafeNote(configFile, node),
     noteSafe: (filled: FilledSafe) => writeSafeNote(configFile, filled),
     collectSafe: (passphrase: Uint8Array, spareLogKey: string | null) =>
       collectSafe(configFile, passphrase, spareLogKey),
-    readAccessFiles: (paths: readonly string[]) => readAccessFiles(configFile, paths, join(data, '.ssh')),
+    readAccessFiles: (paths: readonly string[]) => readAccessFiles(configFile, paths, join(home, '.ssh')),
     installSafe: (safe: Safe, options: SafeInstallation) => installSafe(directory, safe, options),
     async installSshFiles(files: Files) {
-      for (const [name, bytes] of files) await installed.writeUnlessEdited(join(data, '.ssh', name), bytes);
+      for (const [name, bytes] of files) await installed.writeUnlessEdited(join(home, '.ssh', name), bytes);
     },
   };
 }

@@ -14,6 +14,7 @@ import anyTest, { type ExecutionContext } from 'ava';
 import { describeProgram } from '../../../../cmd/taactl/description.js';
 import { findPackageRoot } from '../../../../src/files/package-root.js';
 import { startReferenceServer } from '../../../../src/lab/reference-server.js';
+import { block, inlineCommand } from '../../../sites/support/guides.js';
 import { runnableBlocks } from '../../../support/taactl/documents.js';
 import { folderOfNode } from '../../../support/cluster/node-binary.js';
 import { OwnRoot } from '../../../support/cluster/own-root.js';
@@ -54,10 +55,12 @@ anyTest.after.always(() => {
 /** Each site has an address of its own on the loopback interface. */
 const network = `127.${1 + (process.pid % 250)}.${Math.floor(process.pid / 250) % 250}`;
 const sites = ['tokyo', 'osaka', 'fukuoka'] as const;
-const [install = '', nodeRequest = '', nodeEnrol = '', start = ''] = runnableBlocks(
-  'guides/operator.md',
-  'run-as-root',
-);
+const [aptInstall = '', nodeRequest = ''] = runnableBlocks('guides/operator.md', 'run-as-root');
+const install = `${aptInstall.trim()} --reinstall\ntaactl --version`;
+/** Tokyo's first node is set up by the manual steps, and its replacement by `taad up`. */
+const manualStep = (words: string): string => `${inlineCommand('../reference/site.md', words)}\n`;
+const nodeEnrol = `install -m 0644 answers/tokyo.enrolment /etc/taad\n${manualStep('sudo -u taad taactl node enrol')}`;
+const start = manualStep('sudo -u taad taad --check-config') + manualStep('sudo systemctl enable');
 /** ./spares.test.ts runs the blocks of the spare administrator. */
 const [firstRoot = '', secondRoot = '', personRequest = '', answer = '', personEnrol = ''] = runnableBlocks(
   'guides/operator.md',
@@ -69,6 +72,7 @@ const MACHINE_ID = '0123456789abcdef0123456789abcdef';
 let tokyo: OwnRoot;
 let image: Image;
 let referencePort: number;
+let genesisHash: string;
 let osaka: Pod;
 let services: Readonly<Record<(typeof sites)[number], Service>>;
 
@@ -129,10 +133,14 @@ async function newMachine(): Promise<OwnRoot> {
   machine.replace(
     'systemctl',
     `case "$*" in
+       show*ActiveState) exec echo inactive ;;
+       'enable --now chrony') ;;
        *is-active*) exec test -e /run/active ;;
        'enable --now '*) touch /run/active; /usr/bin/env -i PATH=/usr/bin:/bin systemctl --root=/ enable "$3" ;;
      esac && echo "$*" >>/run/told`,
   );
+  // The network and the clock are those of the host.
+  for (const program of ['sysctl', 'chronyd']) machine.replace(program, 'true');
   return machine;
 }
 
@@ -232,6 +240,7 @@ function joinByRequest(): void {
     /^genesis ?hash +(\w+)$/im.exec(
       atOffice(`mkdir requests; cp *.csr {osaka,fukuoka}/*.csr requests\n${answer}`),
     ) ?? [];
+  genesisHash = hash;
   for (const name of people) asPerson(name, `HASH=${hash}\n${personEnrol}`);
   atOffice(`HASH=${hash}\n${nodeEnrol}cp ~/.config/taactl/genesis .`);
   adaptConfiguration('/etc/taad/taad.yaml', `${network}.1`);
@@ -354,18 +363,27 @@ test('an upgrade restarts nothing, and says so', async (t) => {
   await allReady();
 });
 
-test('the blocks of docs/guides/troubleshooting.md replace a node on its own machine', async (t) => {
-  const blocksOf = (mark: 'run' | 'run-as-root'): readonly string[] =>
-    runnableBlocks('guides/troubleshooting.md', mark).map((block) =>
-      block.replaceAll('osaka', 'tokyo').replace('198.51.100.1', `${network}.1`),
-    );
-  const [[request = '', enrol = ''], [certify = '', order = '']] = [blocksOf('run-as-root'), blocksOf('run')];
+test('the blocks of the guides replace a node on its own machine, with the settings from its safe', async (t) => {
+  const step = (guide: string, words: string): string =>
+    block(guide, words)
+      .replaceAll('nagoya', 'tokyo-2')
+      .replaceAll('osaka', 'tokyo')
+      .replace('198.51.100.2', `${network}.1`);
+  atOffice(`mkdir -p medium /mnt/safe; mount --bind medium /mnt/safe; ln -s /root/safe.pass
+    (cd; ${step('backup.md', 'fill-safe')})`);
   services.tokyo.child.kill();
   await services.tokyo.ended;
-  atOffice(request + certify);
-  orderAndApprove(order);
-  atOffice(`${enrol}rm -r /etc/taad.old /var/lib/taad.old`);
-  adaptConfiguration('/etc/taad/taad.yaml', `${network}.1`);
+  atOffice(
+    step('troubleshooting.md', 'taad.old') +
+      step('members.md', '--site osaka') +
+      step('members.md', 'ca enrol'),
+  );
+  orderAndApprove(step('members.md', 'node replace'));
+  const up = step('members.md', 'taad up').replace(
+    'site.yaml --offsite offsite.env',
+    '/mnt/safe/tokyo --no-start',
+  );
+  atOffice(`HASH=${genesisHash}\n${up}rm -r /etc/taad.old /var/lib/taad.old`);
   atOffice(start);
   services = { ...services, tokyo: watched(startAsItsUnitSays()) };
   await allReady();

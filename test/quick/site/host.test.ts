@@ -1,0 +1,74 @@
+import { existsSync, rmSync } from 'node:fs';
+import test from 'ava';
+import { prepareHost, requirePackages } from '../../../src/site/host-setup.js';
+import type { NodeAccount } from '../../../src/site/node-account/tasks.js';
+import { awaitBackupSource, awaitNode, startNode } from '../../../src/site/start.js';
+import { FakeMachine, put, textAt } from '../../support/site/machine.js';
+
+const WANTED = 'server 192.0.2.123\nmaxslewrate 7\n';
+
+test('wherever the preparation is interrupted, the node starts 16 s after a chronyd that has the new settings', async (t) => {
+  for (let programs = 1, wasInterrupted = true; wasInterrupted; programs++) {
+    const machine = new FakeMachine(t);
+    const bringUp = (): Promise<void> => prepareHost(machine, WANTED).then(() => startNode(machine));
+    await machine.sleep(60_000);
+    machine.programsLeft = programs;
+    wasInterrupted = await bringUp().then(
+      () => false,
+      () => true,
+    );
+    machine.programsLeft = Infinity;
+    await bringUp();
+    t.deepEqual(machine.units.get('chrony'), { startedMs: 160_000, chrony: WANTED });
+    t.is(machine.units.get('taad')?.startedMs, 176_000);
+    t.true(machine.units.has('taad-backup.timer') && existsSync(machine.paths.sysctl));
+  }
+});
+
+test('corrected settings replace chrony.conf until an operator has edited it', async (t) => {
+  const machine = new FakeMachine(t);
+  for (const text of ['server wrong\n', WANTED, null]) await prepareHost(machine, text);
+  t.is(machine.units.get('chrony')?.chrony, WANTED);
+  put(machine.paths.chrony, 'server  192.0.2.123\n');
+  await prepareHost(machine, WANTED);
+  t.is(textAt(machine.paths.chrony), 'server  192.0.2.123\n');
+  t.regex(machine.output, /warning: .* lacks: maxslewrate 7\./);
+});
+
+test('chronyd is left alone beneath a running node', async (t) => {
+  const machine = new FakeMachine(t);
+  machine.start('taad');
+  await prepareHost(machine, WANTED);
+  t.regex(machine.units.get('chrony')?.chrony ?? '', /debian/);
+  t.regex(machine.output, /warning: chronyd is NOT set up/);
+});
+
+test('a host without the zone of the leap seconds is told the package', async (t) => {
+  const machine = new FakeMachine(t);
+  rmSync(machine.paths.leapZone);
+  await t.throwsAsync(requirePackages(machine, true), { message: /apt install tzdata-legacy$/ });
+});
+
+const answering =
+  (value: unknown): NodeAccount =>
+  async () =>
+    value as never;
+
+test('the wait names the missing site once, and ends at its limit or with the node', async (t) => {
+  const machine = new FakeMachine(t);
+  machine.asNode = answering({ reasons: ['NO_QUORUM'], silent: ['osaka'] });
+  await t.throwsAsync(awaitNode(machine, 60_000), { message: /does not keep running/ });
+  machine.start('taad');
+  t.is(await awaitNode(machine, 60_000), 'waiting');
+  t.is(machine.output, 'not ready: NO_QUORUM; no connection to osaka\n');
+});
+
+test('the first backup waits to the limit for a checkpoint, and only briefly for a history', async (t) => {
+  for (const [obstacle, waitedMs] of [['checkpoint', 600_000], ['history', 30_000]] as const) {
+    const machine = new FakeMachine(t);
+    const begunMs = machine.uptimeMs();
+    machine.asNode = answering(obstacle);
+    t.is(await awaitBackupSource(machine, 600_000), obstacle);
+    t.is(machine.uptimeMs() - begunMs, waitedMs);
+  }
+});
