@@ -58,10 +58,16 @@ async function configureChrony(machine: Machine, given: string | null): Promise<
     machine.warn(
       `${file} was edited, and is kept although it lacks: ${lacking.join(', ')}. To have it replaced, move it away`,
     );
-  if (state !== 'replaceable' && (await isRunning(machine, unit))){machine.say(`chronyd runs with ${file}`); return;}
-  if (await isRunning(machine, 'taad')){machine.warn(
+  if (state !== 'replaceable' && (await isRunning(machine, unit))) {
+    machine.say(`chronyd runs with ${file}`);
+    return;
+  }
+  if (await isRunning(machine, 'taad')) {
+    machine.warn(
       'chronyd is NOT set up, because its start may step the clock beneath the running node; when taactl node list calls this site safe to restart, stop taad and repeat this command',
-    ); return;}
+    );
+    return;
+  }
   if (state === 'replaceable') {
     const sources = directivesOf(wanted).flatMap(
       (line) => /^(?:server|pool|refclock) (\S+)/.exec(line)?.[1] ?? [],

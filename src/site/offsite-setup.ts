@@ -61,8 +61,12 @@ export async function prepareOffsite(machine: Machine, given: string | null): Pr
   const { offsite: file } = machine.paths;
   const present = contentsOf(file)?.toString();
   if (present === undefined) {
-    if (given === null) machine.warn('without --offsite FILE, a fire destroys the backup together with this node');
-    else await change(machine, `create the restic repository, and write ${file}`, () => createRepository(machine, given));
+    if (given === null)
+      machine.warn('without --offsite FILE, a fire destroys the backup together with this node');
+    else
+      await change(machine, `create the restic repository, and write ${file}`, () =>
+        createRepository(machine, given),
+      );
     return;
   }
   const differing = [...variablesOf(given ?? '')].filter(
@@ -73,9 +77,10 @@ export async function prepareOffsite(machine: Machine, given: string | null): Pr
       `${file} is kept, although it has another ${differing.map(([name]) => name).join(', ')}. To have it replaced, move it away`,
     );
   if (await machine.asNode('hasSentOffsite')) machine.say(`${file} is in use`);
- else await change(machine, `check that the repository of ${file} is new`, () =>
-    requireNewRepository(machine, file),
-  );
+  else
+    await change(machine, `check that the repository of ${file} is new`, () =>
+      requireNewRepository(machine, file),
+    );
 }
 
 /** The file that turns the backup on comes last. Until then a draft keeps the password, which an interrupted run may have used already. */

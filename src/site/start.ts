@@ -34,7 +34,7 @@ export async function awaitNode(machine: Machine, waitMs: number): Promise<'read
   const endMs = machine.uptimeMs() + waitMs;
   const restarts = async (): Promise<number> => Number(await unitProperty(machine, 'taad', 'NRestarts'));
   const restartsBefore = await restarts();
-  for (let last = ''; ; ) {
+  for (let last = ''; ;) {
     const { reasons, silent } = await machine.asNode('readiness');
     if (reasons.every((reason) => reason === ALONE)) return reasons.length === 0 ? 'ready' : 'alone';
     // One restart may be that which takes up corrected settings.
@@ -46,7 +46,7 @@ export async function awaitNode(machine: Machine, waitMs: number): Promise<'read
     if (line !== last) machine.say(line);
     last = line;
     if (machine.uptimeMs() >= endMs) return 'waiting';
-await machine.sleep(POLL_MS);
+    await machine.sleep(POLL_MS);
   }
 }
 
@@ -65,13 +65,19 @@ async function startFailure(machine: Machine): Promise<SiteError> {
 }
 
 /** The first founder is ready before the clocks of the others can date a checkpoint. @returns what the node still lacks for a backup */
-export async function awaitBackupSource(machine: Machine, waitMs: number): Promise<'history' | 'checkpoint' | null> {
+export async function awaitBackupSource(
+  machine: Machine,
+  waitMs: number,
+): Promise<'history' | 'checkpoint' | null> {
   const begunMs = machine.uptimeMs();
   for (const unit of Object.values(backupUnits)) await awaitEnd(machine, unit);
-  for (let last = null; ; ) {
+  for (let last = null; ;) {
     const obstacle = await machine.asNode('backupObstacle');
     if (obstacle === null) return null;
-    if (obstacle !== last) machine.say(`not yet: the node lacks ${obstacle === 'history' ? 'its history' : 'a published checkpoint'}`);
+    if (obstacle !== last)
+      machine.say(
+        `not yet: the node lacks ${obstacle === 'history' ? 'its history' : 'a published checkpoint'}`,
+      );
     last = obstacle;
     if (machine.uptimeMs() - begunMs >= (obstacle === 'history' ? HISTORY_WAIT_MS : waitMs)) return obstacle;
     await machine.sleep(POLL_MS);

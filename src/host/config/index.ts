@@ -103,21 +103,22 @@ export const parseConfig = (file: string, text: string): NodeConfig => configOf(
 /** @param furtherKeys are read by the caller */
 export function configOf(root: Section, furtherKeys: readonly string[] = []): NodeConfig {
   root.allow([
-  'node',
-  'dataDirectory',
-  'genesis',
-  'store',
-  'keys',
-  'lab',
-  'join',
-  'listen',
-  'advertise',
-  'peers',
-  'timing',
-  'clock',
-  'notices',
-  'tsaAccess',
-...furtherKeys]);
+    'node',
+    'dataDirectory',
+    'genesis',
+    'store',
+    'keys',
+    'lab',
+    'join',
+    'listen',
+    'advertise',
+    'peers',
+    'timing',
+    'clock',
+    'notices',
+    'tsaAccess',
+    ...furtherKeys,
+  ]);
   const lab = root.boolean('lab', false);
   const node = nodeName(root);
   const config: Omit<NodeConfig, 'advertise'> = {

@@ -74,7 +74,7 @@ function tasksIn({ node: directory, data: home }: NodePaths) {
     async readiness() {
       const { isReady, text } = await probeReadiness(configFile);
       // Explanations follow the codes, after an empty line.
- const [codes = ''] = text.split('\n\n');
+      const [codes = ''] = text.split('\n\n');
       return isReady
         ? { reasons: [], silent: [] }
         : { reasons: codes.split('\n'), silent: await silentPeers(configFile) };
@@ -88,7 +88,7 @@ function tasksIn({ node: directory, data: home }: NodePaths) {
         );
       } catch (error) {
         if (codeOf(error) !== 'BACKUP_NOT_YET') throw error;
- return messageOf(error).includes(LACKS_HISTORY) ? 'history' : 'checkpoint';
+        return messageOf(error).includes(LACKS_HISTORY) ? 'history' : 'checkpoint';
       }
     },
     lastRuns: (kind: 'local' | 'offsite') => readLastRuns(data(), kind),

@@ -64,7 +64,10 @@ test('the wait names the missing site once, and ends at its limit or with the no
 });
 
 test('the first backup waits to the limit for a checkpoint, and only briefly for a history', async (t) => {
-  for (const [obstacle, waitedMs] of [['checkpoint', 600_000], ['history', 30_000]] as const) {
+  for (const [obstacle, waitedMs] of [
+    ['checkpoint', 600_000],
+    ['history', 30_000],
+  ] as const) {
     const machine = new FakeMachine(t);
     const begunMs = machine.uptimeMs();
     machine.asNode = answering(obstacle);
