@@ -1,5 +1,6 @@
 /** The commands of `taad`, for its help, its manual page and its completion. */
 
+import { levers } from '../../src/console/view/lab/api.js';
 import { shells } from '../shared/completion.js';
 import { helpAndVersion, simpleCommand, type ProgramDescription } from '../shared/help/description.js';
 import { siteCommands } from './site-help.js';
@@ -15,11 +16,19 @@ const running = [
   }),
   simpleCommand('lab', {
     summary: 'Start a laboratory on this machine: three nodes, a reference clock and two TSAs',
+    details: 'Once it serves, it writes the variables for taactl into lab-settings.json in its directory.',
     options: [
       { name: 'once', value: null, describe: 'end after the first verified certificate' },
       { name: 'dir', value: 'DIR', describe: 'keep the state in this directory' },
+      { name: 'wait', value: null, describe: 'start nothing; wait until the laboratory of --dir serves' },
+      {
+        name: 'pull',
+        value: 'LEVER',
+        choices: levers,
+        describe: 'start nothing; pull this lever in the laboratory of --dir, and wait for its effect',
+      },
     ],
-    examples: ['taad lab', 'taad lab --once --dir lab'],
+    examples: ['taad lab', 'taad lab --once --dir lab', 'taad lab --dir lab --pull stop-cluster'],
   }),
 ];
 

@@ -7,8 +7,12 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import yargs from 'yargs';
 import type { RunningConsole } from '../../src/console/server.js';
-import { Laboratory } from '../../src/lab/laboratory.js';
+import { levers, type LabControl } from '../../src/console/view/lab/api.js';
+import type { Laboratory } from '../../src/lab/laboratory.js';
+import { joinMessages } from '../../src/lab/messages.js';
 import { whenNpmEnds } from '../../src/lab/npm-watch.js';
+import { pullLever, waitForLaboratory } from '../../src/lab/remote/levers.js';
+import { environmentOf, removeSettings, settingsFile, writeSettings } from '../../src/lab/remote/settings.js';
 import { shellCommand } from '../../src/lab/shell-command.js';
 import { operatorMessage } from '../../src/daemon/failure.js';
 import { flag } from '../shared/options.js';
@@ -18,7 +22,8 @@ const print = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
 
-function printWelcome({ cluster, gate }: Laboratory): void {
+function printWelcome(lab: Laboratory): void {
+  const { cluster, gate } = lab;
   const { directory, clusterId } = cluster.files.plan;
   print('');
   print(`laboratory ${clusterId}: its reference is its own clock, NOT UTC(NICT); its certificates say so`);
@@ -31,18 +36,7 @@ function printWelcome({ cluster, gate }: Laboratory): void {
   print(`  files     ${directory}`);
   print('');
   print('to look around in another terminal:');
-  const { administrator } = cluster.files;
-  const settings = {
-    TAACTL_ENDPOINTS: [...cluster.ports]
-      .map(([name, ports]) => `${name}=127.0.0.1:${ports.administration}`)
-      .join(','),
-    TAACTL_CA: administrator.files.authority,
-    TAACTL_CERT: administrator.files.certificate,
-    TAACTL_KEY: administrator.files.key,
-    TAACTL_GENESIS: cluster.files.genesisFile,
-    TAA_LAB_TSA: gate.url,
-  };
-  const words = Object.entries(settings).map(([name, value]) => `${name}=${shellQuote(value)}`);
+  const words = Object.entries(environmentOf(lab)).map(([name, value]) => `${name}=${shellQuote(value)}`);
   print(`  export ${words.join(' ')}`);
   const taactl = join(dirname(fileURLToPath(import.meta.url)), '..', 'taactl.js');
   const here = { directory: process.cwd(), path: process.env['PATH'] ?? '' };
@@ -71,6 +65,21 @@ export async function laboratory(call: LaboratoryOptions): Promise<number> {
       requiresArg: true,
       describe: 'keep the state in this directory',
     })
+    .option('wait', flag('start nothing; wait until the laboratory of --dir serves'))
+    .option('pull', {
+      choices: levers,
+      requiresArg: true,
+      describe: 'start nothing; pull this lever in the laboratory of --dir, and wait for its effect',
+    })
+    .check(({ dir, once: isOnce, wait, pull }) => {
+      if (Array.isArray(pull) || Array.isArray(dir)) return 'give --dir and --pull only once';
+      const isRemote = wait || pull !== undefined;
+      return (
+        !isRemote ||
+        (dir !== undefined && !isOnce) ||
+        '--wait and --pull need the --dir of a laboratory, and no --once'
+      );
+    })
     .version(false)
     .strict()
     .fail((message, _error, cli) => {
@@ -79,6 +88,8 @@ export async function laboratory(call: LaboratoryOptions): Promise<number> {
       process.exit(2);
     })
     .parseAsync();
+  if (args.dir !== undefined && (args.wait || args.pull !== undefined))
+    return control(resolve(args.dir), args.wait, args.pull);
   const stop = new AbortController();
   const end = (): void => stop.abort();
   // SIGHUP: the terminal was closed.
@@ -92,13 +103,35 @@ export async function laboratory(call: LaboratoryOptions): Promise<number> {
   } catch (error) {
     // Ctrl-C reaches the nodes too, so anything that waits for them fails.
     if (stop.signal.aborted) return args.once ? 1 : 0;
-    process.stderr.write(`laboratory: ${operatorMessage(error)}\n`);
-    return 1;
+    return fail(error);
   } finally {
     if (args.dir === undefined) rmSync(directory, { recursive: true, force: true });
     if (!args.once && stop.signal.aborted) print(farewell(call.name, args.dir));
   }
 }
+
+function fail(error: unknown): number {
+  process.stderr.write(`laboratory: ${operatorMessage(error)}\n`);
+  return 1;
+}
+
+/** `--wait` and `--pull`, for a laboratory in another process. @returns the exit code */
+async function control(directory: string, waits: boolean, lever: LabControl | undefined): Promise<number> {
+  try {
+    if (waits) await waitForLaboratory(directory);
+    if (lever === undefined) return 0;
+    const story = await pullLever(directory, lever);
+    print(story === null ? 'That is so already.' : joinMessages(story.sentences).en);
+    if (story?.ending === 'overtaken') throw new Error('another lever was pulled before the effect was seen');
+    return story?.ending === 'wrong' ? 1 : 0;
+  } catch (error) {
+    return fail(error);
+  }
+}
+
+/** Loaded on demand, so that pulling a lever is quick. */
+const prepare: typeof Laboratory.prepare = async (...given) =>
+  (await import('../../src/lab/laboratory.js')).Laboratory.prepare(...given);
 
 const farewell = (name: string, kept: string | undefined): string =>
   kept === undefined
@@ -115,7 +148,7 @@ async function startLaboratory(lab: Laboratory): Promise<void> {
 async function runOnce(directory: string, stopped: AbortSignal): Promise<number> {
   const interrupted = once(stopped, 'abort').then(() => 'interrupted');
   print('starting the laboratory …');
-  const lab = await Laboratory.prepare(directory, print);
+  const lab = await prepare(directory, print);
   try {
     await startLaboratory(lab);
     if ((await Promise.race([lab.firstCertificate(), interrupted])) === 'interrupted') return 1;
@@ -135,9 +168,10 @@ async function runUntilStopped(directory: string, stopped: AbortSignal): Promise
   const { startLabConsole } = await import('../../src/lab/lab-console.js');
   const { consolePages } = await import('../../src/console/pages.js');
   const terminal = new LabTerminal(process.stdin, process.stdout);
-  const lab = await Laboratory.prepare(directory, terminal.print);
+  const lab = await prepare(directory, terminal.print);
   let shown: RunningConsole | undefined;
   try {
+    removeSettings(directory);
     shown = await startLabConsole(lab, consolePages(lab.cluster.files.genesisFile), terminal);
     print(`open this in a browser:  ${shown.address}`);
     print(
@@ -148,10 +182,13 @@ async function runUntilStopped(directory: string, stopped: AbortSignal): Promise
     print(`anybody can check the documents of tsa-honest at ${lab.site.url}`);
     const sample = await lab.stampSample(stopped);
     if (sample !== null) terminal.print(`a time-stamped PDF to try:  taactl check ${shellQuote(sample)}`);
+    await writeSettings(lab, shown.address);
+    terminal.print(`the settings for tests and scripts are in ${settingsFile(directory)}`);
     await interrupted;
     print('stopping …');
     return 0;
   } finally {
+    removeSettings(directory);
     await shown?.close();
     terminal.close();
     await lab.close();

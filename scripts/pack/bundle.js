@@ -83,12 +83,13 @@ export function notices(sources) {
  */
 export function copyGuides(folder, guides) {
   for (const [path, packedName] of Object.entries(guides)) {
-    const packed = readFileSync(join(root, 'docs', path), 'utf8')
-      .replaceAll("from 'taa/sdk'", "from 'taa-sdk'")
-      .replaceAll(/\[([^\]]+)\]\((?!https:)([^)#]+)([^)]*)\)/g, (_, text, file, section) => {
+    const packed = readFileSync(join(root, 'docs', path), 'utf8').replaceAll(
+      /\[([^\]]+)\]\((?!https:)([^)#]+)([^)]*)\)/g,
+      (_, text, file, section) => {
         const name = guides[posix.join(posix.dirname(path), file)];
         return name === undefined ? text : `[${text}](${name}${section})`;
-      });
+      },
+    );
     write(join(folder, 'docs', packedName), packed);
   }
 }

@@ -13,7 +13,13 @@ import { skipUntilCovered } from './coverage/skip-days.js';
 import type { Laboratory } from './laboratory.js';
 import { hasRoomForLeap, passLeapSecond } from './leap-second/index.js';
 import { endMonth } from './month-end.js';
-import { allRunning, heldClocks, STOPPED_NODE, type LabObservation } from './observation.js';
+import {
+  allRunning,
+  heldClocks,
+  isClusterStopped,
+  STOPPED_NODE,
+  type LabObservation,
+} from './observation.js';
 import { extendTrail, narrateLeapSecond, narrate, startTrail, type SimpleControl } from './narration.js';
 import { joinMessages, type LabMessage } from './messages.js';
 import { stealKey } from './theft.js';
@@ -29,6 +35,8 @@ const NARRATIONS_KEPT = 20;
 const actions: Readonly<Record<SimpleControl, (lab: Laboratory) => unknown>> = {
   'stop-node': ({ cluster }) => cluster.process(STOPPED_NODE).kill(),
   'start-node': ({ cluster }) => cluster.launch(STOPPED_NODE),
+  'stop-cluster': ({ cluster }) => Promise.all(cluster.names.map((name) => cluster.process(name).kill())),
+  'start-cluster': ({ cluster }) => cluster.names.map((name) => cluster.launch(name)),
   'cut-link': ({ link }) => link.cut(),
   'mend-link': ({ link }) => link.mend(),
   'set-right': (lab) => (lab.isTsaRight = true),
@@ -62,6 +70,7 @@ const hindrances = {
     en: 'First release the TSA that was stopped by an order.',
     ja: '先に、停止指示を受けた TSA を解除してください。',
   },
+  cluster: { en: 'First start all nodes again.', ja: '先に、全ノードを起動してください。' },
   silent: { en: 'First let the reference answer.', ja: '先に、基準時刻源の応答を再開してください。' },
   clocks: { en: 'First the clocks must serve time.', ja: '先に、時計が時刻を提供している必要があります。' },
   service: {
@@ -99,6 +108,7 @@ export class LabControls {
       observation.positions;
     const levers: readonly LabControl[] = [
       isNodeStopped ? 'start-node' : 'stop-node',
+      isClusterStopped(observation) ? 'start-cluster' : 'stop-cluster',
       isLinkCut ? 'mend-link' : 'cut-link',
       isTsaRight ? 'set-wrong' : 'set-right',
       isReferenceMoved ? 'restore-reference' : 'move-reference',
@@ -115,6 +125,11 @@ export class LabControls {
   #hindrance(lever: LabControl, observation: LabObservation): LabMessage | null {
     if (observation.honest.certificates === 0 && this.#narrations.length === 0) return hindrances.starting;
     if (this.#isBusy || this.#isClosed) return hindrances.busy;
+    if (isClusterStopped(observation)) return lever === 'start-cluster' ? null : hindrances.cluster;
+    return this.#hindranceWhileRunning(lever, observation);
+  }
+
+  #hindranceWhileRunning(lever: LabControl, observation: LabObservation): LabMessage | null {
     const place = controlSlots[lever];
     if (place === 'node' || place === 'link' || place === 'release' || lever === 'resume-reference')
       return null;
@@ -124,7 +139,7 @@ export class LabControls {
     // A clock that is seeking the time has not yet decided about the last jump.
     if (place === 'reference')
       return allRunning(observation, ({ clock }) => clock !== 'searching') ? null : hindrances.clocks;
-    if (place === 'outage')
+    if (place === 'outage' || place === 'cluster')
       return allRunning(observation, ({ clock }) => clock === 'serving') ? null : hindrances.clocks;
     if (place !== 'theft' && !hasRoomForLeap(this.#lab)) return hindrances.year;
     return !observation.positions.isLinkCut && allRunning(observation, ({ isWell }) => isWell)

@@ -13,6 +13,7 @@ import {
   CUT_LINK,
   decidedSince,
   heldClocks,
+  isClusterStopped,
   leaderIn,
   offsetMsOf,
   recordsIn,
@@ -107,6 +108,19 @@ const scripts: Readonly<Record<SimpleControl, NarrationScript>> = {
         ja: `ログに追いつきました（${own.records} 件）。`,
       };
     },
+  },
+  'stop-cluster': {
+    deed: {
+      en: 'All nodes were killed without warning.',
+      ja: 'すべてのノードを予告なしに強制終了しました。',
+    },
+    // The end of the lease is told as an obstacle.
+    effect: () => null,
+  },
+  'start-cluster': {
+    deed: { en: 'All nodes were started again.', ja: 'すべてのノードを再び起動しました。' },
+    effect: (before, now) =>
+      allRunning(now, ({ clock }) => clock !== 'searching') ? leadership(before, now) : null,
   },
   'cut-link': {
     deed: { en: 'The line between Osaka and Fukuoka was cut.', ja: '大阪・福岡間の回線を切断しました。' },
@@ -213,6 +227,12 @@ const isSplit = ({ positions }: LabObservation): boolean => positions.isNodeStop
 /** Why no certificate will be issued until another control is used; null while a TSA may still issue. */
 export function obstacleIn(observation: LabObservation): LabMessage | null {
   if (observation.honest.mayIssue) return null;
+  // A laboratory that is starting has no node yet either.
+  if (isClusterStopped(observation) && observation.honest.certificates > 0)
+    return {
+      en: 'No node runs, so the lease of tsa-honest has ended, and it has stopped issuing by itself. Start the nodes again.',
+      ja: 'ノードが 1 台も動いていないため、tsa-honest はリースが切れ、自ら発行を止めました。ノードを起動してください。',
+    };
   if (observation.honest.isStopped)
     return {
       en: 'tsa-honest was stopped by an order, and gets no certificate until it is released.',

@@ -94,6 +94,9 @@ export const answeringNodes = ({ nodes }: LabObservation): readonly AnsweringNod
 export const answerOf = ({ nodes }: LabObservation, node: string): NodeAnswer | null =>
   nodes.find(({ name }) => name === node)?.answer ?? null;
 
+export const isClusterStopped = ({ nodes }: LabObservation): boolean =>
+  !nodes.some(({ isRunning }) => isRunning);
+
 /** Whether every running node has answered and satisfies `holds`. */
 export const allRunning = ({ nodes }: LabObservation, holds: (node: AnsweringNode) => boolean): boolean =>
   nodes.every(({ name, isRunning, answer }) => !isRunning || (answer !== null && holds({ name, ...answer })));

@@ -6,7 +6,7 @@
 import { isErrorReason, reasonInfo, type ErrorReason } from '../wire/reasons.js';
 
 const ownRemedies = {
-  OPTIONS_INVALID: 'Correct the named option; docs/guides/tsa/sdk.md describes each.',
+  OPTIONS_INVALID: 'Correct the named option; the declaration of ConnectOptions describes each.',
   GENESIS_INVALID: 'Use the genesis file of this cluster, unchanged, as its operator handed it out.',
   CREDENTIAL_INVALID:
     'Use a certificate that the CA of this cluster issued for taa://<cluster>/client/<name>, and its key, both as PEM.',

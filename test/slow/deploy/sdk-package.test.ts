@@ -1,12 +1,14 @@
 /** The SDK as a package of its own: installed in a folder where nothing else is, as a TSA has it. */
 
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { findPackageRoot } from '../../../src/files/package-root.js';
+import { block, inlineCommand } from '../../sites/support/guides.js';
+import { npmEnvironment } from '../../support/cluster/npm-environment.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
 
 const run = promisify(execFile);
@@ -94,6 +96,24 @@ test('a bundled SDK connects without proto/', async (t) => {
   // More than 2^53: 64-bit numbers are whole.
   const ahead = BigInt(told['measuredAt'] as string) - BigInt(Date.now()) * 1_000_000n;
   t.true(ahead > -120_000_000_000n && ahead < 60_000_000_000n, `${ahead}`);
+});
+
+test.serial("the guide's test stops a TSA and takes the cluster away, in a project of its own", async (t) => {
+  t.timeout(900_000);
+  const own = join(folder, 'tested');
+  cpSync(project, own, { recursive: true });
+  const type = (line: string) =>
+    run('sh', ['-c', line], { cwd: own, env: { ...npmEnvironment, npm_config_offline: 'true' } });
+  const [english = '', japanese] = ['tsa/sdk.md', '../ja/tsa/sdk.md'].map((guide) =>
+    block(guide, 'node:test', 'js').replaceAll(/ \/\/ .*/g, ''),
+  );
+  t.is(japanese, english);
+  await run(process.execPath, [join(root, 'scripts', 'pack-release.js'), own]);
+  await type(inlineCommand('tsa/sdk.md', 'npm install --save-dev').replace('VERSION', '*'));
+  writeFileSync(join(own, 'tsa.test.mjs'), english);
+  const before = readdirSync(own);
+  t.regex((await type(inlineCommand('tsa/sdk.md', 'npx'))).stdout, / pass 1$/m);
+  t.deepEqual(readdirSync(own), before);
 });
 
 const compiled: readonly (readonly [resolution: string, module: string, files: readonly string[]])[] = [

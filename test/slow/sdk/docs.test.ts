@@ -12,7 +12,9 @@ import type { ClosedCode, SdkErrorCode, TsaClock } from '../../../src/sdk/index.
 import { startCluster } from '../../support/sdk/real-cluster.js';
 
 const root = findPackageRoot();
-const guide = (name: string): string => readFileSync(join(root, 'docs', name), 'utf8');
+/** In the checkout, the SDK has the name `taa/sdk`. test/slow/deploy/sdk-package.test.ts uses the package. */
+const guide = (name: string): string =>
+  readFileSync(join(root, 'docs', name), 'utf8').replaceAll("'taa-sdk'", "'taa/sdk'");
 const example = /```ts\n([\s\S]*?)```/.exec(guide('guides/tsa/sdk.md'))?.[1] ?? '';
 
 test('the example of the guide runs: closed at start, then granted, then closed', async (t) => {

@@ -7,6 +7,8 @@ import type { Bilingual } from '../language.js';
 export const controlSlots = {
   'stop-node': 'node',
   'start-node': 'node',
+  'stop-cluster': 'cluster',
+  'start-cluster': 'cluster',
   'cut-link': 'link',
   'mend-link': 'link',
   'set-right': 'tsa',
@@ -23,6 +25,8 @@ export const controlSlots = {
 } as const;
 
 export type LabControl = keyof typeof controlSlots;
+
+export const levers = Object.keys(controlSlots) as readonly LabControl[];
 
 export interface ControlOffer {
   readonly lever: LabControl;

@@ -45,6 +45,7 @@ export const messages = bilingual({
     leversTitle: 'Levers',
     questions: {
       node: 'What if a whole site fails?',
+      cluster: 'What does a TSA do when every site is gone?',
       link: 'What if the network splits? Try it while Tokyo is stopped, too.',
       tsa: 'Which TSA gets a certificate?',
       reference: 'What if the source of time itself is wrong?',
@@ -58,6 +59,8 @@ export const messages = bilingual({
     levers: {
       'stop-node': 'Stop Tokyo',
       'start-node': 'Start Tokyo again',
+      'stop-cluster': 'Stop all nodes',
+      'start-cluster': 'Start all nodes again',
       'cut-link': 'Cut Osaka–Fukuoka',
       'mend-link': 'Mend the line',
       'set-right': 'Set tsa-wrong’s clock right',
@@ -118,6 +121,7 @@ export const messages = bilingual({
     leversTitle: '操作',
     questions: {
       node: '拠点が 1 つ失われたら？',
+      cluster: 'すべての拠点が止まったら、TSA はどうなる？',
       link: 'ネットワークが分断されたら？東京の停止中にも試してください。',
       tsa: 'どの TSA が証明書を受け取れる？',
       reference: '時刻源そのものが誤っていたら？',
@@ -131,6 +135,8 @@ export const messages = bilingual({
     levers: {
       'stop-node': '東京を止める',
       'start-node': '東京を起動する',
+      'stop-cluster': '全ノードを止める',
+      'start-cluster': '全ノードを起動する',
       'cut-link': '大阪・福岡間を切る',
       'mend-link': '回線を復旧する',
       'set-right': 'tsa-wrong の時計を合わせる',

@@ -1,0 +1,83 @@
+/** Waits for a laboratory in another process, and pulls its levers through the same routes as its page in the console. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { TOKEN_HEADER, type Failure, type FlatJson, type Route } from '../../console/view/api.js';
+import { labState, useControl, type LabControl, type Narration } from '../../console/view/lab/api.js';
+import { readConsoleAddress } from './settings.js';
+
+const POLL_INTERVAL_MS = 250;
+const ANSWER_TIMEOUT_MS = 30_000;
+const START_TIMEOUT_MS = 180_000;
+/** A hindrance that the previous lever has left, such as a clock that still seeks the time, passes within this time. */
+const HINDRANCE_TIMEOUT_MS = 15_000;
+/** Longer than the laboratory allows its longest scenario. */
+const EFFECT_TIMEOUT_MS = 660_000;
+
+class NoLaboratoryError extends Error {
+  constructor(directory: string) {
+    super(`no laboratory serves in ${directory}; start one with this --dir, and wait for it with --wait`);
+  }
+}
+
+async function ask<Asked extends FlatJson, Answer>(
+  directory: string,
+  { name }: Route<Asked, Answer>,
+  query: Asked,
+): Promise<Answer> {
+  const address = readConsoleAddress(directory);
+  if (address === null) throw new NoLaboratoryError(directory);
+  const { origin, hash } = address;
+  const response = await fetch(`${origin}/api/${name}`, {
+    method: 'POST',
+    headers: { origin, [TOKEN_HEADER]: new URLSearchParams(hash.slice(1)).get('token') ?? '' },
+    body: JSON.stringify(query),
+    signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),
+  }).catch(() => null);
+  // A killed laboratory leaves its settings behind, and another one may have got its port.
+  if (response?.ok !== true) throw new NoLaboratoryError(directory);
+  const said = (await response.json()) as { readonly answer: Answer } | { readonly failure: Failure };
+  if ('failure' in said) throw new Error(said.failure.message);
+  return said.answer;
+}
+
+/** Repeats `attempt` for as long as it returns an error, and throws the last one when the time is up. */
+async function poll<T>(timeoutMs: number, attempt: () => Promise<T | Error>): Promise<T> {
+  const deadline = performance.now() + timeoutMs;
+  for (;;) {
+    const result = await attempt();
+    if (!(result instanceof Error)) return result;
+    if (performance.now() > deadline) throw result;
+    await delay(POLL_INTERVAL_MS);
+  }
+}
+
+export async function waitForLaboratory(directory: string): Promise<void> {
+  await poll(START_TIMEOUT_MS, () =>
+    ask(directory, labState, {}).catch((error: unknown) => {
+      if (!(error instanceof NoLaboratoryError)) throw error;
+      return new Error(
+        `no laboratory has started in ${directory} within ${START_TIMEOUT_MS / 1000} s; read its output`,
+      );
+    }),
+  );
+}
+
+/** Resolves once the laboratory has observed the effect. @returns null if the lever is in that position already */
+export async function pullLever(directory: string, lever: LabControl): Promise<Narration | null> {
+  const {
+    offers,
+    stories: [previous],
+  } = await ask(directory, labState, {});
+  if (!offers.some((offer) => offer.lever === lever)) return null;
+  await poll(HINDRANCE_TIMEOUT_MS, async () => {
+    const { hindrance } = await ask(directory, useControl, { lever });
+    return hindrance && new Error(`${lever} cannot be pulled now. ${hindrance.en}`);
+  });
+  return poll(EFFECT_TIMEOUT_MS, async () => {
+    const { stories } = await ask(directory, labState, {});
+    const story = stories.find((each) => each.lever === lever && each.number > (previous?.number ?? 0));
+    return story === undefined || story.ending === 'watching'
+      ? new Error(`${lever} was pulled, but has shown no effect`)
+      : story;
+  });
+}

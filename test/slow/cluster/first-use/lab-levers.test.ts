@@ -1,0 +1,61 @@
+/** A script waits for a laboratory, and pulls its levers from the command line. */
+
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { taactl } from '../../../support/taactl/run.js';
+
+const lab = [join(findPackageRoot(), 'dist/cmd/taad.js'), 'lab'];
+
+/** @returns the exit code, followed by the output */
+const run = (...args: readonly string[]): Promise<string> =>
+  new Promise((resolve) => {
+    execFile(process.execPath, [...lab, ...args], (error, out, err) =>
+      resolve(`${error?.code ?? 0} ${out}${err}`),
+    );
+  });
+
+test('a wrong use of --pull or --wait starts no laboratory', async (t) => {
+  const directory = join(directoryFor(t), 'none');
+  t.regex(await run('--wait'), /^2 .*need the --dir/s);
+  t.regex(await run('--dir', directory, '--pull', 'stop'), /^2 .*"stop-cluster"/s);
+  t.regex(await run('--dir', directory, '--pull', 'stop-node'), /^1 laboratory: no laboratory serves in/);
+  t.false(existsSync(directory));
+});
+
+test('--pull returns once the cluster is gone, and once it certifies again', async (t) => {
+  t.timeout(600_000);
+  const directory = directoryFor(t);
+  const file = join(directory, 'lab-settings.json');
+  const pull = (lever: string): Promise<string> => run('--dir', directory, '--pull', lever);
+  const laboratory = spawn(process.execPath, [...lab, '--dir', directory], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+  const exited = once(laboratory, 'exit');
+  const stop = async (): Promise<void> => {
+    laboratory.kill();
+    await exited;
+  };
+  t.teardown(stop);
+  t.is(await run('--dir', directory, '--wait'), '0 ');
+  t.is(statSync(file).mode & 0o077, 0);
+  const settings = readFileSync(file, 'utf8');
+  const list = () => taactl(['client', 'list'], JSON.parse(settings) as Record<string, string>);
+
+  t.regex(await pull('stop-cluster'), /^0 .*has stopped issuing/);
+  t.regex((await list()).err, /UNREACHABLE.*no HTTP proxy/s);
+  t.regex(await pull('stop-cluster'), /^0 That is so already/);
+  t.regex(await pull('leap-second'), /^1 .*First start all nodes/);
+  t.regex(await pull('start-cluster'), /^0 .*may issue again/);
+  t.regex((await list()).out, /tsa-honest/);
+
+  await stop();
+  t.false(existsSync(file));
+  // As a killed laboratory leaves it.
+  writeFileSync(file, settings);
+  t.regex(await pull('stop-node'), /^1 .*no laboratory serves in/);
+});
