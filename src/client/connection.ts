@@ -86,9 +86,9 @@ export class Connection {
   readonly cluster: string;
   readonly isOfSubscriber: boolean;
   readonly isReadOnly: boolean;
-  readonly #options: ConnectionOptions;
+  #options: ConnectionOptions;
   #nodes: readonly Node[];
-  /** Also those with an earlier certificate, whose streams may still run. */
+  /** Also those with an earlier certificate or address, whose calls may still run. */
   readonly #opened: Node[] = [];
   /** How each node's last `callAll` timed out, if it did. */
   readonly #timeouts = new WeakMap<Node, { readonly deadlineMs: number; readonly error: RpcError }>();
@@ -118,9 +118,23 @@ export class Connection {
   /** Later calls present this certificate. */
   renew(tls: TlsMaterial): void {
     const first = this.#callOrder[0]?.endpoint.node ?? '';
-    this.#nodes = this.#open({ ...this.#options, tls });
+    this.#options = { ...this.#options, tls };
+    this.#nodes = this.#open(this.#options);
     this.#callOrder = this.#nodes;
     this.preferNode(first);
+  }
+
+  /** Later calls go to these endpoints. Those that stay keep their connections, and are tried before the new ones. */
+  setEndpoints(endpoints: readonly Endpoint[]): void {
+    this.#options = { ...this.#options, endpoints };
+    this.#nodes = endpoints.flatMap(
+      (wanted) =>
+        this.#nodes.find(
+          ({ endpoint }) => endpoint.node === wanted.node && endpoint.address === wanted.address,
+        ) ?? this.#open({ ...this.#options, endpoints: [wanted] }),
+    );
+    const staying = this.#callOrder.filter((node) => this.#nodes.includes(node));
+    this.#callOrder = [...new Set([...staying, ...this.#nodes])];
   }
 
   #open(options: ConnectionOptions): readonly Node[] {

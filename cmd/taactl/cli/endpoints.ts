@@ -2,10 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { makeDirectory, writeFileAtomically } from '../../../src/files/atomic-file.js';
 import type { Connection, Endpoint } from '../../../src/client/connection.js';
 import { isIdentityName } from '../../../src/verify/identity.js';
+import type { GetStatusResponse__Output as Status } from '../../../src/wire/gen/taa/v1/GetStatusResponse.js';
 import { parseHostPort } from '../../../src/wire/host-port.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
 
 /**
  * The reported addresses are only hints: each node must still prove its name with its certificate.
@@ -24,14 +27,73 @@ export async function discoverEndpoints(
   const connection = connect(isKnownFirst ? [...known, ...given] : [...given, ...known]);
   const { value } = await connection.call('GetStatus', {});
   const answered = { node: value.node, address: connection.inCallOrder()[0]?.endpoint.address ?? '' };
-  const reported = value.nodes.map(({ node, administration }) => ({ node, address: administration }));
-  const named = given.filter(({ node }) => node !== ANY_NODE);
-  const candidates = [...named, answered, ...reported, ...known].filter(
-    ({ address }) => parseHostPort(address) !== null,
-  );
+  const [reported, named] = [reportedBy(value), namedAmong(given)];
   // A subscriber's people do not get the list of members.
-  const names = new Set([answered, ...reported, ...named].map(({ node }) => node));
-  return [...names].flatMap((name) => candidates.find(({ node }) => node === name) ?? []);
+  return withAddresses([answered, ...reported, ...named], [...named, answered, ...reported, ...known]);
+}
+
+const reportedBy = ({ nodes }: Status): readonly Endpoint[] =>
+  nodes.map(({ node, administration }) => ({ node, address: administration }));
+
+const namedAmong = (given: readonly Endpoint[]): readonly Endpoint[] =>
+  given.filter(({ node }) => node !== ANY_NODE);
+
+/** Each of `nodes` once, with its first usable address among `candidates`. */
+const withAddresses = (nodes: readonly Endpoint[], candidates: readonly Endpoint[]): readonly Endpoint[] =>
+  [...new Set(nodes.map(({ node }) => node))].flatMap(
+    (name) => candidates.find(({ node, address }) => node === name && parseHostPort(address) !== null) ?? [],
+  );
+
+/**
+ * The endpoints of the present members. All known nodes are asked, because one that is cut off or removed reports former members.
+ * @returns null if none of them answers
+ */
+export async function presentEndpoints(
+  connection: Connection,
+  given: readonly Endpoint[],
+): Promise<readonly Endpoint[] | null> {
+  const known = connection.nodes.map(({ endpoint }) => endpoint);
+  const views = (await connection.callAll('GetStatus', {}))
+    .flatMap((answer) => ('value' in answer ? [answer.value] : []))
+    .sort((a, b) => Number(b.logSize) - Number(a.logSize));
+  const [newest] = views;
+  if (newest === undefined) return null;
+  const named = namedAmong(given);
+  const answering = known.filter(({ node }) => views.some((view) => view.node === node));
+  // A node without a leader may have missed a new member, so its word removes nobody.
+  const members = [...reportedBy(newest), ...(newest.leader === '' ? known : []), ...named];
+  return withAddresses(members, [...named, ...answering, ...views.flatMap(reportedBy), ...known]);
+}
+
+const FOLLOW_INTERVAL_MS = 5_000;
+
+/**
+ * Keeps `connection` on the present members until `ended`.
+ * @param open makes a connection that this function closes
+ */
+export async function followMembers(
+  connection: Connection,
+  open: (endpoints: readonly Endpoint[]) => Connection,
+  given: readonly Endpoint[],
+  memory: RememberedEndpoints | null,
+  ended: AbortSignal,
+): Promise<void> {
+  // When all known nodes are gone, one with a new name may answer at a configured address.
+  const startOver = (): Promise<readonly Endpoint[]> => {
+    const [configured, known] = [open(given), connection.nodes.map(({ endpoint }) => endpoint)];
+    return discoverEndpoints(() => configured, given, known).finally(() => configured.close());
+  };
+  while (await delay(FOLLOW_INTERVAL_MS, true, { signal: ended }).catch(() => false)) {
+    try {
+      const present = (await presentEndpoints(connection, given)) ?? (await startOver());
+      if (ended.aborted) return;
+      connection.setEndpoints(present);
+      await memory?.keep(present);
+    } catch (error) {
+      // The user's own calls report an outage.
+      if (!(error instanceof RpcError)) throw error;
+    }
+  }
 }
 
 /** The node name of an endpoint that was given as an address only. */
@@ -44,7 +106,7 @@ export const ANY_NODE = '';
 export class RememberedEndpoints {
   readonly #directory: string;
   readonly #configured: string;
-  readonly #text: string;
+  #text: string;
 
   /** @param configured the `endpoints` of the context */
   constructor(directory: string, configured: string) {
@@ -71,6 +133,7 @@ export class RememberedEndpoints {
       '\n',
     );
     if (text === this.#text) return;
+    this.#text = text;
     await makeDirectory(this.#directory)
       .then(() => writeFileAtomically(join(this.#directory, 'endpoints'), Buffer.from(text)))
       .catch(() => undefined);

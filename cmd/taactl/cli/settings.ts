@@ -12,7 +12,7 @@ import type { Connection, Endpoint, ClusterAccess } from '../../../src/client/co
 import type { Credentials } from '../../../src/client/credentials.js';
 import { hostPortFault, parseHostPort } from '../../../src/wire/host-port.js';
 import { HOUR_MS } from '../../../src/time/types.js';
-import { ANY_NODE, discoverEndpoints, RememberedEndpoints } from './endpoints.js';
+import { ANY_NODE, discoverEndpoints, followMembers, RememberedEndpoints } from './endpoints.js';
 import {
   outputFormats,
   printDocument,
@@ -257,6 +257,8 @@ export function requireSetting(flags: GlobalFlags, key: ContextKey, why: string)
 interface ConnectedToEach extends ClusterAccess {
   /** Connects to a single node. That connection is closed together with `connection`. */
   readonly only: (endpoint: Endpoint) => Connection;
+  /** From now on, `connection` follows changes of the members, unless all configured endpoints have names. */
+  readonly follow: () => void;
 }
 
 /** Whether the command will connect with a subscriber's certificate, which cannot read the whole log. */
@@ -300,19 +302,21 @@ export async function withConnection<T>(
   const isOfSubscriber = credentials.identity.role === 'subscriber';
   if (isOfSubscriber) requireForSubscribers(flags._ ?? []);
   const opened: Connection[] = [];
-  const connect = (to: readonly Endpoint[]): Connection => {
-    const cluster = credentials.identity.clusterId;
-    const connection = new Connecting({
-      cluster,
+  const open = (to: readonly Endpoint[], signal = watching?.signal): Connection =>
+    new Connecting({
+      cluster: credentials.identity.clusterId,
       endpoints: to,
       tls: own.credentials.tls,
       isOfSubscriber,
       isReadOnly: flags.dryRun === true,
-      signal: watching?.signal,
+      signal,
     });
+  const connect = (to: readonly Endpoint[]): Connection => {
+    const connection = open(to);
     opened.push(connection);
     return connection;
   };
+  const ended = new AbortController();
   let renewalTimer: NodeJS.Timeout | undefined;
   try {
     // Addresses on the command line or in the environment are meant for this once.
@@ -330,10 +334,15 @@ export async function withConnection<T>(
       throw new CliError(exitCodes.usage, 'KEY_NOT_ENCRYPTED', notEncrypted(files.key));
     // The console runs for months.
     renewalTimer = setInterval(() => void own.refresh(connection), HOUR_MS);
-    const result = await work({ connection, credentials, only: (endpoint) => connect([endpoint]) });
+    const follow = (): void => {
+      if (learnt !== null)
+        void followMembers(connection, (to) => open(to, ended.signal), endpoints, memory, ended.signal);
+    };
+    const result = await work({ connection, credentials, follow, only: (endpoint) => connect([endpoint]) });
     if (flags.dryRun !== true) await own.refresh(connection);
     return result;
   } finally {
+    ended.abort();
     clearInterval(renewalTimer);
     for (const each of opened) each.close();
   }

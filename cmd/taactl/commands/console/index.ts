@@ -34,6 +34,7 @@ export const consoleCommand = command(
       const terminal = createConsoleTerminal(process.stdin, session.stderr);
       try {
         const running = await startConsole({ connected, terminal, pages, port });
+        connected.follow();
         const ended = waitForShutdown(session);
         const { address } = running;
         print(session, flags, { address }, () => `${address}\n`);
