@@ -9,18 +9,21 @@ import { conditionOf } from '../state-machine/audits/device-condition.js';
 import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Device } from './device-summary.js';
-import type { Survey } from './survey.js';
+import { SURVEY_TIMEOUT_MS, type Survey } from './survey.js';
 import { conditionFactsIn } from './device-condition.js';
 import { nameOf } from './device-lookup.js';
 
-type Present = Pick<Survey, 'now' | 'isCurrent'>;
+type Present = Pick<Survey, 'now' | 'isCurrent' | 'isImpaired'>;
 
 const seconds = (ns: bigint): number => Math.max(0, Number(ns) / 1e9);
 
-export function deviceOf(client: Client__Output, present: Present): Device {
+/** @param isConnected whether it has a session with any node; `client` knows only of the node that listed it */
+export function deviceOf(client: Client__Output, present: Present, isConnected = client.connected): Device {
   const { now } = present;
   const facts = conditionFactsIn(client);
-  const state = conditionOf(facts, now, present.isCurrent);
+  const condition = conditionOf(facts, now, present.isCurrent);
+  // Missing audits show that a TSA is away only if it has no session, and the cluster could have audited it.
+  const state = condition === 'silent' && (isConnected || present.isImpaired) ? 'expired' : condition;
   const audited = facts.lastAuditAt;
   const [sequence, at] = [Number(client.certifiedSequence), taiNs(BigInt(client.certifiedTaiNs))];
   const found = { low: Number(client.lastLowNs), high: Number(client.lastHighNs) };
@@ -53,6 +56,23 @@ export async function listClients(
   // A call that was in flight during the survey may have changed the preferred node since.
   connection.preferNode(bestNode);
   return (await connection.call('ListClients', { device })).value.clients;
+}
+
+/** The states of these devices. Each node knows only its own sessions, so all are asked before a device is called silent. */
+export async function devicesOf(
+  connection: Connection,
+  clients: readonly Client__Output[],
+  present: Present,
+): Promise<readonly Device[]> {
+  const devices = clients.map((client) => deviceOf(client, present));
+  if (!devices.some(({ state }) => state === 'silent')) return devices;
+  const answers = await connection.callAll('ListClients', {}, SURVEY_TIMEOUT_MS);
+  const listed = [
+    ...clients,
+    ...answers.flatMap((answer) => ('value' in answer ? answer.value.clients : [])),
+  ];
+  const connected = new Set(listed.filter((client) => client.connected).map(({ device }) => device));
+  return clients.map((client) => deviceOf(client, present, connected.has(client.device)));
 }
 
 /** @throws RpcError NOT_FOUND */

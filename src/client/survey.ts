@@ -26,6 +26,8 @@ export interface Survey {
   readonly bestNode: string;
   /** False if the nodes that answer may be cut off from others that go on without them. */
   readonly isCurrent: boolean;
+  /** Every auditing node that answers reports an impairment, such as NO_QUORUM. A subscriber sees no impairments. */
+  readonly isImpaired: boolean;
   /** The cluster's time, never this computer's. Unit: TAI ns. */
   readonly now: bigint;
 }
@@ -69,7 +71,12 @@ export function surveyOf(seen: Survey['seen'], silent: Survey['silent']): Survey
   // The nodes' clocks are used too, because cluster time stands still without a majority while leases still expire.
   const times = seen.flatMap(({ clock }) => (servesTime(clock) ? [BigInt(clock.now?.bestTaiNs ?? 0)] : []));
   const now = times.reduce((a, b) => (a > b ? a : b), BigInt(best.clusterTimeTaiNs));
-  return { seen, silent, best, bestNode, isCurrent, now };
+  const auditing = seen.filter(
+    ({ node }) =>
+      !best.nodes.some((member) => member.node === node && ['witness', 'standby'].includes(member.kind)),
+  );
+  const isImpaired = auditing.length > 0 && auditing.every(({ status }) => status.impairments.length > 0);
+  return { seen, silent, best, bestNode, isCurrent, isImpaired, now };
 }
 
 /** The sorted names of the members and of any other endpoints. */

@@ -68,8 +68,7 @@ export function assess(
   const [staff, own] = 'matters' in known ? [null, known] : [known, null];
   const { best, now } = survey;
   const members = membersOf(survey);
-  const leader =
-    [best, ...survey.seen.map(({ status }) => status)].find((view) => view.leader !== '')?.leader ?? null;
+  const leader = leaderOf(survey);
   const links = staff && linksOf(members, survey.seen);
   const findings = staff === null ? [] : findingsOf(survey, staff);
   const groups = (state: Finding['state']): readonly FindingGroup[] =>
@@ -111,8 +110,18 @@ function ownVerdictOf(concerns: readonly Concern[], { onlyDoubts }: SubscriberOv
   return onlyDoubts && concerns.every(({ kind }) => kind === 'matter') ? 'ownDoubts' : 'ownAttention';
 }
 
+/** A node goes on naming a leader for a while after that leader has stepped down, or has lost its majority. */
+function leaderOf({ best, seen }: Survey): string | null {
+  const views = [best, ...seen.map(({ status }) => status)];
+  const hasNone = (name: string): boolean => views.some(({ node, leader }) => node === name && leader === '');
+  const voters = best.nodes.filter(({ kind, inForce }) => inForce && kind !== 'standby');
+  if (voters.length > 0 && 2 * voters.filter(({ node }) => hasNone(node)).length >= voters.length)
+    return null;
+  return views.find(({ leader }) => leader !== '' && !hasNone(leader))?.leader ?? null;
+}
+
 function verdictOf(
-  { seen }: Survey,
+  { seen, best, isImpaired }: Survey,
   leader: string | null,
   findings: readonly Finding[],
   concerns: readonly Concern[],
@@ -122,7 +131,11 @@ function verdictOf(
   if (leader === null) return 'noMajority';
   if (!seen.some(({ clock }) => servesTime(clock))) return 'noTime';
   if (staff.interruptions.some(({ scope }) => scope === 'all')) return 'interrupted';
-  if (has('SERVICE_LOST')) return 'notServed';
+  // The nodes report a loss only after a delay, and only while they have a leader. A silent TSA may be switched off.
+  const hasLapsed = concerns.some((each) => each.kind === 'devices' && each.state === 'expired');
+  const isNoneLeased = best.service?.leased === 0 && best.service.expected > 0;
+  if (has('SERVICE_LOST') || (hasLapsed && isNoneLeased)) return 'notServed';
+  if (isImpaired) return 'impaired';
   if (!seen.some(({ clock }) => clock.state === 'CLOCK_STATE_SYNCHRONISED')) return 'holdover';
   // Also as a note, because "all is well" promises that any site may fail.
   if (has('criticalSites')) return 'fragile';

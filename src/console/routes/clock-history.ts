@@ -47,6 +47,7 @@ export async function readClockHistory(
           label: label(BigInt(step.fromTaiNs) + grid.step / 2n),
           lowest: Number(step.lowestNs),
           highest: Number(step.highestNs),
+          uncertainty: null,
           bound: Number(step.boundNs) || null,
         }));
     return { node, isSingle, points: points.toSorted((a, b) => a.at - b.at) };
@@ -74,7 +75,16 @@ function pointOf(fact: ClockHistoryFact): readonly ClockPoint[] {
     Number(fact.offsetNs),
     fact.halfWidthNs === null ? null : Number(fact.halfWidthNs),
   ];
-  return [{ at: posixMs(fact.time), label: label(fact.time), lowest: offset, highest: offset, bound }];
+  return [
+    {
+      at: posixMs(fact.time),
+      label: label(fact.time),
+      lowest: offset,
+      highest: offset,
+      uncertainty: Number(fact.uncertaintyNs),
+      bound,
+    },
+  ];
 }
 
 /** Anomaly codes that mark the end of an anomaly. */

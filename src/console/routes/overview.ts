@@ -27,7 +27,7 @@ import {
   type SubscriberOverviewFacts,
 } from './assessment.js';
 import { limitsOf } from './clock-state.js';
-import { listClients, deviceOf } from '../../client/devices.js';
+import { listClients, devicesOf } from '../../client/devices.js';
 import {
   causeOfIncident,
   deviceNames,
@@ -53,11 +53,7 @@ export const overviewPage: ConsolePage = {
       const clients = await listClients(connection, found);
       const read = connection.isOfSubscriber ? readSubscriberFacts : readStaffFacts;
       const known = await read(connection, deviceNames(clients), found.now, Number(found.best.logSize));
-      return assess(
-        found,
-        clients.map((client) => deviceOf(client, found)),
-        known,
-      );
+      return assess(found, await devicesOf(connection, clients, found), known);
     }),
   ],
 };

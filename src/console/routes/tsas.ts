@@ -5,7 +5,7 @@ import { jsonHandler, orderHandler, Refusal, type ConsolePage, type Handler } fr
 import * as api from '../view/tsas/api.js';
 import { readDeviceHistory } from './device-history.js';
 import { evidenceRoutes } from './evidence.js';
-import { clientOf, listClients, deviceOf } from '../../client/devices.js';
+import { clientOf, listClients, deviceOf, devicesOf } from '../../client/devices.js';
 import { label } from './instants.js';
 import { SURVEY_TIMEOUT_MS, survey } from '../../client/survey.js';
 import { nameOf } from '../../client/device-lookup.js';
@@ -38,10 +38,8 @@ export const tsasPage = (
   routes: [
     jsonHandler(api.devices, async (_query, { connection }) => {
       const found = await survey(connection);
-      return (await listClients(connection, found)).map((client) => ({
-        ...deviceOf(client, found),
-        laboratory: found.best.laboratory,
-      }));
+      const devices = await devicesOf(connection, await listClients(connection, found), found);
+      return devices.map((device) => ({ ...device, laboratory: found.best.laboratory }));
     }),
     jsonHandler(api.device, (query, { connection }) => detailsOf(connection, query.text('device'))),
     jsonHandler(api.deviceHistory, (query, { connection }) => readDeviceHistory(query, connection)),
@@ -60,12 +58,13 @@ async function detailsOf(connection: Connection, device: string): Promise<api.De
   connection.preferNode(found.bestNode);
   const client = await clientOf(connection, device);
   const { policy, stopReason, stopOrder, stopAcknowledged } = client;
+  const connectedTo = sessions
+    .filter((each) => 'value' in each && each.value.clients[0]?.connected)
+    .map(({ node }) => node);
   return {
-    ...deviceOf(client, found),
+    ...deviceOf(client, found, connectedTo.length > 0),
     laboratory: found.best.laboratory,
-    connectedTo: sessions
-      .filter((each) => 'value' in each && each.value.clients[0]?.connected)
-      .map(({ node }) => node),
+    connectedTo,
     url: client.tokenAudit?.url ?? null,
     lastSequence: Number(client.lastSequence),
     isHeld: client.held,

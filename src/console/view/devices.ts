@@ -22,7 +22,7 @@ export const alertStates = [
   'held',
   /** It has not been audited for several intervals. */
   'silent',
-  /** It is audited, but got no certificate in time. */
+  /** It got no certificate in time, and nothing shows that it is away. */
   'expired',
   /** Its last audit by token got no usable token. */
   'noToken',
@@ -137,7 +137,7 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       'No audit has taken place for several intervals. Its owner checks that the TSA runs and can reach a node.',
     ],
     expired: [
-      'Its recent audits gave no certificate in time. Its history shows why.',
+      'It got no certificate in time. Its history shows why; if recent audits are missing there, the TAA checks its own nodes first.',
       'taactl client history DEVICE',
     ],
     stopped: [
@@ -179,7 +179,7 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       '監査間隔の数回分を過ぎても監査が行われていません。TSA が稼働し、ノードに接続できるかを所有者が確認してください。',
     ],
     expired: [
-      '直近の監査では、リースが切れるまでに証明書が発行されませんでした。理由は履歴で確認できます。',
+      'リースが切れるまでに証明書が発行されませんでした。理由は履歴で確認できます。直近の監査が履歴にない場合は、まず TAA が自身のノードを点検します。',
       'taactl client history DEVICE',
     ],
     stopped: [

@@ -144,7 +144,7 @@ function monitorsNote(node: string, clock: GetClockResponse__Output): Finding {
   if (stopNs !== null)
     return found('monitors', node, `${reported}, and stop the clock from ${about(stopNs)}`);
   const detail =
-    `${reported && `${reported}, but `}a false reference would not stop its clock: that takes authenticated monitors of two named ` +
-    `operators, or of three, and it hears ${heard.length}`;
+    reported &&
+    `${reported}, but a false reference would not stop its clock (authenticated monitors that answer: ${heard.length})`;
   return found('fewMonitors', node, detail);
 }

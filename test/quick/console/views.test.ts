@@ -1,4 +1,6 @@
 import test from 'ava';
+import { findingLines } from '../../../cmd/taactl/commands/doctor/lines.js';
+import { clockFindings } from '../../../src/operator/doctor/clocks.js';
 import type { Device } from '../../../src/client/device-summary.js';
 import type { HostClockCode } from '../../../src/clock/chronyd/host-check.js';
 import type { AnomalyCode } from '../../../src/clock/core/events.js';
@@ -8,7 +10,7 @@ import { deviceOf } from '../../../src/client/devices.js';
 import { surveyOf, type Clock, type SurveyedNode, type Status } from '../../../src/client/survey.js';
 import { anomalies, transitionReasons } from '../../../src/console/view/clocks/events.js';
 import { clockNowOf } from '../../../src/console/routes/clock-state.js';
-import { clocksView, eventTable } from '../../../src/console/view/clocks/page.js';
+import { clockPlot, clocksView, eventTable } from '../../../src/console/view/clocks/page.js';
 import { length, momentText, signed, span, time, timeLeft } from '../../../src/console/view/format.js';
 import { flat, h, textOf, type Child, type Tag } from '../../../src/console/view/html.js';
 import { newExpiry } from '../../../src/state-machine/expiry/expiry.js';
@@ -49,7 +51,7 @@ const linkFrom = (peer: string) => ({ peer, connection: OK, largeMessages: OK, c
 /** A healthy member under the leader tokyo, but for what is given. */
 function seen(node: string, status: GetStatusResponse = {}, clock: GetClockResponse = {}): SurveyedNode {
   const role = node === 'tokyo' ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER';
-  const nodes = names.map((name) => ({ node: name, site: name, recentlyActive: true }));
+  const nodes = names.map((name) => ({ node: name, site: name, recentlyActive: true, inForce: true }));
   const now = {
     earliestTaiNs: String(NOW - 1000n),
     bestTaiNs: String(NOW),
@@ -180,7 +182,7 @@ test('the overview shows how far a member has fetched its history, as a note', (
   );
 });
 
-function deviceWith(client: Client, isCurrent = true): Device {
+function deviceWith(client: Client, isCurrent = true, isImpaired = false): Device {
   const healthy = {
     keys: [{}],
     lastSequence: 9,
@@ -191,7 +193,7 @@ function deviceWith(client: Client, isCurrent = true): Device {
   const { clients } = ListClients.responseDeserialize(
     ListClients.responseSerialize({ clients: [{ ...healthy, ...client }] }),
   );
-  return clients.map((each) => deviceOf(each, { now: NOW, isCurrent }))[0] as Device;
+  return clients.map((each) => deviceOf(each, { now: NOW, isCurrent, isImpaired }))[0] as Device;
 }
 
 const MINUTE = 60_000_000_000n;
@@ -422,6 +424,48 @@ test('the overview counts the leases, and says first that the TSAs are not serve
     textOf(overviewView(shown, 'en')),
     /The TSAs are not served.*with a lease\s*1 of 12.*11 of 12 TSAs/s,
   );
+});
+
+test('the overview says that the service runs only with a majority, a ready node and a lease', (t) => {
+  const alone = (node: string) =>
+    seen(node, { role: 'RAFT_ROLE_FOLLOWER', leader: '', impairments: ['NO_QUORUM'] });
+  const verdictWith = (nodes: readonly SurveyedNode[], ...devices: readonly Device[]) =>
+    assess(surveyOf(nodes, []), devices, inside).verdict;
+  t.is(verdictWith([alone('fukuoka'), osaka, tokyo]), 'attention');
+  t.is(verdictWith([alone('fukuoka'), alone('osaka'), tokyo]), 'noMajority');
+  t.is(verdictWith([fukuoka, osaka, alone('tokyo')]), 'noMajority');
+  t.is(verdictWith(everyNode({ impairments: ['NO_ISSUING_KEY'] }).seen), 'impaired');
+  const unleased = everyNode({ service: { expected: 1, leased: 0 } }).seen;
+  t.is(verdictWith(unleased, deviceWith({ ...quietFor(DAY), connected: true })), 'notServed');
+  t.is(verdictWith(unleased, deviceWith(quietFor(DAY))), 'attention', 'the only TSA is switched off');
+  t.is(verdictWith(unleased, deviceWith({ lastSequence: 0 })), 'well', 'the first TSA has not started yet');
+});
+
+test('a TSA is not called silent while it has a session, or while no node could audit it', (t) => {
+  t.is(deviceWith(quietFor(DAY)).state, 'silent');
+  t.is(deviceWith({ ...quietFor(DAY), connected: true }).state, 'expired');
+  t.is(deviceWith(quietFor(DAY), true, true).state, 'expired');
+});
+
+test('the plot of a clock crosses a limit only for a sample that proves the offset', (t) => {
+  const drawn = (offset: number, uncertainty: number | null) => {
+    const point = { at: 0, label: '', lowest: offset, highest: offset, uncertainty, bound: 2e5 };
+    return clockPlot([point], [], inside.limits).lines.map(({ values }) => values[0]);
+  };
+  t.deepEqual(drawn(1e5, 3e5), [1e5, 1e5]);
+  t.deepEqual(drawn(-15e7, 15e7), [null, null]);
+  t.deepEqual(drawn(-15e7, 3e5), [-15e7, -15e7]);
+  t.deepEqual(drawn(15e7, null), [null, null]);
+  t.deepEqual(drawn(1e6, null), [1e6, 1e6]);
+});
+
+test('missing monitors are told once, and in Japanese on the Japanese page', (t) => {
+  const survey = everyNode({});
+  const page = textOf(overviewView(assess(survey, [], inside), 'ja'));
+  t.is(page.match(/認証付き監視用時刻源/g)?.length, 1);
+  t.notRegex(page, /reference/);
+  const lines = findingLines(survey.seen.flatMap(({ status, clock }) => clockFindings(status, clock)));
+  t.regex([...lines.keys()].join('\n'), /^fukuoka, osaka, tokyo: note: .*two organisations.*$/);
 });
 
 const overviewText = (nodes: readonly SurveyedNode[], devices: readonly Device[] = []): string =>

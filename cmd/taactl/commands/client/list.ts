@@ -90,7 +90,7 @@ async function fetchClientsWithState(
   }
   return clients.map((client, i) => ({
     ...client,
-    judged: deviceOf(client, present),
+    judged: deviceOf(client, present, client.connectedTo.length > 0),
     laboratory: present.best.laboratory,
     disprovedAccuracy: accuracies[i] ?? null,
   }));

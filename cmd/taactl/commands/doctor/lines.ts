@@ -10,9 +10,14 @@ const prefixes = { problem: '', notChecked: 'not checked: ', note: 'note: ' } as
 export function findingLines(findings: readonly Finding[]): ReadonlyMap<string, readonly Area[]> {
   const lines = new Map<string, readonly Area[]>();
   for (const [wanted, prefix] of Object.entries(prefixes))
-    for (const { area, node, message } of findings.filter(({ state }) => state === wanted)) {
-      const line = safeText(`${node ?? 'cluster'}: ${prefix}${message}`);
-      lines.set(line, [...(lines.get(line) ?? []), area]);
+    for (const { area, node, message, detail } of findings.filter(({ state }) => state === wanted)) {
+      // General advice is the same for every node.
+      const alike =
+        wanted === 'note' && detail === ''
+          ? findings.filter((other) => other.message === message)
+          : [{ node }];
+      const line = safeText(`${alike.map((each) => each.node ?? 'cluster').join(', ')}: ${prefix}${message}`);
+      lines.set(line, [...new Set([...(lines.get(line) ?? []), area])]);
     }
   return lines;
 }

@@ -83,7 +83,7 @@ function monitorsFinding(sources: readonly ReportedSource[], context: CheckConte
           `。約 ${from(alarmNs)} 以上の誤差には警報が出ます`,
         ];
   return amber(
-    `a false reference would not stop its clock: that takes authenticated monitors of two named operators, or of three, and it hears ${heard.length} of the ${monitors.length} that it has${en}`,
+    `a false reference would not stop its clock: that takes two authenticated monitors with different operators (three if no operator is named), and it hears ${heard.length} of the ${monitors.length} that it has${en}`,
     `基準時刻源が誤っていても時計は隔離されません。隔離には、運用機関（operator）を明記した 2 機関、または 3 機関の認証付き監視用時刻源が必要ですが、設定済みの ${monitors.length} 件のうち応答があるのは ${heard.length} 件です${ja}`,
     { records, remedy: canStopClock(monitors) ? ['taactl clock sources'] : RECONFIGURE },
   );

@@ -39,6 +39,8 @@ export interface ClockPoint {
   readonly label: string;
   readonly lowest: number;
   readonly highest: number;
+  /** Of one comparison; null for an aggregate. */
+  readonly uncertainty: number | null;
   readonly bound: number | null;
 }
 

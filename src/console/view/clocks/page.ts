@@ -118,15 +118,25 @@ function nodeTable(nodes: Clocks['nodes'], language: Language): Tag {
   );
 }
 
-function clockPlot(
+/**
+ * The offset to draw; null if a slow answer explains it. An answer that is 300 ms late gives 150 ±150 ms, which says nothing against a
+ * clock within ±0.2 ms. An aggregate lacks the uncertainties, so its extremes are left out where they alone would cross a limit.
+ */
+function drawnOffset(offset: number, { uncertainty, bound }: ClockPoint, alarm = Infinity): number | null {
+  const size = Math.abs(offset);
+  if (bound === null || size <= bound) return offset;
+  return (uncertainty === null ? size > alarm : size <= bound + uncertainty) ? null : offset;
+}
+
+export function clockPlot(
   points: readonly ClockPoint[],
   events: readonly ClockEvent[],
   limits: ClockLimits | null,
 ): LabelledPlot['plot'] {
   const all = withGaps(points);
   const [lowest, highest] = [
-    all.map(({ point }) => point?.lowest ?? null),
-    all.map(({ point }) => point?.highest ?? null),
+    all.map(({ point }) => point && drawnOffset(point.lowest, point, limits?.alarm)),
+    all.map(({ point }) => point && drawnOffset(point.highest, point, limits?.alarm)),
   ];
   const bounds = all.map(({ point }) => point?.bound ?? null);
   return {
@@ -151,7 +161,8 @@ function clockPlot(
       const point = all[index]?.point;
       if (point == null) return '';
       const offsets = [...new Set([point.lowest, point.highest])].map(signed).join(' … ');
-      return `${momentText(point.label)}\n${offsets}${point.bound === null ? '' : `   (±${length(point.bound)})`}`;
+      const uncertainty = point.uncertainty === null ? '' : ` ±${length(point.uncertainty)}`;
+      return `${momentText(point.label)}\n${offsets}${uncertainty}${point.bound === null ? '' : `   (±${length(point.bound)})`}`;
     },
   };
 }

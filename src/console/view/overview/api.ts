@@ -85,6 +85,7 @@ export type Verdict =
   | 'noTime'
   | 'interrupted'
   | 'notServed'
+  | 'impaired'
   | 'holdover'
   | 'fragile'
   | 'attention'

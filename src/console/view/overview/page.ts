@@ -53,6 +53,7 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
   fragile: 'warn',
   interrupted: 'warn',
   notServed: 'bad',
+  impaired: 'bad',
   noTime: 'bad',
   noMajority: 'bad',
 };

@@ -88,7 +88,7 @@ test('doctor states the errors that the monitors which answer would report, and 
   world.server('near').up = false;
   t.regex(
     noteAfter(10n),
-    /from about 62 ms, but a false reference would not stop its clock: .* it hears 1\./,
+    /from about 62 ms, but a false reference would not stop its clock .* that answer: 1\)/,
   );
 });
 

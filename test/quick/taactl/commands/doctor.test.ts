@@ -230,7 +230,7 @@ test('doctor notes a node that hears too few monitors for a quarantine, and stil
       ),
     });
     const { code, out } = await doctor({ clock });
-    t.deepEqual([code, /^\[clocks\] n2: note: .* it hears/m.test(out)], [0, isNoted]);
+    t.deepEqual([code, /^\[clocks\] n2: note: .* would not stop/m.test(out)], [0, isNoted]);
   }
 });
 
