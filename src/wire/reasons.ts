@@ -281,9 +281,9 @@ export const reasons = {
     remedy: 'Ask the operator to release it (taactl recovery review); the SDK connects again by itself.',
   }),
   STOP_NOT_ON_RECORD: call('FAILED_PRECONDITION', 'final', {
-    meaning: 'The device obeys a stop order whose record was lost before a recovery.',
+    meaning: 'The device obeys a stop order whose record was lost in a recovery or a rollback.',
     remedy:
-      'Ask the operator to enter the stop again (taactl recovery review), and to release it when its cause is resolved.',
+      'Ask the operator to enter the stop again (taactl client stop), and to release it when its cause is resolved.',
   }),
   SERVICE_SUSPENDED: call('UNAVAILABLE', 'retry', {
     meaning: 'The service of this site is interrupted, as was announced or for an emergency.',

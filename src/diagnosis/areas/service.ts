@@ -85,8 +85,8 @@ export const service = inArea('service', {
     ja: '疑義について、判断または登録が必要です。メッセージが示す[コマンド](doubts.md)を実行してください。',
   }),
   STOP_NOT_ON_RECORD: problem(check, {
-    en: 'A TSA obeys a stop order whose record was lost in a recovery. Run `taactl recovery review`, and [enter the stop again](recovery.md).',
-    ja: '復旧で記録が失われた停止指示に、TSA が従っています。`taactl recovery review` を実行して、[停止を出し直して](recovery.md)ください。',
+    en: 'A TSA obeys a stop order whose record was lost. After a recovery, [enter the stop again](recovery.md). Otherwise [the log was rolled back](#the-log-was-rolled-back).',
+    ja: '記録が失われた停止指示に、TSA が従っています。復旧の後であれば、[停止を出し直して](recovery.md)ください。それ以外の場合は、[ログが巻き戻されています](#ログの巻き戻し)。',
   }),
   FAILURE_NOT_RECORDED: problem(untilDismissed(kept), {
     en: 'An audit by token found a fault that the node could not record. Tell the subscriber, and enter an incident in the register.',

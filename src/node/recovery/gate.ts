@@ -1,6 +1,7 @@
 /**
- * Whether a device may have a session in a cluster that was recovered. It may not while the survivor is alone, while the device is held,
- * or while it obeys a stop order whose record was lost: only people can end that stop, by entering it again and releasing it.
+ * Whether a device may have a session although records were lost. After a recovery it may not while the survivor is alone, or while the
+ * device is held. And it never may while it obeys a stop order whose record is lost, as it is if all nodes were put back to a snapshot: only
+ * people can end that stop, by entering it again and releasing it.
  */
 
 import type { Ledger } from '../../audit/ledger.js';
@@ -23,9 +24,12 @@ export interface GateDeps {
   readonly reported: ReportedStops;
 }
 
+/** At `hello` the node may lag behind the cluster. At `opened` it has applied the opening of this session, and all before. */
+export type SessionStage = 'hello' | 'opened';
+
 export interface Barred {
   readonly refusal: Refusal;
-  /** A stop that people have ordered since the recovery. The device is told of it before it is refused. */
+  /** A stop that people have ordered in place of the lost one. The device is told of it before it is refused. */
   readonly stop: StopOrderMessage | null;
 }
 
@@ -37,7 +41,7 @@ const HELD: Refusal = {
 
 const notOnRecord = ({ order }: StopOrderMessage): Refusal => ({
   reason: 'STOP_NOT_ON_RECORD',
-  detail: `the record of stop order ${order} was lost; the operator of the TAA must enter the stop again (taactl recovery review) before it can be released`,
+  detail: `the record of stop order ${order} was lost; the operator of the TAA must enter the stop again (taactl client stop) before it can be released`,
 });
 
 /** Earlier SDKs show a reason that they do not know as an internal error or a fault of the network. They show the detail as it is. */
@@ -62,40 +66,56 @@ export class RecoveryGate {
    * @param report undefined if the SDK does not report stops
    * @param done null admits the device; any stop that it reported is then either replaced by the current one, or released
    */
-  judge(device: string, report: StopReport | undefined, done: (barred: Barred | null) => void): void {
+  judge(
+    device: string,
+    report: StopReport | undefined,
+    stage: SessionStage,
+    done: (barred: Barred | null) => void,
+  ): void {
     const { authority, reported, caughtUp } = this.#deps;
-    const recovery = authority.recoveries().at(-1);
-    if (recovery === undefined) {
-      done(null);
-      return;
-    }
     const obeyed = report?.stop ?? null;
     if (obeyed === null) reported.forgetReplaced(device);
     this.#isOnRecord(device, obeyed, (isOnRecord) => {
-      // A node that is behind cannot tell a lost stop from a new one.
-      if (isOnRecord === null || (!isOnRecord && !caughtUp.isReached)) {
+      const stop = this.#replacement(device, isOnRecord === true);
+      const lost = isOnRecord === true || stop !== null ? null : obeyed;
+      // A node that is behind, or still fetches old records, cannot tell a lost stop from a released one. The device tries another node.
+      if (lost !== null && (isOnRecord === null || (stage === 'hello' && !caughtUp.isReached))) {
         done({ refusal: CATCHING_UP, stop: null });
         return;
       }
-      const inForce = authority.device(device)?.stop ?? null;
-      // A stop from before the recovery replaces no lost one: it may have been released in the lost records, before that was ordered.
-      const own = inForce !== null && inForce.leaf > recovery.leaf && hasOwnCause(inForce) ? inForce : null;
-      const lost = isOnRecord || own !== null ? null : obeyed;
-      reported.note(device, { isSupported: report !== undefined, lost });
-      const refusal = this.#refusal(device, lost);
-      const stop = own === null ? null : { order: own.leaf, reason: own.reason };
-      done(
-        refusal === null ? null : { refusal: report === undefined ? forEarlierSdk(refusal) : refusal, stop },
-      );
+      const wasRecovered = authority.recoveries().length > 0;
+      const hold = wasRecovered ? this.#hold(device) : null;
+      // Only the first attempt goes on to its opening, so that retries write no records.
+      if (stage === 'hello' && hold === null && lost !== null && !reported.isLost(device, lost)) {
+        done(null);
+        return;
+      }
+      reported.note(device, { isSupported: report !== undefined, lost }, wasRecovered);
+      const refusal = hold ?? (lost && notOnRecord(lost));
+      done(refusal && { refusal: report === undefined ? forEarlierSdk(refusal) : refusal, stop });
     });
   }
 
-  #refusal(device: string, lost: StopOrderMessage | null): Refusal | null {
+  /**
+   * The stop in force, unless it may have been released in the lost records before the reported stop was ordered. That is so if it dates
+   * from before the recovery, or if the device has acknowledged it and now obeys another.
+   */
+  #replacement(device: string, isReportedOnRecord: boolean): StopOrderMessage | null {
+    const { authority } = this.#deps;
+    const stop = authority.device(device)?.stop ?? null;
+    if (stop === null || !hasOwnCause(stop) || stop.leaf <= (authority.recoveries().at(-1)?.leaf ?? 0))
+      return null;
+    return isReportedOnRecord || stop.acknowledgedLeaf === null
+      ? { order: stop.leaf, reason: stop.reason }
+      : null;
+  }
+
+  #hold(device: string): Refusal | null {
     const { authority, holds } = this.#deps;
     const alone = aloneRefusal(authority);
     if (alone !== null) return alone;
     if (holds.isHeld(device)) return holds.isCurrent ? HELD : CATCHING_UP;
-    return lost === null ? null : notOnRecord(lost);
+    return null;
   }
 
   /** @param done true also if there is no stop, or one that needs no record; null if this node cannot read the log there yet */
@@ -104,19 +124,32 @@ export class RecoveryGate {
     stop: StopOrderMessage | null,
     done: (isOnRecord: boolean | null) => void,
   ): void {
-    const { ledger, reported } = this.#deps;
-    // The hold of the newest recovery takes the place of an earlier hold.
-    if (stop === null || stop.reason === HOLD_REASON || reported.isReplaced(device, stop)) done(true);
+    const { ledger } = this.#deps;
+    if (stop === null || this.#needsNoLookup(device, stop)) done(true);
     else if (stop.order >= ledger.size) done(false);
     else
       ledger.leaf(stop.order, (_error, leaf) =>
-        done(leaf === undefined ? null : isRecordOf(leaf, device, stop)),
+        done(leaf === undefined ? null : this.#isRecordOf(leaf, device, stop)),
       );
   }
-}
 
-/** Whether the leaf is the record of this stop. After a recovery, a different record may have the index of a lost one. */
-function isRecordOf(leaf: Uint8Array, device: string, { reason }: StopOrderMessage): boolean {
-  const stop = recordAs('stopOrder', recordOf(leaf));
-  return stop?.device === device && stop.reason === reason;
+  #needsNoLookup(device: string, stop: StopOrderMessage): boolean {
+    const { authority, reported } = this.#deps;
+    const inForce = authority.device(device)?.stop;
+    if (inForce?.leaf === stop.order && inForce.reason === stop.reason) return true;
+    if (reported.isReplaced(device, stop)) return true;
+    // The hold of the newest recovery takes the place of an earlier hold. Order 0 was carried out before its commit, and names no record.
+    return authority.recoveries().length > 0 ? stop.reason === HOLD_REASON : stop.order === 0;
+  }
+
+  /** Whether the leaf is the record of this stop. A different record may have the index of a lost one. */
+  #isRecordOf(leaf: Uint8Array, device: string, { reason }: StopOrderMessage): boolean {
+    const { authority } = this.#deps;
+    const stop = recordAs('stopOrder', recordOf(leaf));
+    if (stop?.device === undefined || stop.reason !== reason) return false;
+    // A TSA that was registered anew still stores the stop of its former device.
+    const isOfFormerDevice =
+      authority.device(stop.device) === undefined || authority.device(device)?.lastSequence === 0;
+    return stop.device === device || isOfFormerDevice;
+  }
 }

@@ -1,5 +1,5 @@
 /**
- * What devices have told this node about their stop orders after a recovery. It is kept in memory only: a device that is refused tries
+ * What devices have told this node about their stop orders after a loss of records. It is kept in memory only: a device that is refused tries
  * again, at one node after the other, and reports its stop each time.
  */
 
@@ -37,16 +37,24 @@ export class ReportedStops {
     return this.#reports.get(device);
   }
 
-  note(device: string, { isSupported, lost }: ReportedStop): void {
+  /** @param wasRecovered the review of a recovery also lists the devices that report no lost stop */
+  note(device: string, { isSupported, lost }: ReportedStop, wasRecovered: boolean): void {
+    if (lost === null && !wasRecovered && !this.#reports.has(device)) return;
     this.#reports.set(device, {
       isSupported,
       lost: lost && { order: lost.order, reason: lost.reason.slice(0, MAX_REASON) },
     });
+    const remedy = wasRecovered
+      ? 'enter it again with taactl recovery review'
+      : 'the nodes seem to have been put back to a snapshot; enter it again with taactl client stop, and see "The log was rolled back" in the troubleshooting guide';
     this.#alarm.update(
-      lost &&
-        `device ${device} obeys stop order ${lost.order}, whose record was lost; enter it again with taactl recovery review`,
+      lost && `device ${device} obeys stop order ${lost.order}, whose record was lost; ${remedy}`,
       device,
     );
+  }
+
+  isLost(device: string, { order }: StopOrderMessage): boolean {
+    return this.#reports.get(device)?.lost?.order === order;
   }
 
   /** Whether people have stopped the device again since it reported this stop. The release of their order then ends both. */
@@ -65,12 +73,19 @@ export class ReportedStops {
       this.#replaced.delete(event.device.id);
       this.#alarm.update(null, event.device.id);
     }
+    // A stopped device requests no audit, so another node has seen the stop entered again and released.
+    if (event.kind === 'measured') this.#endAlarm(event.audit.device);
     if (event.kind !== 'stopOrdered') return;
     const { id, stop } = event.device;
     const lost = this.#reports.get(id)?.lost ?? null;
     if (lost === null || stop === null || !hasOwnCause(stop)) return;
     this.#replaced.set(id, lost.order);
-    this.#reports.set(id, { isSupported: true, lost: null });
-    this.#alarm.update(null, id);
+    this.#endAlarm(id);
+  }
+
+  #endAlarm(device: string): void {
+    if (this.#reports.get(device)?.lost == null) return;
+    this.#reports.set(device, { isSupported: true, lost: null });
+    this.#alarm.update(null, device);
   }
 }

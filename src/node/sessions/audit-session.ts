@@ -38,7 +38,7 @@ import type { Observer, SessionCaller } from '../node-api.js';
 import { withoutVerdict, type Outcomes } from './outcomes.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 import type { CommandResult } from '../proposing/proposals.js';
-import type { RecoveryGate } from '../recovery/gate.js';
+import type { RecoveryGate, SessionStage } from '../recovery/gate.js';
 import type { AuditSummary } from '../../state-machine/audits/summary.js';
 import { hasFeature } from '../../verify/features.js';
 
@@ -287,12 +287,12 @@ export class AuditSession {
         this.#write(message),
       );
     // A held device tries again and again, perhaps for days. Refused here, its attempts make no records.
-    this.#unlessHeld(() => this.#enter(hello));
+    this.#unlessBarred('hello', () => this.#enter(hello));
   }
 
-  /** Ends the session before Welcome if a recovery bars the device: released SDKs drop their stop order when Welcome names none. */
-  #unlessHeld(proceed: () => void): void {
-    this.#node.recovery.judge(this.#deviceId, this.#stopReport, (barred) => {
+  /** Ends the session before Welcome if lost records bar the device: released SDKs drop their stop order when Welcome names none. */
+  #unlessBarred(stage: SessionStage, proceed: () => void): void {
+    this.#node.recovery.judge(this.#deviceId, this.#stopReport, stage, (barred) => {
       if (this.#closed) return;
       if (barred === null) {
         proceed();
@@ -363,7 +363,7 @@ export class AuditSession {
     }
     this.#opened = true;
     // Judged again, because this node may have been behind at Hello.
-    this.#unlessHeld(() => this.#welcome());
+    this.#unlessBarred('opened', () => this.#welcome());
   }
 
   #welcome(): void {

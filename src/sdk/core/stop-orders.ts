@@ -45,8 +45,10 @@ export class StopOrderHandler {
 
   /** A node sent a stop order, or named the one in force when a session began. */
   ordered(stop: Stop): void {
-    const known = this.#interlock.stop?.order === stop.order;
-    if (!known) {
+    const known = this.#interlock.stop;
+    // A stop that people enter again after a rollback may get the number of the lost one.
+    if (known?.order !== stop.order || known.reason !== stop.reason) {
+      this.#stored = { kind: 'no' };
       this.#interlock.stopOrdered(stop);
       this.#actions.changed(stop);
     }

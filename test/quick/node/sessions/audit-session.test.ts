@@ -101,7 +101,7 @@ function liveSession(
     lastAudits,
     mayMeasure: () => null,
     certified: () => true,
-    recovery: { judge: (_device, _report, done) => done(null) },
+    recovery: { judge: (_device, _report, _stage, done) => done(null) },
     notices: unused,
     reports: unused,
     members: () => members,

@@ -47,6 +47,15 @@ test('a stop that only its node knows of stands while that node is silent', (t) 
   t.is(cluster.acknowledged.at(-1), 71);
 });
 
+test('a stop that has the number of a lost one replaces it on disk', (t) => {
+  const { cluster, tsa } = scene();
+  for (const reason of ['contract suspended', 'entered again']) {
+    cluster.order({ order: 71, reason });
+    run(cluster, 2n * S);
+    t.deepEqual(tsa.disk, { kind: 'stop', stop: { order: 71, reason } });
+  }
+});
+
 /** A TSA whose session ends while it obeys a stop, which no node names afterwards. */
 function stopVanishes(namesReleases: boolean, wasRecovered: boolean | null) {
   const { cluster, tsa } = scene();
