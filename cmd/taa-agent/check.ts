@@ -1,12 +1,17 @@
 /** `taa-agent check`: prints one line for each finding. */
 
-import { checkHost, checkOwnFiles, checkTokens } from '../../src/agent/check.js';
+import { checkHost, checkLog, checkOwnFiles, checkTokens } from '../../src/agent/check.js';
 import type { AgentConfig } from '../../src/agent/config.js';
 import { safeText } from '../../src/base/safe-text.js';
 
 /** @returns the exit code */
 export async function check(config: AgentConfig): Promise<number> {
-  const findings = [checkOwnFiles(config), ...(await checkHost(config)), ...checkTokens(config)];
+  const findings = [
+    checkOwnFiles(config),
+    ...(await checkHost(config)),
+    ...checkTokens(config),
+    ...(await checkLog(config)),
+  ];
   for (const { level, code, message } of findings)
     process.stdout.write(`${level.padEnd(8)}${code}: ${safeText(message)}\n`);
   return findings.some(({ level }) => level === 'problem') ? 1 : 0;

@@ -57,6 +57,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Tokens were refuted or did not reach the log of the TAA in time, and will never get a Yes. See TOKENS_EXPIRED in the log of the agent.
+      - alert: TaaAgentLogConflict
+        expr: taa_agent_log_conflicts > 0
+        labels: { severity: critical }
+        annotations:
+          summary: The log of the TAA was rewritten, so tokens may have lost their records. Run taa-agent check.
       - alert: TaaAgentFinding
         expr: taa_agent_finding{level="note"} == 1
         for: 1h
@@ -76,7 +81,7 @@ groups:
         annotations:
           summary: The agent may be unable to stop the TSA. See OUTPUT_FAILED in its log.
       - alert: TaaAgentError
-        expr: time() - taa_agent_last_error_timestamp_seconds{code=~"VERIFICATION_FAILED|CERTIFICATE_SHARED|ROOT_DISTRUSTED|CERTIFICATE_NOT_STORED|STOP_NOT_STORED|STORE_UNUSABLE|CLOCK_JUMPED|TSA_CLOCK_WRONG|NODE_OUTVOTED|UNIT_INVALID|INBOX_FAILED|PRUNING_FAILED"} < 900
+        expr: time() - taa_agent_last_error_timestamp_seconds{code=~"VERIFICATION_FAILED|CERTIFICATE_SHARED|ROOT_DISTRUSTED|CERTIFICATE_NOT_STORED|STOP_NOT_STORED|STORE_UNUSABLE|CLOCK_JUMPED|TSA_CLOCK_WRONG|NODE_OUTVOTED|LOG_UNCHECKED|STOP_NOT_ON_RECORD|UNIT_INVALID|INBOX_FAILED|PRUNING_FAILED"} < 900
         labels: { severity: warning }
         annotations:
           summary: The agent has logged an error that somebody must look at. The label gives its code.

@@ -189,3 +189,16 @@ tests:
           - exp_labels: { job: tsa-agent, instance: ill, code: TOKENS_EXPIRED, severity: critical }
             exp_annotations:
               summary: Tokens were refuted or did not reach the log of the TAA in time, and will never get a Yes. See TOKENS_EXPIRED in the log of the agent.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_log_conflicts{job="tsa-agent",instance="well"}
+        values: '1x10 0x20'
+      - series: taa_agent_log_conflicts{job="tsa-agent",instance="ill"}
+        values: '1x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentLogConflict
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: critical }
+            exp_annotations:
+              summary: The log of the TAA was rewritten, so tokens may have lost their records. Run taa-agent check.

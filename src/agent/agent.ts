@@ -33,6 +33,7 @@ import { unpackBatch } from './tokens/recorder.js';
 /** A quarter of the life of a snapshot. */
 const PUBLISH_EVERY = 500n * NS_PER_MS;
 const INBOX_RETRY_MS = 600_000;
+const CONFLICTS_EVERY_MS = 2_000;
 /** The reason of a stop order is a person's text, and the snapshot has a fixed size. */
 const MAX_REASON = 2_000;
 
@@ -79,7 +80,7 @@ export class Agent {
   /** The code and the remedy of the last status that was logged. */
   #logged = '';
   /** When these jobs are next due, by `performance.now()`. */
-  readonly #due = { inboxMs: 0, pruningMs: 0 };
+  readonly #due = { inboxMs: 0, pruningMs: 0, conflictsMs: Infinity };
   #stopped: Promise<void> | null = null;
 
   /** Use `startAgent`. @throws NamedFileError, AgentError, SdkError */
@@ -105,6 +106,7 @@ export class Agent {
       audits: { pass: 0, fail: 0, inconclusive: 0 },
       certificate: null,
       errors: {},
+      logConflicts: 0,
     };
     this.#tokens = new TokenMonitor(
       { hasGate: config.gate !== null, hasProbes: config.probe !== null, isPlainClock: config.plainClock },
@@ -126,6 +128,7 @@ export class Agent {
     // On the SDK's own timer: a second one would wake an idle process more often.
     this.#endTicks = everyTick(({ after }) => {
       if (this.#isPublicationDue(after)) this.#publish();
+      if (performance.now() >= this.#due.conflictsMs) void this.#countConflicts();
     });
   }
 
@@ -218,6 +221,9 @@ export class Agent {
       this.#sendUnits();
       setImmediate(() => this.#tokens.refresh());
     });
+    client.on('error', ({ code }) => {
+      if (code === 'LOG_CONFLICT') void this.#countConflicts();
+    });
     client.on('notice', (notice) => void this.#inbox.receive(notice));
     client.on('error', ({ code, message, retryable }) =>
       this.#record(
@@ -225,6 +231,15 @@ export class Agent {
         true,
       ),
     );
+  }
+
+  /** Repeated from the first conflict on, because people move the evidence away, and a full disk may delay it. */
+  async #countConflicts(): Promise<void> {
+    this.#due.conflictsMs = Infinity;
+    const folders = await this.client.logConflicts().catch(() => null);
+    this.#statistics = { ...this.#statistics, logConflicts: folders?.length ?? 1 };
+    this.#due.conflictsMs = performance.now() + CONFLICTS_EVERY_MS;
+    this.#publish();
   }
 
   /** Logs an event, and notes an error for the metrics. @param isRepeated it comes again every second while its cause lasts */

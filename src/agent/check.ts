@@ -8,6 +8,8 @@ import { findChronyFile, readClockAdjustments } from '../clock/chronyd/configura
 import { queryChronyd } from '../clock/chronyd/query.js';
 import { shortAddress } from '../clock/core/packets/chronyd-packets.js';
 import { fileKinds, readNamedText } from '../files/named-file.js';
+import { savedConflictsError } from '../sdk/log-watcher.js';
+import { LogWatchStore } from '../sdk/store/log-watch-store.js';
 import { listDirectory } from '../sdk/store/certificate-store.js';
 import { ALARM_DAYS, expiryWarning } from '../verify/certificate-expiry.js';
 import { checkOptions } from '../sdk/options.js';
@@ -89,6 +91,12 @@ export function checkTokens({ directory, gate, probe, plainClock }: AgentConfig)
   } catch (error) {
     return [finding('problem', code, errorText(error))];
   }
+}
+
+/** Only a note: today's tokens are sound, and scripts take a host out of service for a problem. */
+export async function checkLog({ directory }: AgentConfig): Promise<readonly Finding[]> {
+  const error = await savedConflictsError(new LogWatchStore(join(directory, 'store')));
+  return error === null ? [] : [finding('note', error.code, error.message.slice(`${error.code}: `.length))];
 }
 
 /** What files alone show. The agent logs these problems at every start. */

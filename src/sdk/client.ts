@@ -23,6 +23,7 @@ import type {
   VerifiedCertificate,
 } from './core/events.js';
 import { InterlockClosedError, type LocalClocks, type Permission } from './core/interlock.js';
+import { viewOf } from './core/log-watch.js';
 import { readReceiptOf, subscriberIn, verifyClaim } from './core/receipts.js';
 import { ClientSession } from './core/session.js';
 import type { SecondSite } from './core/site-comparison.js';
@@ -31,6 +32,7 @@ import type { AcceptedTokens, TokenLogStatus } from './core/tokens/token-log.js'
 import { OwnClock } from './own-clock.js';
 import { SdkError, sdkErrorCode } from './errors.js';
 import { monotonicNow, readLocalClocks } from './local-clocks.js';
+import { LogWatcher } from './log-watcher.js';
 import { CertificateRenewal } from './renewal.js';
 import { Listeners, type ClientState, type Listener, type TsaClientEvents } from './listeners.js';
 import { MissedCertificates } from './store/missed-certificates.js';
@@ -68,6 +70,7 @@ export class TsaClient {
   readonly #connections: Connections;
   readonly #store: ClientStore;
   readonly #missed: MissedCertificates;
+  readonly #log: LogWatcher;
   readonly #newest: NewestCertificate;
   readonly #renewal: CertificateRenewal;
   readonly #locked: Promise<void>;
@@ -114,6 +117,7 @@ export class TsaClient {
       fetch: (device, sequence) => this.#connections.fetchReceipt(device, sequence),
       keep: (receipt, device, sequence) => this.#storeMissed(receipt, device, sequence),
     });
+    this.#log = new LogWatcher(options, this.#directory, this.#connections, this.#emitError);
     this.#clock = new DisciplinedClock(options.rateErrorPpb);
     this.#session = new ClientSession(
       {
@@ -151,7 +155,12 @@ export class TsaClient {
    * @throws InterlockClosedError with code, reason and remedy: nothing may be issued
    */
   assertMayIssue(): Permission {
-    return this.#session.assertMayIssue();
+    try {
+      return this.#session.assertMayIssue();
+    } catch (error) {
+      this.#carryOut(this.#session.refused());
+      throw error;
+    }
   }
 
   /** Returns the status of the interlock and the connection without throwing, e.g. for status pages. */
@@ -270,6 +279,14 @@ export class TsaClient {
     return this.#session.tokenLog();
   }
 
+  /**
+   * The folders in the store that hold evidence of a rewritten log, oldest first. Each stays until people move it away.
+   * @throws the system's error if the store cannot be read
+   */
+  logConflicts(): Promise<readonly string[]> {
+    return this.#log.files.conflicts();
+  }
+
   /** The nodes that this client connects to: the configured and the learnt ones, without those that were removed from the cluster. */
   endpoints(): readonly Endpoint[] {
     return this.#directory.endpoints;
@@ -352,7 +369,7 @@ export class TsaClient {
     for (const timer of this.#timers) clearInterval(timer);
     this.#stopTicks();
     this.#connections.stop();
-    await this.#renewal.close();
+    await Promise.all([this.#renewal.close(), this.#log.close()]);
     await this.#store.close();
     await signedOff;
     this.#connections.close();
@@ -375,7 +392,7 @@ export class TsaClient {
 
   async #start(): Promise<void> {
     await this.#locked;
-    await this.#store.restore();
+    await Promise.all([this.#store.restore(), this.#log.restore()]);
     await this.#connections.start();
     if (this.#closed) return;
     // Start the timer before the first event, because a listener may call `close`, which stops it.
@@ -415,7 +432,11 @@ export class TsaClient {
   }
 
   #handle(event: ClientEvent): void {
-    const effects = this.#session.handle(event);
+    if (event.kind === 'received' && event.message.kind === 'inLine') this.#log.watch.defer();
+    this.#carryOut(this.#session.handle(event));
+  }
+
+  #carryOut(effects: readonly ClientEffect[]): void {
     // Effects that nodes wait for come first, because the program's listeners may be slow.
     for (const effect of effects) if (effect.kind !== 'notify') this.#execute(effect);
     for (const effect of effects) if (effect.kind === 'notify') this.#onNotification(effect.notice);
@@ -455,6 +476,15 @@ export class TsaClient {
         break;
       case 'dropTokens':
         this.#store.dropTokens(effect.segment);
+        break;
+      case 'markTokens':
+        this.#store.markTokens(effect.tokens);
+        break;
+      case 'clearMarks':
+        this.#store.clearMarks();
+        break;
+      case 'watchLog':
+        this.#log.watch.certified(viewOf(effect.certificate), effect.arrival);
         break;
       case 'storeStop':
         this.#store.storeStop(effect.stop);

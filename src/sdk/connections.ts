@@ -131,6 +131,16 @@ export class Connections {
     return this.#nodes.channelTo(node).receipt(device, sequence);
   }
 
+  /** Null if the node gives none, or has no known address. */
+  async fetchConsistencyProof(
+    node: string,
+    first: number,
+    second: number,
+  ): Promise<readonly Uint8Array[] | null> {
+    if (this.#stopped || !this.#directory.nodes.includes(node)) return null;
+    return this.#nodes.channelTo(node).consistencyProof(first, second);
+  }
+
   /** Null without a session, which only the holder of the store's lock has. */
   async fetchOwnCertificate(): Promise<Uint8Array | null> {
     const node = this.#sessionNode;

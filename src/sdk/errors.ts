@@ -47,6 +47,11 @@ const ownRemedies = {
   TOKENS_EXPIRED:
     'Have their documents stamped again, and tell the operator of the TAA. These tokens get no Yes unless they were recorded before, as they may have been if the store was restored from a backup.',
   TOKENS_WAITING: 'Start the program with this store again within two days, or these tokens get no Yes.',
+  LOG_CONFLICT:
+    'Tokens may have lost their records. Send a copy of the folder to the operator of the TAA and to its auditor, check your recent tokens, and then move the folder out of the store.',
+  LOG_RECOVERED: 'Keep the receipts in the store, and read the notice of the TAA about the lost period.',
+  LOG_UNCHECKED:
+    'Let this host reach every site. If it does, tell the operator of the TAA: a rewritten log might go unnoticed.',
   WRONG_NODE: 'Correct `endpoints`: each must name the node that listens at its address.',
   // Overrides the general remedy, which addresses people who sign orders. Here a node's record about this TSA was refused.
   COMMAND_REFUSED:

@@ -179,6 +179,23 @@ export class NodeChannel {
     });
   }
 
+  /** The proof that the node's log of `secondSize` records begins with that of `firstSize`; null if the node gives none. */
+  consistencyProof(firstSize: number, secondSize: number): Promise<readonly Uint8Array[] | null> {
+    const { path, requestSerialize, responseDeserialize } =
+      serviceDefinition('taa.v1.LogService').GetConsistencyProof;
+    const options = { deadline: Date.now() + CHECKPOINT_DEADLINE_MS };
+    return new Promise((resolve) => {
+      this.#client.makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        { firstSize, secondSize },
+        options,
+        (_error, answer) => resolve(answer?.path ?? null),
+      );
+    });
+  }
+
   /** The TSA's newest certificate on record; null if the node gives no answer, as one of an earlier release. */
   ownCertificate(): Promise<Uint8Array | null> {
     const { path, requestSerialize, responseDeserialize } =

@@ -126,6 +126,8 @@ export interface Statistics {
   readonly certificate: { readonly low: DurNs; readonly high: DurNs } | null;
   /** When each error code was last seen. POSIX milliseconds. */
   readonly errors: Readonly<Record<string, number>>;
+  /** How many conflicts in the TAA's log the store holds. */
+  readonly logConflicts: number;
   /** When the TSA's TLS certificate expires. POSIX milliseconds. */
   readonly credentialEndMs: number;
 }

@@ -71,6 +71,10 @@ export const agentMetrics: PulledMetrics<Sources> = {
     ({ snapshot }) => (snapshot.tokens?.findings ?? []).map(({ code, level }) => [{ code, level }, 1]),
     ['code', 'level'],
   ],
+  taa_agent_log_conflicts: [
+    "How often the TAA's log was found rewritten, until people move the evidence out of the store.",
+    ({ snapshot }) => snapshot.statistics.logConflicts,
+  ],
   taa_agent_output_failing: [
     '1 if the last attempt of an output failed: commands, signServer or statusFile.',
     ({ outputs }) => outputs.map(({ health }) => [{ output: health.name }, flag(health.isFailing)]),

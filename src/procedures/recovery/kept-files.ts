@@ -75,7 +75,7 @@ const isReceiptName = (name: string): boolean => /\.receipt$/i.test(name);
 
 /** What a TSA's store holds beside its receipts. People copy whole stores, and these files would bury the findings. */
 const OTHER_FILE_OF_STORE =
-  /(^|[\\/])(LOCK|MEMBERS|NOTICES|STOP|FAULTS|tls-renewed\.crt|expired-tokens\.csv|tokens[\\/]\d+\.v1|reports[\\/][\d-]+\.cbor|failures[\\/][\d\\/]+\.jsonl)$/;
+  /(^|[\\/])(LOCK|MEMBERS|NOTICES|STOP|FAULTS|CONTRADICTED|conflict\.json|tls-renewed\.crt|expired-tokens\.csv|tokens[\\/]\d+\.v1|reports[\\/][\d-]+\.cbor|failures[\\/][\d\\/]+\.jsonl)$/;
 
 /** An archive, a backup or a data directory counts as one file. */
 function filesAt(path: string): readonly string[] {

@@ -28,6 +28,9 @@ export interface LostAudits {
   readonly restrictions: number;
 }
 
+/** The receipts that a TSA has set aside. A rollback lets histories differ before their first recovery, so each of these is looked up. */
+const AFTER_ROLLBACK = /(^|[\\/])(conflicts|recoveries|replaced)[\\/]|LOG-BASE$/;
+
 interface LostAudit {
   readonly sequence: number;
   readonly at: TaiNs;
@@ -51,7 +54,7 @@ export async function lostReceipts(
     const receipt = orNull(() => decodeReceipt(bytes));
     if (receipt === null)
       throw usageError(`--receipts: ${file} is not a receipt; remove it, or use another copy`);
-    if (await isInLog(log, size, receipt, recoveries.first)) continue;
+    if (await isInLog(log, size, receipt, AFTER_ROLLBACK.test(file) ? 0 : recoveries.first)) continue;
     const verified = verifyCertificateBundle(null, bytes, trust, nodeVerifier);
     if (!verified.ok)
       throw new CliError(exitCodes.verificationFailed, 'RECEIPT_INVALID', `${file}: ${verified.message}`);

@@ -160,14 +160,14 @@ export class AuditExchange {
       return;
     }
     this.#components.effects.notify({ kind: 'verdict', verdict: { outcome, node: session.node } });
-    const result = this.#resultOf(session, outcome, audit);
+    const result = this.#resultOf(session, outcome, audit, now);
     this.#schedule.finished(audit, result, session.policy, now);
     this.#followUp(result, session, outcome, now);
   }
 
-  #resultOf({ device }: LiveSession, outcome: OutcomeMessage, audit: RequestedAudit): AuditResult {
+  #resultOf(session: LiveSession, outcome: OutcomeMessage, audit: RequestedAudit, now: MonoNs): AuditResult {
     if (outcome.verdict === 'fail') return 'failed';
-    return isPass(outcome) && this.#components.evidence.verifyAndStore(device, outcome, audit)
+    return isPass(outcome) && this.#components.evidence.verifyAndStore(session, outcome, audit, now)
       ? 'passed'
       : 'undecided';
   }

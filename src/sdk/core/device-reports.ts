@@ -33,6 +33,7 @@ export class DeviceReports {
   #units: { readonly certificates: Units; readonly signerProblem: SignerProblem | null } | null = null;
   /** Oldest first. */
   #faults: readonly TokenFault[] = [];
+  #suspected: TokenFault | null = null;
   #wrongTokens: WrongTokens | null = null;
   #sentAt: MonoNs | null = null;
 
@@ -60,15 +61,28 @@ export class DeviceReports {
     this.#setFaults([...others, fault].sort((a, b) => Number(a.at - b.at)));
   }
 
-  /** A fault that the client has found itself. It is dated after the last one on record, which a false time may have put a minute ahead. */
+  /** A fault that the client has found itself. */
   addOwnFault(fault: TokenFault): void {
+    this.addFault(this.#dated(fault));
+  }
+
+  /** A fault that is stored but not sent, so that only a later run reports it. Null withdraws it. */
+  setSuspected(fault: TokenFault | null): void {
+    if (fault === this.#suspected) return;
+    this.#suspected = fault;
+    this.#setFaults(this.#faults);
+  }
+
+  /** Dates a fault after the last one on record, which a false time may have put a minute ahead. */
+  #dated(fault: TokenFault): TokenFault {
     const last = this.#recorded?.lastFault ?? 0n;
-    this.addFault({ ...fault, at: clamp(last + 1n, fault.at, fault.at + MINUTE) });
+    return { ...fault, at: clamp(last + 1n, fault.at, fault.at + MINUTE) };
   }
 
   #setFaults(faults: readonly TokenFault[]): void {
     this.#faults = faults;
-    this.#effects.add({ kind: 'storeFaults', faults });
+    const suspected = this.#suspected === null ? [] : [this.#dated(this.#suspected)];
+    this.#effects.add({ kind: 'storeFaults', faults: [...faults, ...suspected] });
   }
 
   recorded({ id: link }: LiveSession, state: DeviceStateMessage): void {

@@ -1,6 +1,6 @@
 /** The interface of the client's state machine: events (in), effects (out), and ports (synchronous reads and computations). */
 
-import type { DurNs, TaiNs } from '../../time/types.js';
+import type { DurNs, MonoNs, TaiNs } from '../../time/types.js';
 import type { ClockConfirmation } from '../../verify/certificate/confirmation.js';
 import type { SignerProblem, TokenFault, WrongTokens } from '../../verify/device-reports.js';
 import type { InterlockReport } from '../../verify/interlock-report.js';
@@ -62,6 +62,14 @@ export interface VerifiedCertificate {
   readonly hasRecordingUnit?: true;
   /** The receipt bundle as it was received: what an auditor verifies offline. */
   readonly receipt: Uint8Array;
+}
+
+/** How a certificate of this run has arrived. */
+export interface Arrival {
+  /** The node of the session. */
+  readonly node: string;
+  readonly requestedAt: MonoNs;
+  readonly arrivedAt: MonoNs;
 }
 
 /** Readings and computations that the state machine needs in the middle of a decision. All return at once. */
@@ -147,7 +155,12 @@ export type ClientEvent =
   /** Replaces the previous one. */
   | { readonly kind: 'wrongTokens'; readonly report: WrongTokens }
   /** What earlier runs left in the journal of tokens, oldest first. It comes once, before the first tick. */
-  | { readonly kind: 'journalRead'; readonly segments: ReadonlyMap<number, readonly TokenEntry[]> }
+  | {
+      readonly kind: 'journalRead';
+      readonly segments: ReadonlyMap<number, readonly TokenEntry[]>;
+      /** The hashes of `markTokens`, in hexadecimal. */
+      readonly marked: ReadonlySet<string>;
+    }
   /** Answered by the notification `tokensAccepted`. */
   | { readonly kind: 'recordTokens'; readonly request: number; readonly tokens: readonly TokenEntry[] }
   | { readonly kind: 'tokensAppended'; readonly failure: string | null }
@@ -212,4 +225,10 @@ export type ClientEffect =
   /** Comes before the `dropTokens` of their segments. */
   | { readonly kind: 'listExpired'; readonly tokens: readonly TokenEntry[] }
   | { readonly kind: 'dropTokens'; readonly segment: number }
+  /** Notes that these tokens are contradicted, before the program or its operator can react. */
+  | { readonly kind: 'markTokens'; readonly tokens: readonly TokenEntry[] }
+  /** Takes effect once the earlier `listExpired` are durable, and spares later marks. */
+  | { readonly kind: 'clearMarks' }
+  /** For ./log-watch.ts. It comes before the certificate is stored, because a failing disk can delay that beyond a recovery. */
+  | { readonly kind: 'watchLog'; readonly certificate: VerifiedCertificate; readonly arrival: Arrival }
   | { readonly kind: 'notify'; readonly notice: ClientNotification };

@@ -381,6 +381,10 @@ export class Interlock {
     return jump;
   }
 
+  get hasUntakenJump(): boolean {
+    return this.#jump !== null;
+  }
+
   status(clocks: LocalClocks): InterlockStatus {
     this.observe(clocks);
     const blocking = this.#blockingReason();

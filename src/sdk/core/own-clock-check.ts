@@ -9,10 +9,12 @@ import type { AuditSchedule } from './audit-schedule.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import type { ClientPorts } from './events.js';
 import type { Interlock } from './interlock.js';
+import { SuspectedPause } from './suspected-pause.js';
 import { UnconfirmedTimes } from './unconfirmed-times.js';
 
 export class OwnClockCheck {
   readonly unconfirmed: UnconfirmedTimes;
+  readonly pause: SuspectedPause;
   readonly #ownClock: ClientPorts['ownClock'];
   readonly #distributed: DisciplinedClock;
   readonly #interlock: Interlock;
@@ -21,6 +23,7 @@ export class OwnClockCheck {
   #limit: DurNs | null = null;
   /** Whether the TSA's clock had a reading at the last check. */
   #hadReading = false;
+  #isAhead = false;
 
   constructor(
     ownClock: ClientPorts['ownClock'],
@@ -29,6 +32,7 @@ export class OwnClockCheck {
     audits: AuditSchedule,
   ) {
     this.unconfirmed = new UnconfirmedTimes(distributed);
+    this.pause = new SuspectedPause(distributed.ratePpb);
     this.#ownClock = ownClock;
     this.#distributed = distributed;
     this.#interlock = interlock;
@@ -38,6 +42,12 @@ export class OwnClockCheck {
   /** @param limit the policy's limit; null while distributed time is being acquired anew */
   setLimit(limit: DurNs | null): void {
     this.#limit = limit;
+    if (limit === null) this.#isAhead = false;
+  }
+
+  /** Whether the TSA's clock was beyond the limit and ahead when it was last compared, as it is once it is corrected after a pause. */
+  get isAhead(): boolean {
+    return this.#isAhead;
   }
 
   get limit(): DurNs | null {
@@ -54,9 +64,12 @@ export class OwnClockCheck {
     if (proven === null) return;
     const early = proven.earliest - own.tai;
     const late = own.tai - proven.latest;
+    this.#isAhead = late >= limit;
     if (early < limit && late < limit) {
       if (this.#interlock.clockAgrees()) this.#audits.scheduleNow(now);
-      if (this.#interlock.mayOpen(now)) this.unconfirmed.add(own.tai, proven, limit, now);
+      if (!this.#interlock.mayOpen(now)) return;
+      this.unconfirmed.add(own.tai, proven, limit, now);
+      this.pause.add(own.tai, { at: now, time: (proven.earliest + proven.latest) / 2n, limit });
       return;
     }
     const by = early > late ? early : late;

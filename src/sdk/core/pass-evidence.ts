@@ -11,6 +11,7 @@ import { CertificateQueue } from './certificate-queue.js';
 import type { Effects } from './effects.js';
 import type { ClientPorts, VerifiedCertificate } from './events.js';
 import type { Interlock } from './interlock.js';
+import type { LiveSession } from './node-link.js';
 
 export class PassEvidence {
   readonly #ports: Pick<ClientPorts, 'ownClock' | 'verify'>;
@@ -37,7 +38,12 @@ export class PassEvidence {
   }
 
   /** @returns whether the receipt of a pass verifies. If so, it is being stored, and then opens the interlock */
-  verifyAndStore(device: string, outcome: OutcomeMessage, audit: RequestedAudit): boolean {
+  verifyAndStore(
+    { device, node }: LiveSession,
+    outcome: OutcomeMessage,
+    audit: RequestedAudit,
+    now: MonoNs,
+  ): boolean {
     const { sequence } = outcome;
     try {
       const claim = { device, sequence, statements: audit.statements };
@@ -47,6 +53,8 @@ export class PassEvidence {
       const lease = shorter(shorter(outcome.lease, certificate.lease), covered);
       const lost = this.#certificates.add({ certificate, audit, lease });
       if (lost !== null) this.#reportDropped(lost.certificate);
+      const arrival = { node, requestedAt: audit.requestedAt, arrivedAt: now };
+      this.#effects.add({ kind: 'watchLog', certificate, arrival });
       return true;
     } catch (cause) {
       const reason = messageOf(cause);

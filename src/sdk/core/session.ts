@@ -160,6 +160,13 @@ export class ClientSession {
     return this.#interlock.assertMayIssue(clocks);
   }
 
+  /** To be called when `assertMayIssue` has thrown. @returns the writes that a kill must not prevent; no notifications */
+  refused(): readonly ClientEffect[] {
+    // The clock of a host that was suspended is ahead too, which says nothing against its tokens.
+    if (!this.#interlock.hasUntakenJump) this.#storeContradictions();
+    return this.#effects.take();
+  }
+
   handle(event: ClientEvent): readonly ClientEffect[] {
     // T2 (and T4 of a time query) before anything else.
     const own = event.kind === 'received' && event.message.kind === 'probe' ? this.#ports.ownClock() : null;
@@ -169,6 +176,7 @@ export class ClientSession {
     const now = clocks.after;
     this.#handleClockJump(now);
     if (!this.#closed || isAboutStoring(event)) this.#dispatch(event, now, own);
+    this.#storeContradictions();
     this.#notifyInterlockChange(clocks);
     return this.#effects.take();
   }
@@ -274,8 +282,9 @@ export class ClientSession {
         this.#reports.setWrongTokens(event.report);
         break;
       case 'journalRead':
-        this.#tokens.restore(event.segments, now);
-        this.#ownClock.unconfirmed.inherit([...event.segments.values()].flat().map(({ time }) => time));
+        this.#ownClock.unconfirmed.inherit(
+          this.#tokens.restore(event.segments, event.marked, now).map(({ time }) => time),
+        );
         break;
       case 'recordTokens':
         this.#tokens.record(event.request, event.tokens, now);
@@ -319,6 +328,7 @@ export class ClientSession {
     this.#clock.forget();
     this.#sites.forget();
     this.#tokens.clockJumped(now);
+    this.#reportSuspectedPause();
     this.#ownClock.unconfirmed.forgetReading();
     this.#ownClock.setLimit(null);
     this.#link.session?.queries.forget(now);
@@ -534,17 +544,42 @@ export class ClientSession {
   #onClaim({ node, policy }: LiveSession, askedAt: MonoNs, now: MonoNs): void {
     this.#sites.claimed(node, askedAt, this.#schedule.interval(policy), now);
     const time = this.#clock.claim(now);
-    if (time !== null) this.#compared({ askedAt, time, isDecisive: !this.#sites.hasSeveralSites() }, now);
+    if (time === null) return;
+    this.#compared({ askedAt, time, onlyNode: this.#sites.hasSeveralSites() ? node : null }, now);
+    this.#settleInheritedByOneSite(now);
   }
 
   #compared(comparison: Comparison, now: MonoNs): void {
     this.#tokens.compared(comparison, now);
     this.#sendLists(now);
-    if (!comparison.isDecisive) return;
+    this.#ownClock.pause.compared(comparison.time, now);
+    if (comparison.onlyNode !== null) return;
     const found = this.#ownClock.unconfirmed.settle(comparison.time, now);
     // The tokens of a pause are refuted one by one, if all of them are recorded.
     if (found !== null && !(found.isPause && this.#reports.recordsAllTokens)) this.#reportFalseTime(found);
+    if (found === null) this.#reportSuspectedPause();
+    else this.#ownClock.pause.take();
     this.#settleInherited(comparison.time);
+  }
+
+  #storeContradictions(): void {
+    if (this.#closed) return;
+    const { isAhead, pause } = this.#ownClock;
+    this.#tokens.markContradicted(isAhead);
+    if (isAhead) pause.suspect();
+    this.#reports.setSuspected(pause.fault === null || this.#reports.recordsAllTokens ? null : pause.fault);
+  }
+
+  /** Nothing can clear the suspicion any more. */
+  #reportSuspectedPause(): void {
+    const fault = this.#ownClock.pause.take();
+    if (fault !== null && !this.#reports.recordsAllTokens) this.#reportFalseTime({ fault, isPause: true });
+  }
+
+  /** The inherited tokens are recorded now, and the clock may be corrected before a second site answers. */
+  #settleInheritedByOneSite(now: MonoNs): void {
+    const time = this.#sites.status === 'unreachable' ? this.#clock.proven(now) : null;
+    if (time !== null) this.#settleInherited(time);
   }
 
   #settleInherited(time: TaiInterval): void {
@@ -570,7 +605,8 @@ export class ClientSession {
   #onOtherSiteAnswered(event: Extract<ClientEvent, { kind: 'timeAnswered' }>, now: MonoNs): void {
     const majority = this.#sites.answered(event, now);
     if (majority !== null)
-      this.#compared({ askedAt: majority.askedAt, time: majority.time, isDecisive: true }, now);
+      this.#compared({ askedAt: majority.askedAt, time: majority.time, onlyNode: null }, now);
+    else this.#settleInheritedByOneSite(now);
     const { session } = this.#link;
     if (session === null) return;
     if (majority !== null) this.#ownClock.setLimit(session.policy.limit);

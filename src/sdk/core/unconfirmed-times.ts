@@ -52,7 +52,7 @@ export class UnconfirmedTimes {
   }
 
   /**
-   * Two sites agree that it is `time` now, and the TSA's clock reads `own`. Only the first call can find a fault.
+   * The nodes that can be reached say that it is `time` now, and the TSA's clock reads `own`. Only the first call can find a fault.
    * @param uptime a clock that is wrong since the boot says nothing against the tokens from before the boot
    */
   settleInherited(time: TaiInterval, own: TaiNs, uptime: bigint, limit: DurNs): FalseTime | null {
@@ -87,13 +87,15 @@ export class UnconfirmedTimes {
   }
 }
 
-function falseTimeOf(
-  written: { readonly from: bigint; readonly until: bigint },
-  offset: bigint,
-  time: TaiInterval,
-  isPause: boolean,
-): FalseTime {
-  const [from, until] = [written.from > MARGIN ? written.from - MARGIN : 0n, written.until + MARGIN];
+type WrittenTimes = Pick<TokenFault, 'from' | 'until'>;
+
+export const withMargin = ({ from, until }: WrittenTimes): WrittenTimes => ({
+  from: from > MARGIN ? from - MARGIN : 0n,
+  until: until + MARGIN,
+});
+
+function falseTimeOf(written: WrittenTimes, offset: bigint, time: TaiInterval, isPause: boolean): FalseTime {
+  const { from, until } = withMargin(written);
   // A report that is dated after its period opens no lasting doubt. Whether the clock is still behind is left to the next audit.
   const ended = clamp(until - offset + 1n, time.earliest, time.earliest + 2n * MARGIN);
   return { fault: { at: isPause && offset < 0n ? ended : time.earliest, from, until, offset }, isPause };

@@ -76,7 +76,7 @@ export class ClientStore {
 
   async #restoreJournal(): Promise<void> {
     const { segments, faults } = await this.#journal.read();
-    this.#listener.handle({ kind: 'journalRead', segments });
+    this.#listener.handle({ kind: 'journalRead', segments, marked: await this.#journal.readMarks(segments) });
     for (const fault of faults) this.#listener.error(new SdkError('TOKENS_EXPIRED', fault));
   }
 
@@ -117,6 +117,21 @@ export class ClientStore {
   listExpired(tokens: readonly TokenEntry[]): void {
     this.#write(this.#journal.listExpired(tokens), (cause) =>
       this.#reportUnusable(`the tokens that get no record could not be listed: ${messageOf(cause)}`, {
+        cause,
+      }),
+    );
+  }
+
+  markTokens(tokens: readonly TokenEntry[]): void {
+    this.#write(this.#journal.mark(tokens), (cause) => {
+      const detail = `${tokens.length} contradicted tokens could not be marked, so a restart would record them: ${messageOf(cause)}`;
+      this.#reportUnusable(detail, { cause });
+    });
+  }
+
+  clearMarks(): void {
+    this.#write(this.#journal.clearMarks(), (cause) =>
+      this.#reportUnusable(`the marks of contradicted tokens could not be removed: ${messageOf(cause)}`, {
         cause,
       }),
     );

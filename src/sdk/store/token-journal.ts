@@ -1,8 +1,10 @@
 /**
  * The files of the journal of tokens: `tokens/<segment>.v1`, each a series of entries of a hash (32 bytes), a time (8) and a CRC-32 of both
  * (4). Entries have one size, so a damaged one costs no other. ../core/tokens/journal-writer.ts decides what is written and deleted.
+ * The file `CONTRADICTED` beside that folder has the same entries, for the tokens that the next run must not record.
  */
 
+import { appendFileSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { constants, open, readFile, readdir, rm, type FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
@@ -36,11 +38,16 @@ export class TokenJournal {
   #open: { readonly segment: number; readonly file: FileHandle } | null = null;
   /** The segments that this run has read or created. It deletes no other. */
   readonly #own = new Set<number>();
-  /** Settles when the last expired tokens are listed, or could not be. */
+  /** Settles when the last expired tokens are listed and the last marks are synced, or could not be. */
   #listing: Promise<unknown> = Promise.resolve();
+  #hasListingFailed = false;
+  readonly #marksFile: string;
+  /** Counts the calls of `mark`. */
+  #markings = 0;
 
   constructor(store: string) {
     this.directory = join(store, 'tokens');
+    this.#marksFile = join(store, 'CONTRADICTED');
   }
 
   /** Leaves out the tokens that are listed as expired: a refuted token must not come back as a plain one. Never rejects. */
@@ -89,8 +96,36 @@ export class TokenJournal {
   /** Appends the tokens to a file for people, who must have their documents stamped again. */
   listExpired(tokens: readonly TokenEntry[]): Promise<void> {
     const listed = this.#listing.then(() => appendExpired(dirname(this.directory), tokens));
-    this.#listing = listed.catch(() => undefined);
+    this.#listing = listed.catch(() => (this.#hasListingFailed = true));
     return listed;
+  }
+
+  /** The hashes of the marked tokens, in hexadecimal. A mark that cannot be read may be that of any token. Never rejects. */
+  async readMarks(segments: JournalContents['segments']): Promise<ReadonlySet<string>> {
+    const { tokens, damaged } = await readFile(this.#marksFile).then(decodeEntries, (error: unknown) => ({
+      tokens: [],
+      damaged: isMissing(error) ? 0 : 1,
+    }));
+    return new Set((damaged > 0 ? [...segments.values()].flat() : tokens).map(({ hash }) => hexOf(hash)));
+  }
+
+  /** The marks survive a kill as soon as the call returns, and a power cut once it resolves. */
+  async mark(tokens: readonly TokenEntry[]): Promise<void> {
+    this.#markings += 1;
+    const size = statSync(this.#marksFile, { throwIfNoEntry: false })?.size ?? 0;
+    // A torn entry would shift all later ones.
+    if (size % ENTRY_BYTES !== 0) truncateSync(this.#marksFile, size - (size % ENTRY_BYTES));
+    appendFileSync(this.#marksFile, encodeEntries(tokens), { mode: 0o600 });
+    const syncing = this.#listing.then(() => syncFile(this.#marksFile));
+    this.#listing = syncing.catch(() => undefined);
+    await syncing;
+  }
+
+  /** A mark stays until its token is listed as expired, because the token's segment may outlive the mark. */
+  async clearMarks(): Promise<void> {
+    const markings = this.#markings;
+    await this.#listing;
+    if (markings === this.#markings && !this.#hasListingFailed) rmSync(this.#marksFile, { force: true });
   }
 
   /** Needs no sync: a segment that comes back after a power cut is only sent again. */
@@ -133,6 +168,11 @@ async function listedAmong(tokens: readonly TokenEntry[], path: string): Promise
   } finally {
     await file.close();
   }
+}
+
+async function syncFile(path: string): Promise<void> {
+  const file = await open(path, 'r+');
+  await Promise.all([file.datasync().finally(() => file.close()), syncDirectory(dirname(path))]);
 }
 
 async function appendExpired(store: string, tokens: readonly TokenEntry[]): Promise<void> {

@@ -47,6 +47,29 @@ test('tokens that missed their record are listed for people before their segment
   );
 });
 
+test('a mark is in its file when the call returns, and only marks from before are cleared', async (t) => {
+  const store = directoryFor(t);
+  const [journal, file] = [new TokenJournal(store), join(store, 'CONTRADICTED')];
+  writeFileSync(file, 'torn');
+  const writes = [journal.clearMarks(), journal.mark([entry(2)])];
+  t.is(readFileSync(file).length, 44);
+  await Promise.all(writes);
+  t.deepEqual([...(await journal.readMarks(new Map()))], ['02'.repeat(32)]);
+  await journal.clearMarks();
+  t.false(existsSync(file));
+});
+
+test('marks stay if their tokens cannot be listed, and a damaged mark stands for every token', async (t) => {
+  const store = directoryFor(t);
+  const [journal, segments] = [new TokenJournal(store), new Map([[1, [entry(1), entry(2)]]])];
+  mkdirSync(join(store, 'expired-tokens.csv'));
+  await journal.mark([entry(2)]);
+  await Promise.all([t.throwsAsync(journal.listExpired([entry(2)])), journal.clearMarks()]);
+  t.is((await journal.readMarks(segments)).size, 1);
+  writeFileSync(join(store, 'CONTRADICTED'), 'x', { flag: 'r+' });
+  t.is((await journal.readMarks(segments)).size, 2);
+});
+
 test('a refuted token does not come back from the journal, also if a spreadsheet has saved its list', async (t) => {
   const store = directoryFor(t);
   const [journal, list] = [new TokenJournal(store), join(store, 'expired-tokens.csv')];

@@ -3,7 +3,7 @@ import test from 'ava';
 import { memoisations } from '../../support/answers/builds.js';
 import { checkWorld } from '../../support/answers/check.js';
 import { describeSeed, type Traits } from '../../support/answers/description.js';
-import { answerMutants, PLAIN } from '../../support/answers/mutants.js';
+import { answerMutants, CONTRADICTED, PLAIN } from '../../support/answers/mutants.js';
 import { emptyFiguresOf, emptySummary, failuresOf, report } from '../../support/answers/summary.js';
 import { altered, compiledText } from '../../support/cluster/altered-build.js';
 import { S } from '../../support/simulation/units.js';
@@ -22,6 +22,7 @@ const worlds: Readonly<Record<string, Traits>> = {
     records: true,
     faults: ['pause'],
   },
+  'a paused host reaches one site, and its agent is restarted': { ...CONTRADICTED, interval: 2 * S },
   'the TAA is down for three days': { method: 'agent', interval: S, records: true, hasLongOutage: true },
   'a TSA that is audited by token goes wrong, and is stopped': {
     method: 'byToken',

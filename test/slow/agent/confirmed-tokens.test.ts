@@ -5,9 +5,17 @@
 
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { connect, createServer as createTcpServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir, uptime } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -146,13 +154,13 @@ async function addHost(name: string, subscriber: string, unit: ReturnType<typeof
     clocks,
     setClocks,
     ask,
-    start(): AgentProcess {
+    start(settings: object = {}): AgentProcess {
       setClocks();
       const { genesis: trust } = (cluster as LabCluster).files;
       const config = writeAgentFiles(
         directory,
         { trust, tls: pem, endpoints: (cluster as LabCluster).clientEndpoints() },
-        { gate: { listen, tsa: `http://127.0.0.1:${(server.address() as AddressInfo).port}` } },
+        { gate: { listen, tsa: `http://127.0.0.1:${(server.address() as AddressInfo).port}` }, ...settings },
       );
       const env = { NODE_OPTIONS: `--import=${SHIFTED_CLOCKS}`, CLOCK_SHIFTS: join(directory, 'shifts') };
       const agent = new AgentProcess(config, { env });
@@ -181,13 +189,15 @@ async function stop(agent: AgentProcess): Promise<void> {
 async function pause(
   host: Awaited<ReturnType<typeof addHost>>,
   agent: AgentProcess,
+  most = Infinity,
 ): Promise<readonly Stamp[]> {
   const wrong: Stamp[] = [];
   agent.child.kill('SIGSTOP');
   await sleep(PAUSE_MS);
   host.setClocks({ lostMs: host.clocks.lostMs + PAUSE_MS, hostErrorMs: -PAUSE_MS });
   agent.child.kill('SIGCONT');
-  for (let stamp = await host.ask(); stamp !== null; stamp = await host.ask()) wrong.push(stamp);
+  for (let stamp = await host.ask(); stamp !== null; stamp = await host.ask())
+    if (wrong.push(stamp) === most) break;
   await sleep(3_000);
   host.setClocks({ hostErrorMs: 0 });
   return wrong;
@@ -213,6 +223,67 @@ step('the tokens that leave a paused machine are listed for stamping again', asy
     stamps.wrong.map(({ hash }) => hash),
   );
 });
+
+/** The only way from a host to the TAA, which leads to one site. */
+async function linkToOneSite() {
+  const sockets: Socket[] = [];
+  const server = createTcpServer((near) => {
+    const far = connect(cluster?.ports.get('tokyo')?.clients ?? 0, '127.0.0.1');
+    for (const socket of [near, far]) sockets.push(socket.setNoDelay().on('error', () => undefined));
+    near.pipe(far).pipe(near);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const cut = (): void => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  };
+  ends.push(cut);
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return { cut, settings: { discover: false, endpoints: [{ node: 'tokyo', address }] } };
+}
+
+/** The files that the recipe of the guide finds among the responses in this directory. */
+async function expiredByGuide(directory: string, certificate: string): Promise<readonly string[]> {
+  const [, recipe = ''] =
+    /```sh\n(for [^]*?)```/.exec(readFileSync('docs/guides/recording.md', 'utf8')) ?? [];
+  copyFileSync(certificate, join(directory, 'unit-2.crt'));
+  copyFileSync(join(directory, 'store', 'expired-tokens.csv'), join(directory, 'expired-tokens.csv'));
+  const { stdout } = await promisify(execFile)('sh', ['-c', recipe], { cwd: directory });
+  return stdout
+    .trim()
+    .split('\n')
+    .map((name) => join(directory, name));
+}
+
+for (const [name, reached, signal] of [
+  ['one', 'one site', 'SIGTERM'],
+  ['none', 'no site', 'SIGKILL'],
+] as const)
+  step(`the tokens of a paused host that reaches ${reached} stay contradicted after ${signal}`, async (t) => {
+    t.timeout(TIMEOUT_MS);
+    const unit = makeUnit(join(base, `unit-${name}`), name, 'ec');
+    const host = await addHost(name, name, unit);
+    const wrong: Stamp[] = [];
+    while (wrong.length === 0) {
+      const link = await linkToOneSite();
+      const agent = host.start(link.settings);
+      await host.stamp();
+      if (name === 'none') link.cut();
+      wrong.push(...(await pause(host, agent, 3)));
+      await agent.logged('CLOCK_DISAGREES');
+      agent.child.kill(signal);
+      await agent.exited;
+    }
+    const next = host.start();
+    await next.logged('TOKENS_EXPIRED');
+    stamps.right.push(await host.stamp());
+    await stop(next);
+    stamps.wrong.push(...wrong);
+    t.deepEqual(
+      new Set(await expiredByGuide(host.directory, unit.certificate)),
+      new Set(wrong.map(({ file }) => `${file}.tsr`)),
+    );
+  });
 
 step('a standby that comes back with a wrong signer puts the times of its partner in doubt', async (t) => {
   t.timeout(TIMEOUT_MS);

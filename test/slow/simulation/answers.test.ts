@@ -107,7 +107,13 @@ for (const [title, seed] of keptSeeds)
     t.timeout(600_000);
     const summary = emptySummary();
     await checkUnaltered(
-      describeSeed(seed, { clockStep: null, moves: [], stepsAgain: false, hasLongOutage: false }),
+      describeSeed(seed, {
+        clockStep: null,
+        moves: [],
+        stepsAgain: false,
+        hasLongOutage: false,
+        overlaps: [],
+      }),
       summary,
     );
     t.deepEqual(failuresOf(summary), []);
@@ -137,6 +143,6 @@ for (const [title, seed] of keptWholeSeeds)
   test.serial(`${title} (seed ${seed})`, async (t) => {
     t.timeout(600_000);
     const summary = emptySummary();
-    await checkUnaltered(describeSeed(seed), summary);
+    await checkUnaltered(describeSeed(seed, { overlaps: [] }), summary);
     t.deepEqual(failuresOf(summary), []);
   });

@@ -55,6 +55,7 @@ export function snapshotOf(
       audits: { pass: 4, fail: 0, inconclusive: 1 },
       certificate: { low: durNs(-3n * NS_PER_MS), high: durNs(2n * NS_PER_MS) },
       errors: { UNREACHABLE: NOON_MS },
+      logConflicts: 0,
       credentialEndMs: NOON_MS,
     },
   });

@@ -32,6 +32,7 @@ const statistics: Statistics = {
   audits: { pass: 0, fail: 0, inconclusive: 0 },
   certificate: null,
   errors: {},
+  logConflicts: 0,
   credentialEndMs: Infinity,
 };
 

@@ -44,10 +44,10 @@ export async function checkWorld(
   summary: Summary,
   observer: Observer = {},
 ): Promise<void> {
-  const { method, seed, hosts, sites, changes, faults, reactions, moves } = description;
+  const { method, seed, hosts, sites, changes, faults, reactions, moves, overlaps } = description;
   observer.print?.(JSON.stringify(description));
   summary.worlds += 1;
-  for (const name of new Set([method, ...changes, ...faults, ...reactions, ...moves]))
+  for (const name of new Set([method, ...changes, ...faults, ...reactions, ...moves, ...overlaps]))
     count(summary.variations, name);
   for (const name of [
     'hasLeapSecond',
@@ -101,6 +101,7 @@ class WorldCheck {
         `a sound TSA issued nothing from ${formatInstant(from)} to ${formatInstant(to)}`,
       );
     this.#checkDecisions();
+    this.#checkLogWatches();
     for (const token of facts.tokens) {
       // A token does not say which host of a pair made it.
       const device = prng.pick(devices.filter((one) => !this.#oracle.isSeparate(one, token)));
@@ -161,6 +162,17 @@ class WorldCheck {
       );
       if (untrue !== undefined) violate('no false No', `"${untrue}" is not true of its whole moment`);
       else if (allowed !== undefined) violate('no false No', `${allowed} was allowed to issue it`);
+    }
+  }
+
+  /** No world rewrites its log without a recovery. */
+  #checkLogWatches(): void {
+    const { logWatches, cluster } = this.#world;
+    for (const result of logWatches) {
+      count(this.#summary.logWatches, result);
+      const isTrue = result === 'recovery' && cluster.authority.recoveries().length > 0;
+      if (result !== 'proof' && result !== 'noProof' && !isTrue)
+        this.#violate('no alarm of a TSA', `a TSA reports "${result}" about an honest log`);
     }
   }
 

@@ -73,6 +73,8 @@ export interface Node {
   /** What a thief adds to its clock. */
   clockError: number;
   withholdsLists?: boolean;
+  /** As a node does that still fetches old records. */
+  refusesProofs?: boolean;
 }
 
 export interface ClusterSurroundings {
@@ -197,6 +199,14 @@ export class Cluster {
   partition(): () => void {
     const { network, nodes } = this;
     const links = nodes.flatMap((from) => nodes.map((to) => `${from.id}>${to.id}`));
+    network.cut(links);
+    return () => network.mend(links);
+  }
+
+  /** The node hears nothing from its peers, and its log falls behind. @returns a function that mends the links */
+  isolate(node: Node): () => void {
+    const { network, nodes } = this;
+    const links = nodes.flatMap(({ id }) => [`${id}>${node.id}`, `${node.id}>${id}`]);
     network.cut(links);
     return () => network.mend(links);
   }

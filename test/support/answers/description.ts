@@ -98,10 +98,14 @@ const faultsBesideMoves: readonly Fault[] = [
   ...(['stolenUnitKey', 'stolenSpareKey', 'stolenHost', 'recovery'] as const),
 ];
 
+/** What else happens around the first fault of a world, so that a second event comes before the first has healed. */
+const allOverlaps = ['oneSite', 'noSite', 'operatorRestart', 'kill', 'laggingNode'] as const;
+
 const HOUR = 3600 * S;
 export const USUAL_PAUSE = 71 * HOUR;
 
 export type Move = (typeof allMoves)[number];
+export type Overlap = (typeof allOverlaps)[number];
 export type Change = keyof typeof changeMethods;
 export type Fault =
   | keyof typeof faultMethods
@@ -146,6 +150,7 @@ export interface Description extends TokenProfile {
   readonly faults: readonly Fault[];
   /** They begin soon after a clock has gone wrong. */
   readonly reactions: readonly Fault[];
+  readonly overlaps: readonly Overlap[];
 }
 
 /** Narrows worlds down to one kind. The seed decides the rest. */
@@ -154,6 +159,7 @@ export type Traits = Partial<Description>;
 export function describeSeed(seed: number, given: Traits = {}): Description {
   const traits = { ...drawAccident(seed, given), ...given };
   const world = describeTsa(seed, traits);
+  const overlaps = given.overlaps ?? (given.faults === undefined ? drawOverlaps(world) : []);
   const { method, hosts, faults, reactions, isEndless } = world;
   // A generator of their own leaves every other world of a seed as it is.
   const prng = new Prng(seed ^ MOVES_SALT);
@@ -170,9 +176,22 @@ export function describeSeed(seed: number, given: Traits = {}): Description {
     hasLongOutage:
       traits.faults === undefined && world.records && !faults.includes('stolenHost') && prng.chance(0.3),
     ...world,
+    overlaps,
+    // The log goes on without a lagging node only if two others are left.
+    sites: overlaps.includes('laggingNode') ? 3 : world.sites,
   };
 }
 
+/** With a generator of their own. The hosts of thieves and of rare faults follow the script of their story. */
+function drawOverlaps({ seed, method, faults }: Pick<Description, 'seed' | 'method' | 'faults'>): Overlap[] {
+  const prng = new Prng(seed ^ OVERLAPS_SALT);
+  const isAccident = faults.some((fault) => fault in accidentMethods);
+  const isOrdinary = faults.length > 0 && faults.every((fault) => faultsBesideMoves.includes(fault));
+  if (method === 'byToken' || !prng.chance(isAccident ? 0.7 : isOrdinary ? 0.5 : 0)) return [];
+  return allOverlaps.filter(() => prng.chance(0.4));
+}
+
+const OVERLAPS_SALT = 0x6f766572;
 const MOVES_SALT = 0x6b6579;
 const ACCIDENTS_SALT = 0x686f73ed;
 
@@ -193,7 +212,7 @@ const namesFor = <Name extends string>(table: Record<Name, readonly Method[]>, m
 function describeTsa(
   seed: number,
   traits: Traits,
-): Omit<Description, 'moves' | 'stepsAgain' | 'hasLongOutage'> {
+): Omit<Description, 'moves' | 'stepsAgain' | 'hasLongOutage' | 'overlaps'> {
   const prng = new Prng(seed ^ 0xa2573e);
   const method = traits.method ?? prng.pick([...methods, 'agent', 'byToken'] as const);
   const draw = <Name extends string>(table: Record<Name, readonly Method[]>, count: number): Name[] => {

@@ -43,7 +43,7 @@ export class Host implements AgentHost, Machine {
   onlyNode: string | null;
   /** What a cache between gate and TSA answers. */
   cached: Token | null = null;
-  #isCutOff = false;
+  #cutOffs = 0;
   readonly #world: World;
   readonly #units: [Use, ...Use[]];
   /** The error of its clock while that is sound. */
@@ -71,8 +71,18 @@ export class Host implements AgentHost, Machine {
       ownClock: description.method === 'sdk' ? null : () => this.#readForSdk(),
       interlockReport: () =>
         this.#agent?.interlockReport ?? { checks: 'clock', probed: false, records: description.records },
-      reaches: (node) => !this.#isCutOff && (this.onlyNode ?? node) === node,
-      disk: { stop: { kind: 'none' }, faults: [], journal: new Map(), expired: new Set(), agent: null },
+      reaches: (node) => this.#cutOffs === 0 && (this.onlyNode ?? node) === node,
+      disk: {
+        stop: { kind: 'none' },
+        faults: [],
+        journal: new Map(),
+        expired: new Set(),
+        marked: new Set(),
+        logBase: null,
+        newestReceipt: null,
+        agent: null,
+      },
+      logWatched: (result) => world.logWatches.push(result),
     };
   }
 
@@ -132,10 +142,10 @@ export class Host implements AgentHost, Machine {
 
   /** It reaches no node. @returns a function that mends its network */
   cutOff(): () => void {
-    this.#isCutOff = true;
+    this.#cutOffs += 1;
     this.sdk?.disconnect();
     return () => {
-      this.#isCutOff = false;
+      this.#cutOffs -= 1;
     };
   }
 

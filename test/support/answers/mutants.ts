@@ -34,6 +34,12 @@ const BYPASSED: Traits = {
   clockStep: -9 * S,
 };
 
+/** A host that reaches one site is paused. Its operator corrects the clock, and restarts the agent. */
+export const CONTRADICTED: Traits = {
+  ...{ ...PLAIN, method: 'agent', interval: 5 * S },
+  ...{ faults: ['pause'], overlaps: ['oneSite', 'operatorRestart'] },
+};
+
 export const answerMutants: readonly AnswerMutant[] = [
   {
     id: 'backdated',
@@ -347,8 +353,35 @@ export const answerMutants: readonly AnswerMutant[] = [
     property: 'no false Yes',
     traits: { ...PLAIN, method: 'sdk', records: true, faults: ['pause'], interval: 5 * S },
     file: 'src/sdk/core/tokens/confirmation.js',
-    find: "isDecisive ? 'refuted' : null",
-    replace: "'plain'",
+    find: 'const confirmation = onlyNode === null ?',
+    replace: "const confirmation = onlyNode === null ? 'plain' : false ?",
+  },
+  {
+    id: 'unmarked',
+    bug: 'a restart records the tokens that one node has contradicted',
+    property: 'no false Yes',
+    traits: { ...CONTRADICTED, records: true },
+    file: 'src/sdk/core/tokens/token-log.js',
+    find: 'marked.size > 0',
+    replace: 'false',
+  },
+  {
+    id: 'forgotten-pause',
+    bug: 'a restart forgets the pause that one node has shown to a unit that does not record',
+    property: 'no false Yes',
+    traits: CONTRADICTED,
+    file: 'src/sdk/core/device-reports.js',
+    find: 'this.#suspected === null',
+    replace: 'true',
+  },
+  {
+    id: 'recovery-as-conflict',
+    bug: 'a TSA takes a recovery for a rewritten log',
+    property: 'no alarm of a TSA',
+    traits: { ...PLAIN, method: 'sdk', faults: ['recovery'], interval: S },
+    file: 'src/sdk/core/log-watch.js',
+    find: 'hasNewerRecovery(later, earlier)',
+    replace: 'false',
   },
   {
     id: 'unreported-pause',

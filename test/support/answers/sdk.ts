@@ -17,6 +17,7 @@ import {
   type LocalClocks,
   type StoredStop,
 } from '../../../src/sdk/core/interlock.js';
+import { LogWatch, viewOf, type LogView, type LogWatchPorts } from '../../../src/sdk/core/log-watch.js';
 import { verifyClaim } from '../../../src/sdk/core/receipts.js';
 import { ClientSession } from '../../../src/sdk/core/session.js';
 import { entryOfFreshToken, type TokenEntry } from '../../../src/sdk/core/tokens/token-entry.js';
@@ -55,9 +56,15 @@ export interface Installation {
     readonly journal: Map<number, readonly TokenEntry[]>;
     /** The hashes of the tokens that were refuted or came too late, in hexadecimal. */
     readonly expired: Set<string>;
+    readonly marked: Set<string>;
+    logBase: LogView | null;
+    newestReceipt: LogView | null;
     agent: TokenState | null;
   };
+  readonly logWatched: (result: LogWatchResult) => void;
 }
+
+export type LogWatchResult = 'proof' | 'noProof' | 'recovery' | 'conflict' | 'unchecked';
 
 export type Direction = 'toNode' | 'toTsa';
 
@@ -79,6 +86,7 @@ export class Sdk {
   readonly #cluster: Cluster;
   readonly #installation: Installation;
   readonly #clock = new DisciplinedClock();
+  readonly #logWatch: LogWatch;
   readonly #links = new Map<number, { readonly node: Node; readonly peer: SessionPeer }>();
 
   /** @param nodes in the order of preference */
@@ -116,11 +124,18 @@ export class Sdk {
       this.#clock,
       disk.stop,
     );
+    this.#logWatch = new LogWatch(this.#logWatchPorts());
+    this.#logWatch.restore(disk.logBase, disk.newestReceipt);
     const isKept = ({ hash }: TokenEntry): boolean => !disk.expired.has(hexOf(hash));
     const segments = new Map([...disk.journal].map(([number, tokens]) => [number, tokens.filter(isKept)]));
-    this.handle({ kind: 'journalRead', segments });
+    this.handle({ kind: 'journalRead', segments, marked: disk.marked });
     for (const fault of disk.faults) this.handle({ kind: 'tokenFault', fault });
     this.#later(0, () => this.#tick(1));
+  }
+
+  /** The node to which it is connected. */
+  get node(): string | undefined {
+    return [...this.#links.values()].at(-1)?.node.id;
   }
 
   now(): ServedTime {
@@ -133,6 +148,7 @@ export class Sdk {
       return { open: true, permission: this.session.assertMayIssue() };
     } catch (error) {
       if (!(error instanceof InterlockClosedError)) throw error;
+      for (const effect of this.session.refused()) this.#carryOut(effect);
       return { open: false, code: error.code, reason: error.reason, remedy: error.remedy };
     }
   }
@@ -233,6 +249,14 @@ export class Sdk {
       case 'dropTokens':
         disk.journal.delete(effect.segment);
         return;
+      case 'markTokens':
+        for (const { hash } of effect.tokens) disk.marked.add(hexOf(hash));
+        return this.#time.trace(`${effect.tokens.length} tokens are contradicted`);
+      case 'clearMarks':
+        return disk.marked.clear();
+      case 'watchLog':
+        disk.newestReceipt = viewOf(effect.certificate);
+        return this.#logWatch.certified(disk.newestReceipt, effect.arrival);
       case 'storeStop':
         disk.stop = { kind: 'stop', stop: effect.stop };
         return answer({ kind: 'stopStored', order: effect.stop.order });
@@ -254,6 +278,33 @@ export class Sdk {
       case 'notify':
         this.#notify(effect.notice);
     }
+  }
+
+  #logWatchPorts(): LogWatchPorts {
+    const { disk, logWatched } = this.#installation;
+    return {
+      sites: () => this.#cluster.sites,
+      prove: (node, sizes, done) => {
+        const { latency } = this.#installation;
+        let path: readonly Uint8Array[] | null = null;
+        this.#time.scheduler.after(latency, () => {
+          const asked = this.#reachable(node);
+          if (asked?.refusesProofs !== true)
+            asked?.core.ledger.consistencyProof(...sizes, (_error, proof) => (path = proof ?? null));
+        });
+        this.#later(2 * latency + 20 * MS, () => {
+          logWatched(path === null ? 'noProof' : 'proof');
+          done(path);
+        });
+      },
+      baseChanged: (base) => (disk.logBase = base),
+      conflict: ({ reason }) => {
+        this.#time.trace(`the TSA finds a conflict: ${reason}`);
+        logWatched('conflict');
+      },
+      recovered: () => logWatched('recovery'),
+      unchecked: () => logWatched('unchecked'),
+    };
   }
 
   #notify(notice: ClientNotification): void {

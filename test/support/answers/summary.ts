@@ -8,6 +8,7 @@ export type Property =
   | 'useful'
   | 'in service'
   | 'no person'
+  | 'no alarm of a TSA'
   | 'no choice'
   | 'the world runs'
   | 'Python agrees';
@@ -25,6 +26,7 @@ export interface Summary {
   readonly variations: Counts;
   readonly answers: Counts;
   readonly exceptions: Counts;
+  readonly logWatches: Counts;
   /** The answers about honest tokens, with their reasons: in worlds without faults, and at quiet times of the other worlds. */
   readonly withoutFaults: Counts;
   readonly awayFromFaults: Counts;
@@ -46,6 +48,7 @@ export const emptySummary = (): Summary => ({
     compared: 0,
     variations: {},
     answers: {},
+    logWatches: {},
     withoutFaults: {},
     awayFromFaults: {},
     afterTheft: {},
@@ -110,6 +113,7 @@ export function report(summary: Summary, failures = failuresOf(summary)): string
   return [
     ...failures,
     `variations: ${listed(summary.variations).join(', ')}`,
+    `the TSAs' comparisons of the log: ${listed(summary.logWatches).join(', ')}`,
     `answers: ${listed(summary.answers).join(', ')}`,
     `wrong Yes under an exception: ${listed(summary.exceptions).join(', ')}`,
     ...figures.flatMap(([name, where]) => useful(where, summary[name])),

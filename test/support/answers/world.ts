@@ -16,6 +16,7 @@ import { reachOf, type Description } from './description.js';
 import { Facts, type Period, type Token } from './oracle/facts.js';
 import { Host } from './host.js';
 import type { LogCopy } from './log-copy.js';
+import type { LogWatchResult } from './sdk.js';
 import { newKey } from './signatures.js';
 import { Timeline, type Story } from './timeline.js';
 import { createUnit, type Unit } from './tokens.js';
@@ -45,6 +46,8 @@ export class World {
   earlyLog: LogCopy | null = null;
   /** The numbers of the doubts that were proposed to people. */
   readonly proposals = new Set<number>();
+  /** What the TSAs have found when they compared the log with their receipts. */
+  readonly logWatches: LogWatchResult[] = [];
   #units = 0;
   /** The failed audits that the facts know. */
   readonly #failures = new Set<string>();

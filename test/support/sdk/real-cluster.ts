@@ -103,12 +103,12 @@ export class RealCluster {
   registered = true;
   /** What nodes remember, by the number of the audit. */
   readonly receipts = new Map<number, Uint8Array>();
-  readonly #tree = new NaiveTree();
+  readonly tree = new NaiveTree();
   readonly #live = new Set<(message: SessionResponse) => boolean>();
 
   constructor() {
     this.genesis = signGenesis(this.fixture.genesis, this.fixture.admin);
-    this.#tree.push(encode({ v: 1, type: 'genesis' }));
+    this.tree.push(encode({ v: 1, type: 'genesis' }));
   }
 
   /** To the client of every session. */
@@ -259,7 +259,7 @@ export class RealCluster {
   #receipt(node: string, sequence: number, clientStatement: Uint8Array): Uint8Array {
     const { genesis, issuing, log } = this.fixture;
     const subject = { device: 'd-1', sequence, node };
-    const index = this.#tree.leaves.length;
+    const index = this.tree.leaves.length;
     const bound = 9n * NS_PER_MS;
     const result = differenceOf(durNs(-bound), durNs(bound));
     const { tsaMinusTaa } = template.legs;
@@ -279,7 +279,7 @@ export class RealCluster {
         delay: tsaMinusTaa.delay,
       },
     });
-    this.#tree.push(measurement);
+    this.tree.push(measurement);
     const now = taiNow();
     const label = (tai: bigint): string => formatUtc(taiNs(tai), builtinLeapTable);
     const content = encodeStatement({
@@ -302,17 +302,17 @@ export class RealCluster {
     if (member === undefined || signer === undefined) throw new Error(`no member ${node}`);
     const signature = signer.signNow(statementToBeSigned(content, member.issuingCertificate));
     const certificate = assembleStatement(content, member.issuingCertificate, signature);
-    this.#tree.push(encode({ v: 1, type: 'certificate', ...subject, measurement: index, der: certificate }));
+    this.tree.push(encode({ v: 1, type: 'certificate', ...subject, measurement: index, der: certificate }));
     const size = index + 2;
     const trust = trustOfGenesis(genesis).policy;
-    const checkpoint = { origin: trust.origin, size, root: this.#tree.root(size) };
+    const checkpoint = { origin: trust.origin, size, root: this.tree.root(size) };
     const seconds = Math.floor(Date.now() / 1000);
     const sign = (name: string, bytes: Uint8Array): Uint8Array => log.get(name)?.signNow(bytes) ?? bytes;
     const others = trust.nodes.filter(({ name }) => name !== node);
     const proven = (at: number) => ({
-      leaf: this.#tree.leaves[at] ?? new Uint8Array(0),
+      leaf: this.tree.leaves[at] ?? new Uint8Array(0),
       index: at,
-      path: this.#tree.path(at, 0, size),
+      path: this.tree.path(at, 0, size),
     });
     return encodeReceipt({
       measurement: proven(index),
@@ -405,6 +405,8 @@ function startNode(cluster: RealCluster, name: string): Promise<RunningServers> 
       ...backend,
       log: {
         ...backend.log,
+        size: () => cluster.tree.leaves.length,
+        consistencyProof: (first, second) => Promise.resolve(cluster.tree.proof(first, second)),
         receipt: (_device, sequence) => {
           const receipt = cluster.receipts.get(sequence);
           return receipt === undefined

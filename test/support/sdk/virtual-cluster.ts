@@ -18,7 +18,7 @@ import { ClientSession } from '../../../src/sdk/core/session.js';
 import { NS_PER_MS, NS_PER_S, clamp, clockReason, durNs, monoNs, taiNs } from '../../../src/time/types.js';
 import type { ClockState, DurNs } from '../../../src/time/types.js';
 import { decodeMap, asBytes } from '../../../src/base/cbor-reader.js';
-import { equalBytes } from '../../../src/base/bytes.js';
+import { equalBytes, hexOf } from '../../../src/base/bytes.js';
 import type {
   AuditPolicyMessage,
   DeviceStateMessage,
@@ -476,6 +476,7 @@ const nothing = (request: number, reason: string): OutcomeMessage => ({
 });
 
 export interface ClientOptions {
+  readonly marked?: ReadonlySet<string>;
   readonly stored?: StoredStop;
   /** The TSA issues with a clock of its own that is off by this. */
   readonly ownOffset?: bigint;
@@ -498,6 +499,7 @@ export class VirtualTsa {
   readonly connected: string[] = [];
   storedFaults: readonly TokenFault[] = [];
   readonly journal: Map<number, readonly TokenEntry[]>;
+  readonly marked: Set<string>;
   diskFails = false;
   /** Receipts that do not verify. */
   forged: (receipt: string) => boolean = () => false;
@@ -558,7 +560,8 @@ export class VirtualTsa {
       this.disk,
     );
     this.journal = new Map(options.journal);
-    this.handle({ kind: 'journalRead', segments: this.journal });
+    this.marked = new Set(options.marked);
+    this.handle({ kind: 'journalRead', segments: this.journal, marked: this.marked });
     this.#tick();
     cluster.scheduler.after(SURVEY, () => this.#survey());
   }
@@ -579,6 +582,14 @@ export class VirtualTsa {
     this.#backlog = null;
     // Later than a sync takes, so that the TSA can issue before it reads its sockets.
     for (const task of backlog) this.#cluster.scheduler.after(10n * MS, task);
+  }
+
+  assertMayIssue(): void {
+    try {
+      this.session.assertMayIssue();
+    } finally {
+      for (const effect of this.session.refused()) this.#carryOut(effect);
+    }
   }
 
   get state(): string {
@@ -717,6 +728,14 @@ export class VirtualTsa {
         break;
       case 'listExpired':
         this.expired.push(...effect.tokens);
+        break;
+      case 'markTokens':
+        for (const { hash } of effect.tokens) this.marked.add(hexOf(hash));
+        break;
+      case 'clearMarks':
+        this.marked.clear();
+        break;
+      case 'watchLog':
         break;
       case 'dropTokens':
         this.journal.delete(effect.segment);

@@ -11,16 +11,21 @@
  *
  * A pause between the check and the answers refutes a right token, and never confirms a wrong one. So comparisons are frequent.
  *
- * Invariant: only two sites confirm or refute a token, and a token that one node contradicts does not become plain.
+ * One node, or the TSA's own clock, can only *contradict* a token. Invariant: such a token is recorded only after a proof that its time was
+ * within the limit, by two sites or by each node that objected. It is refuted when no such proof can come any more.
  */
 
 import { NS_PER_S, type MonoNs, type TaiInterval, monoNs } from '../../../time/types.js';
-import { carry } from '../time-bound.js';
+import { carry, type DatedInterval } from '../time-bound.js';
 import type { TimeCheck } from './token-entry.js';
 
 const COMPARE_EVERY = NS_PER_S;
 /** A slow answer or a silent site gets further comparisons for so long. `close` waits five seconds for the last tokens. */
 const PATIENCE = (5n * NS_PER_S) / 2n;
+
+/** Stands for the TSA's own clock among the names of nodes. */
+const OWN_CLOCK = '';
+const NOBODY: readonly string[] = [];
 
 export type Confirmation = 'confirmed' | 'refuted' | 'plain';
 
@@ -30,8 +35,8 @@ export interface Comparison {
   readonly askedAt: MonoNs;
   /** The time now. */
   readonly time: TaiInterval;
-  /** Two sites agree on it, or the cluster has only one. Otherwise it is the word of one node. */
-  readonly isDecisive: boolean;
+  /** The node whose word it is; null if two sites agree on it, or the cluster has only one. */
+  readonly onlyNode: string | null;
 }
 
 export interface Decided<T> {
@@ -48,6 +53,19 @@ interface Waiting<T> {
   readonly since: MonoNs;
   /** When one node first had no objection; null if none has answered. */
   toleratedAt: MonoNs | null;
+  /** When two sites first left the contradicted token undecided. */
+  undecidedAt: MonoNs | null;
+  objectors: readonly string[];
+}
+
+/** The bounds of the time of the check − the time of the nodes. */
+export function errorOfCheck(
+  check: TimeCheck,
+  time: DatedInterval,
+  ratePpb: bigint,
+): { readonly low: bigint; readonly high: bigint } {
+  const then = carry(time, monoNs(check.at), ratePpb);
+  return { low: check.time - then.latest, high: check.time - then.earliest };
 }
 
 /** The tokens that wait for a comparison. */
@@ -57,6 +75,10 @@ export class WaitingTokens<T> {
   /** The monotonic clock has not jumped since. */
   #steadySince = 0n;
   #nextComparison = 0n;
+  /** What a token has missed while it was written to the journal. */
+  #lastWord: { readonly node: string; readonly time: DatedInterval } | null = null;
+  #isOwnClockAhead = false;
+  #newlyContradicted: T[] = [];
 
   /** @param ratePpb bound of the monotonic clock's rate error */
   constructor(ratePpb: bigint) {
@@ -66,8 +88,27 @@ export class WaitingTokens<T> {
   /** @returns false if no comparison could decide about the token */
   add(token: T, check: TimeCheck | undefined, since: MonoNs): boolean {
     if (check === undefined || check.at <= this.#steadySince) return false;
-    this.#waiting.push({ token, check, since, toleratedAt: null });
+    const waiting = { token, check, since, toleratedAt: null, undecidedAt: null, objectors: NOBODY };
+    this.#waiting.push(waiting);
+    if (this.#isOwnClockAhead) this.#object(waiting, OWN_CLOCK);
+    this.#applyLastWord(waiting);
     return true;
+  }
+
+  get hasContradicted(): boolean {
+    return this.#waiting.some(({ objectors }) => objectors.length > 0);
+  }
+
+  /** The tokens that were contradicted since the last call. */
+  takeContradicted(): readonly T[] {
+    return this.#newlyContradicted.splice(0);
+  }
+
+  /** A clock that is corrected after a pause is ahead of distributed time. A token that a node has tolerated came before any such pause. */
+  setOwnClockAhead(isAhead: boolean): void {
+    if (isAhead && !this.#isOwnClockAhead)
+      for (const waiting of this.#waiting) if (waiting.toleratedAt === null) this.#object(waiting, OWN_CLOCK);
+    this.#isOwnClockAhead = isAhead;
   }
 
   some(matches: (token: T) => boolean): boolean {
@@ -83,38 +124,71 @@ export class WaitingTokens<T> {
   }
 
   /** @returns the tokens that wait no longer, oldest first */
-  decide(comparison: Comparison, now: MonoNs): readonly Decided<T>[] {
+  decide({ askedAt, time: { earliest, latest }, onlyNode }: Comparison, now: MonoNs): readonly Decided<T>[] {
+    const time = { at: now, earliest, latest };
+    this.#lastWord = onlyNode === null ? null : { node: onlyNode, time };
     const decided: Decided<T>[] = [];
     this.#waiting = this.#waiting.filter((waiting) => {
-      const confirmation = waiting.since < comparison.askedAt ? this.#judge(waiting, comparison, now) : null;
+      this.#applyLastWord(waiting);
+      if (waiting.since >= askedAt) return true;
+      const confirmation =
+        onlyNode === null ? this.#judge(waiting, time) : this.#judgeByOneNode(waiting, time, onlyNode);
       if (confirmation !== null) decided.push({ token: waiting.token, confirmation, since: waiting.since });
       return confirmation === null;
     });
     return decided;
   }
 
-  /** The monotonic clock has jumped, so no time can be carried back to an earlier check. @returns all tokens, as plain */
+  /** The monotonic clock has jumped, so no time can be carried back to an earlier check. @returns all tokens */
   forget(now: MonoNs): readonly Decided<T>[] {
     this.#steadySince = now;
-    return this.#waiting.splice(0).map(({ token, since }) => ({ token, confirmation: 'plain', since }));
+    this.#lastWord = null;
+    return this.#waiting.splice(0).map(({ token, since, objectors }) => ({
+      token,
+      confirmation: objectors.length > 0 ? 'refuted' : 'plain',
+      since,
+    }));
+  }
+
+  #applyLastWord(waiting: Waiting<T>): void {
+    if (this.#lastWord === null) return;
+    const { check } = waiting;
+    const { low, high } = errorOfCheck(check, this.#lastWord.time, this.#ratePpb);
+    if (low > check.limit || high < -check.limit) this.#object(waiting, this.#lastWord.node);
+  }
+
+  #object(waiting: Waiting<T>, objector: string): void {
+    if (waiting.objectors.length === 0) this.#newlyContradicted.push(waiting.token);
+    if (!waiting.objectors.includes(objector)) waiting.objectors = [...waiting.objectors, objector];
   }
 
   /** Null if the token goes on waiting. */
-  #judge(waiting: Waiting<T>, { time, isDecisive }: Comparison, now: MonoNs): Confirmation | null {
+  #judge(waiting: Waiting<T>, time: DatedInterval): Confirmation | null {
     const { check, since } = waiting;
-    const then = carry(
-      { at: now, earliest: time.earliest, latest: time.latest },
-      monoNs(check.at),
-      this.#ratePpb,
-    );
-    const [low, high] = [check.time - then.latest, check.time - then.earliest];
-    if (low > check.limit || high < -check.limit) return isDecisive ? 'refuted' : null;
-    if (!isDecisive) {
-      waiting.toleratedAt ??= now;
-      return now - waiting.toleratedAt >= PATIENCE ? 'plain' : null;
+    const { low, high } = errorOfCheck(check, time, this.#ratePpb);
+    if (low > check.limit || high < -check.limit) return 'refuted';
+    // Time alone widens the interval until it contradicts nothing.
+    if (waiting.objectors.length > 0 && (-low > check.limit || high > check.limit)) {
+      waiting.undecidedAt ??= time.at;
+      return time.at - waiting.undecidedAt >= PATIENCE ? 'refuted' : null;
     }
+    waiting.objectors = NOBODY;
     if (check.allowsBackdating === true) return 'plain';
     if (-2n * low < check.limit && 2n * high < check.limit) return 'confirmed';
-    return now - since >= PATIENCE ? 'plain' : null;
+    return time.at - since >= PATIENCE ? 'plain' : null;
+  }
+
+  #judgeByOneNode(waiting: Waiting<T>, time: DatedInterval, node: string): Confirmation | null {
+    const { check, objectors } = waiting;
+    if (objectors.length > 0) {
+      const { low, high } = errorOfCheck(check, time, this.#ratePpb);
+      // No answer can prove the token right any more, and it would hold the audits back for ever.
+      if ((time.at - check.at) * this.#ratePpb > check.limit * NS_PER_S) return 'refuted';
+      if (-low > check.limit || high > check.limit) return null;
+      waiting.objectors = objectors.filter((objector) => objector !== node && objector !== OWN_CLOCK);
+      if (waiting.objectors.length > 0) return null;
+    }
+    waiting.toleratedAt ??= time.at;
+    return time.at - waiting.toleratedAt >= PATIENCE ? 'plain' : null;
   }
 }

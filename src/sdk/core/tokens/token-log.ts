@@ -5,13 +5,15 @@
  *                    └──► ./confirmation.ts ──► list ──► node ──► proof under a checkpoint ──► released from the journal
  *                                └──► refuted ──► listed for people ─────────────────────────────┘
  *
- * Invariant: a hash leaves the journal only if two sites refute its token, or by a verified record, which either counts for its token or
- * shows that none ever will. Neither one node's word nor the time that it tells deletes one. Each certificate moves the window of later
- * lists, so no audit is requested while an old hash that may still count is unrecorded. Its age decides nothing, because only the cluster
- * knows for how long it was out of service.
+ * Invariant: a hash leaves the journal only if its token is refuted, or by a verified record, which either counts for its token or shows
+ * that none ever will. A contradicted token is marked on disk at once, and the next run refutes it, because that run cannot compare it any
+ * more. So one lying node and a restart can cost right tokens their record, but no restart records a token that was seen to be wrong.
+ *
+ * Each certificate moves the window of later lists, so no audit is requested while an old hash that may still count is unrecorded. Its age
+ * decides nothing, because only the cluster knows for how long it was out of service.
  */
 
-import { equalBytes } from '../../../base/bytes.js';
+import { equalBytes, hexOf } from '../../../base/bytes.js';
 import { builtinLeapTable } from '../../../time/leap-table.js';
 import { MINUTE, NS_PER_S, clamp, taiNs, type DurNs, type MonoNs, type TaiNs } from '../../../time/types.js';
 import { formatUtc } from '../../../time/utc-label.js';
@@ -89,6 +91,7 @@ export class TokenLog {
   /** Why a token was last not stored. */
   #diskFailure = 'the journal has not been read yet';
   #isRestored = false;
+  #hasMarks = false;
   readonly #counts = { recorded: 0, expired: 0 };
 
   /** @param ratePpb bound of the monotonic clock's rate error */
@@ -110,11 +113,26 @@ export class TokenLog {
 
   // ---- from the TSA to the journal ---------------------------------------------------------------------------------
 
-  restore(segments: ReadonlyMap<number, readonly TokenEntry[]>, now: MonoNs): void {
+  /** @returns the tokens that will be recorded */
+  restore(
+    segments: ReadonlyMap<number, readonly TokenEntry[]>,
+    marked: ReadonlySet<string>,
+    now: MonoNs,
+  ): readonly TokenEntry[] {
     this.#isRestored = true;
-    for (const token of this.#journal.restore(segments)) this.#queue.add(token, 'plain', now);
+    const tokens = this.#journal.restore(segments);
+    const isMarked = ({ hash }: TokenEntry): boolean => marked.size > 0 && marked.has(hexOf(hash));
+    const plain = tokens.filter((token) => !isMarked(token));
+    this.#giveUp(
+      tokens.filter(isMarked),
+      'are not recorded, because their time was contradicted before this program started',
+      now,
+    );
+    this.#effects.add({ kind: 'clearMarks' });
+    for (const token of plain) this.#queue.add(token, 'plain', now);
     this.#queue.seal();
     this.#used = { tokens: this.#journal.size, at: now };
+    return plain;
   }
 
   /** Answered by the notification `tokensAccepted`. */
@@ -197,6 +215,15 @@ export class TokenLog {
     this.#route(this.#waiting.decide(comparison, now), now);
   }
 
+  /** Marks the tokens that were contradicted since the last call. */
+  markContradicted(isOwnClockAhead: boolean): void {
+    this.#waiting.setOwnClockAhead(isOwnClockAhead);
+    const tokens = this.#waiting.takeContradicted();
+    if (tokens.length === 0) return;
+    this.#hasMarks = true;
+    this.#effects.add({ kind: 'markTokens', tokens });
+  }
+
   clockJumped(now: MonoNs): void {
     this.#route(this.#waiting.forget(now), now);
   }
@@ -209,9 +236,12 @@ export class TokenLog {
       else this.#queue.add(token, takesConfirmed ? confirmation : 'plain', since);
     this.#giveUp(
       refuted,
-      'are not recorded, because the nodes contradict the time of this host, as they do after a pause of its virtual machine',
+      'are not recorded, because the time of this host was contradicted, as it is after a pause of its virtual machine',
       now,
     );
+    if (!this.#hasMarks || this.#waiting.hasContradicted) return;
+    this.#hasMarks = false;
+    this.#effects.add({ kind: 'clearMarks' });
   }
 
   /** @param what has happened to the tokens */

@@ -17,13 +17,13 @@ class Story {
   /** By how much each token is off. */
   readonly errors: bigint[] = [];
 
-  constructor({ nodes = ['n1', 'n2', 'n3'], takesConfirmed = true } = {}) {
+  constructor({ nodes = ['n1', 'n2', 'n3'], takesConfirmed = true, hasOwnClock = false } = {}) {
     this.cluster = new VirtualCluster(nodes);
     this.cluster.policy = rarelyAudited;
     this.cluster.hasRecordingUnit = true;
     const tokenLog = { units: [], rate: 5_000, burst: 100_000, takesConfirmed };
     for (const node of this.cluster.nodes.values()) node.deviceState = { takesWrongTokens: true, tokenLog };
-    this.tsa = new VirtualTsa(this.cluster);
+    this.tsa = new VirtualTsa(this.cluster, hasOwnClock ? { ownOffset: 0n } : {});
     this.run(5n * S);
   }
 
@@ -51,6 +51,13 @@ class Story {
       this.issue();
       this.run(100n * MS);
     }
+  }
+
+  restart(): void {
+    const { journal, marked } = this.tsa;
+    this.tsa.crash();
+    this.cluster.outcomes.clear();
+    this.tsa = new VirtualTsa(this.cluster, { journal, marked });
   }
 
   setReachable(isReachable: boolean, ...nodes: string[]): void {
@@ -195,6 +202,95 @@ test('one node alone neither refutes a token nor lets one pass that it contradic
   t.deepEqual(story.outcome(), ['refuted']);
 });
 
+/** One right token is decided. The host then reaches only one site, is paused, and issues a second token. */
+function contradicted(pause = 8n * S): Story {
+  const story = new Story();
+  story.setReachable(false, 'n2', 'n3');
+  story.issue();
+  story.run(6n * S);
+  story.tsa.pause(pause);
+  story.issue();
+  story.run(2n * S);
+  return story;
+}
+
+test('a token that one node has contradicted is refuted by a restart and by a suspend', (t) => {
+  for (const end of [(story: Story) => story.restart(), ({ tsa }: Story) => tsa.pause(2n * S, true)]) {
+    const story = contradicted();
+    end(story);
+    t.deepEqual([story.outcome(), story.tsa.marked.size], [['plain', 'refuted'], 0]);
+    t.true(story.tsa.errors().includes('TOKENS_EXPIRED'));
+  }
+});
+
+test('a contradiction does not fade while the bounds of the time grow', (t) => {
+  for (const isOutage of [false, true]) {
+    const story = contradicted(600n * MS);
+    story.setReachable(!isOutage, 'n1');
+    story.run(300n * S);
+    if (isOutage) story.setReachable(true, 'n1', 'n2');
+    else story.run(600n * S);
+    t.deepEqual(story.outcome(), ['plain', 'refuted']);
+  }
+});
+
+test('without a node, a clock that is corrected forward contradicts the waiting tokens before the refusal returns', (t) => {
+  for (const [step, fate] of [
+    [8n * S, 'refuted'],
+    [-8n * S, 'plain'],
+  ] as const) {
+    const story = new Story({ hasOwnClock: true });
+    story.setReachable(false, 'n1', 'n2', 'n3');
+    story.issue();
+    story.run(S);
+    story.tsa.ownOffset = step;
+    t.throws(() => story.tsa.assertMayIssue());
+    story.restart();
+    story.setReachable(true, 'n1', 'n2');
+    t.deepEqual(story.outcome(), [fate]);
+  }
+});
+
+test('the clock of a host that was suspended contradicts no token', (t) => {
+  const story = new Story({ hasOwnClock: true });
+  story.issue();
+  story.run(5n * MS);
+  story.tsa.pause(8n * S, true);
+  t.throws(() => story.tsa.assertMayIssue());
+  t.deepEqual([story.outcome(), story.cluster.reports], [['plain'], []]);
+});
+
+test('two sites, or the node that objected, clear the marks of right tokens, but no other single node', (t) => {
+  for (const [nodes, fate] of [
+    [['n2', 'n3'], 'plain'],
+    [['n1'], 'plain'],
+    [['n2'], 'refuted'],
+  ] as const) {
+    const story = new Story();
+    story.setReachable(false, 'n2', 'n3');
+    story.cluster.node('n1').clockError = 60n * S;
+    story.issue(1, { allowsBackdating: true });
+    story.run(2n * S);
+    t.deepEqual([story.tsa.marked.size, story.tsa.storedFaults.length], [1, 1]);
+    story.setReachable(false, 'n1');
+    story.cluster.node('n1').clockError = 0n;
+    story.setReachable(true, ...nodes);
+    story.run(15n * S);
+    t.deepEqual([story.tsa.storedFaults, story.cluster.reports], [[], []]);
+    story.restart();
+    t.deepEqual(story.outcome(), [fate]);
+  }
+});
+
+test('a pause that ends an outage refutes all tokens of that outage', (t) => {
+  const story = new Story();
+  story.setReachable(false, 'n1', 'n2', 'n3');
+  story.serve(40n * S);
+  story.tsa.pause(S);
+  story.setReachable(true, 'n1', 'n2', 'n3');
+  t.deepEqual(distinct(story.outcome()), ['refuted']);
+});
+
 test('a node with a false time costs no token its confirmation', (t) => {
   const story = new Story();
   story.serve(2n * S);
@@ -239,9 +335,7 @@ test('a suspend or a restart leaves the waiting tokens plain', (t) => {
   const restarted = new Story();
   restarted.issue();
   restarted.run(5n * MS);
-  restarted.tsa.crash();
-  restarted.cluster.outcomes.clear();
-  restarted.tsa = new VirtualTsa(restarted.cluster, { journal: restarted.tsa.journal });
+  restarted.restart();
   t.deepEqual(restarted.outcome(), ['plain']);
 });
 

@@ -56,6 +56,7 @@ export interface Obstacle extends Period {
   readonly kind:
     | 'hostDown'
     | 'disconnected'
+    | 'oneSite'
     | 'uncertainTime'
     | 'falseTime'
     | 'lyingNode'

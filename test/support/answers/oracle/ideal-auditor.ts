@@ -46,6 +46,8 @@ const OF_SESSION: readonly Task[] = ['hostAudit', 'probe', 'reports', 'lists'];
 const effects: Readonly<Record<Obstacle['kind'], readonly [prevents: readonly Task[], aftermath: number]>> = {
   hostDown: [[...OF_SESSION, 'tokenAudit', 'comparison'], 3 * S],
   disconnected: [OF_SESSION, 3 * S],
+  // The time of a paused host stays disputed meanwhile.
+  oneSite: [['probe', 'reports', 'lists'], 3 * S],
   uncertainTime: [[...OF_SESSION, 'comparison'], 3 * S],
   falseTime: [[...ASKING, 'comparison'], 0],
   lyingNode: [ASKING, 3 * S],
@@ -222,7 +224,21 @@ export class IdealAuditor {
           ? [...inWindow('probe', period.to, REACTION), ...this.#proveWithoutProbe(token, period)]
           : [proof(by, period, token.madeAt)],
       );
-    return [...scheduled, ...onWire, ...this.#proveWhileStopped(fault, [...scheduled, ...onWire], inWindow)];
+    return [
+      ...scheduled,
+      ...onWire,
+      ...this.#proveByCorrection(fault),
+      ...this.#proveWhileStopped(fault, [...scheduled, ...onWire], inWindow),
+    ];
+  }
+
+  /** A program that has run since a pause needs no node to see the host's clock being corrected. */
+  #proveByCorrection({ host, pausedAt, from, to, errorAt }: ClockFault): readonly Proof[] {
+    const seen = { from: to, to: to + REACTION };
+    const hasRun = !this.#facts.hasObstacle('hostDown', host, { from: from + MS, to: seen.to });
+    if (pausedAt === undefined || this.#description.method === 'sdk' || !hasRun) return [];
+    const recordedBy = this.recordedBy('reports', host, seen);
+    return [{ by: 'comparison', ...seen, error: Math.abs(errorAt(from)), recordedBy }];
   }
 
   /** A withheld token is reported once the probe that follows it is refused, but at most every five minutes. */

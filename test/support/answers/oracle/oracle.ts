@@ -8,6 +8,7 @@ import {
   instantly,
   overlap,
   widened,
+  type ClockFault,
   type Fact,
   type Facts,
   type Machine,
@@ -39,6 +40,7 @@ export interface Objection {
 const TOLERANCE = 15 * MS;
 const CERTIFIED_WITHIN = 200 * MS;
 const LONGEST_ELECTION = 3 * S;
+const RECONNECTING = 3 * S;
 const LONGEST_AUDIT = 8 * S;
 /** Of distributed time, with the longest round trip to a node. */
 const GATE_UNCERTAINTY = 50 * MS;
@@ -394,6 +396,15 @@ export class Oracle {
     return outages.reduce((sum, { from, to }) => sum + to - from + LONGEST_ELECTION, 0);
   }
 
+  /** A paused clock that is corrected while no node answers seems to step ahead. Only an agent without the gate must report such a step. */
+  #seemsAheadAfter({ host, pausedAt, to }: ClockFault): boolean {
+    return (
+      this.#description.method === 'gateless' &&
+      pausedAt !== undefined &&
+      this.#facts.hasObstacle('disconnected', host, { from: to - RECONNECTING, to })
+    );
+  }
+
   /** The times at which a clock may have been wrong for all that audits can tell, and those that it then wrote. */
   #suspectTimes(): readonly Period[] {
     const { clockFaults, lies } = this.#facts;
@@ -406,7 +417,7 @@ export class Oracle {
           (fault.isSinceBoot === true ? fault.from : from) +
           Math.min(error, 0) -
           2 * this.#recordingDelayIn(fault),
-        to: to + Math.max(error, 0),
+        to: to + Math.max(this.#seemsAheadAfter(fault) ? -error : error, 0),
       };
     });
     const accused = lies.flatMap((lie) =>

@@ -5,6 +5,7 @@ import { changes } from './changes.js';
 import { useUpDoubts } from './clocks.js';
 import { faults } from './faults.js';
 import { moves } from './moves.js';
+import { overlaps } from './overlaps.js';
 import type { LogCopy } from '../log-copy.js';
 import { SLOW_AUDIT } from '../oracle/ideal-auditor.js';
 import type { Story } from '../timeline.js';
@@ -28,10 +29,13 @@ export function* history(world: World): Story<LogCopy> {
   yield* join(world);
   if (description.faults.includes('manyFailures')) yield* useUpDoubts(world);
   const stories = { ...changes, ...faults, ...moves };
+  const overlapping: (() => boolean)[] = [];
   function* tell(name: keyof typeof stories, isReaction: boolean): Story {
     if (isReaction) yield () => facts.clockFaults.length > 0;
     yield isReaction ? world.intervals(0, 2.5) : (0.1 + 0.45 * prng.float()) * description.duration;
     time.trace(`${name} begins`);
+    if (name === description.faults[0])
+      overlapping.push(...description.overlaps.map((overlap) => time.start(overlaps[overlap](world))));
     yield* stories[name](world);
   }
   const hasWrongClock = description.faults.some((name) => name === 'hostClock' || name === 'tsaClock');
@@ -48,7 +52,7 @@ export function* history(world: World): Story<LogCopy> {
   }
   yield* time.expect(
     'every story ends',
-    () => running.every((hasEnded) => hasEnded()),
+    () => [...running, ...overlapping].every((hasEnded) => hasEnded()),
     20 * description.duration + SLOW_AUDIT,
   );
   yield world.reach + world.intervals(1.2, 1.2) * (description.method === 'byToken' ? description.hosts : 1);
