@@ -1,12 +1,20 @@
-/** Reads the checkpoints that an auditor saved earlier. */
+/** Reads the checkpoints that an auditor saved earlier, and those in the evidence that TSAs and holders have kept. */
 
 import { statSync } from 'node:fs';
+import { withoutArmour } from '../base/base64.js';
+import { latin1Of } from '../base/bytes.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { cachingVerifier } from '../base/signature-cache.js';
 import { fileKinds } from '../files/named-file.js';
 import { usageError } from '../client/errors.js';
 import { readFileOf } from '../operator/trust.js';
+import { trustOfGenesis } from '../verify/certificate/bundle.js';
 import type { Genesis } from '../verify/genesis.js';
 import { logOrigin } from '../verify/log/checkpoint-policy.js';
 import { readCheckpoint } from '../verify/log/checkpoint.js';
+import type { ReceiptTrust } from '../verify/log/receipt.js';
+import { checkpointsIn, isSignedCheckpoint } from '../verify/proof/checkpoints.js';
+import { MAX_PROOF_BYTES } from '../verify/proof/file.js';
 import type { KeptCheckpoint } from './checks/kept-checkpoints.js';
 
 export interface CheckpointFiles {
@@ -23,10 +31,30 @@ export function readSavedCheckpoints(
   { checkpoint: named = [], saveCheckpoint }: CheckpointFiles,
   trusted: Genesis | null,
 ): readonly KeptCheckpoint[] {
-  const kept = named.map((name) => readSavedCheckpoint('--checkpoint', name, trusted));
-  if (saveCheckpoint === undefined || named.includes(saveCheckpoint) || !hasContent(saveCheckpoint))
-    return kept;
-  return [...kept, readSavedCheckpoint('--save-checkpoint', saveCheckpoint, trusted)];
+  const trust = trusted && { ...trustOfGenesis(trusted), verifier: cachingVerifier(nodeVerifier) };
+  const kept = named.flatMap((name) => {
+    const file = readFileOf('--checkpoint', name, {
+      name: 'a checkpoint or a file of evidence',
+      most: MAX_PROOF_BYTES,
+    });
+    return (
+      asCheckpoint('--checkpoint', name, file, trusted) ??
+      checkpointsOfEvidence(name, withoutArmour(file), trust)
+    );
+  });
+  if (saveCheckpoint === undefined || !hasContent(saveCheckpoint)) return kept;
+  const flag = '--save-checkpoint';
+  const replaced = asCheckpoint(
+    flag,
+    saveCheckpoint,
+    readFileOf(flag, saveCheckpoint, fileKinds.checkpoint),
+    trusted,
+  );
+  if (replaced === null)
+    throw usageError(
+      `${flag}: ${saveCheckpoint} holds something other than a checkpoint and is not overwritten; name another file`,
+    );
+  return named.includes(saveCheckpoint) ? kept : [...kept, replaced];
 }
 
 function hasContent(file: string): boolean {
@@ -34,15 +62,46 @@ function hasContent(file: string): boolean {
   return found?.isFile() === true && found.size > 0;
 }
 
-function readSavedCheckpoint(flag: string, name: string, trusted: Genesis | null): KeptCheckpoint {
-  const note = readFileOf(flag, name, fileKinds.checkpoint);
-  const origin = readCheckpoint(note)?.checkpoint.origin;
-  if (origin === undefined)
+/**
+ * Evidence comes from strangers, and a proof file may hold parts of several TAAs. A checkpoint that the trusted TAA has not signed says
+ * nothing against its log, and is left out.
+ */
+function checkpointsOfEvidence(
+  name: string,
+  file: Uint8Array,
+  trust: ReceiptTrust | null,
+): readonly KeptCheckpoint[] {
+  const carried = checkpointsIn(file);
+  if (carried === null)
     throw usageError(
-      flag === '--checkpoint'
-        ? `${flag}: ${name} is not a checkpoint; give a file that --save-checkpoint wrote`
-        : `${flag}: ${name} holds something other than a checkpoint and is not overwritten; name another file`,
+      `--checkpoint: ${name} is not a checkpoint; give a file that --save-checkpoint wrote, or a complete receipt, bracket, proof file, doubts file, list file or evidence file`,
     );
+  if (trust === null)
+    throw usageError(`--checkpoint: ${name} is a file of evidence, which counts only with --genesis`);
+  const notes = new Map(
+    carried
+      .filter((one) => isSignedCheckpoint(one, trust))
+      .map(({ checkpoint }) => [latin1Of(checkpoint), new Uint8Array(checkpoint)]),
+  );
+  if (notes.size === 0)
+    throw usageError(
+      `--checkpoint: ${name} was altered, or is of another TAA than the genesis; name another file`,
+    );
+  return Array.from(notes.values(), (note) => ({
+    name: notes.size === 1 ? name : `${name}: checkpoint of size ${readCheckpoint(note)?.checkpoint.size}`,
+    note,
+  }));
+}
+
+/** Null if the file is no checkpoint. */
+function asCheckpoint(
+  flag: string,
+  name: string,
+  note: Uint8Array,
+  trusted: Genesis | null,
+): KeptCheckpoint | null {
+  const origin = readCheckpoint(note)?.checkpoint.origin;
+  if (origin === undefined) return null;
   if (trusted !== null && origin !== logOrigin(trusted.clusterId))
     throw usageError(
       `${flag}: ${name} is a checkpoint of ${origin}, but the genesis is of ${trusted.clusterId}; name another file`,

@@ -23,6 +23,7 @@ import {
 } from './rows.js';
 import { counted, isExpired, timeText, totalsAfter } from './table.js';
 import { closingSentences } from '../verify/answer/closing-messages.js';
+import { contradictionWarning } from '../verify/answer/contradiction-messages.js';
 
 /** A TAA whose evidence was trusted. */
 export interface TrustedTaa {
@@ -57,6 +58,7 @@ export interface Circumstances {
   readonly geneses: readonly TrustedTaa[];
   /** By name. */
   readonly refusedEvidence: ReadonlyMap<string, RefusedEvidence>;
+  readonly demandsOutsideDate?: boolean;
 }
 
 export interface CheckRecord extends Circumstances {
@@ -179,15 +181,22 @@ function closingLines(documents: readonly DocumentResult[]): readonly Bilingual[
   return [...new Map(closings.map((closed) => [closed.at, closed])).values()].map(closingSentences);
 }
 
-export function noteLines({
-  documents,
-  skipped,
-  checkedAt,
-  refusedEvidence,
-}: CheckRecord): readonly Bilingual[] {
+export const contradictionLine = ({ documents }: CheckRecord): Bilingual | null =>
+  documents.some(({ rows }) => rows.some(({ contradiction }) => contradiction !== null))
+    ? joinSentences(bilingual('Warning:', '注意：'), contradictionWarning)
+    : null;
+
+export function noteLines(record: CheckRecord): readonly Bilingual[] {
+  const { documents, skipped, checkedAt, refusedEvidence } = record;
   const expired = documents.filter((result) => isExpired(result, checkedAt)).length;
   const lists = abridged(missingListsOf(documents.flatMap(({ rows }) => rows)));
   return [
+    contradictionLine(record) ?? false,
+    record.demandsOutsideDate === true &&
+      bilingual(
+        "An outside date was demanded: a Yes needs an outside service's time-stamp on the token's record within two days.",
+        '外部による日付の証明を要求しています。「はい」には、トークンの記録に対する 2 日以内の外部タイムスタンプが必要です。',
+      ),
     lists !== '' &&
       bilingual(
         `Lists not given: ${lists}. If the TSA publishes them, they are beside its evidence file; otherwise ask it for a proof file.`,
@@ -212,5 +221,5 @@ export function noteLines({
         `Skipped ${counted(skipped.length, 'file')}, since system files, requests and the like are not documents: ${abridged(skipped)}`,
         `文書ではない ${skipped.length} ファイル（システムファイル、タイムスタンプ要求など）は対象外としました：${abridged(skipped)}`,
       ),
-  ].filter((line) => line !== false);
+  ].filter((line) => typeof line !== 'boolean');
 }

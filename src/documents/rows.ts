@@ -5,6 +5,8 @@ import type { Answer } from '../verify/answer/answer.js';
 import type { Bilingual } from '../verify/answer/text.js';
 import type { OtherTaa, TaaName, TokenVerdict } from '../verify/answer/token-verdict.js';
 import type { Closing } from '../verify/doubts/closing.js';
+import type { Contradiction } from '../verify/doubts/histories.js';
+import type { AuditAnchor } from '../verify/moment/anchors.js';
 
 /** What a time-stamp in or beside a document covers. */
 export type StampKind =
@@ -123,6 +125,10 @@ export interface CheckRow extends Outcome {
   readonly missingLists?: readonly string[] | null;
   /** Null unless the TAA that decided `clock` has closed. */
   readonly closed?: Closing | null;
+  /** Null unless two doubts files of a TAA contradict each other. */
+  readonly contradiction?: Contradiction | null;
+  /** By when an outside service saw the token's record. Null unless an outside date was demanded and found. */
+  readonly outsideDate?: AuditAnchor | null;
   /** The TAA whose evidence decided `clock`. */
   readonly taa?: TaaName | null;
   /** What each other TAA of the check says. */

@@ -154,6 +154,8 @@ export function rowOf(
     isAccuracyUnchecked: clock?.isAccuracyUnchecked === true,
     missingLists: clock?.missingLists ?? null,
     closed: clock?.closed ?? null,
+    contradiction: clock?.contradiction ?? null,
+    outsideDate: clock?.outsideDate ?? null,
     taa: clock?.taa ?? null,
     otherTaas: clock?.otherTaas ?? [],
   };

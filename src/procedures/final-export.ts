@@ -1,8 +1,12 @@
-/** Writes the final evidence of a closed cluster: for each subscriber, a folder that its TSA publishes as it is. */
+/**
+ * Writes the final evidence of a closed cluster: for each subscriber, a folder that its TSA publishes as it is. The private gap proofs go into a
+ * second folder beside that one, so that publishing the first reveals nothing of them.
+ */
 
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ProofError } from '../auditor/evidence/leaf-proof.js';
+import { clusterSource } from '../auditor/evidence/source.js';
 import { nodeVerifier } from '../base/crypto.js';
 import type { Connection } from '../client/connection.js';
 import { nameOf } from '../client/device-lookup.js';
@@ -10,9 +14,11 @@ import { fetchDoubtsFile } from '../client/doubts.js';
 import { CliError, exitCodes } from '../client/errors.js';
 import { writeFileAtomically } from '../files/atomic-file.js';
 import { trustOfGenesis } from '../verify/certificate/bundle.js';
+import { verifyEvidenceFile } from '../verify/coverage/file.js';
 import { verifyDoubts } from '../verify/doubts/file.js';
 import type { Genesis } from '../verify/genesis.js';
 import { coverageSourceOf, publishDevice, type CoverageSite } from './coverage-publication.js';
+import { exportGapProofs, type ExportedGapProofs } from './gap-proof-export.js';
 import { READABLE_FOR_ALL } from './list-publication.js';
 
 export interface FinalEvidence {
@@ -24,6 +30,7 @@ export interface FinalEvidence {
   readonly days: number | null;
   /** The hours whose token lists do not fit into a file. */
   readonly oversizedLists: readonly string[];
+  readonly gapProofs: ExportedGapProofs;
 }
 
 /** A subscriber's id is free text. Capital letters are escaped too, because some file systems would give `Acme` and `acme` one folder. */
@@ -37,6 +44,7 @@ const folderName = (subscriber: string): string =>
 export async function exportFinalEvidence(
   connection: Connection,
   site: CoverageSite,
+  maxGapProofBytes: number,
 ): Promise<readonly FinalEvidence[]> {
   const source = await coverageSourceOf(connection, site);
   if (source.closed === null)
@@ -45,6 +53,7 @@ export async function exportFinalEvidence(
       'NOT_CLOSED',
       'the cluster is not closed, so its evidence is not final; taactl service close --dry-run --reason TEXT lists what is missing',
     );
+  const trust = trustOfGenesis(site.genesis);
   const exported: FinalEvidence[] = [];
   for (const client of source.clients) {
     const [{ subscriber, device }, name] = [client, nameOf(client)];
@@ -56,7 +65,17 @@ export async function exportFinalEvidence(
     // The subscriber gets its lists without a consent, because nobody can ask for a proof file any more.
     const { days = null, oversizedLists = [] } =
       source.choices.get(device)?.isPublic === true ? await publishDevice(source, folder, client, true) : {};
-    exported.push({ subscriber, device, name, folder, days, oversizedLists });
+    const evidence =
+      days === null ? null : verifyEvidenceFile((await source.assemble(device)).file, trust, nodeVerifier);
+    const request = {
+      log: source.log,
+      source: clusterSource(connection, client),
+      evidence: evidence?.ok === true ? evidence : null,
+      doubts,
+      maxBytes: maxGapProofBytes,
+    };
+    const gapProofs = await exportGapProofs(request, `${folder}.private`, trust);
+    exported.push({ subscriber, device, name, folder, days, oversizedLists, gapProofs });
   }
   return exported;
 }

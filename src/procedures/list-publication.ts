@@ -2,6 +2,7 @@
 
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ListAnchors } from '../auditor/evidence/anchored-lists.js';
 import { checkpointFields, ProofError } from '../auditor/evidence/leaf-proof.js';
 import { timeAt } from '../auditor/evidence/receipt.js';
 import { listFileOfHour, windowStartAfter } from '../auditor/evidence/token-lists.js';
@@ -60,13 +61,14 @@ export async function publishLists(
       : endedAt + 2n * HOUR;
   const existing = new Set(await listFilesOf(directory, device));
   const [trust, verifier] = [trustOfGenesis(genesis), cachingVerifier(nodeVerifier)];
+  const anchors = new ListAnchors(log);
   const result = { newLists: 0, oversizedLists: [] as string[] };
   const since = (await recordingSince(log, device, published.size)) ?? now;
   // The hour before covers the difference between TAI and UTC.
   for (let hour = Number(since / HOUR) - 1; isHourSettled(hour, now, windowStart); hour++) {
     const name = listFileName(device, hour);
     if (existing.has(name)) continue;
-    const whole = await listFileOfHour(log, device, hour, published);
+    const whole = await listFileOfHour(log, device, hour, published, anchors);
     // A file that names no hour reads "list not given", and spares later runs the search.
     const file = whole ?? encodeTokenListsFile({ ...checkpointFields(published), device, records: [] });
     const verified = verifyTokenLists(decodeTokenListsFile(file), trust, verifier);

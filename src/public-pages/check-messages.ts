@@ -48,6 +48,11 @@ export const checkWords = {
     'Take it from the TAA, not from whoever gave you the files. For several TAAs, type each one.',
     'ファイルの提供者からではなく、TAA の公表資料から転記してください。TAA が複数あれば、すべて入力します。',
   ),
+  outside: bilingual('Demand an outside date (optional)', '外部による日付の証明を要求（任意）'),
+  outsideHint: bilingual(
+    'Choose the root certificates of time-stamping services that you trust. A Yes then needs their time-stamp within two days.',
+    '信頼する外部のタイムスタンプサービスのルート証明書を選択します。「はい」には、そのサービスによる 2 日以内のタイムスタンプが必要になります。',
+  ),
   verify: bilingual('Verify', '検証する'),
   files: bilingual('Your files', '選択したファイル'),
   remove: bilingual('Remove', '外す'),

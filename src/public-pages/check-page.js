@@ -17,10 +17,10 @@ import {
 } from './check-messages.js';
 import { resultHeadline } from './check-report.js';
 import { checkOnPage, openPage } from './checking.js';
-import { whenChosen } from './choosing.js';
+import { documentOf, whenChosen } from './choosing.js';
 import { element, inLanguage, language, show } from './drawing.js';
 import { examine, isDocument, subjectOf } from './examination.js';
-import { isInFolder, readGivenFile, withFiles } from './given-files.js';
+import { isInFolder, readGivenFile, readRoots, withFiles } from './given-files.js';
 import { kindWords } from './input-messages.js';
 import { fetchLists, findFetchedList, wasAskedFor } from './list-fetching.js';
 import { answerOf } from './outcome-messages.js';
@@ -32,7 +32,7 @@ const MAX_FILES_LISTED = 50;
 
 const byId = (id) => document.getElementById(id);
 const form = document.querySelector('form');
-const { chosen, folder, from, until, at, published, clear } = form.elements;
+const { chosen, folder, from, until, at, published, outside, clear } = form.elements;
 /** Only the page of a TSA that publishes its lists has this section. */
 const lists = byId('lists');
 const builtInFiles = (name) =>
@@ -55,7 +55,7 @@ function chosenPeriod() {
 }
 
 async function check() {
-  const run = { sections: [], now: taiFromDate(Date.now()) };
+  const run = { headline: progressHeadline(0, files.length), sections: [], now: taiFromDate(Date.now()) };
   current = run;
   try {
     await answer(run);
@@ -68,7 +68,11 @@ async function check() {
 }
 
 async function answer(run) {
-  const page = openPage(builtIn, run.now);
+  run.demand =
+    outside.files.length === 0
+      ? {}
+      : { outsideDateRoots: await readRoots([...outside.files].map(documentOf)) };
+  const page = openPage(builtIn, run.now, run.demand);
   form.hidden = page === null;
   if (page === null) return report(run, headlines.damaged);
   run.sections = [
@@ -83,7 +87,7 @@ async function answer(run) {
     return report(run, { ...headlines.waiting, lead });
   }
   const request = { files, builtIn, at: asksMoment ? at.value : '', published: published?.value ?? '' };
-  const outcome = examine(request, run.now);
+  const outcome = examine({ ...request, ...run.demand }, run.now);
   return outcome.is === 'documents'
     ? checkDocuments(run, page, outcome.trusted)
     : report(run, answerOf(outcome, run.now));
@@ -107,6 +111,7 @@ async function checkDocuments(run, { pools, evidence }, trusted) {
     findList: findFetchedList,
     checkedAt: run.now,
     ...period,
+    ...run.demand,
     onProgress,
   });
   if (checked === null) return report(run, answerOf({ is: 'lacking', lack: 'genesis' }, run.now));
@@ -180,13 +185,17 @@ function interrupt(headline) {
 }
 
 whenChosen([chosen, folder], add, () => interrupt(headlines.folderRefused));
-form.addEventListener('change', ({ target }) => target.type !== 'file' && void check());
+form.addEventListener(
+  'change',
+  ({ target }) => (target.type !== 'file' || target === outside) && void check(),
+);
 form.addEventListener('submit', (event) => {
   event.preventDefault();
   void check();
   byId('verdict').scrollIntoView({ block: 'nearest' });
 });
 clear.addEventListener('click', () => {
+  outside.value = '';
   setFiles([]);
   chosen.focus();
 });

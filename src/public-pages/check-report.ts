@@ -14,6 +14,7 @@ import {
 } from '../verify/answer/text.js';
 import {
   byName,
+  contradictionLine,
   documentCount,
   hasSeveralTaas,
   knownOnLine,
@@ -127,14 +128,15 @@ function attentionLines(record: CheckRecord): readonly (Bilingual | null)[] {
         documents.filter((one) => one.answer === answer),
       ),
     );
-  return [...failures, namesLine(warned[1], withWarnings(record))];
+  return [...failures, namesLine(warned[1], withWarnings(record)), contradictionLine(record)];
 }
 
 function titleOf(record: CheckRecord): keyof typeof results {
   const totals = totalsOf(record.documents);
   const result = overallResult(totals);
   if (result === 'incomplete' && 'changed' in totals) return 'changed';
-  return result === 'yes' && withWarnings(record).length > 0 ? 'warnings' : result;
+  const hasWarning = withWarnings(record).length > 0 || contradictionLine(record) !== null;
+  return result === 'yes' && hasWarning ? 'warnings' : result;
 }
 
 export function resultHeadline(record: CheckRecord): Headline {

@@ -10,6 +10,7 @@ import { openFolder } from '../documents/folder.js';
 import { isEvidenceName } from '../documents/names.js';
 import { recordCheck, trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
+import type { PoolOptions } from '../verify/proof/pool.js';
 import { distinctGeneses, TaaPools } from '../verify/proof/taa-pools.js';
 import { genesesIn, type BuiltIn, type TrustedGenesis } from './examination.js';
 import type { PageFile } from './given-files.js';
@@ -22,10 +23,10 @@ export interface OpenedPage {
 }
 
 /** Verifies what is built into the page. Do so for each check, because evidence grows old while the page stays open. Null if it is damaged. */
-export function openPage(builtIn: BuiltIn, now: TaiNs): OpenedPage | null {
+export function openPage(builtIn: BuiltIn, now: TaiNs, options?: PoolOptions): OpenedPage | null {
   try {
     const trusted = distinctGeneses(genesesIn(builtIn).map((file) => verifyGenesis(file, nodeVerifier)));
-    const pools = trusted.length === 0 ? null : new TaaPools(trusted, nodeVerifier, now);
+    const pools = trusted.length === 0 ? null : new TaaPools(trusted, nodeVerifier, now, options);
     if (builtIn.evidence === undefined) return { trusted, evidence: null, pools };
     const added = pools?.add(builtIn.evidence).taken[0]?.added;
     return added?.kind === 'evidence' ? { trusted, evidence: added, pools } : null;
@@ -38,6 +39,7 @@ export function openPage(builtIn: BuiltIn, now: TaiNs): OpenedPage | null {
 export interface PageCheck
   extends
     Pick<Circumstances, 'checkedAt' | 'from' | 'until'>,
+    PoolOptions,
     Pick<CheckOptions, 'onProgress'>,
     Pick<OpenedPage, 'pools'> {
   readonly files: readonly PageFile[];
@@ -57,6 +59,7 @@ export async function checkOnPage({
   trusted,
   pools: ofPage,
   findList,
+  outsideDateRoots,
   ...options
 }: PageCheck): Promise<CheckedOnPage | null> {
   const isRenamed = ({ kind, name }: PageFile): boolean =>
@@ -64,7 +67,7 @@ export async function checkOnPage({
   const folder = await openFolder(files.filter((file) => file.kind !== 'genesis' && !isRenamed(file)));
   const given = [...folder.evidence, ...files.filter(isRenamed)];
   if (trusted.length === 0 && given.length > 0) return null;
-  const pools = ofPage ?? new TaaPools(trusted, nodeVerifier, options.checkedAt);
+  const pools = ofPage ?? new TaaPools(trusted, nodeVerifier, options.checkedAt, { outsideDateRoots });
   const evidence = new FileEvidence(pools, findList);
   const further: EvidenceSummary[] = [];
   for (const file of given) {
@@ -74,6 +77,11 @@ export async function checkOnPage({
   const { judge } = combineTaas(pools.all.map((pool) => evidence.of(pool)));
   const checked = checkFolder(folder, judge, { ...options, withHashes: true });
   const geneses = trusted.map((one) => trustedTaa(one, one.pinnedBy !== null));
-  const circumstances = { ...options, geneses, refusedEvidence: evidence.refused };
+  const circumstances = {
+    ...options,
+    geneses,
+    refusedEvidence: evidence.refused,
+    demandsOutsideDate: outsideDateRoots !== undefined,
+  };
   return { record: await recordCheck(folder, checked, circumstances), further };
 }

@@ -2,7 +2,7 @@
 
 import { blobSource } from '../documents/source.js';
 
-const documentOf = (file) => ({
+export const documentOf = (file) => ({
   name: file.webkitRelativePath || file.name,
   open: () => Promise.resolve(blobSource(file)),
 });

@@ -33,6 +33,7 @@ import { decodeReceipt } from '../verify/log/receipt.js';
 import type { OutsideEvidence } from '../verify/answer/anchor-messages.js';
 import { readAnchorsFile } from '../verify/moment/anchors.js';
 import type { TokenVerdict } from '../verify/answer/token-verdict.js';
+import type { PoolOptions } from '../verify/proof/pool.js';
 import { distinctGeneses, TaaPools } from '../verify/proof/taa-pools.js';
 import { readToken, readUnitCertificate } from '../verify/time-stamp-token.js';
 import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
@@ -72,7 +73,7 @@ export interface BuiltIn {
 export const genesesIn = (builtIn: BuiltIn | undefined): readonly Uint8Array[] =>
   [builtIn?.genesis ?? []].flat();
 
-export interface VerifyRequest {
+export interface VerifyRequest extends PoolOptions {
   readonly builtIn?: BuiltIn;
   readonly files: readonly GivenFile[];
   /** A moment as it was typed; empty for none. */
@@ -94,7 +95,9 @@ export type InputProblem =
   | 'oneQuestion'
   | 'oneOfEach'
   | 'readableMoment'
-  | 'readableHash';
+  | 'readableHash'
+  | 'readableRoots'
+  | 'proofForOutsideDate';
 
 export interface TrustedGenesis extends VerifiedGenesis {
   /** Null if the genesis only came with the other files. */
@@ -140,7 +143,7 @@ export function recognise(file: Uint8Array): GivenFile {
 }
 
 /** The X.509 certificates of a PEM file, or the one of a DER file. */
-function certificatesIn(file: Uint8Array): readonly Uint8Array[] {
+export function certificatesIn(file: Uint8Array): readonly Uint8Array[] {
   const blocks = new TextDecoder().decode(file).match(/-----BEGIN CERTIFICATE-----[^-]+-----END/g);
   const all = blocks?.map((block) => withoutArmour(bytesOf(block))) ?? [file];
   return all.filter((der) => readUnitCertificate(der) !== null);
@@ -196,7 +199,7 @@ function examineToken(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   if (hasAudits(request.files) || hasKind(request.files, 'roots')) return lacking('oneKind');
   const trusted = trustOf(request);
   if ('is' in trusted) return trusted;
-  const pools = new TaaPools(trusted, nodeVerifier, now);
+  const pools = new TaaPools(trusted, nodeVerifier, now, request);
   for (const file of [
     request.builtIn?.evidence,
     ...filesOf(request, 'proof', 'evidence', 'lists', 'doubts'),
@@ -224,6 +227,7 @@ function examineProvenToken(bytes: Uint8Array, pools: TaaPools, taas: TrustedGen
 
 /** Never throws, whatever the files hold. */
 export function examine(request: VerifyRequest, now: TaiNs = taiFromDate(Date.now())): VerifyOutcome {
+  if (request.outsideDateRoots?.length === 0) return lacking('readableRoots');
   const subject = subjectOf(request);
   if (subject === 'documents') return examineDocuments(request);
   if (subject === 'token') return examineToken(request, now);
@@ -232,6 +236,7 @@ export function examine(request: VerifyRequest, now: TaiNs = taiFromDate(Date.no
   // An unrecognised file may be the one that the visitor meant, and a yes for the other files would seem to apply to it.
   if (count('document', 'unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
   if (audits + count('status') === 0) return lacking('evidence');
+  if (request.outsideDateRoots !== undefined) return lacking('proofForOutsideDate');
   const isCrowded = count('status') > 0 && audits + count('token', 'doubts', 'lists', 'anchors', 'roots') > 0;
   if (isCrowded || (['certificate', 'token', 'status'] as const).some((kind) => count(kind) > 1))
     return lacking('oneOfEach');

@@ -5,7 +5,7 @@ import { baseName, isEvidenceName, isSkippedName } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
 import { MAX_PROOF_BYTES } from '../verify/proof/file.js';
-import { recognise, type FileKind, type GivenFile } from './examination.js';
+import { certificatesIn, recognise, type FileKind, type GivenFile } from './examination.js';
 
 /** The same limit as `taactl` sets for a genesis and for evidence. */
 const MAX_FILE_BYTES = 10_000_000;
@@ -35,6 +35,12 @@ async function recogniseIn(name: string, source: ByteSource): Promise<GivenFile>
   return source.size > (isEvidenceName(name) ? MAX_PROOF_BYTES : MAX_FILE_BYTES)
     ? withoutBytes('tooLarge')
     : recognise(await source.read(0, source.size));
+}
+
+/** The certificates in the files that were chosen for an outside date. Empty if one of them has none, so that no file is silently ignored. */
+export async function readRoots(files: readonly DocumentFile[]): Promise<readonly Uint8Array[]> {
+  const read = await Promise.all(files.map(readGivenFile));
+  return read.every(({ kind }) => kind === 'roots') ? read.flatMap(({ bytes }) => certificatesIn(bytes)) : [];
 }
 
 /** A file that is given again replaces itself, and a certificate or a status counts once under whatever name. */

@@ -26,6 +26,23 @@ export const kindWords: Readonly<Record<FileKind, Bilingual>> = {
 export const inputProblemMessages: Readonly<
   Record<InputProblem, readonly [title: Bilingual, remedy: Bilingual]>
 > = {
+  readableRoots: [
+    bilingual('The file of roots holds no certificate', 'ルート証明書のファイルに証明書がありません'),
+    bilingual(
+      'For an outside date, choose the root certificates of the outside time-stamping services, in PEM or DER.',
+      '外部による日付の証明には、外部のタイムスタンプサービスのルート証明書（PEM または DER）を選択してください。',
+    ),
+  ],
+  proofForOutsideDate: [
+    bilingual(
+      'These files cannot meet the demand for an outside date',
+      'これらのファイルでは、外部による日付の証明を確認できません',
+    ),
+    bilingual(
+      'Give the document with its proof file, or start again without the demand.',
+      '文書とその証明ファイルを指定するか、選択を解除して、証明を要求せずにやり直してください。',
+    ),
+  ],
   knownFiles: [
     bilingual('A file is not understood', '扱えないファイルがあります'),
     bilingual(

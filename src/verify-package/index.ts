@@ -91,13 +91,14 @@ export {
 } from '../verify/answer/messages.js';
 export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from '../verify/doubts/doubt.js';
 export type { Closing } from '../verify/doubts/closing.js';
+export type { Contradiction } from '../verify/doubts/histories.js';
 export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../verify/doubts/file.js';
 
 // Time-stamped documents: whether each token is for its document, and the answer for it.
 export { checkDocuments, documentResults, type CheckOptions } from '../documents/check.js';
 export { evidenceJudge, type EvidenceJudge, type EvidenceSummary } from '../verify/coverage/judge.js';
 export { encodeProofFile } from '../verify/proof/file.js';
-export { EvidencePool, type AddedEvidence } from '../verify/proof/pool.js';
+export { EvidencePool, type AddedEvidence, type PoolOptions } from '../verify/proof/pool.js';
 export { combineJudges } from '../documents/combine-judges.js';
 export type { Theft } from '../verify/answer/several-taas.js';
 export type { Stance } from '../verify/answer/stance.js';

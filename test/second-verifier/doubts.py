@@ -1,5 +1,6 @@
 """The doubts file: what was found out later about a device's evidence (docs/reference/formats.md, "Doubts")."""
 
+from itertools import combinations
 from typing import NamedTuple
 
 import cbor
@@ -25,20 +26,65 @@ class Doubts(NamedTuple):
     complete: bool
     entries: list[dict]
     is_final: bool  # the TAA has closed
+    contradiction: int | None = None  # the id of a doubt that a later file of the same history has dropped
 
 
 def newest_doubts(genesis: Genesis, files: list[bytes], device: str) -> Doubts | None:
     verified = [read_doubts(genesis, data) for data in files]
     if any(doubts.device != device for doubts in verified):
         raise Refused("DOUBTS_OF_ANOTHER_DEVICE", "the doubts file is of another device")
-    last_of_each = {_history(doubts): doubts for doubts in sorted(verified, key=lambda doubts: doubts.leaf)}
-    if not last_of_each:
+    kept: list[Doubts] = []
+    for later in sorted(verified, key=lambda doubts: (doubts.leaf, -len(doubts.entries), doubts.as_of)):
+        kept = [earlier for earlier in kept if _history(earlier) != _history(later) or _dropped(earlier, later)] + [later]
+    if not kept:
         return None
-    *others, newest = sorted(last_of_each.values(), key=lambda doubts: (doubts.as_of, doubts.recoveries))
-    lost = [doubt for other in others for doubt in other.entries
-            if not any(_replaces(known, doubt) for known in newest.entries)]
-    is_reopened = any(not other.is_final and other.recoveries >= newest.recoveries for other in others)
-    return newest._replace(entries=newest.entries + lost, is_final=newest.is_final and not is_reopened)
+    contradicted = (min(doubt["id"] for doubt in _dropped(earlier, later))
+                    for earlier, later in combinations(kept, 2) if _history(earlier) == _history(later))
+    newest, *others = sorted(kept, key=lambda doubts: (-doubts.as_of, -doubts.recoveries))
+    is_reopened = any(not other.is_final and other.recoveries >= newest.recoveries and _history(other) != _history(newest)
+                      for other in others)
+    return newest._replace(entries=newest.entries + [doubt for other in others for doubt in _lost(other, newest)],
+                           is_final=newest.is_final and not is_reopened, contradiction=next(contradicted, None))
+
+
+def _lost(other: Doubts, newest: Doubts) -> list[dict]:
+    is_fork = _history(other) == _history(newest)
+    dropped = _dropped(other, newest) if is_fork else []
+    return [doubt for doubt in other.entries if doubt in dropped or not any(
+        _replaces(known, doubt) and (not is_fork or known["reported"] == doubt["reported"]) for known in newest.entries)]
+
+
+def _dropped(earlier: Doubts, later: Doubts) -> list[dict]:
+    """The doubts of `earlier` that `later` does not continue."""
+    def is_continued(old: dict, new: dict) -> bool:
+        before, after = old.get("amendment", {}), new.get("amendment", {})
+        if before.get("leaf") != after.get("leaf"):
+            return after.get("leaf", -1) > earlier.leaf
+        is_wrong_clock = old["cause"] == "unitKey" and "key" not in old
+        return before.get("kind") == after.get("kind") and (is_wrong_clock or _covers(new, old))
+
+    successors = _decided(later.entries)
+    return [doubt for identity, doubt in _decided(earlier.entries).items()
+            if identity not in successors or not is_continued(doubt, successors[identity])]
+
+
+def _decided(entries: list[dict]) -> dict[tuple, dict]:
+    """The entries that are neither proposals, markers nor guards, by what identifies them."""
+    def is_guard(entry: dict, before: dict) -> bool:
+        return "since" not in entry and entry["until"] == YEAR_2000 and before.get("id") == entry["id"]
+
+    return {tuple(entry.get(name) for name in ("id", "cause", "reported", "node", "key")): entry
+            for before, entry, after in zip([{}, *entries], entries, [*entries[1:], {}])
+            if not (_is_marker(entry) or is_guard(entry, before) or (_is_marker(after) and after["id"] == entry["id"]))}
+
+
+def _is_marker(entry: dict) -> bool:
+    """A proposal is followed by its marker, an entry with the same `id` whose period is the instant 1."""
+    return entry.get("since") == entry.get("until") == 1
+
+
+def _covers(outer: dict, inner: dict) -> bool:
+    return outer.get("since", -2**63) <= inner.get("since", -2**63) and outer["until"] >= inner["until"]
 
 
 def _history(doubts: Doubts) -> tuple:
@@ -47,8 +93,7 @@ def _history(doubts: Doubts) -> tuple:
 
 def _replaces(known: dict, other: dict) -> bool:
     same = all(known.get(name) == other.get(name) for name in ("cause", "node", "key" if "key" in other else "id"))
-    covers = known.get("since", -2**63) <= other.get("since", -2**63) and known["until"] >= other["until"]
-    return same and ("amendment" in known or covers)
+    return same and ("amendment" in known or _covers(known, other))
 
 
 def read_doubts(genesis: Genesis, data: bytes) -> Doubts:
@@ -114,10 +159,6 @@ def _read_list(data: bytes) -> dict:
 
 
 def is_wrong_clock_in_force(doubt: dict, entries: list[dict]) -> bool:
-    """A proposal is followed by its marker, an entry with the same `id` whose period is the instant 1."""
-    def is_marker(entry: dict) -> bool:
-        return entry.get("since") == entry["until"] == 1
-
-    is_proposed = any(entry is doubt and after["id"] == doubt["id"] and is_marker(after) for entry, after in zip(entries, entries[1:]))
-    return doubt["cause"] == "unitKey" and "key" not in doubt and not is_marker(doubt) and not is_proposed and \
+    is_proposed = any(entry is doubt and after["id"] == doubt["id"] and _is_marker(after) for entry, after in zip(entries, entries[1:]))
+    return doubt["cause"] == "unitKey" and "key" not in doubt and not _is_marker(doubt) and not is_proposed and \
         doubt.get("amendment", {}).get("kind") != "withdrawn"

@@ -48,8 +48,12 @@ def counting_list(token_hash: bytes, gen_time: int, lists: list[dict], devices: 
     """The earliest list that counts, a confirmed one first."""
     return min((record for evidence in devices for record in lists
                 if record["device"] == evidence.device and record["since"] <= gen_time <= record["until"]
-                and token_hash in _hashes(record) and not _is_in_doubt(record, evidence)),
+                and holds(record, token_hash) and not _is_in_doubt(record, evidence)),
                key=lambda record: (not is_confirmed(record), record["time"]), default=None)
+
+
+def holds(record: dict, token_hash: bytes) -> bool:
+    return token_hash in _hashes(record)
 
 
 def is_confirmed(record: dict) -> bool:

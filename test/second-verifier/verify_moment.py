@@ -2,7 +2,7 @@
 
 Prints one line of JSON for each moment: whether the clock was vouched for, whether issuing was permitted, whether that
 is settled, and the answer. For a token it prints the answer, its basis and the number of a known wrong clock's
-doubt, and also takes a proof file.
+doubt, and also takes a proof file. If two doubts files contradict each other, `contradiction` names the doubt.
 Exit status: 0 answered, 4 refused, 2 a wrong argument.
 """
 
@@ -15,15 +15,17 @@ from pathlib import Path
 from anchors_file import earliest_anchor, read_anchors
 from answer import Question, judge, wrong_clock
 from audits import Moment
-from bracket import read_files
+from bracket import Evidence, read_files
 from certificate import TAI_MINUS_UTC
 from errors import FAULTS, Refused
 from genesis import Genesis, read_genesis
 from group import judge_token
+from outside_date import with_outside_date
 from signer import read_claim
 from statement import SECOND
-from token_lists import files_in_proof, kind_of, read_lists
+from token_lists import files_in_proof, holds, kind_of, read_lists
 from tokens import read_roots
+from x509 import Certificate
 
 MAX_DOUBTS_AGE_S = 7 * 86_400
 
@@ -35,16 +37,24 @@ def contents(name: str) -> bytes:
         raise argparse.ArgumentTypeError(f"{name} cannot be read: {error.strerror}") from None
 
 
-def answer_token(genesis: Genesis, token: bytes, given: list[bytes], now: int) -> dict:
+def contradiction_among(devices: list[Evidence]) -> dict:
+    ids = [one.doubts.contradiction for one in devices if one.doubts and one.doubts.contradiction is not None]
+    return {"contradiction": ids[0]} if ids else {}
+
+
+def answer_token(genesis: Genesis, token: bytes, given: list[bytes], now: int, roots: list[Certificate] | None) -> dict:
+    """`roots`: None unless an outside date is demanded."""
     claim = read_claim(token)
     proofs = [file for file in given if kind_of(file) == "proof"]
     files = [part for file in given for part in (files_in_proof(file, claim.hash) if file in proofs else [file])]
-    list_files = [file for file in files if kind_of(file) == "tokenLists"]
+    list_files = {file: read_lists(genesis, file) for file in files if kind_of(file) == "tokenLists"}
     devices = read_files(genesis, [file for file in files if file not in list_files])
-    answer, basis = judge_token(claim, devices, [record for file in list_files for record in read_lists(genesis, file)],
+    answer, basis = judge_token(claim, devices, [record for records in list_files.values() for record in records],
                                 (now + TAI_MINUS_UTC - MAX_DOUBTS_AGE_S) * SECOND if proofs else 0)
     doubt = wrong_clock(basis, devices)
-    return {"answer": answer, "basis": basis} | ({"wrongClock": doubt["id"]} if doubt else {})
+    result = {"answer": answer, "basis": basis} | ({"wrongClock": doubt["id"]} if doubt else {}) | contradiction_among(devices)
+    holding = [file for file, records in list_files.items() if any(holds(record, claim.hash) for record in records)]
+    return result if roots is None else with_outside_date(result, claim.token.time // SECOND, holding, roots, now)
 
 
 def main(arguments: list[str]) -> int:
@@ -59,16 +69,21 @@ def main(arguments: list[str]) -> int:
                         help="the doubts of a proof file give a final answer for seven days, or for ever if the TAA has closed")
     parser.add_argument("--anchors", type=contents, metavar="FILE", help="adds the earliest outside time-stamp of each audit")
     parser.add_argument("--tsa-roots", type=contents, metavar="FILE", help="root certificates of the outside services")
+    parser.add_argument("--outside-date", action="store_true",
+                        help="demands that one of those services saw the token's record within two days")
     given = parser.parse_intermixed_args(arguments)
     if bool(given.moments) == (given.token is not None) or (given.anchors is not None and not given.moments):
         parser.error("give either moments or --token; --anchors needs moments")
     roots = read_roots(given.tsa_roots or b"")
     if given.anchors is not None and not roots:
         parser.error("--anchors needs --tsa-roots, with certificates in PEM or DER")
+    if given.outside_date and not (roots and given.token):
+        parser.error("--outside-date needs --token, and --tsa-roots with certificates in PEM or DER")
     try:
         genesis = read_genesis(given.genesis)
         if given.token is not None:
-            print(json.dumps(answer_token(genesis, given.token, [given.bracket, *given.further], given.now)))
+            demanded = roots if given.outside_date else None
+            print(json.dumps(answer_token(genesis, given.token, [given.bracket, *given.further], given.now, demanded)))
             return 0
         devices = read_files(genesis, [given.bracket, *given.further])
         if len(devices) > 1:
@@ -82,7 +97,7 @@ def main(arguments: list[str]) -> int:
         answer = {name: getattr(judged, name) for name in ("clock", "issuing", "settled", "answer")}
         if anchors is not None:
             answer["anchors"] = [earliest_anchor(audit, anchors) for audit in devices[0].audits if audit in judged.around]
-        print(json.dumps(answer))
+        print(json.dumps(answer | contradiction_among(devices)))
     return 0
 
 

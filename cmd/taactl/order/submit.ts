@@ -33,6 +33,8 @@ export async function submitOrder(
     await requireVersion(connection, order);
     const said = typeof extraFields === 'function' ? await extraFields(connected) : extraFields;
     const body = typeof details === 'function' ? details() : details;
+    if (order.command === 'addDoubt' || order.command === 'revokeCredential')
+      await (await import('./final-doubt.js')).confirmFinalDoubt(flags, session, connection, [order]);
     if (flags.dryRun === true)
       return printDryRun(flags, session, connected, [{ order, details: body, says: said }]);
     await checkBeforeProposing(connection, session, order, body);

@@ -23,12 +23,14 @@ export class KeptCheckpoints {
   /** The largest size of a kept checkpoint; 0 if there is none. */
   readonly size: TreeSize;
   readonly #kept: readonly Sized[];
+  readonly #sizes: ReadonlySet<TreeSize>;
   /** Roots of the verified tree at the sizes of these checkpoints. */
   readonly #roots = new Map<TreeSize, Uint8Array>();
 
   constructor(kept: readonly KeptCheckpoint[]) {
     this.#kept = kept.map((one) => ({ ...one, size: readCheckpoint(one.note)?.checkpoint.size ?? 0 }));
-    this.size = Math.max(0, ...this.#kept.map(({ size }) => size));
+    this.#sizes = new Set(this.#kept.map(({ size }) => size));
+    this.size = this.#kept.reduce((most, { size }) => Math.max(most, size), 0);
   }
 
   /** The tree heads that the checkpoints state. */
@@ -43,7 +45,7 @@ export class KeptCheckpoints {
 
   /** To be called after every leaf of the verified tree. */
   captureRoot(edge: TreeEdge): void {
-    if (this.#kept.some(({ size }) => size === edge.size)) this.#roots.set(edge.size, edge.root());
+    if (this.#sizes.has(edge.size)) this.#roots.set(edge.size, edge.root());
   }
 
   /**

@@ -9,7 +9,8 @@ import { SubscriberLogReader } from '../../client/subscriber-log-reader.js';
 import { decodeBracket, encodeBracket } from '../../verify/moment/bracket.js';
 import { trustOfGenesis, type BundleTrust } from '../../verify/certificate/bundle.js';
 import type { Doubt } from '../../verify/doubts/doubt.js';
-import { newestDoubts } from '../../verify/answer/findings.js';
+import { addsToDoubts } from '../../verify/doubts/histories.js';
+import type { TimeStampToken } from '../../verify/time-stamp-token.js';
 import { decodeDoubtsFile, verifyDoubts } from '../../verify/doubts/file.js';
 import { readDoubtRootRecord } from '../../verify/doubts/lists.js';
 import { RpcError } from '../../wire/rpc-error.js';
@@ -22,12 +23,14 @@ import {
   type MomentQuery,
 } from '../../verify/moment/index.js';
 import { decodeSupplement, encodeSupplement, MAX_SUPPLEMENT_LISTS } from '../../verify/moment/supplement.js';
+import { ListAnchors } from './anchored-lists.js';
 import { anchorsFileFromLog } from './anchors.js';
 import { momentFilesFromLog, type BracketOptions, type BracketSource, type MomentFiles } from './bracket.js';
 import { cachedLog, type CachedLog } from './cached-log.js';
 import { deviceLog } from './device-log.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
+import { listFileOfToken } from './token-lists.js';
 import { nameOf } from '../../client/device-lookup.js';
 
 /** Without an index, a log is searched for doubts only if it can be read in about a minute. */
@@ -56,6 +59,8 @@ export interface EvidenceSource {
   readonly doubts: () => Promise<FetchedDoubts>;
   /** The anchors file; null if no outside time-stamp under these roots covers an audit of the bracket. */
   readonly anchors: (bracket: Uint8Array, roots: readonly Uint8Array[]) => Promise<Uint8Array | null>;
+  readonly listFile: (token: TimeStampToken) => Promise<Uint8Array>;
+  readonly listAnchors: ListAnchors;
   /** The log of a cluster with its coverage statements. Null for a subscriber, who cannot read them, and for a copy, which has no index. */
   readonly indexedLog: BracketSource | null;
   /** Null for a subscriber, who cannot read the records that cause doubts. */
@@ -93,6 +98,8 @@ export function clusterSource(
     },
     doubts: () => fetchDoubtsFile(connection, device).catch(failedCall),
     anchors: (bracket, roots) => anchorsFileFromLog(reader, bracket, roots),
+    listFile: (token) => listFileOfToken(log, device, token),
+    listAnchors: new ListAnchors(log),
     indexedLog: connection.isOfSubscriber ? null : log,
     wholeLog: connection.isOfSubscriber ? null : reader,
     genesisFile: async () => new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
@@ -117,6 +124,8 @@ export const directorySource = (
     ),
   doubts: () => doubtsFileFromLog(log, client.device),
   anchors: (bracket, roots) => anchorsFileFromLog(log, bracket, roots),
+  listFile: (token) => listFileOfToken(log, client.device, token),
+  listAnchors: new ListAnchors(log),
   indexedLog: null,
   wholeLog: log,
   genesisFile: () => Promise.resolve(log.genesisFile),
@@ -156,13 +165,8 @@ export async function currentDoubts(source: EvidenceSource, { members }: Genesis
  */
 export function knowsMore(held: Uint8Array, fetched: Uint8Array, genesisFile: Uint8Array): boolean {
   const trust = trustOfGenesis(verifyGenesis(genesisFile, nodeVerifier).genesis);
-  const alone = verifyDoubts(fetched, trust, nodeVerifier);
-  if (!alone.ok) return verifyDoubts(held, trust, nodeVerifier).ok;
-  const both = newestDoubts([held, fetched], alone.device, trust, nodeVerifier);
-  return (
-    both?.ok === true &&
-    (both.leaf !== alone.leaf || both.asOf !== alone.asOf || both.doubts.length > alone.doubts.length)
-  );
+  const [old, now] = [verifyDoubts(held, trust, nodeVerifier), verifyDoubts(fetched, trust, nodeVerifier)];
+  return old.ok && (!now.ok || (old.device === now.device && addsToDoubts([old], now)));
 }
 
 export interface DeviceEvidence extends CurrentDoubts, MomentFiles {

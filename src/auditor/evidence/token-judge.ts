@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { nodeVerifier } from '../../base/crypto.js';
 import { cachingVerifier } from '../../base/signature-cache.js';
 import { CliError } from '../../client/errors.js';
+import type { OutsideDateDemand } from '../../verify/answer/outside-date.js';
 import { bilingual, type Bilingual } from '../../verify/answer/text.js';
 import type { BundleTrust } from '../../verify/certificate/bundle.js';
 import {
@@ -13,9 +14,11 @@ import {
   type TokenVerdict,
 } from '../../verify/answer/token-verdict.js';
 import { judgeMoment, queryOfToken, readMomentQuery } from '../../verify/moment/index.js';
+import { decodeTokenListsFile, verifyTokenLists } from '../../verify/moment/list-file.js';
 import { checkSignature, type TimeStampToken } from '../../verify/time-stamp-token.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { SearchCutShort } from './device-search.js';
+import { anchoredLists, proofPartsOf, withPartners, type FoundLists } from './proof-parts.js';
 import type { EvidenceSource, FetchedDoubts, MomentEvidence } from './source.js';
 import { statementJudge } from './statement-judge.js';
 import { evidenceAmong, type UnitDirectory } from './token-signer.js';
@@ -24,7 +27,7 @@ import { evidenceAmong, type UnitDirectory } from './token-signer.js';
 const RETRY = { attempts: 8, pauseMs: 500 } as const;
 
 export interface LogJudge extends TokenJudge {
-  /** The files that `taactl cert get --token` would write; none if the log has no evidence for the token. */
+  /** The files that `taactl cert get --token` would write, and the lists under their anchors; none if the log has no evidence for the token. */
   readonly partsFor: (token: TimeStampToken, bytes: Uint8Array) => Promise<readonly Uint8Array[]>;
 }
 
@@ -33,6 +36,7 @@ export function logJudge<Device>(
   directory: UnitDirectory<Device>,
   sourceOf: (device: Device) => EvidenceSource,
   trust: BundleTrust,
+  demand?: OutsideDateDemand,
 ): LogJudge {
   const verifier = cachingVerifier(nodeVerifier);
   const cached = sourceCache();
@@ -77,18 +81,44 @@ export function logJudge<Device>(
         : judgeMoment(files, { token: bytes }, trust, verifier, inLog),
     );
   };
+  const judgeWithDemand: typeof judge = async (token, bytes) => {
+    const verdict = await judge(token, bytes);
+    if (verdict === null || demand === undefined) return verdict;
+    if (verdict.recordedAt === undefined) return demand.applyTo(verdict, token, []);
+    let found: readonly FoundLists[] = await listsAmong(sourcesOf(token), token);
+    // A host may record the tokens of a unit that is registered only for its partner.
+    if (found.length === 0) found = withPartners(await brackets(sourcesOf(token), token, bytes));
+    const lists = (await anchoredLists(found)).map((file) => verifyTokenLists(file, trust, verifier));
+    return demand.applyTo(
+      verdict,
+      token,
+      lists.filter((file) => file.ok),
+    );
+  };
   return Object.assign(
-    (token: TimeStampToken, bytes: Uint8Array) => withRetries(() => judge(token, bytes), notShown),
+    (token: TimeStampToken, bytes: Uint8Array) => withRetries(() => judgeWithDemand(token, bytes), notShown),
     {
       knowsSigner: (token: TimeStampToken) => Promise.resolve(sourcesOf(token).length > 0),
       expect,
       partsFor: (token: TimeStampToken, bytes: Uint8Array) =>
         withRetries(
-          async () => (await brackets(sourcesOf(token), token, bytes)).files,
+          async () => proofPartsOf(await brackets(sourcesOf(token), token, bytes)),
           () => [],
         ),
     },
   );
+}
+
+async function listsAmong(
+  sources: readonly EvidenceSource[],
+  token: TimeStampToken,
+): Promise<readonly FoundLists[]> {
+  const found: FoundLists[] = [];
+  for (const source of sources) {
+    const tokens = await source.listFile(token);
+    if (decodeTokenListsFile(tokens).records.length > 0) found.push({ source, tokens });
+  }
+  return found;
 }
 
 const doubtsOf = async (source: EvidenceSource, device: string): Promise<FetchedDoubts> =>

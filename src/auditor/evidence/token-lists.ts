@@ -10,6 +10,7 @@ import type { Genesis } from '../../verify/genesis.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import type { Checkpoint } from '../../verify/log/checkpoint.js';
 import { HASH_BYTES } from '../../verify/log/merkle.js';
+import { MAX_NOTE_BYTES } from '../../verify/log/note.js';
 import type { ProvenLeaf } from '../../verify/log/receipt.js';
 import {
   encodeTokenListsFile,
@@ -19,6 +20,7 @@ import {
   verifyTokenLists,
   type VerifiedTokenLists,
 } from '../../verify/moment/list-file.js';
+import { USUAL_DELAY } from '../../verify/moment/recording.js';
 import { tokenHash, type TimeStampToken } from '../../verify/time-stamp-token.js';
 import {
   CERTIFYING_FOR,
@@ -29,6 +31,7 @@ import {
   windowStart,
   type Certifying,
 } from '../../verify/token-lists.js';
+import type { ListAnchors } from './anchored-lists.js';
 import { DeviceSearch, type SearchedLog } from './device-search.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf, requireProven } from './leaf-proof.js';
 import { firstAt, timeAt, type FetchedCheckpoint } from './receipt.js';
@@ -179,35 +182,57 @@ async function findCertificate(
 const PROOF_BYTES = 48 * HASH_BYTES;
 
 /**
+ * The lists are proved under their first anchor, if there is one by now.
  * @param published a checkpoint from after the hour was settled
  * @returns null if the lists do not fit into one file
  * @throws RpcError; ProofError
  */
 export async function listFileOfHour(
-  log: LogReader,
+  log: Pick<LogReader, 'findPage' | 'leaves'>,
   device: string,
   hour: number,
   published: FetchedCheckpoint,
+  anchors: ListAnchors,
 ): Promise<Uint8Array | null> {
+  const room = MAX_TOKEN_LISTS_BYTES - MAX_NOTE_BYTES - published.members.length;
+  const listsUnder = (tree: Checkpoint) => listsOfHour(log, device, hour, tree, room);
+  const records = await listsUnder(checkpointIn(published.note));
+  if (records === null) return null;
+  const file = { ...checkpointFields(published), device, hour, records };
+  if (records.length === 0) return encodeTokenListsFile(file);
+  // Under an earlier checkpoint, verifiers would say for ever that the record of a missing token may still be on its way.
+  const leaf = await firstAt(log, periodOfHour(hour).latest + USUAL_DELAY, published.size);
+  return encodeTokenListsFile(
+    await anchors.underFirst(file, leaf, async (tree) => (await listsUnder(tree)) ?? []),
+  );
+}
+
+/** Null if they take more than `room` bytes. */
+async function listsOfHour(
+  log: Pick<LogReader, 'findPage'>,
+  device: string,
+  hour: number,
+  checkpoint: Checkpoint,
+  room: number,
+): Promise<readonly ProvenLeaf[] | null> {
   const { earliest: from, latest: to } = periodOfHour(hour);
   const search = {
     filter: { type: 'tokenList', device },
     tokens: { from, to },
-    end: published.size,
+    end: checkpoint.size,
     limit: Infinity,
     newest: false,
   };
-  const checkpoint = checkpointIn(published.note);
   const records: ProvenLeaf[] = [];
-  let bytes = published.note.length + published.members.length;
+  let bytes = 0;
   for (let start: number | null = 0; start !== null;) {
     const { entries, next } = await log.findPage({ ...search, start });
     for (const entry of entries) {
       bytes += entry.leaf.length + PROOF_BYTES;
-      if (bytes > MAX_TOKEN_LISTS_BYTES) return null;
+      if (bytes > room) return null;
       records.push(requireProven(entry, checkpoint));
     }
     start = next;
   }
-  return encodeTokenListsFile({ ...checkpointFields(published), device, hour, records });
+  return records;
 }

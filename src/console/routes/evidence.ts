@@ -20,6 +20,7 @@ import {
   type MomentQuery,
   type MomentRefusal,
 } from '../../verify/moment/index.js';
+import { proofPartsOf } from '../../auditor/evidence/proof-parts.js';
 import { encodeProofFile } from '../../verify/proof/file.js';
 import { readToken } from '../../verify/time-stamp-token.js';
 import { jsonHandler, Refusal, fileHandler, type RequestFields, type Handler } from '../route.js';
@@ -50,7 +51,7 @@ export const evidenceRoutes = (genesis: Uint8Array | null, roots: Roots): readon
     const { source, question } = await readTokenQuery(query, connection);
     const token = readToken(question.token);
     if ('fault' in token) throw new Refusal('MALFORMED_MESSAGE', token.en);
-    const { files } = await evidenceOfMoment(source, question, queryOfToken(token).when);
+    const files = await proofPartsOf(await evidenceOfMoment(source, question, queryOfToken(token).when));
     return { name: `${source.name}-${token.genTime}.proof`, bytes: encodeProofFile([{ token, files }]) };
   }),
   fileHandler(api.anchorsFile, async (query, { connection }) => {

@@ -20,6 +20,23 @@ export function theftUnreportable({ at }: Closing): Bilingual {
   );
 }
 
+/** Where a holder gets what the TAA can no longer give: clauses. */
+export const afterClosing = {
+  finalEvidence: bilingual(
+    "the TAA has closed, so add the TSA's final evidence file (NAME.evidence), or get a new proof file from the TSA or from the keeper of the TAA's archive",
+    'TAA は閉鎖しているため、TSA の最終版の証拠ファイル（NAME.evidence）を追加するか、TSA または TAA のアーカイブの保管者から新しい証明ファイルを入手してください',
+  ),
+  gapProof: bilingual(
+    "the TAA has closed, so get the exact answer as a proof file from the TSA (NAME.gaps.proof) or from the keeper of the TAA's archive",
+    'TAA は閉鎖しているため、正確な判定には、TSA（NAME.gaps.proof）または TAA のアーカイブの保管者から証明ファイルを入手してください',
+  ),
+} as const;
+
+export const fetchFromArchive = bilingual(
+  'The TAA has closed, so the keeper of its archive must do that, with --data-dir ARCHIVE.',
+  'TAA は閉鎖しているため、アーカイブの保管者に、--data-dir ARCHIVE を付けた取得を依頼してください。',
+);
+
 export const missingRecord = bilingual(
   'This key does not record its tokens, so a thief of the key could write this time today, and nobody could report the theft. A later time-stamp over the document and this token still shows since when the token has existed.',
   'この鍵のトークンは記録されていないため、鍵を盗んだ者が今からこの時刻を書くことができ、その盗難はもう報告できません。文書とこのトークンに後から付けたタイムスタンプがあれば、その時点でトークンが存在していたことは証明できます。',

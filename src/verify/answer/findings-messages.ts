@@ -8,7 +8,8 @@ import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { settlesAt } from '../moment/issuing.js';
 import type { Judged, Missing } from './answer.js';
-import { closingLines, missingRecord } from './closing-messages.js';
+import { closingLines, fetchFromArchive, missingRecord } from './closing-messages.js';
+import { contradictionLines } from './contradiction-messages.js';
 import { joinClauses, joinSentences, bilingual, wholeSecond, type Line, type Bilingual } from './text.js';
 
 /** What happened and for which period: a clause without a final stop. */
@@ -149,6 +150,7 @@ export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Lin
     ),
   };
   return [
+    ...contradictionLines(doubts.contradiction),
     ...(state === 'current' && inForce.length + stolenUnits.length === 0 ? [none] : []),
     ...inForce.map((doubt): Line => ({
       field: 'doubt',
@@ -180,7 +182,7 @@ export const missingLines = (judged: Judged | JudgedMoment): readonly Line[] =>
     field: 'missing',
     label: bilingual('Missing', '不足'),
     tone: 'doubt',
-    text:
+    text: joinSentences(
       missing === 'doubts' || !('moment' in judged)
         ? missingDoubts(judged)
         : {
@@ -189,6 +191,8 @@ export const missingLines = (judged: Judged | JudgedMoment): readonly Line[] =>
             supplement: missingSupplement,
             record: () => missingRecord,
           }[missing](judged),
+      judged.doubts.closed === undefined || missing === 'record' ? null : fetchFromArchive,
+    ),
   }));
 
 const missingNextAudit = ({ device }: Judged): Bilingual =>

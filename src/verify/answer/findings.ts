@@ -1,22 +1,14 @@
 /** Evaluates doubts files for a certificate or a moment, and checks that they are recent enough. */
 
-import { equalBytes } from '../../base/bytes.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import { DAY, type TaiNs } from '../../time/types.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import type { TimeAuditStatement } from '../certificate/statement.js';
 import type { Closing } from '../doubts/closing.js';
 import { isSameDoubt } from '../doubts/known-doubts.js';
-import {
-  covers,
-  doubtsAbout,
-  isAboutKey,
-  isWithdrawn,
-  liftedDoubtsAbout,
-  type Doubt,
-  type DoubtQuery,
-} from '../doubts/doubt.js';
+import { doubtsAbout, isAboutKey, liftedDoubtsAbout, type Doubt, type DoubtQuery } from '../doubts/doubt.js';
 import { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../doubts/file.js';
+import { mergeDoubts, type Contradiction, type MergedDoubts } from '../doubts/histories.js';
 
 /** With an older list of doubts in a proof file or an evidence file, a yes is only provisional, unless the list is final. */
 export const MAX_DOUBTS_AGE = 7n * DAY;
@@ -52,6 +44,8 @@ export interface Findings {
   readonly closed?: Closing;
   /** Present if the TAA has closed, and no record shows the age of the token: nobody can report the theft of its key any more. */
   readonly isTheftUnreportable?: true;
+  /** Present if two of the doubts files contradict each other. The doubts of both then count. */
+  readonly contradiction?: Contradiction;
 }
 
 export interface OtherDeviceRefusal {
@@ -61,15 +55,15 @@ export interface OtherDeviceRefusal {
 }
 
 /**
- * Verifies all files and returns the newest, because doubts can be withdrawn as well as added. A recovery can lose a doubt that nobody
- * withdrew, so doubts from files of other log histories are merged in. Null if no file is given.
+ * Verifies all files and returns the newest, because doubts can be withdrawn as well as added. A recovery or a rewritten log can lose a
+ * doubt that nobody withdrew, so such doubts of the other files are merged in. Null if no file is given.
  */
 export function newestDoubts(
   files: readonly Uint8Array[],
   device: string,
   trust: BundleTrust,
   verifier: SignatureVerifier,
-): VerifiedDoubts | DoubtsRefusal | OtherDeviceRefusal | null {
+): MergedDoubts | DoubtsRefusal | OtherDeviceRefusal | null {
   const verified: VerifiedDoubts[] = [];
   for (const file of files) {
     const doubts = verifyDoubts(file, trust, verifier);
@@ -83,63 +77,6 @@ export function newestDoubts(
   return mergeDoubts(verified);
 }
 
-/** @param files of one device */
-export const lastOfEachHistory = <T extends VerifiedDoubts>(files: readonly T[]): T[] => [
-  ...new Map(
-    files
-      .toSorted((a, b) => a.leaf - b.leaf || Number(a.asOf - b.asOf))
-      .map((file) => [historyOf(file), file]),
-  ).values(),
-];
-
-/** As `newestDoubts`, for files that are verified. */
-export function mergeDoubts(files: readonly VerifiedDoubts[]): VerifiedDoubts | null {
-  const [newest, ...others] = lastOfEachHistory(files).sort(
-    (a, b) => Number(b.asOf - a.asOf) || b.recoveries.length - a.recoveries.length,
-  );
-  if (newest === undefined) return null;
-  const lost = others
-    .flatMap(({ doubts }) => doubts)
-    .filter((doubt) => !isWithdrawn(doubt) && !newest.doubts.some((known) => replaces(known, doubt)));
-  return {
-    ...newest,
-    doubts: [...newest.doubts, ...lost],
-    ...(newest.closed && closingAmong([newest, ...others]) === null && { closed: undefined }),
-  };
-}
-
-/**
- * The closing that these files of one cluster show. Null if a file shows the log open again, because a restored backup does not know of the
- * closing. That file is of a later history, whatever its date.
- */
-export function closingAmong(files: readonly VerifiedDoubts[]): Closing | null {
-  const isReopened = (final: VerifiedDoubts): boolean =>
-    files.some(
-      (other) =>
-        other.closed === undefined &&
-        other.recoveries.length >= final.recoveries.length &&
-        historyOf(other) !== historyOf(final),
-    );
-  return files.find((file) => file.closed !== undefined && !isReopened(file))?.closed ?? null;
-}
-
-/** Leaf indexes can be compared only within one history. Two recoveries from the same backup differ in nothing but their time. */
-const historyOf = ({ recoveries, doubts }: VerifiedDoubts): string =>
-  [
-    recoveries.length,
-    ...doubts.filter(({ cause }) => cause === 'recovery').map(({ reported }) => reported),
-  ].join();
-
-/** Whether `known` covers a doubt from another log history, or is an amended version of it. Ids are reused after a recovery. */
-function replaces(known: Doubt, other: Doubt): boolean {
-  if (known.cause !== other.cause || known.node !== other.node) return false;
-  const isSame =
-    known.key !== null && other.key !== null ? equalBytes(known.key, other.key) : known.id === other.id;
-  // A mere proposal must not stand for a doubt that was in force.
-  const isWeaker = known.proposed === true && other.proposed !== true;
-  return isSame && !isWeaker && (known.amendment !== null || covers(known, other));
-}
-
 /** What a doubts file must be newer than. */
 export interface FreshnessBound {
   readonly time: TaiNs;
@@ -150,13 +87,15 @@ export interface FreshnessBound {
 }
 
 export interface DoubtSources {
-  readonly file: VerifiedDoubts | null;
+  readonly file: MergedDoubts | null;
   /** Doubts read from the log of a cluster that has no complete doubts file. They can only make an answer worse. */
   readonly inLog: readonly Doubt[];
   /** If it is given, the file must be at most `MAX_DOUBTS_AGE` older. */
   readonly now?: TaiNs;
   /** The closing that the files of other devices show. */
   readonly closed?: Closing | null;
+  /** A contradiction among the files of another device of the group. */
+  readonly contradiction?: Contradiction | undefined;
 }
 
 const onlyInLog = ({ file, inLog }: DoubtSources): readonly Doubt[] =>
@@ -177,6 +116,7 @@ export function findingsOf(sources: DoubtSources, query: DoubtQuery, bound: Fres
   const inForce = proposedLast([...doubtsAbout(proven, query), ...unproven]);
   const { tokenKey } = query;
   const closed = file?.closed ?? sources.closed;
+  const contradiction = file?.contradiction ?? sources.contradiction;
   return {
     ...(file === null ? { state: 'missing' } : stateOf(file, bound, now)),
     asOf: file?.asOf ?? null,
@@ -186,6 +126,7 @@ export function findingsOf(sources: DoubtSources, query: DoubtQuery, bound: Fres
     ...(tokenKey && inForce.some((doubt) => isAboutKey(doubt, tokenKey)) && { isSignerStolen: true }),
     ...(file?.awaitsReview && { awaitsReview: true }),
     ...(inForce[0]?.proposed && { awaitsDecision: true }),
+    ...(contradiction && { contradiction }),
     ...(closed && { closed }),
     ...(closed && tokenKey && tokenKey.length > 0 && { isTheftUnreportable: true }),
   };

@@ -10,6 +10,7 @@ import { answerOfRefusal, conclude, type Answer, type Judged } from './answer.js
 import { accuracyLines, basisLines, caveatLines, qualifiersOf } from './basis-messages.js';
 import type { JudgedCertificate } from './certificate.js';
 import { asKnownAtClosing, theftUnreportable } from './closing-messages.js';
+import { contradictionClause } from './contradiction-messages.js';
 import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
 import { groupLines, groupReason } from './group-messages.js';
 import { partsOf, type Part } from './part-messages.js';
@@ -183,9 +184,10 @@ function describe(
       : reason;
   const tsa = name === null ? bidiIsolate(device) : `${bidiIsolate(name)} (${bidiIsolate(device)})`;
   const date = wholeSecond(knownAt, leapTable);
+  const contradiction = doubts.contradiction ? [contradictionClause(doubts.contradiction)] : [];
   return {
     tone,
-    title: withHeadword(headwordOf(judged), joinClauses(title, ...qualifiers)),
+    title: withHeadword(headwordOf(judged), joinClauses(title, ...qualifiers, ...contradiction)),
     scope: bilingual(`TSA ${tsa}, as known on ${date.en}.`, `TSA ${tsa}、${date.ja}時点の情報に基づきます。`),
     lines: [...lines.slice(0, 1), ...missingLines(judged), ...doubtLines(judged), ...lines.slice(1)],
   };

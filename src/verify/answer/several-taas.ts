@@ -13,6 +13,7 @@ import { builtinLeapTable } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';
 import type { Doubt } from '../doubts/doubt.js';
 import type { Answer } from './answer.js';
+import { contradictionClause } from './contradiction-messages.js';
 import { doubtReason } from './findings-messages.js';
 import { MAX_DOUBTS_AGE } from './findings.js';
 import { answers as words } from './messages.js';
@@ -68,7 +69,7 @@ export function combineAnswers(answers: readonly TaaAnswer[]): TokenVerdict | nu
     ...(isCovered(deciding) && !isRecorded ? remarkOnAge(other, deciding) : []),
   ]);
   const missingLists = isRecorded ? [] : given.flatMap((verdict) => verdict.missingLists ?? []);
-  return {
+  const combined: TokenVerdict = {
     ...deciding,
     reason: joinClauses(deciding.reason, ...remarks),
     ...(missingLists.length > 0 && { missingLists }),
@@ -78,6 +79,16 @@ export function combineAnswers(answers: readonly TaaAnswer[]): TokenVerdict | nu
       isServed: verdict?.stance?.isServed === true,
     })),
   };
+  return answers.reduce(withContradictionOf, combined);
+}
+
+/** A contradiction is named whichever TAA decides. */
+function withContradictionOf(combined: TokenVerdict, { taa, verdict }: TaaAnswer): TokenVerdict {
+  const contradiction = verdict?.contradiction;
+  if (contradiction === undefined) return combined;
+  const [{ en, ja }, { reason }] = [contradictionClause(contradiction), combined];
+  const named = bilingual(`${taa.name}: ${en}`, `${taa.name}：${ja}`);
+  return { contradiction, ...combined, reason: reason.en.includes(en) ? reason : joinClauses(reason, named) };
 }
 
 const isYes = ({ answer }: TokenVerdict): boolean => answer === 'yes' || answer === 'yesWithoutInterlock';

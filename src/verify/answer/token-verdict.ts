@@ -6,8 +6,11 @@ import { builtinLeapTable } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';
 import { answerOfRefusal, type Answer, type Judged, type Missing } from '../answer/answer.js';
 import { qualifiersOf, type Grounds } from '../answer/basis-messages.js';
-import { asKnownAtClosing, theftUnreportable } from '../answer/closing-messages.js';
+import { afterClosing, asKnownAtClosing, theftUnreportable } from '../answer/closing-messages.js';
+import { contradictionClause } from '../answer/contradiction-messages.js';
 import type { Closing } from '../doubts/closing.js';
+import type { Contradiction } from '../doubts/histories.js';
+import type { AuditAnchor } from '../moment/anchors.js';
 import { missingNames, settlementOf } from '../answer/findings-messages.js';
 import { momentReason } from '../answer/messages.js';
 import { refusalReason } from '../answer/refusal-messages.js';
@@ -57,6 +60,12 @@ export interface TokenVerdict {
   readonly wrongClockReportedAt?: TaiNs;
   /** Present if the evidence shows that the TAA has closed. */
   readonly closed?: Closing;
+  /** The TAA has closed, and its final export or its archive can say more than this evidence. */
+  readonly needsFinalEvidence?: true;
+  /** Present if two doubts files contradict each other. The doubts of both then count. */
+  readonly contradiction?: Contradiction;
+  /** By when an outside service saw the token's record. Present only if an outside date was demanded. */
+  readonly outsideDate?: AuditAnchor;
   readonly isAccuracyDisproved?: true;
   /** The token states an accuracy about which its coverage statement is too coarse to decide. A bracket can. */
   readonly isAccuracyUnchecked?: true;
@@ -123,19 +132,46 @@ export const unverifiedEvidence = ({ en, ja }: Bilingual, answer: Answer = 'notS
 export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerdict {
   if (!judged.ok)
     return unverifiedEvidence(refusalReason(judged), answerOfRefusal(judged.codes) ?? 'notShown');
-  const { device, knownAt, signer, missing } = judged;
+  const { device, knownAt, signer, missing, doubts } = judged;
   const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
   const reason = judged.covered ? coveredReason(judged, finalOn(judged)) : momentReason(judged);
-  return {
+  const verdict = {
     ...outcomeOf(judged, reason),
     ...stanceOf(judged, reason),
     tsa: tsaNameIn(judged),
     device,
     knownAt,
-    ...(isUnsettled && { askAgainAt: settlementOf(judged) }),
+    ...(isUnsettled && doubts.closed === undefined && { askAgainAt: settlementOf(judged) }),
     ...(signer?.registered === true && { certificateEnds: signer.unit.notAfter }),
   };
+  return withContradiction(
+    lacksFinalEvidence(judged) ? withAdviceAfterClosing(verdict, 'finalEvidence') : verdict,
+    doubts.contradiction,
+  );
 }
+
+/** The closing itself settles nothing, because a doubts file does not show a stop that was recorded late. */
+function lacksFinalEvidence({ doubts, missing, record }: JudgedMoment): boolean {
+  if (doubts.closed === undefined || missing.includes('record')) return false;
+  return missing.length > 0 || (record?.recorded === false && record.askAgainAt !== undefined);
+}
+
+export const withAdviceAfterClosing = <T extends Outcome>(
+  outcome: T,
+  advice: keyof typeof afterClosing,
+): T => ({
+  ...outcome,
+  reason: joinClauses(outcome.reason, afterClosing[advice]),
+  needsFinalEvidence: true,
+});
+
+export const withContradiction = (
+  verdict: TokenVerdict,
+  contradiction: Contradiction | undefined,
+): TokenVerdict =>
+  contradiction === undefined
+    ? verdict
+    : { ...verdict, reason: joinClauses(verdict.reason, contradictionClause(contradiction)), contradiction };
 
 function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, 'stance'> {
   const { answer, covered, group, record, leapTable } = judged;
@@ -206,6 +242,11 @@ export function coveredReason(
       yesReasons[isConfirmed(record) ? 'confirmed' : withoutInterlock ? 'yesWithoutInterlock' : 'yes'];
     return closed === undefined ? reason : joinClauses(asKnownAtClosing(closed), reason);
   }
+  if (closed !== undefined)
+    return bilingual(
+      'this evidence is too early for a final answer',
+      'この証拠は、判定が確定する前のものです',
+    );
   const { en, ja } =
     doubts.isStale === true && missing.length === 1
       ? bilingual(

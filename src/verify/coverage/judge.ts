@@ -17,6 +17,7 @@ import {
   coveredReason,
   forgedToken,
   outcomeOf,
+  withAdviceAfterClosing,
   type Outcome,
   type TokenVerdict,
 } from '../answer/token-verdict.js';
@@ -131,7 +132,7 @@ export function judgeByCoverage(
   const unit = cover?.certificate ?? match.unit;
   return {
     ...(cover === null
-      ? { ...notShown(gapOf(token, spanOf(evidence)), context.cluster), stance: stanceInGap(query) }
+      ? { ...answerInGap(query), stance: stanceInGap(query) }
       : withAccuracy(answerWithin(cover, query), cover, query)),
     tsa: unitName(unit),
     device: evidence.device,
@@ -288,12 +289,21 @@ function answerWithin(cover: Cover, query: Query): Outcome {
       doubtsAsOf: doubts.asOf,
     },
   });
-  if (record?.recorded !== false) return outcome(coveredReason({ ...judged, record }));
+  if (record?.recorded !== false) {
+    const found = outcome(coveredReason({ ...judged, record }));
+    return mayBeSparedByGapProof(doubts) ? withAdviceAfterClosing(found, 'gapProof') : found;
+  }
   const missingLists = [...group.keys()]
     .filter((id) => !lists.some(({ device, hour }) => device === id && hour === hourOf(token)))
     .map((id) => listFileName(id, hourOf(token)));
   return { ...outcome(recordReason(record, leapTable)), ...(missingLists.length > 0 && { missingLists }) };
 }
+
+/** A bracket shows which node audited when, and so may show that a doubt about certificates does not concern the token. */
+const mayBeSparedByGapProof = ({ closed, standing }: Findings): boolean =>
+  closed !== undefined &&
+  standing.length > 0 &&
+  standing.every(({ cause }) => cause !== 'wrongTime' && cause !== 'unitKey');
 
 function withAccuracy(outcome: Outcome, { unit }: Cover, { token, isAccuracyJudged }: Query): Outcome {
   const finding = judgeAccuracy(token.accuracy, unit.errorClass);
@@ -345,10 +355,10 @@ function stanceInGap({ evidence, token: { made }, match }: Query): Stance {
   };
 }
 
-function gapOf({ made }: TimeStampToken, span: TaiInterval | null): Bilingual {
+function gapOf({ made }: TimeStampToken, span: TaiInterval | null, isFinal: boolean): Bilingual {
   if (isTooLong(made))
     return bilingual('the token states an accuracy of more than 2 s', 'トークンの精度が 2 秒を超えています');
-  return span === null || made.latest > span.latest
+  return !isFinal && (span === null || made.latest > span.latest)
     ? bilingual(
         'not published yet, which takes up to four days',
         'この時刻の証拠は未公開です（公開まで最長 4 日）',
@@ -356,10 +366,16 @@ function gapOf({ made }: TimeStampToken, span: TaiInterval | null): Bilingual {
     : bilingual('not covered by the published periods', '公開されている保証期間の対象外です');
 }
 
-const notShown = ({ en, ja }: Bilingual, cluster: string): Outcome => ({
-  answer: 'notShown',
-  reason: bilingual(
-    `${en}; ask the TSA or its TAA (${cluster}) for a proof file`,
-    `${ja}。TSA または TAA（${cluster}）に証明ファイルを請求してください`,
-  ),
-});
+function answerInGap({ token, evidence, cluster, closed: ofOthers }: Query): Outcome {
+  const closed = evidence.doubts[0]?.closed ?? ofOthers ?? null;
+  const reason = gapOf(token, spanOf(evidence), closed !== null);
+  if (closed !== null) {
+    const advice = hasStatementFor(evidence, token) ? 'gapProof' : 'finalEvidence';
+    return withAdviceAfterClosing<Outcome>({ answer: 'notShown', reason, closed }, advice);
+  }
+  const advice = bilingual(
+    `ask the TSA or its TAA (${cluster}) for a proof file`,
+    `TSA または TAA（${cluster}）に証明ファイルを請求してください`,
+  );
+  return { answer: 'notShown', reason: joinClauses(reason, advice) };
+}

@@ -100,9 +100,9 @@ export function verifyAnchor(anchor: StampedCheckpoint, roots: readonly Uint8Arr
   return 'cause' in issuer ? issuer.reason : { tree, time: token.seconds, signer: issuer.name };
 }
 
-/** The outside time-stamp that shows by when an audit existed. */
+/** The outside time-stamp that shows by when an audit, or the record of a token, existed. */
 export interface AuditAnchor extends Pick<AnchoredTree, 'time' | 'signer'> {
-  /** `late`: more than two days after the audit. `early`: before it, so the clock of the service or of the TAA was wrong. */
+  /** `late`: more than two days after the audit or the token. `early`: before it, so the clock of the service or of the TAA was wrong. */
   readonly timing: 'inTime' | 'late' | 'early';
 }
 
@@ -147,18 +147,17 @@ export function judgeAnchors(
   }
   return {
     audits: audits.map((audit) => {
-      const found = earliest.get(audit);
-      return { sequence: audit.statement.sequence, anchor: found ? anchorOf(audit, found) : null };
+      const [found, { sequence, measuredAt }] = [earliest.get(audit), audit.statement];
+      const measured = posixSeconds(measuredAt.latest, measuredAt.taiMinusUtc);
+      return { sequence, anchor: found ? anchorOf(measured, found) : null };
     }),
     refused,
   };
 }
 
-function anchorOf(
-  { statement: { measuredAt } }: VerifiedBundle,
-  { time, signer }: AnchoredTree,
-): AuditAnchor {
-  const delay = time - posixSeconds(measuredAt.latest, measuredAt.taiMinusUtc);
+/** @param claimed the time that the audit or the token states */
+export function anchorOf(claimed: PosixSeconds, { time, signer }: AnchoredTree): AuditAnchor {
+  const delay = time - claimed;
   return {
     time,
     signer,

@@ -16,7 +16,8 @@ import { knownDoubts, newestDoubts, type DoubtSources, type OtherDeviceRefusal }
 import { isLeapSecondRefuted, taiOf, utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
 import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { Doubt } from '../doubts/doubt.js';
-import type { DoubtsRefusal, VerifiedDoubts } from '../doubts/file.js';
+import type { DoubtsRefusal } from '../doubts/file.js';
+import type { MergedDoubts } from '../doubts/histories.js';
 import { readToken, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
 import { withProvenAccuracy, type AuditedOffset, type DisprovedAccuracy } from './accuracy.js';
 import type { Basis } from './basis.js';
@@ -145,7 +146,7 @@ interface MomentContext extends Omit<DoubtSources, 'file'> {
   readonly verifier: SignatureVerifier;
   readonly lists: readonly VerifiedTokenLists[];
   /** Replaces the doubts in the files, for a caller that has merged them with others. */
-  readonly doubtsOf?: (device: string) => VerifiedDoubts | null;
+  readonly doubtsOf?: (device: string) => MergedDoubts | null;
 }
 
 export function judgeFiles(
@@ -266,7 +267,10 @@ function readCases(
   const statements = devices.flatMap(({ evidence }) => evidence.passes.map(({ bundle }) => bundle.statement));
   if ('read' in when && when.isLeapSecond && isLeapSecondRefuted(when, statements)) return noSuchSecond;
   const moment = 'read' in when ? taiOf(when, statements) : when;
-  const cases = devices.map((device) => caseOf({ ...device, moment }, token, verifier));
+  const [contradiction] = devices.flatMap(({ doubts }) => doubts.file?.contradiction ?? []);
+  const cases = devices.map(({ evidence, doubts }) =>
+    caseOf({ evidence, doubts: { ...doubts, contradiction }, moment }, token, verifier),
+  );
   if (token === null || !cases.some(isOfRecordingUnit)) return cases;
   const record = judgeRecord(token, moment, doubtsByDevice(cases), lists);
   return cases.map((one) => ({ ...one, record }));

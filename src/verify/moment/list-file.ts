@@ -17,7 +17,7 @@ import { MAX_NOTE_BYTES } from '../log/note.js';
 import { provenLeafBody, readProvenLeaf, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
 import { readSteps, stepBody } from '../members/membership-chain.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
-import { MAX_LIST_DELAY, tokenListIn, type TokenListRecord } from '../token-lists.js';
+import { includesHash, MAX_LIST_DELAY, tokenListIn, type TokenListRecord } from '../token-lists.js';
 import type { LogExcerpt } from './bracket.js';
 import { signedAtOf, type EvidenceRefusal } from './evidence.js';
 
@@ -95,6 +95,14 @@ export function readProvenLists(file: TokenListsFile, signedAt: TaiNs): Verified
 /** Whether the file is meant to hold every list of its device in which this token is. */
 export const isSearchFor = (file: TokenListsFile, token: TimeStampToken): boolean =>
   file.hour === hourOf(token) || (file.token !== undefined && equalBytes(file.token, tokenHash(token)));
+
+export function filesHolding(
+  files: readonly VerifiedTokenLists[],
+  token: TimeStampToken,
+): readonly VerifiedTokenLists[] {
+  const hash = tokenHash(token);
+  return files.filter(({ lists }) => lists.some((list) => includesHash(list, hash)));
+}
 
 // ---- hourly files --------------------------------------------------------------------------------------------------
 

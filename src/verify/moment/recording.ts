@@ -23,7 +23,7 @@ import { countsFor, includesHash, isConfirmedList } from '../token-lists.js';
 import { isSearchFor, type VerifiedTokenLists } from './list-file.js';
 
 /** A device that is connected has recorded a token after this time. */
-const USUAL_DELAY = 5n * MINUTE;
+export const USUAL_DELAY = 5n * MINUTE;
 
 /** Whether the token of a recording unit is in the log, and if that is not shown, why. */
 export type RecordAnswer =

@@ -12,9 +12,9 @@ import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
 
 /** The size limit of a proof file. One stamp takes some tens of kilobytes. */
 export const MAX_PROOF_BYTES = 1 << 26;
-const MAX_STAMPS = 4_096;
+export const MAX_STAMPS = 4_096;
 /** Eight for each device of the largest group. */
-const MAX_FILES_OF_STAMP = 256;
+export const MAX_FILES_OF_STAMP = 256;
 
 export interface ProofFile {
   /** Brackets, supplements, doubts files, list files and evidence files. */
@@ -45,11 +45,14 @@ export function proofWithParts(proof: Uint8Array, isKept: (part: Uint8Array) => 
   );
 }
 
-function encodeStamps(byToken: ProofFile['stamps']): Uint8Array {
+export function encodeStamps(byToken: ProofFile['stamps']): Uint8Array {
   const files: Uint8Array[] = [];
   const positions = new Map<string, number>();
+  // Thousands of tokens may name the same file.
+  const digests = new Map<Uint8Array, string>();
   const positionOf = (file: Uint8Array): number => {
-    const digest = hexOf(sha256(file));
+    const digest = digests.get(file) ?? hexOf(sha256(file));
+    digests.set(file, digest);
     const position = positions.get(digest) ?? files.push(file) - 1;
     positions.set(digest, position);
     return position;

@@ -19,7 +19,7 @@ import { sha256, type SignatureVerifier } from '../../base/crypto.js';
 import { cachingVerifier } from '../../base/signature-cache.js';
 import type { TaiNs } from '../../time/types.js';
 import { accuracyDisproved } from '../answer/basis-messages.js';
-import { closingAmong, lastOfEachHistory, mergeDoubts } from '../answer/findings.js';
+import { OutsideDateDemand } from '../answer/outside-date.js';
 import { refusalReason } from '../answer/refusal-messages.js';
 import type { Theft } from '../answer/several-taas.js';
 import { isTheftOf } from '../answer/stance.js';
@@ -36,10 +36,18 @@ import {
   byPrecedence,
   unverifiedEvidence,
   verdictOfMoment,
+  withContradiction,
   type TokenVerdict,
 } from '../answer/token-verdict.js';
 import type { Closing } from '../doubts/closing.js';
 import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';
+import {
+  addsToDoubts,
+  closingAmong,
+  lastOfEachHistory,
+  mergeDoubts,
+  type MergedDoubts,
+} from '../doubts/histories.js';
 import { kindOfEvidence } from '../file-kinds.js';
 import { openMomentFile } from '../moment/files.js';
 import {
@@ -50,15 +58,15 @@ import {
   type MomentRefusal,
 } from '../moment/index.js';
 import {
-  encodeTokenListsFile,
+  filesHolding,
   hourOf,
-  isSearchFor,
+  listFileName,
   verifyTokenLists,
   type VerifiedTokenLists,
 } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
-import { includesHash } from '../token-lists.js';
 import { decodeProofFile } from './file.js';
+import { excerptsOfLists } from './list-excerpts.js';
 
 /** A year of hourly files can take gigabytes. Beyond this the oldest are dropped, and a verdict names them again when it needs them. */
 const MAX_HOURLY_BYTES = 1 << 27;
@@ -67,6 +75,15 @@ const MAX_HOURLY_BYTES = 1 << 27;
 export type AddedEvidence =
   | ({ readonly ok: true; readonly kind: 'evidence' } & EvidenceSummary)
   | { readonly ok: true; readonly kind: 'proof' | 'lists' | 'doubts' };
+
+/** What the user of an `EvidencePool` demands beyond the word of the TAA. */
+export interface PoolOptions {
+  /**
+   * DER root certificates of outside time-stamping services. One of these services must have seen a token's record within two days of the
+   * token's time. Otherwise a yes becomes `notShown`, or `provisional` until the two days are over.
+   */
+  readonly outsideDateRoots?: readonly Uint8Array[] | undefined;
+}
 
 /** Files that were fetched together, without their doubts. */
 interface Source {
@@ -116,13 +133,14 @@ export class EvidencePool {
   /** Without the cache, since a statement's judge verifies each token only once. */
   readonly #tokenVerifier: SignatureVerifier;
   readonly #now: TaiNs;
+  readonly #demand: OutsideDateDemand | undefined;
   readonly #general: Source[] = [];
   /** By the hexadecimal hash of a token. */
   readonly #ofToken = new Map<string, readonly Source[]>();
   /** By hour, and then by the digest of the file. */
   readonly #hourly = new Map<number, Map<string, Source & { readonly size: number }>>();
   #hourlyBytes = 0;
-  /** By device, the newest file of each log history. */
+  /** By device, the files that no later one continues. */
   readonly #doubts = new Map<string, readonly (VerifiedDoubts & { readonly bytes: Uint8Array })[]>();
   #closed: Closing | null = null;
 
@@ -130,11 +148,12 @@ export class EvidencePool {
    * @param trust from `trustOfGenesis`
    * @param now doubts that are more than seven days older give only a provisional answer, unless they are final
    */
-  constructor(trust: BundleTrust, verifier: SignatureVerifier, now: TaiNs) {
+  constructor(trust: BundleTrust, verifier: SignatureVerifier, now: TaiNs, options: PoolOptions = {}) {
     this.#trust = trust;
     this.#verifier = cachingVerifier(verifier);
     this.#tokenVerifier = verifier;
     this.#now = now;
+    this.#demand = options.outsideDateRoots && new OutsideDateDemand(options.outsideDateRoots, now);
   }
 
   /** Adds a proof file, an evidence file, a list file or a doubts file. */
@@ -164,15 +183,16 @@ export class EvidencePool {
     further: readonly Uint8Array[] = [],
   ): TokenVerdict | null => {
     const sources = this.#sourcesOf(token, further);
-    return 'ok' in sources
-      ? unverifiedEvidence(refusalReason({ ...sources, codes: [sources.code] }))
-      : (this.#decide(token, sources)?.verdict ?? null);
+    if ('ok' in sources) return unverifiedEvidence(refusalReason({ ...sources, codes: [sources.code] }));
+    const decided = this.#decide(token, sources);
+    return decided && this.#withOutsideDate(decided.verdict, token, sources);
   };
 
-  /** The answer with all its parts. Null unless a bracket decides it; `judge` then has what coverage statements say. */
+  /** The answer with all its parts. Null if coverage statements decide it, or an outside date is demanded; `judge` then has the answer. */
   judgeMoment(token: Uint8Array): JudgedMoment | MomentRefusal | null {
     const query = readMomentQuery({ token });
     if ('ok' in query) return query;
+    if (this.#demand !== undefined) return null;
     const decided = query.token && this.#decide(query.token, this.#keptFor(query.token));
     return decided !== null && 'judged' in decided ? decided.judged : null;
   }
@@ -198,6 +218,31 @@ export class EvidencePool {
       if (known && doubt) return { doubt, knownAt: known.asOf, files: this.#doubtsFilesOf([device]) };
     }
     return null;
+  }
+
+  /** The devices whose doubts files were added. */
+  get devices(): readonly string[] {
+    return [...this.#doubts.keys()];
+  }
+
+  /** Whether the added files are newer than this doubts file, have a doubt that it lacks, or contradict it. */
+  knowsMoreThan(doubtsFile: Uint8Array): boolean {
+    const doubts = verifyDoubts(doubtsFile, this.#trust, this.#verifier);
+    return !doubts.ok || addsToDoubts(this.#doubts.get(doubts.device) ?? [], doubts);
+  }
+
+  #withOutsideDate(verdict: TokenVerdict, token: TimeStampToken, sources: readonly Source[]): TokenVerdict {
+    if (this.#demand === undefined) return verdict;
+    const { lists, coverage } = joined(sources);
+    const dated = this.#demand.applyTo(verdict, token, lists);
+    if (dated.outsideDate?.timing === 'inTime' || coverage.length === 0) return dated;
+    // A proof that was saved before the anchor shows the record, so nothing else would ask for the hourly file.
+    const holding = filesHolding(lists, token);
+    if (holding.length === 0 || holding.some(({ hour }) => hour !== undefined)) return dated;
+    return {
+      ...dated,
+      missingLists: [...new Set(holding.map(({ device }) => listFileName(device, hourOf(token))))],
+    };
   }
 
   #addProof(file: Uint8Array): AddedEvidence | EvidenceFileRefusal {
@@ -284,7 +329,7 @@ export class EvidencePool {
       this.#closed = closingAmong([...this.#doubts.values()].flat());
   }
 
-  #doubtsOf(device: string): VerifiedDoubts | null {
+  #doubtsOf(device: string): MergedDoubts | null {
     const merged = mergeDoubts(this.#doubts.get(device) ?? []);
     // The file of another device may show that the log was opened again.
     return merged?.closed !== undefined && this.#closed === null ? { ...merged, closed: undefined } : merged;
@@ -342,9 +387,10 @@ export class EvidencePool {
       cluster: this.#trust.clusterId,
     };
     const candidates = coverage.flatMap((evidence) => {
-      const doubts = evidence.doubts.map((own) => this.#doubtsOf(own.device) ?? own);
-      const verdict = judgeByCoverage({ ...evidence, doubts }, token, { ...context, isAccuracyJudged });
-      if (verdict === null) return [];
+      const doubts = evidence.doubts.map((own): MergedDoubts => this.#doubtsOf(own.device) ?? own);
+      const covered = judgeByCoverage({ ...evidence, doubts }, token, { ...context, isAccuracyJudged });
+      if (covered === null) return [];
+      const verdict = withContradiction(covered, doubts.find((one) => one.contradiction)?.contradiction);
       const devices = doubts.map(({ device }) => device);
       const files = () => [excerptOfEvidence(evidence, token.made)];
       return { verdict, devices, files, hasStatement: hasStatementFor(evidence, token) };
@@ -422,18 +468,3 @@ const joined = (sources: readonly Source[]): Source => ({
   coverage: sources.flatMap(({ coverage }) => coverage),
   lists: sources.flatMap(({ lists }) => lists),
 });
-
-/** List files with only the lists that hold the token. Of files that say the same, the newest is kept. */
-function excerptsOfLists(files: readonly VerifiedTokenLists[], token: TimeStampToken): readonly Uint8Array[] {
-  const hash = tokenHash(token);
-  const excerpts = new Map<string, Uint8Array>();
-  for (const file of files.toSorted((a, b) => Number(a.signedAt - b.signedAt))) {
-    const records = file.lists.filter((list) => includesHash(list, hash)).map(({ proof }) => proof);
-    if (records.length > 0 || isSearchFor(file, token))
-      excerpts.set(
-        [file.device, ...records.map(({ index }) => index)].join(),
-        encodeTokenListsFile({ ...file, records, token: hash, hour: undefined }),
-      );
-  }
-  return [...excerpts.values()];
-}

@@ -11,18 +11,15 @@ import type { TaiNs } from '../../time/types.js';
 import { combineAnswers, keyAtStake } from '../answer/several-taas.js';
 import type { TaaName, TokenVerdict } from '../answer/token-verdict.js';
 import { trustOfGenesis } from '../certificate/bundle.js';
-import { decodeEvidenceFile, type EvidenceFileRefusal } from '../coverage/file.js';
-import { decodeDoubtsFile } from '../doubts/file.js';
+import type { EvidenceFileRefusal } from '../coverage/file.js';
 import { kindOfEvidence } from '../file-kinds.js';
 import type { VerifiedGenesis } from '../genesis.js';
 import { readCheckpoint } from '../log/checkpoint.js';
 import { logOrigin } from '../log/checkpoint-policy.js';
-import { verifyLeaves } from '../log/receipt.js';
-import type { LogExcerpt } from '../moment/bracket.js';
-import { openMomentFile } from '../moment/files.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
+import { checkpointOf, isSignedCheckpoint } from './checkpoints.js';
 import { decodeProofFile, proofWithParts } from './file.js';
-import { EvidencePool, type AddedEvidence } from './pool.js';
+import { EvidencePool, type AddedEvidence, type PoolOptions } from './pool.js';
 
 export interface TaaPool {
   readonly taa: TaaName;
@@ -58,7 +55,12 @@ export class TaaPools {
   readonly #origins: readonly string[];
 
   /** @param geneses none twice; `add` needs at least one */
-  constructor(geneses: readonly VerifiedGenesis[], verifier: SignatureVerifier, now: TaiNs) {
+  constructor(
+    geneses: readonly VerifiedGenesis[],
+    verifier: SignatureVerifier,
+    now: TaiNs,
+    options?: PoolOptions,
+  ) {
     const names = geneses.map(({ genesis }) => genesis.clusterId);
     this.#origins = names.map(logOrigin);
     this.all = geneses.map(({ genesis, hash: bytes }) => {
@@ -67,14 +69,8 @@ export class TaaPools {
       const signers = { ...trust, verifier: cachingVerifier(verifier) };
       return {
         taa: { name: isUnique ? id : `${id} ${hash.slice(0, SHORT_HASH)}`, hash },
-        pool: new EvidencePool(trust, verifier, now),
-        hasSigned: (file) => {
-          const { checkpoint, members } = checkpointOf(file) ?? {};
-          return (
-            checkpoint !== undefined &&
-            verifyLeaves({ checkpoint, ...(members && { members }) }, [], signers).ok
-          );
-        },
+        pool: new EvidencePool(trust, verifier, now, options),
+        hasSigned: (file) => isSignedCheckpoint(checkpointOf(file), signers),
       };
     });
   }
@@ -132,9 +128,3 @@ export class TaaPools {
 /** The proof file with only the parts of this TAA. Bytes that are no proof file stay as they are, so that the pool refuses them. */
 export const shareOf = ({ hasSigned }: TaaPool, proof: Uint8Array): Uint8Array =>
   orNull(() => proofWithParts(proof, hasSigned)) ?? proof;
-
-function checkpointOf(file: Uint8Array): Pick<LogExcerpt, 'checkpoint' | 'members'> | null {
-  if (kindOfEvidence(file) === 'evidence') return orNull(() => decodeEvidenceFile(file));
-  const { excerpt, lists } = openMomentFile(file);
-  return excerpt ?? lists ?? orNull(() => decodeDoubtsFile(file));
-}

@@ -79,7 +79,7 @@ export class CoverageComparison {
 const omitsDisproof = (verdict: TokenVerdict | null, { disprovedAccuracy }: JudgedMoment): boolean =>
   (disprovedAccuracy?.stated ?? 0n) > 0n && verdict?.reason.en.includes('the stated accuracy is') !== true;
 
-async function runUntilCovered(world: World): Promise<LogCopy> {
+export async function runUntilCovered(world: World): Promise<LogCopy> {
   const { time, cluster } = world;
   time.start(optIn(world));
   time.run(history(world));

@@ -1,9 +1,12 @@
 /** Does for a device in a test log what people, two nodes and the publishing command do for its public evidence. */
 
 import { evidenceAssembler } from '../../../src/auditor/coverage/evidence-files.js';
+import { makeGapProofs } from '../../../src/auditor/coverage/gap-proofs.js';
 import { coverageLogOf } from '../../../src/auditor/coverage/records.js';
+import { directorySource } from '../../../src/auditor/evidence/source.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { deriveCoverage } from '../../../src/report/coverage/derive.js';
+import { verifyEvidenceFile } from '../../../src/verify/coverage/file.js';
 import { dayOf, dueAt } from '../../../src/verify/coverage/statement.js';
 import type { AuditedDevice } from './audited-device.js';
 
@@ -44,4 +47,18 @@ export async function recordDueDays(tsa: AuditedDevice): Promise<void> {
       const step = tsa.cluster.propose(node, { kind: 'coverage', statements });
       if (!step.accepted) throw new Error(step.reason);
     }
+}
+
+/** As `taactl service export-final` makes them. @param evidenceFile null for a TSA without public evidence */
+export async function gapProofsOf(tsa: AuditedDevice, evidenceFile: Uint8Array | null, maxBytes = Infinity) {
+  const [doubts, { cluster, device, genesisFile }] = [await tsa.doubtsFile(), tsa];
+  const log = { ...tsa.log(), authority: cluster.authority, published: cluster.leaves.length, genesisFile };
+  const evidence = evidenceFile && verifyEvidenceFile(evidenceFile, tsa.trust, nodeVerifier);
+  if (evidence?.ok === false) throw new Error(evidence.message);
+  const [source, proofs] = [directorySource(log, { device, identity: device }), [] as Uint8Array[]];
+  const counts = await makeGapProofs(
+    { log, source, evidence, doubts, maxBytes },
+    async (proof) => void proofs.push(proof),
+  );
+  return { ...counts, proofs };
 }

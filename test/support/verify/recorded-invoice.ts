@@ -6,14 +6,20 @@ import { sha256 } from '../../../src/base/crypto.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { stampedPdf } from '../../../src/lab/rfc3161/sample-pdf.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
+import { HOUR, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
 import { hourOf, listFileName } from '../../../src/verify/moment/list-file.js';
 import { readUnitCertificate } from '../../../src/verify/time-stamp-token.js';
+import { anchor, hourlyFileOf, proofOf } from './anchoring.js';
 import { publishedEvidence } from './coverage.js';
 import { RecordingScene } from './recording-stories.js';
 
 /** @param reasonOfStop if the TSA is stopped soon afterwards */
-export async function recordedInvoice(directory: string, reasonOfStop?: string, version = 9) {
+export async function recordedInvoice(
+  directory: string,
+  reasonOfStop?: string,
+  version = 9,
+  isAnchored = false,
+) {
   const [scene, unit] = [
     new RecordingScene(version),
     createUnit('Recording TSA', { notBefore: 1e9, notAfter: 4e9 }),
@@ -35,13 +41,16 @@ export async function recordedInvoice(directory: string, reasonOfStop?: string, 
   scene.pass(30);
   if (reasonOfStop !== undefined)
     scene.at(60).order({ command: 'stopClient', device: tsa.device, reason: reasonOfStop });
+  const earlyProof = await proofOf(scene);
+  if (isAnchored) await anchor(tsa, 2n * HOUR);
   return {
     scene,
     forged,
     genuine,
+    earlyProof,
     genesis: write('genesis', tsa.genesisFile),
     evidence: write('site/tsa.evidence', await publishedEvidence(tsa)),
-    list: write(`site/${listFileName(tsa.device, hourOf(scene.read))}`, (await scene.lists())[0]),
+    list: write(`site/${listFileName(tsa.device, hourOf(scene.read))}`, await hourlyFileOf(scene)),
     nowMs: Number(tsa.cluster.now / NS_PER_MS),
   };
 }

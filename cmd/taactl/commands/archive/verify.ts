@@ -68,7 +68,8 @@ export const verifyCommand = command(
       .option('checkpoint', {
         type: 'string',
         array: true,
-        describe: 'checkpoint saved earlier; the archive must contain its tree',
+        describe:
+          'checkpoint saved earlier, or a receipt, proof file, doubts file or evidence file; the archive must contain its trees',
       })
       .options(fileOptions),
   async (flags, session) => {

@@ -44,7 +44,8 @@ export const verifyCommand = command(
       .option('checkpoint', {
         type: 'string',
         array: true,
-        describe: 'checkpoint saved earlier; the log must still contain its tree',
+        describe:
+          'checkpoint saved earlier, or a receipt, proof file, doubts file or evidence file; the log must still contain its trees',
       })
       .option('save-checkpoint', optionalString('save the verified checkpoint in this file'))
       .option(

@@ -137,7 +137,7 @@ export const answerJson = ({
 });
 
 export const findingsJson = (
-  { state, asOf, standing: inForce, lifted, awaitsDecision }: Findings,
+  { state, asOf, standing: inForce, lifted, awaitsDecision, contradiction }: Findings,
   leapTable: LeapTable,
 ): Json => ({
   state,
@@ -145,6 +145,7 @@ export const findingsJson = (
   doubts: inForce.map((doubt) => doubtJson(doubt, leapTable)),
   lifted: lifted.map((doubt) => doubtJson(doubt, leapTable)),
   ...(awaitsDecision && { awaitsDecision }),
+  ...(contradiction && { contradiction: { ...contradiction } }),
 });
 
 export function doubtJson(doubt: Doubt, leapTable: LeapTable): Json {

@@ -16,6 +16,7 @@ import {
 } from '../../../../src/documents/combine-judges.js';
 import { FileEvidence, type FilesOfTaa } from '../../../../src/documents/evidence.js';
 import { reworded } from '../../../../src/documents/holder-terms.js';
+import { OutsideDateDemand } from '../../../../src/verify/answer/outside-date.js';
 import type { Theft } from '../../../../src/verify/answer/several-taas.js';
 import { isTheftOf } from '../../../../src/verify/answer/stance.js';
 import type { TokenJudge } from '../../../../src/verify/answer/token-verdict.js';
@@ -37,6 +38,7 @@ export interface EvidenceFlags extends Omit<GlobalFlags, 'genesis'> {
   readonly genesis?: readonly string[] | undefined;
   readonly evidence?: readonly string[] | undefined;
   readonly dataDir?: readonly string[] | undefined;
+  readonly tsaRoots?: string | undefined;
   readonly saveProof: boolean;
 }
 
@@ -67,6 +69,10 @@ export async function withEvidence(
   const { evidence: named = [], dataDir: directories = [] } = flags;
   const resolved = resolveFlags(globalFlagsOf(flags), session);
   const [hasCluster, isNamed] = [resolved.endpoints !== undefined, named.length + directories.length > 0];
+  const roots =
+    flags.tsaRoots === undefined
+      ? undefined
+      : (await import('../archive/shared.js')).readRoots(flags.tsaRoots);
   if (named.length > 0) requireSetting(resolved, 'genesis', 'it says whose evidence to trust');
   if (!isNamed && !hasCluster && (found.length === 0 || resolved.genesis === undefined)) {
     if (flags.saveProof)
@@ -82,7 +88,7 @@ export async function withEvidence(
   const withCluster = async (then: (log: OpenLog) => Promise<void>): Promise<void> =>
     (await import('./logs.js')).withCluster(globalFlagsOf(flags), session, then);
   const workWith = async (logs: readonly OpenLog[]): Promise<void> => {
-    const sources = new Sources(pinned, named, logs);
+    const sources = new Sources(pinned, named, logs, roots);
     if (!hasCluster || !isNamed || sources.isNamedForEachTaa) return work(await sources.open(found));
     return withCluster(async (cluster) => work(await sources.open(found, cluster)));
   };
@@ -97,6 +103,7 @@ class Sources {
   readonly #geneses: readonly VerifiedGenesis[];
   readonly #isPinned: boolean;
   readonly #logs: readonly OpenLog[];
+  readonly #outsideDateRoots: readonly Uint8Array[] | undefined;
   readonly #now = taiFromDate(Date.now());
   readonly #pools: TaaPools;
   readonly #files: FileEvidence;
@@ -104,7 +111,12 @@ class Sources {
   #failure: CliError | null = null;
 
   /** @throws CliError usage if a named file is no evidence, or the logs do not go together */
-  constructor(pinned: readonly VerifiedGenesis[], named: readonly string[], logs: readonly OpenLog[]) {
+  constructor(
+    pinned: readonly VerifiedGenesis[],
+    named: readonly string[],
+    logs: readonly OpenLog[],
+    outsideDateRoots: readonly Uint8Array[] | undefined,
+  ) {
     const stated = distinctGeneses(logs.map(({ genesis }) => genesis));
     if (stated.length < logs.length)
       throw usageError('--data-dir names two copies of the log of one TAA; give only the newer copy');
@@ -113,6 +125,7 @@ class Sources {
     this.#isPinned = pinned.length > 0;
     this.#geneses = this.#isPinned ? pinned : stated;
     this.#logs = logs;
+    this.#outsideDateRoots = outsideDateRoots;
     this.#pools = this.#newPools();
     const folders = [...new Set(named.map((path) => dirname(path)))];
     this.#files = new FileEvidence(this.#pools, (name) =>
@@ -135,10 +148,11 @@ class Sources {
     const [files, logs] = [this.#files, [...this.#logs, ...(cluster ? [cluster] : [])]];
     for (const file of found) await files.add(file);
     for (const log of logs) if (!this.#geneses.some((one) => isOf(log, one))) this.#refuseLog(log);
+    const demand = this.#outsideDateRoots && new OutsideDateDemand(this.#outsideDateRoots, this.#now);
     const taas = this.#pools.all.map((pool, i) => {
       const [own, log] = [files.of(pool), this.#logOf(i, logs)];
       if (log === undefined) return own;
-      return withLog(own, pool, log, found.length > 0 || this.#withNamedFile.has(pool));
+      return withLog(own, pool, log, found.length > 0 || this.#withNamedFile.has(pool), demand);
     });
     return {
       ...combineTaas(taas),
@@ -150,7 +164,7 @@ class Sources {
   }
 
   #newPools(): TaaPools {
-    return new TaaPools(this.#geneses, nodeVerifier, this.#now);
+    return new TaaPools(this.#geneses, nodeVerifier, this.#now, { outsideDateRoots: this.#outsideDateRoots });
   }
 
   #logOf(position: number, logs: readonly OpenLog[]): OpenLog | undefined {
@@ -176,12 +190,20 @@ class Sources {
 }
 
 /** The files and the log of one TAA together. */
-function withLog(files: FilesOfTaa, pool: TaaPool, opened: OpenLog, hasFiles: boolean): TaaEvidence {
-  const log = opened.judge;
+function withLog(
+  files: FilesOfTaa,
+  pool: TaaPool,
+  opened: OpenLog,
+  hasFiles: boolean,
+  demand: OutsideDateDemand | undefined,
+): TaaEvidence {
+  const log = opened.judgeWith(demand);
+  let lacksDoubts: boolean | undefined;
   const fetch: TokenEvidence['partsFor'] = async (token, bytes) =>
     (await log.knowsSigner?.(token)) === false ? [] : log.partsFor(token, bytes);
   const withFiles: TokenJudge = async (token, bytes) => {
-    if ((await files.judge(token, bytes)) === null) return log(token, bytes);
+    const isOnlyInLog = (await files.judge(token, bytes)) === null;
+    if (isOnlyInLog && !(lacksDoubts ??= await knowsLess(opened, pool))) return log(token, bytes);
     const verdict = await files.judge(token, bytes, await fetch(token, bytes));
     if (verdict !== null && verdict.answer !== 'provisional') return verdict;
     // The log may hold a doubt that no file proves yet, and it knows why it has no evidence.
@@ -202,6 +224,16 @@ function withLog(files: FilesOfTaa, pool: TaaPool, opened: OpenLog, hasFiles: bo
     partsFor: async (token, bytes) => files.partsFor(token, bytes, await fetch(token, bytes)),
     theftOf: theftFinder(pool, opened),
   };
+}
+
+/** A doubt in the user's files counts for every token, also if the log is an older copy, or was rewritten without the doubt. */
+async function knowsLess(log: OpenLog, { pool }: TaaPool): Promise<boolean> {
+  for (const device of pool.devices) {
+    // A failed call only chooses the slower way, which reads the files and the log together.
+    const fetched = await log.doubtsFile(device).catch(() => null);
+    if (fetched?.ok !== true || pool.knowsMoreThan(fetched.file)) return true;
+  }
+  return false;
 }
 
 /** Asks by the key and not by the token, because a subscriber or a backup no longer knows a stolen unit that was removed. */

@@ -34,6 +34,7 @@ export const checkCommand = command(
       'taactl check contract.pdf --genesis genesis',
       'taactl check invoices --save-proof --report report.html',
       'taactl check invoices --evidence tsa-1.evidence --genesis genesis --csv-file stamps.csv',
+      'taactl check contract.pdf --genesis genesis --tsa-roots tsa-roots.pem',
       'taactl check invoices --genesis new.genesis --genesis old.genesis --evidence old.evidence',
     ],
   },
@@ -76,6 +77,12 @@ export const checkCommand = command(
         nargs: 1,
       })
       .option(
+        'tsa-roots',
+        optionalString(
+          "demand that an outside time-stamping service under these root certificates saw each token's record within two days",
+        ),
+      )
+      .option(
         'save-proof',
         flag('write the evidence for each document into DOCUMENT.proof, for checks offline'),
       )
@@ -106,7 +113,7 @@ export const checkCommand = command(
     const files = documentFiles(paths);
     // The files that flags name may lie among the documents, and need no stamp.
     const ofFlags = new Set(
-      [...genesisPathsOf(flags, session), report, csvFile, ...(flags.evidence ?? [])].map(
+      [...genesisPathsOf(flags, session), report, csvFile, flags.tsaRoots, ...(flags.evidence ?? [])].map(
         (path) => path && resolve(path),
       ),
     );
@@ -130,7 +137,14 @@ export const checkCommand = command(
       });
       if (flags.saveProof && 'partsFor' in evidence)
         checked = savingProofs(checked, folder, evidence, (proof) => proofs.push(proof));
-      const record = await recordCheck(folder, checked, { checkedAt, from, until, geneses, refusedEvidence });
+      const record = await recordCheck(folder, checked, {
+        checkedAt,
+        from,
+        until,
+        geneses,
+        refusedEvidence,
+        demandsOutsideDate: flags.tsaRoots !== undefined,
+      });
       const result = { ...record, fileCount: files.filter(isAsked).length, proofs };
       printReport(session, csv ? 'csv' : output, language, result);
       if (report !== undefined) await writeReport(report, record, language);

@@ -6,6 +6,7 @@ import { logJudge, type LogJudge } from '../../../../src/auditor/evidence/token-
 import { unitsInCluster, unitsInCopy } from '../../../../src/auditor/evidence/token-signer.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { fetchDoubtsFile, listDoubts, type FetchedDoubts } from '../../../../src/client/doubts.js';
+import type { OutsideDateDemand } from '../../../../src/verify/answer/outside-date.js';
 import { trustOfGenesis } from '../../../../src/verify/certificate/bundle.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { verifyGenesis, type VerifiedGenesis } from '../../../../src/verify/genesis.js';
@@ -16,7 +17,7 @@ export interface OpenLog {
   readonly name: string;
   /** As the log itself states it. */
   readonly genesis: VerifiedGenesis;
-  readonly judge: LogJudge;
+  readonly judgeWith: (demand: OutsideDateDemand | undefined) => LogJudge;
   /** Of all devices that the user may see, without proof. */
   readonly doubts: () => Promise<readonly Doubt[]>;
   readonly doubtsFile: (device: string) => Promise<FetchedDoubts>;
@@ -35,7 +36,13 @@ export const withCluster = (
     return work({
       name: 'the cluster',
       genesis,
-      judge: logJudge(units, (client) => clusterSource(connection, client), trustOfGenesis(genesis.genesis)),
+      judgeWith: (demand) =>
+        logJudge(
+          units,
+          (client) => clusterSource(connection, client),
+          trustOfGenesis(genesis.genesis),
+          demand,
+        ),
       doubts: async () => (await listDoubts(connection))?.doubts ?? [],
       doubtsFile: (device) => fetchDoubtsFile(connection, device),
     });
@@ -53,7 +60,8 @@ export async function withCopies(
     const opened: OpenLog = {
       name: path,
       genesis,
-      judge: logJudge(units, (device) => directorySource(log, device), trustOfGenesis(genesis.genesis)),
+      judgeWith: (demand) =>
+        logJudge(units, (device) => directorySource(log, device), trustOfGenesis(genesis.genesis), demand),
       doubts: () => Promise.resolve(log.authority.doubts().doubts),
       doubtsFile: (device) => doubtsFileFromLog(log, device),
     };

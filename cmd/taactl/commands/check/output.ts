@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs';
 import { throttleProgress } from '../../../../src/auditor/progress.js';
 import { bytesOf } from '../../../../src/base/bytes.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
 import type { Language } from '../../../../src/base/language.js';
 import { safeText } from '../../../../src/base/safe-text.js';
 import { exitCodes, usageError } from '../../../../src/client/errors.js';
@@ -136,12 +137,23 @@ function summaryOf(report: CheckReport): readonly Bilingual[] {
   ].filter((line) => line !== null);
 }
 
-function proofLine({ file, failure, isSettled, saveAgainAt, freeText }: SavedProof): Bilingual {
+function proofLine({
+  file,
+  failure,
+  isSettled,
+  saveAgainAt,
+  needsFinalEvidence,
+  freeText,
+}: SavedProof): Bilingual {
   if (failure !== null)
     return bilingual(`Not saved: ${file}: ${failure.en}.`, `${file} は保存していません：${failure.ja}。`);
   const date = saveAgainAt === null ? null : timeText(saveAgainAt);
-  const when =
-    date === null
+  const when = needsFinalEvidence
+    ? bilingual(
+        "with the TSA's final files or the TAA's archive, because the TAA has closed",
+        '閉鎖した TAA のアーカイブか、TSA の最終版のファイルを指定して',
+      )
+    : date === null
       ? bilingual('when there is newer evidence', '新しい証拠が得られたら')
       : bilingual(`after ${date.en}`, `${date.ja}以降に`);
   return joinSentences(
@@ -177,10 +189,13 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     until: utcOrNull(report.until),
     genesis: geneses[0] ?? null,
     geneses,
+    demandsOutsideDate: report.demandsOutsideDate === true,
     note: notJudgedNote[language],
     rows: rows.map((row) => ({
       ...row,
       closed: row.closed && closingJson(row.closed),
+      contradiction: row.contradiction && { ...row.contradiction },
+      outsideDate: row.outsideDate && { ...row.outsideDate, time: posixLabel(row.outsideDate.time) },
       time: utcOrNull(row.time),
       knownAt: utcOrNull(row.knownAt),
       certificateEnds: utcOrNull(row.certificateEnds),

@@ -22,9 +22,11 @@ export interface SavedProof {
   readonly file: string;
   /** Why it was not written; null if it was. */
   readonly failure: Bilingual | null;
-  /** Whether it alone gives a final yes or no for each of its stamps, or their TAA has closed and makes no newer evidence. */
+  /** Whether it alone gives a final yes or no for each of its stamps, or their TAA has closed and has left no better evidence. */
   readonly isSettled: boolean;
   readonly saveAgainAt: TaiNs | null;
+  /** A TAA has closed, and its final export or its archive can complete the file. */
+  readonly needsFinalEvidence: boolean;
   /** What people wrote into its records. */
   readonly freeText: readonly string[];
 }
@@ -60,6 +62,7 @@ async function saveProof(
     failure,
     isSettled: false,
     saveAgainAt: null,
+    needsFinalEvidence: false,
     freeText: [],
   });
   if (refused.get(file)?.isPartlyUsed === true)
@@ -111,14 +114,19 @@ async function saveProof(
     return failed(untranslated(messageOf(error)));
   }
   const verdicts = proven.map(({ token }) => pools.judge(token));
+  const needsFinalEvidence = verdicts.some((verdict) => verdict?.needsFinalEvidence === true);
   const dates = verdicts.flatMap((verdict) => verdict?.askAgainAt ?? []);
   return {
     file,
     failure: null,
-    isSettled: verdicts.every(
-      (verdict) =>
-        verdict?.closed !== undefined || ['yes', 'yesWithoutInterlock', 'no'].includes(verdict?.answer ?? ''),
-    ),
+    needsFinalEvidence,
+    isSettled:
+      !needsFinalEvidence &&
+      verdicts.every(
+        (verdict) =>
+          verdict?.closed !== undefined ||
+          ['yes', 'yesWithoutInterlock', 'no'].includes(verdict?.answer ?? ''),
+      ),
     saveAgainAt: dates.length === 0 ? null : dates.reduce((a, b) => (a > b ? a : b)),
     freeText: [
       ...new Set(

@@ -16,6 +16,7 @@ import {
 } from '../doubt/text.js';
 import { distrustRootCommand } from './distrust-root.js';
 import { lostCommand } from './lost.js';
+import { confirmFinalDoubt } from '../../order/final-doubt.js';
 import { findLaggingNodes } from '../../order/late-nodes.js';
 import { command, group, publicReason, withDryRun } from '../../cli/options.js';
 import { printDryRun } from '../../order/submit.js';
@@ -74,6 +75,8 @@ const compromise = command(
       const sinceText = since === null ? null : formatUtc(since, leap);
       const plan = await planReport(connected, flags.lostKey, since, flags.reason);
       const { key, steps, untold } = plan;
+      const orders = steps.map(({ order }) => order);
+      await confirmFinalDoubt(flags, session, connected.connection, orders);
       if (flags.dryRun === true)
         return printDryRun(
           flags,

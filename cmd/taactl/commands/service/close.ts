@@ -1,10 +1,13 @@
 /** `taactl service close` and `taactl service export-final`: the last steps of a TAA. */
 
 import { existsSync } from 'node:fs';
+import { safeText } from '../../../../src/base/safe-text.js';
 import { usageError } from '../../../../src/client/errors.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
+import { utc } from '../../../../src/operator/time-text.js';
+import type { FinalEvidence } from '../../../../src/procedures/final-export.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
-import { renderTable } from '../../../shared/output/table.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command, publicReason, withDryRun } from '../../cli/options.js';
 import { print, requireSetting, resolveFlags, warnerOf, withConnection } from '../../cli/settings.js';
 import { submitOrder } from '../../order/submit.js';
@@ -54,38 +57,74 @@ export const closeCommand = command(
     ),
 );
 
+const exportedJson = ({ gapProofs: { missingUntil, ...gapProofs }, ...rest }: FinalEvidence) => ({
+  ...rest,
+  gapProofs: { ...gapProofs, missingUntil: missingUntil === null ? null : utc(missingUntil) },
+});
+
+function gapProofsText({ name, gapProofs: { tokens, folder, freeText } }: FinalEvidence): string {
+  if (tokens === 0) return '';
+  return `\n${renderFields([
+    ['gap proofs', `${folder}, for ${tokens} of the tokens of ${name}; send this folder to that TSA alone`],
+    ...freeText.map(
+      (text) => ['free text', `Whoever gets these proofs can read: "${safeText(text)}"`] as const,
+    ),
+  ])}`;
+}
+
 export const exportFinalCommand = command(
   'export-final',
   {
-    summary: 'Write the final evidence that each TSA must publish',
+    summary: 'Write the final evidence of each TSA',
     details:
-      'Each subscriber gets a folder with the genesis and the final doubts of its devices. A TSA with public evidence also gets its evidence file, its page and its hourly token lists. Run the command again after a new doubt.',
+      'Each subscriber gets a folder with the genesis and the final doubts of its devices. A TSA with public evidence also gets its evidence file, its page and its hourly token lists. A second folder, SUBSCRIBER.private, gets proof files for the recorded tokens that the public evidence does not answer for. Run the command again after a new doubt.',
     examples: ['taactl service export-final --genesis genesis --out final'],
   },
-  (sub) => sub.option('out', requiredString('directory that gets a folder for each subscriber')),
+  (sub) =>
+    sub
+      .option('out', requiredString('directory that gets a folder for each subscriber'))
+      .option('max-gap-proofs', {
+        type: 'string',
+        default: '256',
+        describe: 'MiB of gap proofs after which the older tokens of a device get none',
+      }),
   async (flags, session) => {
+    if (!/^\d{1,8}$/.test(flags.maxGapProofs))
+      throw usageError(`--max-gap-proofs: ${flags.maxGapProofs} is not a whole number of MiB`);
     const { exportFinalEvidence } = await import('../../../../src/procedures/final-export.js');
     const path = requireSetting(resolveFlags(flags, session), 'genesis', 'it goes into each folder');
     const { genesis } = readGenesisFile(path);
     const site = { directory: flags.out, genesis, genesisFile: readFileOf('--genesis', path) };
     const exported = await withConnection(flags, session, ({ connection }) =>
-      exportFinalEvidence(connection, site),
+      exportFinalEvidence(connection, site, Number(flags.maxGapProofs) * 2 ** 20),
     );
-    print(session, flags, { exported: exported.map((one) => ({ ...one })) }, () =>
-      renderTable(
-        [
-          { title: 'name', value: ({ name }) => name },
-          { title: 'days', value: ({ days }) => String(days ?? '-'), right: true },
-          { title: 'folder', value: ({ folder }) => folder },
-        ],
-        exported,
-      ),
+    print(
+      session,
+      flags,
+      { exported: exported.map(exportedJson) },
+      () =>
+        renderTable(
+          [
+            { title: 'name', value: ({ name }) => name },
+            { title: 'days', value: ({ days }) => String(days ?? '-'), right: true },
+            { title: 'folder', value: ({ folder }) => folder },
+          ],
+          exported,
+        ) + exported.map(gapProofsText).join(''),
     );
     const warn = warnerOf(session);
-    for (const { name, days, oversizedLists } of exported) {
+    for (const { name, days, oversizedLists, gapProofs } of exported) {
+      if (gapProofs.missingUntil !== null)
+        warn(
+          `the gap proofs of ${name} have reached ${flags.maxGapProofs} MiB, so tokens in gaps until ${utc(gapProofs.missingUntil)} have none; raise --max-gap-proofs, or answer for those tokens from the archive`,
+        );
+      if (gapProofs.skippedTokens > 0)
+        warn(
+          `${gapProofs.skippedTokens} tokens of ${name} have no gap proof, because their lists span too many records; answer for those tokens from the archive`,
+        );
       if (days === null)
         warn(
-          `${name} has no public evidence, so its holders need their own proof files beside ${name}.doubts, or the archive`,
+          `${name} has no public evidence, so its holders need their own proof files beside ${name}.doubts, a gap proof, or the archive`,
         );
       for (const file of oversizedLists)
         warn(

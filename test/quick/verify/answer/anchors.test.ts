@@ -5,10 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { anchorsFileFromLog } from '../../../../src/auditor/evidence/anchors.js';
-import { anchorRequest } from '../../../../src/state-machine/anchors.js';
 import { bytesOf } from '../../../../src/base/bytes.js';
-import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
-import { createUnit, type TimeStampingUnit } from '../../../../src/lab/rfc3161/unit.js';
 import { examine, recognise } from '../../../../src/public-pages/examination.js';
 import { answerOf } from '../../../../src/public-pages/outcome-messages.js';
 import { builtinLeapTable } from '../../../../src/time/leap-table.js';
@@ -20,38 +17,14 @@ import {
   nodeVerifier,
   readAnchorsFile,
 } from '../../../../src/verify-package/index.js';
-import { encodeTimeStampRequest } from '../../../../src/verify/token/request.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
+import { anchor, first, second } from '../../../support/verify/anchoring.js';
 import { DAY, instant } from '../../../support/verify/audited-device.js';
 import { TokenStory } from '../../../support/verify/token-audit-stories.js';
 
-const [first, second] = ['First', 'Second'].map((name) =>
-  createUnit(name, { notBefore: 1_700_000_000, notAfter: 2_100_000_000 }),
-) as [TimeStampingUnit, TimeStampingUnit];
 const both = [first.root, second.root];
-const urlOf = (unit: TimeStampingUnit): string => `https://${unit === first ? 'first' : 'second'}.example/`;
-
-const anchoredStory = (): TokenStory =>
-  new TokenStory(({ source }) =>
-    source.order({
-      command: 'setClusterPolicy',
-      basedOn: 1,
-      change: { audit: {}, anchors: [first, second].map(urlOf) },
-    }),
-  );
-
-/** Lets time pass, and has the log time-stamped. @param error of the service's clock */
-async function anchor(story: TokenStory, after: bigint, unit: TimeStampingUnit, error = 0n): Promise<void> {
-  story.wait(after);
-  const { cluster } = story.tsa;
-  const { note: checkpoint } = await story.source.log().checkpoint(0);
-  const request = encodeTimeStampRequest(anchorRequest(checkpoint));
-  const response = answerTimeStampRequest(request, unit, cluster.now - 37n * S + error);
-  const step = cluster.propose('n1', { kind: 'anchor', service: urlOf(unit), checkpoint, response });
-  if (!step.accepted) throw new Error(step.reason);
-}
 
 async function evidenceOf(story: TokenStory) {
   const files = await story.evidence();
@@ -67,12 +40,12 @@ async function evidenceOf(story: TokenStory) {
 }
 
 test('each audit gets the earliest outside time-stamp under the roots of whoever verifies', async (t) => {
-  const story = anchoredStory();
-  await anchor(story, 0n, second);
+  const story = new TokenStory();
+  await anchor(story.source, 0n, [second]);
   story.passAgain();
   t.deepEqual((await evidenceOf(story)).named(), ['1 Second inTime', '2 none ']);
-  await anchor(story, HOUR, first);
-  for (const unit of [second, first, second, first]) await anchor(story, 12n * HOUR, unit);
+  await anchor(story.source, HOUR, [first]);
+  for (const unit of [second, first, second, first]) await anchor(story.source, 12n * HOUR, [unit]);
   const { named, anchors } = await evidenceOf(story);
   t.is(anchors.length, 3, 'later time-stamps are left out');
   t.deepEqual(named(), ['1 Second inTime', '2 First inTime']);
@@ -83,8 +56,8 @@ test('each audit gets the earliest outside time-stamp under the roots of whoever
 
 test('an outside time-stamp is flagged if it came more than two days after the audit, or before it', async (t) => {
   const timingAfter = async (time: bigint, error = 0n) => {
-    const story = anchoredStory().passAgain();
-    await anchor(story, time, first, error);
+    const story = new TokenStory().passAgain();
+    await anchor(story.source, time, [first], error);
     return (await evidenceOf(story)).named();
   };
   t.deepEqual(await timingAfter(2n * DAY - 30n * S), ['1 First late', '2 First inTime']);
@@ -92,8 +65,8 @@ test('an outside time-stamp is flagged if it came more than two days after the a
 });
 
 test('an outside time-stamp of another log, or of another checkpoint, covers no audit', async (t) => {
-  const [story, other] = [anchoredStory().passAgain(), anchoredStory().passAgain()];
-  for (const each of [story, other]) await anchor(each, HOUR, first);
+  const [story, other] = [new TokenStory().passAgain(), new TokenStory().passAgain()];
+  for (const each of [story, other]) await anchor(each.source, HOUR, [first]);
   const [own, foreign] = [await evidenceOf(story), await evidenceOf(other)];
   const swapped = own.anchors.map((each) => ({ ...each, token: foreign.anchors[0]?.token ?? each.token }));
   for (const [given, reason] of [
@@ -106,8 +79,8 @@ test('an outside time-stamp of another log, or of another checkpoint, covers no 
 });
 
 test('cert verify and verify.html name the same outside time-stamp, and ask for what is missing', async (t) => {
-  const story = anchoredStory().passAgain();
-  await anchor(story, 3n * DAY, first);
+  const story = new TokenStory().passAgain();
+  await anchor(story.source, 3n * DAY, [first]);
   const { files, file } = await evidenceOf(story.settle());
   const pem = both.toReversed().map((root) => new X509Certificate(root).toString());
   const roots = bytesOf(`\ufeff${pem.join('').replaceAll('\n', '\r\n')}`);

@@ -1,0 +1,112 @@
+/** A holder demands that an outside service saw the token's record within two days. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import test from 'ava';
+import { encodePem } from '../../../../src/pki/pem.js';
+import { examine, recognise } from '../../../../src/public-pages/examination.js';
+import { HOUR, MINUTE, taiNs } from '../../../../src/time/types.js';
+import { anchorsInNote, withAnchorLine } from '../../../../src/verify/log/anchor-lines.js';
+import { decodeTokenListsFile, encodeTokenListsFile } from '../../../../src/verify/moment/list-file.js';
+import { encodeProofFile } from '../../../../src/verify/proof/file.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { taactl } from '../../../support/taactl/run.js';
+import { anchor, first, hourlyFileOf, proofOf, second } from '../../../support/verify/anchoring.js';
+import { publishedEvidence } from '../../../support/verify/coverage.js';
+import { outsideDateStories, poolOf } from '../../../support/verify/one-history-stories.js';
+import { recordedInvoice } from '../../../support/verify/recorded-invoice.js';
+import { RecordingScene } from '../../../support/verify/recording-stories.js';
+
+const demand = { outsideDateRoots: [first.root] };
+
+for (const [title, [answer, reason, tell]] of Object.entries(outsideDateStories))
+  test(`the demand for an outside date gives ${answer} with ${title}`, async (t) => {
+    const scene = new RecordingScene(11);
+    await tell(scene);
+    const proof = await proofOf(scene);
+    const withoutDemand = poolOf(scene, [proof, ...(await scene.lists())]);
+    const savedAgain = encodeProofFile([{ token: scene.read, files: withoutDemand.partsFor(scene.read) }]);
+    for (const file of [proof, savedAgain]) {
+      const verdict = poolOf(scene, [file], demand).judge(scene.read);
+      t.is(verdict?.answer, answer);
+      t.regex(verdict?.reason.en ?? '', reason);
+    }
+    t.like(withoutDemand.judge(scene.read), {
+      answer: answer === 'notShown' ? 'yes' : answer,
+      outsideDate: undefined,
+    });
+  });
+
+test('an anchor of the true log dates no token that a copy of the cluster records with its clocks set back', async (t) => {
+  const scene = new RecordingScene(11);
+  const restore = scene.recording().tsa.backup();
+  await anchor(scene.unrecorded().tsa, 2n * HOUR);
+  const genuine = await hourlyFileOf(scene);
+  restore();
+  const proof = await proofOf(scene.recorded().idle(21));
+  const copied = decodeTokenListsFile(await hourlyFileOf(scene));
+  const [stamp] = anchorsInNote(decodeTokenListsFile(genuine).checkpoint);
+  const checkpoint = (stamp && withAnchorLine(copied.checkpoint, stamp.token)) ?? copied.checkpoint;
+  const judge = (list: Uint8Array) => poolOf(scene, [proof, list], demand).judge(scene.read);
+  t.like(judge(genuine), { answer: 'notShown', outsideDate: undefined });
+  t.regex(
+    judge(encodeTokenListsFile({ ...copied, checkpoint }))?.reason.en ?? '',
+    /its imprint is not that of its checkpoint/,
+  );
+  t.is(withAnchorLine(copied.checkpoint, new Uint8Array(49_000)), null);
+});
+
+test('an hourly file has the first anchor after its hour, also after a change of the members', async (t) => {
+  const scene = new RecordingScene(11).recorded();
+  const early = await proofOf(scene);
+  for (const after of [MINUTE, 2n * HOUR, 2n * HOUR]) await anchor(scene.tsa, after);
+  scene.idle(3).tsa.recover(HOUR);
+  const files = [await proofOf(scene), await hourlyFileOf(scene)];
+  const dateWith = (given: readonly Uint8Array[]) =>
+    poolOf(scene, given, demand).judge(scene.read)?.outsideDate?.time;
+  t.is(dateWith([early, ...files.slice(1)]), scene.read.seconds + 90 + 7_200);
+  t.is(dateWith(files), scene.read.seconds + 90);
+});
+
+test('a proof from before the anchor asks for the hourly file', async (t) => {
+  const scene = new RecordingScene(11).recorded();
+  const files = [await proofOf(scene), await publishedEvidence(scene.tsa)];
+  t.like(poolOf(scene, files, demand).judge(scene.read), {
+    answer: 'notShown',
+    missingLists: [`${scene.device}.2026-12-23T00.tokens`],
+  });
+});
+
+test('check --tsa-roots and the page name the outside date, from public files and from a saved proof', async (t) => {
+  const { scene, genuine, genesis, evidence } = await recordedInvoice(directoryFor(t), undefined, 11, true);
+  const roots = join(dirname(genuine), 'roots.pem');
+  const pem = [second, first].map(({ root }) => encodePem('CERTIFICATE', root)).join('');
+  const check = (...more: string[]) => taactl(['check', dirname(genuine), '--genesis', genesis, ...more]);
+  t.notRegex((await check('--evidence', evidence, '--save-proof')).out, /outside|on record by/);
+  writeFileSync(roots, `\ufeff${pem.replaceAll('\n', '\r\n')}`);
+  const { code, out } = await check('--tsa-roots', roots);
+  t.regex(out, /on record by 2026-12-23 02:06:\d\d UTC, says "First"[^]*An outside date was demanded/);
+  t.is(code, 0);
+  t.like((await check('--tsa-roots', roots, '-o', 'json')).json(), {
+    rows: [{ outsideDate: { signer: 'First', timing: 'inTime' } }],
+  });
+  t.is((await check('--tsa-roots', genesis)).code, 2);
+
+  const page = (kept: Uint8Array, outsideDateRoots: readonly Uint8Array[]) =>
+    examine(
+      {
+        files: [scene.tsa.genesisFile, scene.token, kept].map(recognise),
+        at: '',
+        published: '',
+        outsideDateRoots,
+      },
+      taiNs(scene.tsa.cluster.now),
+    );
+  const proof = await proofOf(scene);
+  for (const kept of [proof, new Uint8Array(readFileSync(`${genuine}.proof`))]) {
+    t.like(page(kept, [first.root]), { verdict: { answer: 'yes' } });
+    t.like(page(kept, [second.root]), { verdict: { answer: 'notShown' } });
+  }
+  t.like(page(proof, []), { lack: 'readableRoots' });
+  t.like(page((await scene.fetch()).bracket, [first.root]), { lack: 'proofForOutsideDate' });
+});

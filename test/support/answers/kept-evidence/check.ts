@@ -1,0 +1,150 @@
+/**
+ * Checks the files that people keep from a world whose log nobody rewrites. No two doubts files contradict each other, `audit verify` objects
+ * to exactly those whose records a recovery has lost, and the files of the final export give each recorded token the cluster's answer.
+ */
+
+import { evidenceAssembler } from '../../../../src/auditor/coverage/evidence-files.js';
+import { makeGapProofs } from '../../../../src/auditor/coverage/gap-proofs.js';
+import { doubtsFileFromLog } from '../../../../src/auditor/evidence/doubts-from-log.js';
+import { directorySource } from '../../../../src/auditor/evidence/source.js';
+import { auditNode } from '../../../../src/auditor/node-audit.js';
+import { equalBytes } from '../../../../src/base/bytes.js';
+import { isCovered } from '../../../../src/documents/rows.js';
+import { newestDoubts } from '../../../../src/verify/answer/findings.js';
+import { verifyEvidenceFile } from '../../../../src/verify/coverage/file.js';
+import { kindOfEvidence } from '../../../../src/verify/file-kinds.js';
+import { checkpointsIn } from '../../../../src/verify/proof/checkpoints.js';
+import { EvidencePool } from '../../../../src/verify/proof/pool.js';
+import { readTimeStampToken } from '../../../../src/verify/time-stamp-token.js';
+import { runUntilCovered } from '../coverage.js';
+import { describeSeed, type Traits } from '../description.js';
+import { fetchFiles, judge, summarise } from '../evidence.js';
+import type { LogCopy } from '../log-copy.js';
+import { clearCaches } from '../memoise.js';
+import { verifier } from '../signatures.js';
+import { formatInstant } from '../timeline.js';
+import { World } from '../world.js';
+import { doubtsFilesOf, keepSnapshots, type Snapshot } from './snapshots.js';
+
+export class KeptEvidenceCheck {
+  readonly violations: string[] = [];
+  readonly counts = {
+    worlds: 0,
+    'pairs of doubts files': 0,
+    'pairs with a doubt': 0,
+    'files given to audit verify': 0,
+    'files that a recovery lost': 0,
+    'recorded tokens': 0,
+    'tokens that need their gap proof': 0,
+  };
+
+  report(): string {
+    const counts = Object.entries(this.counts).map(([name, count]) => `${count} ${name}`);
+    return [...this.violations, `${counts.join(', ')}, ${this.violations.length} violations`].join('\n');
+  }
+
+  async addWorld(seed: number, traits?: Traits): Promise<void> {
+    clearCaches();
+    this.counts.worlds += 1;
+    const [world, snapshots] = [new World(describeSeed(seed, traits)), [] as Snapshot[]];
+    try {
+      world.time.start(keepSnapshots(world, snapshots));
+      const log = await runUntilCovered(world);
+      const last = { leaves: await log.page(0, log.published), doubtsFiles: doubtsFilesOf };
+      const kept: KeptFile[] = [];
+      for (const { leaves, doubtsFiles } of [...snapshots, last]) {
+        const isLost = leaves.some((leaf, i) => !equalBytes(leaf, last.leaves[i] ?? new Uint8Array(0)));
+        for (const [device, file] of await doubtsFiles(log)) kept.push({ device, file, isLost });
+      }
+      this.#comparePairs(world, kept);
+      await this.#audit(world, log, kept);
+      if (world.description.records) await this.#compareExport(world, log);
+    } catch (error) {
+      this.#violate(world, `the world does not run: ${error instanceof Error ? error.stack : String(error)}`);
+    }
+  }
+
+  #violate({ description }: World, detail: string): void {
+    this.violations.push(`seed ${description.seed}: ${detail}`);
+  }
+
+  #comparePairs(world: World, kept: readonly KeptFile[]): void {
+    for (const [i, { device, file }] of kept.entries())
+      for (const other of kept.slice(0, i).filter((one) => one.device === device)) {
+        const merged = newestDoubts([file, other.file], device, world.cluster.trust, verifier);
+        if (merged?.ok !== true) throw new Error(merged?.message);
+        this.counts['pairs of doubts files'] += 1;
+        if (merged.doubts.length > 0) this.counts['pairs with a doubt'] += 1;
+        if (merged.contradiction)
+          this.#violate(world, `a contradiction: ${JSON.stringify(merged.contradiction)}`);
+      }
+  }
+
+  async #audit(world: World, log: LogCopy, kept: readonly KeptFile[]): Promise<void> {
+    const earlier = kept.flatMap(({ file }, i) =>
+      (checkpointsIn(file) ?? []).map(({ checkpoint: note }) => ({ name: `file ${i}`, note })),
+    );
+    const primary = { node: 'n1', reader: log };
+    const { findings } = await auditNode({ genesis: log.genesis, primary, others: [], earlier, threads: 0 });
+    const hasRecovered = world.cluster.authority.recoveries().length > 0;
+    for (const [i, { isLost }] of kept.entries()) {
+      const finding = findings.find(({ where }) => where === `file ${i}`);
+      this.counts['files given to audit verify'] += 1;
+      if (isLost) this.counts['files that a recovery lost'] += 1;
+      if ((finding !== undefined) !== (isLost && hasRecovered))
+        this.#violate(
+          world,
+          `audit verify finds ${finding?.code ?? 'nothing'} for a file whose records are ${isLost ? 'lost' : 'in the log'}`,
+        );
+    }
+  }
+
+  async #compareExport(world: World, log: LogCopy): Promise<void> {
+    const { publicOnly, whole } = await exportedPools(world, log);
+    for (const { bytes, madeAt, host } of world.facts.tokens) {
+      const files = await fetchFiles(log, host.device, bytes);
+      const [ofCluster, token] = [judge(world.cluster, files, bytes), readTimeStampToken(bytes)];
+      const lists = files.filter((file) => kindOfEvidence(file) === 'lists');
+      const answerOf = (pool: EvidencePool): string =>
+        (token && pool.judge(token, bytes, lists))?.answer ?? 'noEvidence';
+      const [answer, isRecorded] = [answerOf(whole), ofCluster.ok && ofCluster.record?.recorded === true];
+      if (isRecorded) this.counts['recorded tokens'] += 1;
+      if (isRecorded && answerOf(publicOnly) !== answer) this.counts['tokens that need their gap proof'] += 1;
+      if ((isRecorded || isCovered(answer)) && !(ofCluster.ok && ofCluster.answer === answer))
+        this.#violate(
+          world,
+          `the token made at ${formatInstant(madeAt)} gets ${answer} from the export, and ${summarise(ofCluster)} from the cluster`,
+        );
+    }
+  }
+}
+
+interface KeptFile {
+  readonly device: string;
+  readonly file: Uint8Array;
+  /** Its checkpoint covers a leaf that the last log does not have. */
+  readonly isLost: boolean;
+}
+
+/** The files of all devices, with and without the gap proofs. The cluster stays open, because a closing would take 30 more days. */
+async function exportedPools(
+  { cluster, time, devices }: World,
+  log: LogCopy,
+): Promise<Record<'publicOnly' | 'whole', EvidencePool>> {
+  const newPool = (): EvidencePool => new EvidencePool(cluster.trust, verifier, time.tai());
+  const [publicOnly, whole] = [newPool(), newPool()];
+  const assemble = await evidenceAssembler(log, (device) => doubtsFileFromLog(log, device));
+  for (const [device, doubts] of await doubtsFilesOf(log)) {
+    if (!devices.includes(device)) continue;
+    const { file } = await assemble(device);
+    const evidence = verifyEvidenceFile(file, cluster.trust, verifier);
+    if (!evidence.ok) throw new Error(evidence.message);
+    for (const pool of [publicOnly, whole]) pool.add(file);
+    const source = directorySource(log, { device, identity: device });
+    await makeGapProofs({ log, source, evidence, doubts, maxBytes: Infinity }, (proof) => {
+      const added = whole.add(proof);
+      return added.ok ? Promise.resolve() : Promise.reject(new Error(added.message));
+    });
+  }
+  return { publicOnly, whole };
+}
