@@ -17,6 +17,7 @@ import { trustOfGenesis } from '../verify/certificate/bundle.js';
 import { verifyEvidenceFile } from '../verify/coverage/file.js';
 import { verifyDoubts } from '../verify/doubts/file.js';
 import type { Genesis } from '../verify/genesis.js';
+import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
 import { coverageSourceOf, publishDevice, type CoverageSite } from './coverage-publication.js';
 import { exportGapProofs, type ExportedGapProofs } from './gap-proof-export.js';
 import { READABLE_FOR_ALL } from './list-publication.js';
@@ -55,10 +56,12 @@ export async function exportFinalEvidence(
     );
   const trust = trustOfGenesis(site.genesis);
   const exported: FinalEvidence[] = [];
-  for (const client of source.clients) {
+  const finals = new Map<Client__Output, Uint8Array>();
+  for (const client of source.clients)
+    finals.set(client, await finalDoubts(connection, client.device, site.genesis));
+  for (const [client, doubts] of finals) {
     const [{ subscriber, device }, name] = [client, nameOf(client)];
     const folder = join(site.directory, folderName(subscriber));
-    const doubts = await finalDoubts(connection, device, site.genesis);
     await mkdir(folder, { recursive: true });
     await writeFileAtomically(join(folder, 'genesis'), site.genesisFile, READABLE_FOR_ALL);
     await writeFileAtomically(join(folder, `${name}.doubts`), doubts, READABLE_FOR_ALL);
@@ -67,11 +70,12 @@ export async function exportFinalEvidence(
       source.choices.get(device)?.isPublic === true ? await publishDevice(source, folder, client, true) : {};
     const evidence =
       days === null ? null : verifyEvidenceFile((await source.assemble(device)).file, trust, nodeVerifier);
+    const ofSubscriber = [...finals].filter(([other]) => other.subscriber === subscriber);
     const request = {
       log: source.log,
       source: clusterSource(connection, client),
       evidence: evidence?.ok === true ? evidence : null,
-      doubts,
+      doubts: new Map(ofSubscriber.map(([other, file]) => [other.device, file])),
       maxBytes: maxGapProofBytes,
     };
     const gapProofs = await exportGapProofs(request, `${folder}.private`, trust);

@@ -6,6 +6,7 @@
  */
 
 import { equalBytes, hexOf } from '../../base/bytes.js';
+import type { CborMap } from '../../base/cbor.js';
 import { sha256 } from '../../base/crypto.js';
 import { commonOf } from '../../state-machine/records/index.js';
 import { taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
@@ -15,8 +16,11 @@ import { HASH_BYTES } from '../../verify/log/merkle.js';
 import { decodeReceipt } from '../../verify/log/receipt.js';
 import { openMomentFile } from '../../verify/moment/files.js';
 import { encodeTokenListsFile } from '../../verify/moment/list-file.js';
+import { readStanding } from '../../verify/moment/standing.js';
 import { encodeStamps, MAX_FILES_OF_STAMP, MAX_STAMPS } from '../../verify/proof/file.js';
 import { CONFIRMED_MARK, hashCount, tokenListIn, type TokenListRecord } from '../../verify/token-lists.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { memoize } from '../evidence/cached-log.js';
 import { SearchCutShort } from '../evidence/device-search.js';
 import { pastRecords } from '../evidence/history-queries.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf } from '../evidence/leaf-proof.js';
@@ -26,7 +30,7 @@ import { spanOfList, touchesGap } from './gaps.js';
 
 /** A check reads the whole file for each token in it, so a file ends far below the limit of the format. */
 const FULL_FILE_BYTES = 1 << 21;
-/** Leaves room for the doubts, and for a list file under the anchor of each service. */
+/** Leaves room for a list file under the anchor of each service. */
 const MAX_BRACKETS_OF_LIST = MAX_FILES_OF_STAMP - 32;
 const LISTS_PER_PAGE = 256;
 
@@ -35,8 +39,8 @@ export interface GapProofRequest {
   readonly source: EvidenceSource;
   /** Null if the TSA has no public evidence, so that all its lists are in a gap. */
   readonly evidence: VerifiedEvidence | null;
-  /** The final doubts file of the device. */
-  readonly doubts: Uint8Array;
+  /** The final doubts file of each device of this subscriber. No proof holds anything about another device. */
+  readonly doubts: ReadonlyMap<string, Uint8Array>;
   /** No further list is begun once the proofs take this much. */
   readonly maxBytes: number;
 }
@@ -55,9 +59,12 @@ export async function makeGapProofs(
   request: GapProofRequest,
   write: (proof: Uint8Array) => Promise<void>,
 ): Promise<GapProofCounts> {
-  const { log, source, evidence, doubts, maxBytes } = request;
+  const { log, source, evidence, maxBytes } = request;
   const published = await log.checkpoint();
   const counts = { tokens: 0, skippedTokens: 0, missingUntil: null as TaiNs | null };
+  const sourceOf = memoize((device: string) =>
+    device === source.device ? Promise.resolve(source) : source.ofDevice(device),
+  );
   const writer = new ProofWriter(write);
   for await (const { index, list } of newestListsFirst(log, source.device, published.size)) {
     const span = spanOfList(list);
@@ -66,14 +73,10 @@ export async function makeGapProofs(
       counts.missingUntil = taiNs(list.time);
       break;
     }
-    const brackets = await bracketsDuring(source, span);
-    counts[brackets === null ? 'skippedTokens' : 'tokens'] += list.count;
-    if (brackets !== null)
-      await writer.add(hashesIn(list), [
-        ...brackets,
-        doubts,
-        ...(await listFilesOf(request, published, index)),
-      ]);
+    const files = await filesOfGroup(request, sourceOf, span);
+    counts[files === null ? 'skippedTokens' : 'tokens'] += list.count;
+    if (files !== null)
+      await writer.add(hashesIn(list), [...files, ...(await listFilesOf(request, published, index))]);
   }
   await writer.flush();
   return counts;
@@ -119,6 +122,24 @@ async function listFilesOf(
   return (anchored.length > 0 ? anchored : [file]).map(encodeTokenListsFile);
 }
 
+/** A host may record the tokens of a unit that is registered only for its partner, and then the group answers. Null if files are missing. */
+async function filesOfGroup(
+  { source, doubts }: GapProofRequest,
+  sourceOf: EvidenceSource['ofDevice'],
+  span: TaiInterval,
+): Promise<readonly Uint8Array[] | null> {
+  const [group, files] = [new Set([source.device]), [] as Uint8Array[]];
+  for (const device of group) {
+    const [member, doubtsFile] = [await sourceOf(device), doubts.get(device)];
+    if (member === null || doubtsFile === undefined) continue;
+    const brackets = await bracketsDuring(member, span);
+    if (brackets === null || files.push(...brackets, doubtsFile) > MAX_BRACKETS_OF_LIST) return null;
+    for (const record of recordsIn(brackets))
+      for (const partner of readStanding(record, 0)?.group ?? []) group.add(partner);
+  }
+  return files;
+}
+
 /**
  * The files for both ends of the span, and for the instant after each record between them. One bracket for the whole span would lack what
  * only a shorter moment needs, such as the failure after an audit in the middle. Null if the files cannot all be had.
@@ -137,21 +158,26 @@ async function bracketsDuring(
       at = nextInstant(found, at, latest);
     }
   } catch (error) {
-    if (!(error instanceof SearchCutShort)) throw error;
+    const isOfThisList =
+      error instanceof SearchCutShort || (error instanceof RpcError && error.reason === 'NOT_FOUND');
+    if (!isOfThisList) throw error;
   }
   return null;
 }
 
-function nextInstant(files: readonly Uint8Array[], after: TaiNs, last: TaiNs): TaiNs {
-  return files
+const recordsIn = (files: readonly Uint8Array[]): readonly CborMap[] =>
+  files
     .map(openMomentFile)
     .flatMap(({ receipts, excerpt }) => [
-      ...receipts.map((one) => decodeReceipt(one).issuance),
+      ...receipts.map(decodeReceipt).flatMap(({ measurement, issuance }) => [measurement, issuance]),
       ...(excerpt?.records ?? []),
     ])
-    .map(({ leaf }) => taiNs((commonOf(recordOf(leaf)).time ?? 0n) + 1n))
+    .flatMap(({ leaf }) => recordOf(leaf) ?? []);
+
+const nextInstant = (files: readonly Uint8Array[], after: TaiNs, last: TaiNs): TaiNs =>
+  recordsIn(files)
+    .map((record) => taiNs((commonOf(record).time ?? 0n) + 1n))
     .reduce((next, time) => (after < time && time < next ? time : next), last);
-}
 
 /** Fills one proof file after the other. Neighbouring lists share most of their parts. */
 class ProofWriter {

@@ -20,7 +20,7 @@ export function contradictionLines(contradiction: Contradiction | undefined): re
   const { doubt, earlierLeaf, laterLeaf } = contradiction;
   const found = bilingual(
     `The list of record ${earlierLeaf} has doubt ${doubt}, which the list of record ${laterLeaf} omits or changes without an order.`,
-    `記録 ${earlierLeaf} の一覧にある疑義 ${doubt} が、記録 ${laterLeaf} の一覧では、命令なしに削除または変更されています。`,
+    `記録 ${earlierLeaf} の一覧にある疑義 ${doubt} が、記録 ${laterLeaf} の一覧では、指示なしに削除または変更されています。`,
   );
   const text = joinSentences(found, contradictionWarning);
   return [{ field: 'contradiction', label: bilingual('Contradiction', '矛盾'), tone: 'bad', text }];

@@ -39,7 +39,7 @@ export class OutsideDateDemand {
   }
 
   applyTo(verdict: TokenVerdict, token: TimeStampToken, lists: readonly VerifiedTokenLists[]): TokenVerdict {
-    const isCovered = verdict.basis !== undefined;
+    const isCovered = ['yes', 'yesWithoutInterlock', 'provisional'].includes(verdict.answer);
     if (verdict.recordedAt === undefined) return isCovered ? notShown(verdict, reasons.noRecord) : verdict;
     const anchors = filesHolding(lists, token).flatMap(({ checkpoint }) => this.#anchorsIn(checkpoint));
     const dates = anchors

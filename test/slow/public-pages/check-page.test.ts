@@ -14,6 +14,7 @@ import { checkPage } from '../../../src/public-pages/pages.js';
 import { DAY_MS, NS_PER_MS } from '../../../src/time/types.js';
 import { barriersOf, startBrowser } from '../../support/browser.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { first, proofOf, second } from '../../support/verify/anchoring.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
 import { close } from '../../support/verify/closing.js';
 import { evidenceFileOf, optIn, publishedEvidence } from '../../support/verify/coverage.js';
@@ -21,6 +22,7 @@ import { requestFor } from '../../support/documents/documents.js';
 import { wholeMove } from '../../support/documents/moved-tsa.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { mlDsaUnit, resigned } from '../../support/verify/ml-dsa.js';
+import { doubt, forked } from '../../support/verify/one-history-stories.js';
 import { recordedInvoice } from '../../support/verify/recorded-invoice.js';
 import { zipOf } from '../../support/documents/zip.js';
 import { taactl } from '../../support/taactl/run.js';
@@ -272,5 +274,36 @@ test.serial(
     await says('2 documents: 1 Yes; 1 Not shown');
     await says(/as known when the TAA closed on/);
     t.notRegex(await page.locator('main').innerText(), /seven days|get it again/);
+  },
+);
+
+test.serial(
+  'the page demands an outside date only with roots in that field, and names a contradiction',
+  async (t) => {
+    const { page, says } = await openPage(t, true);
+    const directory = directoryFor(t, 'taa-check-page-');
+    const { scene, genuine, nowMs } = await recordedInvoice(directory, undefined, 11, true);
+    const give = (label: string, name: string, bytes: Uint8Array) =>
+      page
+        .getByLabel(label)
+        .setInputFiles({ name, mimeType: 'application/octet-stream', buffer: Buffer.from(bytes) });
+    const { proof: doubted } = await forked({ original: [doubt] }, scene);
+    writeFileSync(join(directory, 'verify.html'), checkPage({ genesis: scene.tsa.genesisFile }));
+    await page.clock.setFixedTime(nowMs + DAY_MS);
+    await page.goto(pathToFileURL(join(directory, 'verify.html')).href);
+    await page.getByLabel('Choose files').setInputFiles(genuine);
+    await give('Choose files', 'genuine.pdf.proof', await proofOf(scene));
+    await says('1 document: 1 Yes');
+    await give('Demand an outside date', 'second.crt', second.root);
+    await says('1 document: 1 Not shown');
+    await give('Demand an outside date', 'genesis', scene.tsa.genesisFile);
+    await says('The file of roots holds no certificate');
+    await give('Demand an outside date', 'first.crt', first.root);
+    await says(/on record by 2026-12-23 .*First/);
+    await says('1 document: 1 Yes');
+    await give('Choose files', 'earlier.proof', doubted);
+    await says('1 document: 1 In doubt');
+    t.regex(await page.locator('#verdict').innerText(), /lists of doubts that contradict each other/);
+    t.deepEqual(await barriersOf(page), []);
   },
 );

@@ -57,7 +57,7 @@ export async function gapProofsOf(tsa: AuditedDevice, evidenceFile: Uint8Array |
   if (evidence?.ok === false) throw new Error(evidence.message);
   const [source, proofs] = [directorySource(log, { device, identity: device }), [] as Uint8Array[]];
   const counts = await makeGapProofs(
-    { log, source, evidence, doubts, maxBytes },
+    { log, source, evidence, doubts: new Map([[device, doubts]]), maxBytes },
     async (proof) => void proofs.push(proof),
   );
   return { ...counts, proofs };

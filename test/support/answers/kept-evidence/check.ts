@@ -134,8 +134,8 @@ async function exportedPools(
   const newPool = (): EvidencePool => new EvidencePool(cluster.trust, verifier, time.tai());
   const [publicOnly, whole] = [newPool(), newPool()];
   const assemble = await evidenceAssembler(log, (device) => doubtsFileFromLog(log, device));
-  for (const [device, doubts] of await doubtsFilesOf(log)) {
-    if (!devices.includes(device)) continue;
+  const doubts = new Map([...(await doubtsFilesOf(log))].filter(([device]) => devices.includes(device)));
+  for (const device of doubts.keys()) {
     const { file } = await assemble(device);
     const evidence = verifyEvidenceFile(file, cluster.trust, verifier);
     if (!evidence.ok) throw new Error(evidence.message);
