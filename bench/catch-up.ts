@@ -112,13 +112,17 @@ async function stop(cluster: LabCluster): Promise<void> {
 async function grow(cluster: LabCluster, audits: number): Promise<void> {
   const stopped = cluster.names.filter((name) => !cluster.isRunning(name));
   await Promise.all(stopped.map((name) => cluster.startNode(name)));
+  await appendAudits(cluster, audits);
+  await trimPast(cluster, 1);
+  await stop(cluster);
+}
+
+export async function appendAudits(cluster: LabCluster, audits: number): Promise<void> {
   const appender = new Appender(cluster, await leaderOf(cluster));
   const record = (): Buffer => Buffer.alloc(RECORD_BYTES, randomBytes(RANDOM_BYTES));
   for (let done = 0; done < audits; done += AUDITS_PER_ENTRY)
     await appender.append(Array.from({ length: AUDITS_PER_ENTRY * RECORDS_PER_AUDIT }, record));
   appender.close();
-  await trimPast(cluster, 1);
-  await stop(cluster);
 }
 
 let replacements = 0;

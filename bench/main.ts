@@ -21,6 +21,7 @@ import { disk } from './disk.js';
 import { BenchError } from './support/errors.js';
 import { failover } from './failover.js';
 import { gate } from './gate.js';
+import { headRestore } from './aging/head-restore.js';
 import { idle } from './idle.js';
 import { indexes } from './indexes.js';
 import { memory } from './memory.js';
@@ -47,6 +48,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   disk,
   failover,
   gate,
+  'head-restore': headRestore,
   idle,
   indexes,
   memory,

@@ -3,7 +3,11 @@
 import { constants, setPriority } from 'node:os';
 import { backUp, type BackupOutput } from '../../src/host/backup/index.js';
 import { copyOffsite } from '../../src/host/backup/offsite.js';
-import { restore } from '../../src/host/backup/restore.js';
+import { filesToFetch, restore } from '../../src/host/backup/restore.js';
+import type { SecondCopy } from '../../src/host/backup/restore-head.js';
+import { readInstant } from '../../src/files/written-instant.js';
+import { WrittenValueError } from '../../src/files/written-value.js';
+import { builtinLeapTable } from '../../src/time/leap-table.js';
 import { formatRoughly } from '../../src/time/duration-text.js';
 import { NS_PER_MS } from '../../src/time/types.js';
 import { parseOptions, usageError, type Action } from './options.js';
@@ -82,17 +86,46 @@ export function offsiteCommand(args: readonly string[]): Action {
 
 export function restoreCommand(args: readonly string[]): Action {
   const files = { ...file, multiple: true } as const;
-  const options = { config: file, from: file, 'also-from': files, checkpoint: files } as const;
+  const flag = { type: 'boolean' } as const;
+  const options = {
+    config: file,
+    from: file,
+    'also-from': files,
+    checkpoint: files,
+    'head-only': flag,
+    'second-copy': { type: 'string' },
+    'list-files': flag,
+    'history-later': flag,
+  } as const;
   const { values, positionals } = parseOptions({ args: [...args], options, allowPositionals: true });
   const { config, from, 'also-from': alsoFrom = [], checkpoint = [] } = values;
   // A shell turns `--checkpoint *.receipt` into one option and further words.
   if (!config || !from || (positionals.length > 0 && checkpoint.length === 0))
     throw usageError('give taad restore --config FILE --from DIRECTORY');
+  const ofHead = (['second-copy', 'list-files', 'history-later'] as const).find((name) => name in values);
+  if (ofHead !== undefined && !values['head-only']) throw usageError(`--${ofHead} belongs to --head-only`);
+  const head = values['head-only']
+    ? { secondCopy: secondCopyOf(values['second-copy']), acceptsRisk: values['history-later'] === true }
+    : undefined;
+  const wanted = { configFile: config, from, alsoFrom, checkpoints: [...checkpoint, ...positionals], head };
   return async () => {
-    await restore(
-      { configFile: config, from, alsoFrom, checkpoints: [...checkpoint, ...positionals] },
-      createProgressReporter(),
-    );
+    const output = createProgressReporter();
+    if (values['list-files']) for (const name of await filesToFetch(wanted)) output.say(`/${name}`);
+    else await restore(wanted, output);
     return 0;
   };
+}
+
+function secondCopyOf(text: string | undefined): SecondCopy {
+  if (text === undefined)
+    throw usageError(
+      '--head-only needs --second-copy with the number of records or the date of a second, independent backup; if there is none, restore the whole backup',
+    );
+  const plain = text.normalize('NFKC').trim();
+  if (/^(\d+|\d{1,3}(,\d{3})+)$/.test(plain)) return { records: Number(plain.replaceAll(',', '')) };
+  try {
+    return { time: readInstant(plain, builtinLeapTable) };
+  } catch (error) {
+    throw error instanceof WrittenValueError ? usageError(`--second-copy: ${error.message}`) : error;
+  }
 }

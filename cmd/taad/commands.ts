@@ -57,18 +57,20 @@ function nodeCommand(args: readonly string[]): Action {
       'check-config': { type: 'string' },
       recovery: { type: 'string' },
       'abandon-history': { type: 'boolean' },
+      'history-later': { type: 'boolean' },
       version: { type: 'boolean' },
     },
   });
-  const { config, recovery, 'check-config': checked, 'abandon-history': abandonsHistory } = values;
+  const { config, recovery, 'check-config': checked } = values;
+  const gapFlag = (['abandon-history', 'history-later'] as const).find((name) => values[name] === true);
   const command = positionals.join(' ');
   if (values.version === true) return printing(() => `${packageVersion()}\n`);
   if (!['', 'recover', 'move-ledger'].includes(command))
     throw usageError(`there is no command ${command}: see taad --help`);
   if (config !== undefined && checked !== undefined)
     throw usageError('give either --config FILE or --check-config FILE');
-  if (abandonsHistory === true && recovery === undefined)
-    throw usageError('--abandon-history belongs to taad recover --config FILE --recovery FILE');
+  if (gapFlag !== undefined && recovery === undefined)
+    throw usageError(`--${gapFlag} belongs to taad recover --config FILE --recovery FILE`);
   if (command === 'move-ledger') {
     if (config === undefined || recovery !== undefined)
       throw usageError('give taad move-ledger --config FILE');
@@ -80,7 +82,9 @@ function nodeCommand(args: readonly string[]): Action {
   if (command === 'recover' && config !== undefined)
     return printing(async () => {
       const { recover, recoveryOutline } = await import('../../src/host/backup/recover.js');
-      return recovery === undefined ? recoveryOutline(config) : recover(config, recovery, abandonsHistory);
+      return recovery === undefined
+        ? recoveryOutline(config)
+        : recover(config, recovery, gapFlag !== undefined);
     });
   if (command === 'recover' || recovery !== undefined)
     throw usageError('give taad recover --config FILE, and --recovery FILE to carry it out');

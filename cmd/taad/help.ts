@@ -103,10 +103,34 @@ const backups = [
         describe:
           'compare the backup with these checkpoints, receipts or other backups, and name what is lost',
       },
+      {
+        name: 'head-only',
+        value: null,
+        describe: 'after the loss of every site, restore only the state and the newest records',
+      },
+      {
+        name: 'second-copy',
+        value: 'RECORDS|DATE',
+        describe: 'with --head-only: where a second, independent backup ends; all newer records are proved',
+      },
+      {
+        name: 'list-files',
+        value: null,
+        describe:
+          'with --head-only: only print the files that must still be fetched; repeat until none is printed',
+      },
+      {
+        name: 'history-later',
+        value: null,
+        describe:
+          'with --head-only: accept that one old bundle that exists nowhere would deny every new token its Yes',
+      },
     ],
     examples: [
       'taad restore --config /etc/taad/taad.yaml --from /var/backups/taad --checkpoint latest.receipt',
       'taad restore --config /etc/taad/taad.yaml --from /mnt/copy --also-from /mnt/archive',
+      'taad restore --config /etc/taad/taad.yaml --from /mnt/copy --head-only --second-copy 2036-03-01 --list-files',
+      'taad restore --config /etc/taad/taad.yaml --from /mnt/copy --head-only --second-copy 2036-03-01 --history-later',
     ],
   }),
   simpleCommand('recover', {
@@ -117,14 +141,22 @@ const backups = [
       config,
       { name: 'recovery', value: 'FILE', describe: 'carry out this signed recovery file' },
       {
+        name: 'history-later',
+        value: null,
+        describe:
+          'go on although the outline shows lacksHistory, because a new member will restore the old records from a backup',
+      },
+      {
         name: 'abandon-history',
         value: null,
-        describe: 'go on although this node lacks old records, which the outline shows as lacksHistory',
+        describe:
+          'go on although no copy of the old records exists; no token can ever be checked, and no report or backup be made',
       },
     ],
     examples: [
       'taad recover --config /etc/taad/taad.yaml > outline.json',
       'taad recover --config /etc/taad/taad.yaml --recovery recovery.cbor',
+      'taad recover --config /etc/taad/taad.yaml --recovery recovery.cbor --history-later',
       'taad recover --config /etc/taad/taad.yaml --recovery recovery.cbor --abandon-history',
     ],
   }),

@@ -15,6 +15,7 @@ import {
 import { channelOptions, clientCredentials, type TlsMaterial } from '../pki/tls.js';
 import { openClient, type Clients } from '../wire/clients.js';
 import type { Services } from '../wire/descriptor.js';
+import { isStillFetching } from '../wire/missing-history.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Credentials } from './credentials.js';
 
@@ -40,6 +41,8 @@ export interface ConnectionOptions {
   readonly isReadOnly?: boolean;
   /** Cancels the calls that wait for their answer, and all later ones. */
   readonly signal?: AbortSignal | undefined;
+  /** Called when a call fails because old records have not arrived yet. Its caller may go on trying for minutes. */
+  readonly onMissingHistory?: (detail: string) => void;
 }
 
 /** A service type without the index signature that gRPC adds. */
@@ -175,6 +178,7 @@ export class Connection {
       throw new Error(`a dry run does not call ${method}`);
     let failure = new RpcError('UNREACHABLE', 'no endpoint was given');
     const [nodes, deadline] = [this.inCallOrder(), performance.now() + deadlineMs];
+    const answers: RpcError[] = [];
     const passes = method === 'SubmitCommand' ? SUBMIT_PASSES : 1;
     for (const [at, node] of Array.from({ length: passes }, () => nodes)
       .flat()
@@ -191,9 +195,15 @@ export class Connection {
         // A caller who suspends themselves is refused by the next node when retrying. Report the earlier error then: the order may have
         // taken effect.
         if (!failed.retryable) throw isAboutCaller(failed) && mayHaveActed(failure) ? failure : failed;
+        const isAbsent = failed.reason === 'UNREACHABLE' || isConnecting(node);
+        if (!isAbsent) answers.push(failed);
         if (!mayHaveActed(failure)) failure = failed;
       }
     }
+    // The endpoints of lost sites must not hide what every remaining node says.
+    if (!mutatingMethods.includes(method) && answers.every(({ reason }) => isBehind(reason)))
+      failure = answers.find(({ reason }) => reason === 'CATCHING_UP') ?? failure;
+    if (isStillFetching(failure)) this.#options.onMissingHistory?.(failure.detail);
     throw failure;
   }
 
@@ -259,6 +269,8 @@ export class Connection {
 
 const isConnecting = ({ admin }: Node): boolean =>
   admin.getChannel().getConnectivityState(false) === connectivityState.CONNECTING;
+
+const isBehind = (reason: string): boolean => reason === 'CATCHING_UP' || reason === 'BEYOND_LOG';
 
 const denials: readonly number[] = [status.PERMISSION_DENIED, status.UNAUTHENTICATED];
 

@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from './connection.js';
 import { pastAuditsOf, type PastAuditMessage } from '../wire/past-audits.js';
+import { isWorthRepeating } from '../wire/missing-history.js';
 import { RpcError } from '../wire/rpc-error.js';
 
 /** Leaves requested per call; the server may send fewer. */
@@ -118,7 +119,7 @@ export class LogReader {
       try {
         return await this.page(start, count);
       } catch (error) {
-        if (attempt === attempts || !RpcError.from(error).retryable) throw error;
+        if (attempt === attempts || !isWorthRepeating(RpcError.from(error))) throw error;
         await delay(PAUSE_MS * attempt);
       }
     }

@@ -31,6 +31,7 @@ import { coreSnapshot } from './metrics/index.js';
 import { DailyCoverage } from './reporting/daily-coverage.js';
 import { MonthlyReports } from './reporting/monthly-reports.js';
 import { NtpService } from './ntp/service.js';
+import { indexRefusal } from './monitors/history-copies.js';
 import { NodeHistory } from './backends/node-history.js';
 import { startNoticeDelivery, oldestWaitingAge } from './delivery/index.js';
 import { ReplicationMonitor } from './monitors/replication.js';
@@ -167,6 +168,7 @@ export function openComponents(
       ledger: () => core.ledger,
       store: hostEnvironment.store.ledger,
       onGrowth: (listener) => core.onGrowth(listener),
+      refusal: () => indexRefusal(core),
       logger,
     }),
   );

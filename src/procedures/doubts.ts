@@ -25,7 +25,7 @@ import type { Order } from '../state-machine/orders/index.js';
 import { MAX_ENTERED } from '../state-machine/orders/enter-doubts.js';
 import { encode } from '../base/cbor.js';
 import { MAX_STATEMENT } from '../verify/orders.js';
-import { LogReader } from '../client/log-reader.js';
+import { fromHistory, LogReader } from '../client/log-reader.js';
 
 /**
  * The doubts in the log of the most up-to-date node, and the size of that log.
@@ -75,7 +75,16 @@ export async function fetchDoubtListing(
     const note = 'There may be earlier doubts that the TAA has not entered yet. Ask its operator.';
     return { doubts: inState, missing: [], proposed, note: complete ? null : note };
   }
-  const { found } = await fetchDoubtsInLog(connection, onScan);
+  const { found } = (await fromHistory(() => fetchDoubtsInLog(connection, onScan))) ?? {};
+  if (found === undefined) {
+    const note = 'No node has the old records, which may show further doubts. Run taactl doctor.';
+    return {
+      doubts: inState,
+      missing: [],
+      proposed,
+      note: complete ? null : awaitsReview ? AWAITS_REVIEW : note,
+    };
+  }
   const [known, missing] = [found.recorded, found.missing()];
   const listing = { doubts: [...withoutProposed(found.doubts()), ...proposed], missing, proposed };
   if (known === null) return { ...listing, note: DOUBTS_NOT_KEPT };

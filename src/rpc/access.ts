@@ -78,6 +78,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.AdminService/GetPolicy': people,
     '/taa.v1.AdminService/ListPeople': people,
     '/taa.v1.AdminService/ListWaitingOrders': people,
+    '/taa.v1.AdminService/GetRecoveryState': people,
     '/taa.v1.AdminService/ListSubscribers': people,
     '/taa.v1.AdminService/ListNotices': people,
     '/taa.v1.AdminService/GetNotice': people,

@@ -23,6 +23,7 @@ import type { ClockReading } from '../time/types.js';
 import type { GetClockResponse__Output } from '../wire/gen/taa/v1/GetClockResponse.js';
 import type { SubscriberDeliveries } from '../history/deliveries.js';
 import type { TestMailResponse__Output } from '../wire/gen/taa/v1/TestMailResponse.js';
+import type { GetRecoveryStateResponse } from '../wire/gen/taa/v1/GetRecoveryStateResponse.js';
 import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
 import type { RegisterEntry__Output } from '../wire/gen/taa/v1/RegisterEntry.js';
 import type { StoredDocument__Output } from '../wire/gen/taa/v1/StoredDocument.js';
@@ -176,6 +177,7 @@ export interface AdminBackend {
   people(): People;
   tlsKeys: Authority['tlsKeys'];
   waitingOrders(): ReturnType<Authority['waitingOrders']>;
+  recoveryState(): GetRecoveryStateResponse;
   subscribers(): readonly SubscriberView[];
   /** Newest first. @param subscriber null for the notices to all subscribers */
   notices(subscriber: string | null, count: number): ReturnType<Authority['notices']>;

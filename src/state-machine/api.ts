@@ -5,6 +5,7 @@ import type { EvidenceGap } from './audits/conditions.js';
 import type { DetachedBody, LeafIndex } from '../audit/types.js';
 import type { DistrustedRoot } from './members/distrusted-roots.js';
 import type { PersonTlsKey } from './members/tls-keys.js';
+import type { RetiredKeys } from './members/retired-keys.js';
 import type { LastBackup } from './members/backups.js';
 import type { OrderCommand } from './commands/commands.js';
 import type { OrderCheck, UnsignedOrder } from './orders/dry-run.js';
@@ -256,6 +257,7 @@ export interface Authority {
   checkOrder(order: UnsignedOrder): OrderCheck;
   /** Whether this key was replaced or reported as compromised. */
   isKeyRetired(spki: Uint8Array): boolean;
+  retiredKeys(): RetiredKeys;
   /** The outside services that were asked for a time-stamp. The policy may no longer name all of them. */
   anchorServices(): readonly AnchorService[];
   /** In the order of their leaves. */

@@ -420,6 +420,10 @@ class StateMachine implements Authority {
     return this.#state.anchors;
   }
 
+  retiredKeys(): ReturnType<Authority['retiredKeys']> {
+    return this.#state.spentKeys;
+  }
+
   isKeyRetired(spki: Uint8Array): boolean {
     return isKeyRetired(this.#state, spki);
   }

@@ -63,8 +63,9 @@ export const reasons = {
     remedy: 'Try another node; if all say so, bring back enough nodes for a majority (taactl status).',
   }),
   CATCHING_UP: call('UNAVAILABLE', 'retry', {
-    meaning: 'The node was restarted and has not yet received everything that was committed in the meantime.',
-    remedy: 'Wait, or connect to another node; do not restart the next node before this is over.',
+    meaning: 'The node lacks what was committed while it was down, old records, or its index of them.',
+    remedy:
+      'Connect to another node, or wait if this one makes progress; do not restart the next node before this is over.',
   }),
   LEDGER_DAMAGED: call('UNAVAILABLE', 'retry', {
     meaning: "A part of this node's ledger or documents is damaged. The node repairs it from the others.",

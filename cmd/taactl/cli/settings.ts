@@ -302,6 +302,7 @@ export async function withConnection<T>(
   const isOfSubscriber = credentials.identity.role === 'subscriber';
   if (isOfSubscriber) requireForSubscribers(flags._ ?? []);
   const opened: Connection[] = [];
+  let hasToldOfHistory = false;
   const open = (to: readonly Endpoint[], signal = watching?.signal): Connection =>
     new Connecting({
       cluster: credentials.identity.clusterId,
@@ -310,6 +311,10 @@ export async function withConnection<T>(
       isOfSubscriber,
       isReadOnly: flags.dryRun === true,
       signal,
+      onMissingHistory: (detail) => {
+        if (!hasToldOfHistory) warnerOf(session)(detail);
+        hasToldOfHistory = true;
+      },
     });
   const connect = (to: readonly Endpoint[]): Connection => {
     const connection = open(to);

@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../../client/connection.js';
 import { LogReader } from '../../client/log-reader.js';
+import { isWorthRepeating } from '../../wire/missing-history.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { ExportSource } from './export.js';
 
@@ -15,7 +16,7 @@ async function retrying<T>(call: () => Promise<T>): Promise<T> {
     try {
       return await call();
     } catch (error) {
-      if (attempt === ATTEMPTS || !RpcError.from(error).retryable) throw error;
+      if (attempt === ATTEMPTS || !isWorthRepeating(RpcError.from(error))) throw error;
       await delay(PAUSE_MS * attempt);
     }
   }

@@ -16,6 +16,7 @@ import {
 import { judgeMoment, queryOfToken, readMomentQuery } from '../../verify/moment/index.js';
 import { decodeTokenListsFile, verifyTokenLists } from '../../verify/moment/list-file.js';
 import { checkSignature, type TimeStampToken } from '../../verify/time-stamp-token.js';
+import { isWorthRepeating } from '../../wire/missing-history.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { SearchCutShort } from './device-search.js';
 import { anchoredLists, proofPartsOf, withPartners, type FoundLists } from './proof-parts.js';
@@ -135,7 +136,7 @@ async function withRetries<T>(
     } catch (error) {
       const reason = reasonOfGap(error);
       if (reason !== null) return withoutEvidence(reason);
-      if (!(error instanceof RpcError && error.retryable) || attempt === RETRY.attempts) throw error;
+      if (!(error instanceof RpcError && isWorthRepeating(error)) || attempt === RETRY.attempts) throw error;
       await delay(attempt * RETRY.pauseMs);
     }
   }

@@ -65,12 +65,12 @@ export const cluster = inArea('cluster', {
     ja: 'ノードが未取得の記録を取得しています。ほかのノードを止めずに待ってください。続く場合は、パケットの損失（多くは大きなパケット。MTU）を調べます。全記録を持つノードがないと表示されたら、[全ノードの Node を一度に変更した場合](upgrading.md#node-20-から新しい-node-への移行)の対処をします。',
   }),
   FETCHING_HISTORY: note(status, {
-    en: 'A node is fetching old records in the background. Wait; other nodes answer for old evidence meanwhile.',
-    ja: 'ノードが過去の記録をバックグラウンドで取得しています。そのまま待ってください。その間、過去の証拠にはほかのノードが答えます。',
+    en: 'A node lacks old records, and fetches them in the background. If no member gives them, [bring the history back](recovery.md#when-no-member-has-the-history).',
+    ja: 'ノードが、欠けている過去の記録をバックグラウンドで取得しています。取得元のノードがなければ、[過去の記録を戻して](recovery.md#過去の記録を持つノードがない場合)ください。',
   }),
   LAST_COMPLETE_COPY: problem(status, {
-    en: 'At most one running member has all old records. [Keep that member running](members.md#voting-before-the-history-has-arrived) until the others have fetched the records.',
-    ja: '過去の記録をすべて持つ稼働中のノードが 1 台以下です。ほかのノードが取得し終えるまで、[そのノードを止めない](members.md#過去の記録がそろう前の投票)でください。',
+    en: 'At most one running member has all old records. [Keep that member running](members.md#voting-before-the-history-has-arrived) until the others have fetched the records. If there is none, [bring the history back](recovery.md#when-no-member-has-the-history).',
+    ja: '過去の記録をすべて持つ稼働中のノードが 1 台以下です。ほかのノードが取得し終えるまで、[そのノードを止めない](members.md#過去の記録がそろう前の投票)でください。1 台もなければ、[過去の記録を戻して](recovery.md#過去の記録を持つノードがない場合)ください。',
   }),
   LEARNER_BEHIND: note(check, {
     en: 'A new member has not caught up, and does not vote yet. If `taactl node list` shows no progress, check its links and its disk.',

@@ -81,8 +81,8 @@ export const service = inArea('service', {
     ja: '過去の監査の索引が 30 秒間応答していません。ディスクと負荷を確認し、続くようならノードを再起動してください。',
   }),
   doubt: problem(status, {
-    en: 'The doubts need a decision or an entry. Run [the command](doubts.md) that the message names.',
-    ja: '疑義について、判断または登録が必要です。メッセージが示す[コマンド](doubts.md)を実行してください。',
+    en: 'The doubts need a decision or an entry. Run [the command](doubts.md) that the message names. After a restore, run `taactl doubt enter` once a node has the history and its index.',
+    ja: '疑義について、判断または登録が必要です。メッセージが示す[コマンド](doubts.md)を実行してください。復元後の `taactl doubt enter` は、過去の記録と索引がノードにそろってから実行します。',
   }),
   STOP_NOT_ON_RECORD: problem(check, {
     en: 'A TSA obeys a stop order whose record was lost. After a recovery, [enter the stop again](recovery.md). Otherwise [the log was rolled back](#the-log-was-rolled-back).',

@@ -35,6 +35,8 @@ export interface NodeHistoryDeps {
   readonly store: Pick<DataDirectory['ledger'], 'storedBundle'>;
   readonly onGrowth: (listener: () => void) => () => void;
   readonly logger: Logger;
+  /** Why no query can be answered now, whatever the index holds. */
+  readonly refusal?: () => RpcError | null;
   /** Default: ./history-worker.ts. */
   readonly workerFile?: URL;
 }
@@ -283,6 +285,8 @@ export class NodeHistory {
   // ---- queries ----
 
   async #query(query: (size: number) => HistoryQuery): Promise<NonNullable<Answer>> {
+    const refusal = this.#deps.refusal?.() ?? null;
+    if (refusal !== null) throw refusal;
     const end = performance.now() + QUERY_TIMEOUT_MS;
     for (;;) {
       if (this.#isStalled) throw new RpcError('CATCHING_UP', STALLED);

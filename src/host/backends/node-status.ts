@@ -8,7 +8,7 @@ import type { StatusMessage } from '../../rpc/backend.js';
 import { criticalSites, type BrokenLink } from '../../verify/members/membership.js';
 import { clockStates } from '../../wire/common-mapping.js';
 import type { LinkMonitor } from '../monitors/links.js';
-import { historyOfMember } from '../monitors/history-copies.js';
+import { awaitedHistory, historyOfMember, lastCopySite } from '../monitors/history-copies.js';
 import type { ProgressMonitor } from '../monitors/progress.js';
 import type { ServiceMonitor } from '../monitors/service.js';
 import { restartObstacles, type RestartObstacle } from '../timekeeping/restart-safety.js';
@@ -72,7 +72,7 @@ export function nodeStatus(
     membershipPending: view.pending,
     membershipAttested: view.attested,
     membershipAwaits: core.members.awaited ?? '',
-    membershipProblem: core.members.problem ?? '',
+    membershipProblem: core.members.problem ?? awaitedHistory(core) ?? '',
     criticalSitesByDesign: criticalSites(view.current),
     preferredSite: view.preferredSite ?? '',
     stateMachineVersion: core.authority.stateMachineVersion(),
@@ -84,7 +84,7 @@ export function nodeStatus(
 
 /** Which sites must keep running now, and which are not safe to restart. */
 export function currentSiteSafety(
-  core: Pick<NodeCore, 'raft' | 'authority'>,
+  core: Pick<NodeCore, 'raft' | 'authority' | 'catchUp' | 'impairments'>,
   links: Pick<LinkMonitor, 'broken' | 'obstacleOf'>,
   progress: Pick<ProgressMonitor, 'contributionOf'>,
   service: Pick<ServiceMonitor, 'unreachable'>,
@@ -93,7 +93,7 @@ export function currentSiteSafety(
   const { members } = core.authority.membership().current;
   return {
     criticalSites: critical,
-    restartObstacles: restartObstacles(members, critical, (id) => links.obstacleOf(id)),
+    restartObstacles: restartObstacles(members, critical, (id) => links.obstacleOf(id), lastCopySite(core)),
   };
 }
 

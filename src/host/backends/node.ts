@@ -21,8 +21,8 @@ import { READ_TIMEOUT, readWhenCurrent } from '../../node/proposing/linearizable
 import type { NodeCore } from '../../node/node.js';
 import { suspicions } from '../../node/membership/participant-monitor.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
-import { fetchingNotes, lastCopyWarnings } from '../monitors/history-copies.js';
 import { outstandingSuspensions } from '../monitors/reported-keys.js';
+import { fetchingNotes, lastCopyWarnings, stillFetching } from '../monitors/history-copies.js';
 import { ownBackupGaps, recoverabilityWarnings } from '../monitors/recoverability.js';
 import { expiryWarnings, type CertificateExpiry } from '../keys/certificate-expiry.js';
 import { clockStatus } from '../timekeeping/status.js';
@@ -48,6 +48,7 @@ import type { LinkMonitor } from '../monitors/links.js';
 import type { PeerMonitor } from '../monitors/peers.js';
 import type { ProgressMonitor } from '../monitors/progress.js';
 import type { ServiceMonitor } from '../monitors/service.js';
+import { recoveryState } from './recovery-state.js';
 import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
 import { maxTokensFor } from '../../state-machine/policy.js';
@@ -213,7 +214,7 @@ export class NodeBackendAdapter {
     } catch (error) {
       if (error instanceof LedgerDamagedError) throw new RpcError('LEDGER_DAMAGED');
       if (!(error instanceof LedgerError) || error.piece === null) throw error;
-      if (error.code === 'missing' && !this.#core.catchUp.ledgerComplete) throw stillFetching();
+      if (error.code === 'missing' && !this.#core.catchUp.ledgerComplete) throw stillFetching(this.#core);
       this.#options.integrity.suspect(error.piece);
       throw new RpcError('LEDGER_DAMAGED');
     }
@@ -261,7 +262,7 @@ export class NodeBackendAdapter {
         const body = await this.#read<{ salt: Uint8Array; bytes: Uint8Array } | null>((done) =>
           core.options.environment.storage.ledger.readBody(hash, done),
         );
-        if (body === null && !core.catchUp.hasBodies) throw stillFetching();
+        if (body === null && !core.catchUp.hasBodies) throw stillFetching(core);
         if (body === null && this.#options.integrity.mayHaveLost(hash)) throw new RpcError('LEDGER_DAMAGED');
         if (body === null) throw new RpcError('NOT_FOUND', 'no detached body has this hash here');
         return body;
@@ -317,6 +318,7 @@ export class NodeBackendAdapter {
       people: () => core.authority.people(),
       tlsKeys: () => core.authority.tlsKeys(),
       waitingOrders: () => core.authority.waitingOrders(),
+      recoveryState: () => recoveryState(core.authority, core.ledger.size),
       ...createNoticeBackend(core),
       testMail: (to) => this.#options.notices.testMail(to),
       issueNtpKey: (device, renew, identity) =>
@@ -405,9 +407,6 @@ export class NodeBackendAdapter {
     );
   }
 }
-
-const stillFetching = (): RpcError =>
-  new RpcError('CATCHING_UP', 'this node is still fetching old records from the others');
 
 function waitUntilCurrent(core: NodeCore): Promise<void> {
   const { mono, timers } = core.options.environment;

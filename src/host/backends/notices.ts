@@ -3,6 +3,7 @@
 import { subscriberStateOf } from '../../state-machine/subscribers/subscribers.js';
 import type { NodeCore } from '../../node/node.js';
 import type { AdminBackend, SubscriberView } from '../../rpc/backend.js';
+import { stillFetching } from '../monitors/history-copies.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
 export const createNoticeBackend = (
@@ -20,8 +21,7 @@ export const createNoticeBackend = (
       noticeRenderer.write(leaf, to, resolve),
     );
     if (rendered !== null) return rendered;
-    if (noticeRenderer.isFetching)
-      throw new RpcError('CATCHING_UP', 'this node is still fetching old records from the others');
+    if (noticeRenderer.isFetching) throw stillFetching(core);
     throw new RpcError(
       'NOT_FOUND',
       `the record at leaf ${leaf} is not a notice; taactl notice list shows them`,

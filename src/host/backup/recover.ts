@@ -5,7 +5,7 @@
  *
  * It refuses a running node (its directory is locked), a suspect one, a directory of another cluster or node, a file made for another state
  * or allowed by too few keys, a node that lacks records that it knows to be published, and a second run. A node that was still
- * fetching old records is refused unless the operator gives those records up.
+ * fetching old records is refused unless the operator brings those records later, or gives them up.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -41,6 +41,7 @@ import {
   type RecoveryOrder,
 } from '../../verify/members/recovery.js';
 import { recoveryEntries, type SurvivorLog } from '../../node/membership/recovery-entries.js';
+import { ABANDONED_HISTORY, WITHOUT_HISTORY } from '../../wire/missing-history.js';
 import { readConfig, type NodeConfig } from '../config/index.js';
 import { readGenesis } from '../config/genesis-file.js';
 
@@ -117,25 +118,21 @@ async function missingHistory(store: DataDirectory): Promise<string | null> {
 
 /**
  * Carries out a recovery.
- * @param abandonsHistory whether the operator accepts a survivor that lacks old records
+ * @param acceptsGap whether the operator accepts a survivor that lacks old records
  * @returns a summary for the user
  * @throws RecoveryError, StoreError
  */
-export async function recover(
-  configFile: string,
-  recoveryFile: string,
-  abandonsHistory = false,
-): Promise<string> {
+export async function recover(configFile: string, recoveryFile: string, acceptsGap = false): Promise<string> {
   const file = new Uint8Array(readNamedFile(recoveryFile, fileKinds.recovery));
   const recovery = decodeRecoveryFile(recoveryFile, file);
   return withStoppedNode(configFile, async (config, genesis, store, rest) => {
     const act = await requireMatchingOrder(recovery, config, genesis, store, rest);
     const missing = await missingHistory(store);
-    if (missing !== null && !abandonsHistory) {
+    if (missing !== null && !acceptsGap) {
       throw new RecoveryError(
         'RECOVERY_LACKS_HISTORY',
-        `${config.node} was still fetching its history, and lacks ${missing}; recover a member with a complete ledger, ` +
-          'or one that is restored from a backup. If there is none, --abandon-history goes on without these records',
+        `${config.node} lacks ${missing}; recover a member with a complete ledger, or add --history-later if a new member will restore them from a backup. ` +
+          `If no copy exists, --abandon-history gives them up. ${ABANDONED_HISTORY}`,
       );
     }
     const self = { node: config.node, incarnation: incarnationOf(store.identity.incarnation) };
@@ -158,7 +155,10 @@ export async function recover(
       `${config.node} goes on alone after entry ${act.lastIndex}, in term ${hardState.term}, with ${rest.size} records; ` +
       'what only the lost nodes held is not among them. Start it, then add new members (taactl node add); ' +
       'it is not ready until a second one votes. Every device is held until people release it: go on with taactl recovery review. ' +
-      'The lost nodes must never run again\n'
+      'The lost nodes must never run again\n' +
+      (missing === null
+        ? ''
+        : `${config.node} lacks ${missing}. Until a member that is restored from a whole backup brings them, ${WITHOUT_HISTORY}\n`)
     );
   });
 }

@@ -39,16 +39,17 @@ function startThread(backup: string) {
   return { prepare, stop: () => worker.terminate() };
 }
 
-/** Yields the bundles 0 … `count` − 1 in order. */
+/** Yields the bundles `first` … `count` − 1 in order. */
 export async function* preparedBundles(
   backup: string,
   count: number,
   threadCount = restoreThreadsFor(count),
+  first = 0,
 ): AsyncGenerator<readonly [index: number, prepared: PreparedBundle | null], void> {
   const threads = Array.from({ length: threadCount }, () => startThread(backup));
   const ahead: (Promise<PreparedBundle | null> | undefined)[] = [];
   try {
-    for (let index = 0, next = 0; index < count; index++) {
+    for (let index = first, next = first; index < count; index++) {
       for (; next < count && next <= index + BUNDLES_AHEAD_PER_THREAD * threadCount; next++)
         ahead.push(threads[next % threadCount]?.prepare(next));
       yield [index, (await ahead.shift()) ?? null];

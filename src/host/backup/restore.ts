@@ -28,13 +28,15 @@ import {
 } from '../../store/index.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { memberOf } from '../../verify/members/membership.js';
+import { WITHOUT_HISTORY } from '../../wire/missing-history.js';
 import { BackupError, verifyBackupState } from './source.js';
 import { formatUpTo, type BackupOutput } from './index.js';
 import { readConfig, type NodeConfig } from '../config/index.js';
 import { readGenesis } from '../config/genesis-file.js';
 import { compareExternalCheckpoints, readExternalCheckpoints } from './restore-checkpoints.js';
+import { absentFiles, firstHeadBundle, originOfHead, tilesAbove, type SecondCopy } from './restore-head.js';
 import { RestorePieces, type FurtherCopy } from './restore-pieces.js';
-import { preparedBundles } from './restore-threads.js';
+import { preparedBundles, restoreThreadsFor } from './restore-threads.js';
 import { keysForRecovery } from './keys.js';
 
 export interface RestoreOptions {
@@ -44,10 +46,11 @@ export interface RestoreOptions {
   readonly alsoFrom?: readonly string[];
   /** Checkpoints, receipts and other backups that the restored log is compared with. */
   readonly checkpoints: readonly string[];
+  /** Leaves out the old records (./restore-head.ts). */
+  readonly head?: { readonly secondCopy: SecondCopy; readonly acceptsRisk: boolean } | undefined;
 }
 
-/** @throws ConfigError, StoreError, BackupError; no data directory is left behind */
-export async function restore(options: RestoreOptions, output: BackupOutput): Promise<void> {
+async function openSources(options: RestoreOptions) {
   const config = readConfig(options.configFile);
   const { genesisBytes, genesis: verified } = readGenesis(config);
   const { genesis } = verified;
@@ -56,6 +59,28 @@ export async function restore(options: RestoreOptions, output: BackupOutput): Pr
   const external = await readExternalCheckpoints(options.checkpoints);
   const further = await Promise.all((options.alsoFrom ?? []).map(openFurtherCopy));
   const pieces = new RestorePieces(backup, state, further);
+  const firstBundle =
+    options.head === undefined ? null : await firstHeadBundle(pieces, options.head.secondCopy, isRecovery);
+  return { config, genesis, isRecovery, external, further, pieces, firstBundle };
+}
+
+/** The files that a restore of the head still needs, relative to the backup. With them, it may turn out to need more. */
+export async function filesToFetch(options: RestoreOptions): Promise<readonly string[]> {
+  const { pieces, firstBundle, external } = await openSources(options);
+  return absentFiles(
+    pieces,
+    firstBundle ?? 0,
+    external.map(({ size }) => size),
+  );
+}
+
+/** @throws ConfigError, StoreError, BackupError; no data directory is left behind */
+export async function restore(options: RestoreOptions, output: BackupOutput): Promise<void> {
+  const { config, genesis, isRecovery, external, further, pieces, firstBundle } = await openSources(options);
+  const { backup, state } = pieces;
+  const leftOut = (firstBundle ?? 0) * TILE_WIDTH;
+  if (leftOut > 0 && options.head?.acceptsRisk !== true) throw notAccepted(leftOut);
+  const refusal = (): Error => notReplaced(pieces, firstBundle !== null);
   for (const { path, head } of further)
     if (head !== null && head.image.size > state.image.size)
       output.warn(
@@ -66,15 +91,15 @@ export async function restore(options: RestoreOptions, output: BackupOutput): Pr
       `the head of ${backup.path} is lost, and its copy may be of an earlier run; later records are NOT restored, so prefer another backup`,
     );
   const compared = await blameBackup(
-    pieces,
+    refusal,
     compareExternalCheckpoints(external, { ...state, ledger: pieces.ledger }, isRecovery),
   );
   const { engine } = await chooseEngine({ configured: config.storeEngine ?? undefined });
   const { dataDirectory: path, node: nodeId } = config;
   const place = { path, clusterId: genesis.clusterId, nodeId, engine, awaitsRecovery: isRecovery };
   // A node runs without a document, and fetches it if a peer has it.
-  await buildDirectory(place, pieces, output.progress, () => {
-    if ([...pieces.missing].some((file) => !file.startsWith('documents/'))) throw notReplaced(pieces);
+  await buildDirectory(place, pieces, firstBundle, withDamageWarning(pieces, output), () => {
+    if ([...pieces.missing].some((file) => !file.startsWith('documents/'))) throw refusal();
   });
   for (const [file, how] of pieces.replaced)
     output.warn(`${join(backup.path, file)} is missing or damaged; ${how}`);
@@ -84,8 +109,15 @@ export async function restore(options: RestoreOptions, output: BackupOutput): Pr
     );
   const documents = backup.head.documents.length - pieces.missing.size;
   const { size, root } = state.ledger.head();
-  output.say(`${path} holds ${size} records ${formatUpTo(state)} and ${documents} documents`);
-  output.say(`from the genesis to the published root ${hexOf(root)} no record is missing or changed`);
+  output.say(
+    `${path} holds ${leftOut === 0 ? '' : `the last ${size - leftOut} of `}${size} records ${formatUpTo(state)} and ${documents} documents`,
+  );
+  output.say(
+    leftOut === 0
+      ? `from the genesis to the published root ${hexOf(root)} no record is missing or changed`
+      : `the state and the records from ${leftOut} on are proved against the published root ${hexOf(root)}\n` +
+          `the first ${leftOut} records are NOT restored and NOT checked: begin to restore the whole backup at another site now, and give taad recover --history-later`,
+  );
   for (const line of compared) output.say(line);
   const lacking = state.authority.register().documents.size - documents;
   if (lacking > 0) output.warn(`the backup lacks ${lacking} documents; only other nodes can have them`);
@@ -104,13 +136,39 @@ async function openFurtherCopy(name: string): Promise<FurtherCopy> {
 
 const NAME_FURTHER_COPIES = 'Name a further backup or an archive with --also-from DIRECTORY';
 
-const notReplaced = ({ backup, missing }: RestorePieces): Error =>
+const notReplaced = ({ backup, missing }: RestorePieces, isHead: boolean): Error =>
   backupDamaged(
     backup.path,
     '',
     `has no intact copy of ${[...missing].join(', ')}`,
-    `${NAME_FURTHER_COPIES}, or restore from a newer backup`,
+    `${NAME_FURTHER_COPIES}, or ${isHead ? 'first fetch what --list-files prints' : 'restore from a newer backup'}`,
   );
+
+const notAccepted = (leftOut: number): BackupError =>
+  new BackupError(
+    'RESTORE_NOT_ACCEPTED',
+    `--head-only leaves the first ${leftOut} records unchecked. Until another site has restored them, ${WITHOUT_HISTORY}. ` +
+      'One bundle of them that exists in no copy would deny every new token its Yes, for ever. ' +
+      'To accept that risk, add --history-later; otherwise restore the whole backup',
+  );
+
+/** A restore takes hours, in which people can already fetch another copy, or stop TSAs that issue without the history. */
+function withDamageWarning(
+  { backup, missing }: RestorePieces,
+  output: BackupOutput,
+): BackupOutput['progress'] {
+  let hasWarned = false;
+  return (records, of) => {
+    const [file] = missing;
+    if (file !== undefined && !hasWarned) {
+      hasWarned = true;
+      output.warn(
+        `${join(backup.path, file)} is missing or damaged, so this restore will fail; it goes on to name all such files. Get another copy ready for --also-from`,
+      );
+    }
+    output.progress(records, of);
+  };
+}
 
 /** @throws StoreError, BackupError */
 export async function openVerifiedBackup(
@@ -136,22 +194,26 @@ export function restoreInto(
   progress: BackupOutput['progress'],
 ): Promise<void> {
   const pieces = new RestorePieces(backup, state);
-  return buildDirectory(place, pieces, progress, () => {
+  return buildDirectory(place, pieces, null, progress, () => {
     const damaged = [...pieces.missing, ...pieces.replaced.keys()];
     if (damaged.length > 0)
       throw backupDamaged(backup.path, '', `has lost ${damaged.join(', ')}`, MEND_BACKUP);
   });
 }
 
-/** @param requireEnough is called when every piece has been tried, so that one refusal names all that is missing */
+/**
+ * @param firstBundle null for the whole backup
+ * @param requireEnough is called when every piece has been tried, so that one refusal names all that is missing
+ */
 function buildDirectory(
   place: Omit<RestoredOptions, 'genesisBytes'>,
   pieces: RestorePieces,
+  firstBundle: number | null,
   progress: BackupOutput['progress'],
   requireEnough: () => void,
 ): Promise<void> {
   return createRestored({ ...place, genesisBytes: pieces.backup.genesis }, async (directory) => {
-    await copyBackup(pieces, directory, progress);
+    await copyBackup(pieces, firstBundle, directory, progress);
     requireEnough();
     // A node with a non-empty log would treat a missing clock memory file as lost, and wait for an operator.
     await initialiseMemory(join(layoutOf(place.path).clock, 'memory'));
@@ -171,17 +233,18 @@ function needsRecovery({ node, join: joins }: NodeConfig, { authority }: Publish
 }
 
 /** Reports data that does not match the tree as damage to the backup. */
-async function blameBackup<T>(pieces: RestorePieces, work: Promise<T>): Promise<T> {
+async function blameBackup<T>(refusal: () => Error, work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
     if (!(error instanceof LedgerError)) throw error;
-    throw error.code === 'unreadable' ? error.cause : notReplaced(pieces);
+    throw error.code === 'unreadable' ? error.cause : refusal();
   }
 }
 
 async function copyBackup(
   pieces: RestorePieces,
+  firstBundle: number | null,
   directory: DataDirectory,
   progress: BackupOutput['progress'],
 ): Promise<void> {
@@ -192,7 +255,21 @@ async function copyBackup(
     promisifyCall((done) => directory.ledger.write({ ...NO_WRITES, ...writes }, done));
   // The state is written first, because its version decides whether bundles are compressed.
   await write(kept === null ? { image } : { image, kept });
-  for await (const [index, prepared] of preparedBundles(backup.path, fullTiles(image.size, 0))) {
+  const [first, end] = [firstBundle ?? 0, fullTiles(image.size, 0)];
+  if (first > 0) {
+    await write({ origin: originOfHead(state, first) });
+    // An empty member takes a snapshot only with a proof that the tree begins with the member's own bootstrap records.
+    for (const tile of tilesAbove(0, image.size)) {
+      const hashes = await pieces.tile(tile.level, tile.index);
+      if (hashes !== null) await write({ tiles: [{ ...tile, hashes }] });
+    }
+  }
+  for await (const [index, prepared] of preparedBundles(
+    backup.path,
+    end,
+    restoreThreadsFor(end - first),
+    first,
+  )) {
     const proved = prepared !== null && (await pieces.isRootOfTile(index, prepared.root)) ? prepared : null;
     const leaves = proved === null ? await pieces.bundle(index) : decodeBundle(proved.bundle);
     const tiles = [];
@@ -204,7 +281,7 @@ async function copyBackup(
     if (leaves !== null) await write({ bundles: [{ index, leaves, compressed: proved?.compressed }], tiles });
     progress((index + 1) * TILE_WIDTH, image.size);
   }
-  for (let pack = 0; pack <= packOf(image.size); pack++) {
+  for (let pack = 0; firstBundle === null && pack <= packOf(image.size); pack++) {
     const notes = await pieces.checkpoints(pack);
     await write({ checkpoints: notes.filter(({ size }) => size < image.size), oldCheckpoints: true });
   }

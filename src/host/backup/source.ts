@@ -23,6 +23,8 @@ export class BackupError extends CodedError<
   | 'OFFSITE_DAMAGED'
   | 'OFFSITE_NOT_PRUNED'
   | 'RESTORE_COPY_UNFIT'
+  | 'RESTORE_HEAD_UNFIT'
+  | 'RESTORE_NOT_ACCEPTED'
   | 'RESTORE_OTHER_CLUSTER'
   | 'RESTORE_NOT_A_MEMBER'
   | 'RESTORE_CHECKPOINT_UNFIT'
@@ -39,7 +41,7 @@ export interface BackupSource {
 }
 
 /** The only cause of BACKUP_NOT_YET that lasts for hours. */
-export const LACKS_HISTORY = 'is still fetching old records';
+export const LACKS_HISTORY = 'lacks old records';
 
 const authorityDeps = { verifier: nodeVerifier, statements: statementCodec };
 
@@ -84,7 +86,11 @@ async function readSource(node: RunningNode, store: LedgerStore, genesis: Genesi
       `${node.identity.nodeId} ${why}; wait until taactl status shows it as ok and without FETCHING_HISTORY, or make the backup at another site`,
     );
   const origin = await promisifyCall<LedgerOrigin | null>((done) => store.loadOrigin(done));
-  if (origin !== null && origin.next !== null) throw notYet(LACKS_HISTORY);
+  if (origin !== null && origin.next !== null) 
+    throw new BackupError(
+      'BACKUP_NOT_YET',
+      `${node.identity.nodeId} ${LACKS_HISTORY}; make the backup at another site. taactl doctor says whether the records are arriving, and what to do otherwise`,
+    );
   const checkpoint = await promisifyCall<Uint8Array | null>((done) => store.newestCheckpoint(done));
   if (checkpoint === null) throw notYet('knows of no published checkpoint');
   const encoded = await promisifyCall<Uint8Array | null>((done) => store.loadKept(done));

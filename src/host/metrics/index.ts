@@ -207,7 +207,7 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     ['site'],
   ],
   taa_node_restart_unsafe: [
-    '1 for each site that is not safe to restart, by reason: critical, requests or reference. Only the leader knows all of them.',
+    '1 for each site that is not safe to restart, by reason: critical, history, requests or reference. Only the leader knows all of them.',
     ({ restartObstacles = [] }) => restartObstacles.map(({ site, reason }) => [{ site, reason }, 1] as const),
     ['site', 'reason'],
   ],

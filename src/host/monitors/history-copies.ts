@@ -1,9 +1,13 @@
 /** Reports a ledger that still lacks old records, and a history of which only one member has all. */
 
+import type { FillProgress } from '../../node/catch-up/ledger-fill.js';
 import { knownMembers } from '../../node/membership/reconciler.js';
 import type { NodeCore } from '../../node/node.js';
 import type { HistoryState } from '../../raft/driver-api.js';
 import { formatRoughly } from '../../time/duration-text.js';
+import type { Member } from '../../verify/members/membership.js';
+import { BRING_HISTORY, NO_SOURCE, STILL_FETCHING, WITHOUT_HISTORY } from '../../wire/missing-history.js';
+import { RpcError } from '../../wire/rpc-error.js';
 
 type Node = Pick<NodeCore, 'raft' | 'catchUp' | 'authority' | 'impairments'>;
 
@@ -25,29 +29,74 @@ export function historyOfMember(node: Node, member: string): HistoryState | null
   return node.impairments().some((reason) => UNDEPENDABLE.includes(reason)) ? null : 'complete';
 }
 
+/** Null unless this node leads, and a member lacks old records. */
+function unevenCopies(node: Node): Record<HistoryState, readonly Member[]> | null {
+  if (node.raft.status().role !== 'leader') return null;
+  const having = (state: HistoryState): readonly Member[] =>
+    knownMembers(node.authority.membership()).filter(({ id }) => historyOfMember(node, id) === state);
+  const fetching = having('fetching');
+  return fetching.length === 0 ? null : { fetching, complete: having('complete') };
+}
+
 /** The leader's warning while the loss of one more disk would lose old records. */
 export function lastCopyWarnings(node: Node): readonly string[] {
-  if (node.raft.status().role !== 'leader') return [];
-  const members = knownMembers(node.authority.membership()).map(({ id }) => id);
-  const having = (state: HistoryState): readonly string[] =>
-    members.filter((member) => historyOfMember(node, member) === state);
-  const [fetching, [only, second]] = [having('fetching'), having('complete')];
-  if (fetching.length === 0 || second !== undefined) return [];
-  const lacking = `old records are missing at ${fetching.join(' and ')}`;
+  const copies = unevenCopies(node);
+  if (copies === null || copies.complete.length > 1) return [];
+  const only = copies.complete[0]?.id;
+  const lacking = `old records are missing at ${copies.fetching.map(({ id }) => id).join(' and ')}`;
   return [
     only === undefined
-      ? `LAST_COMPLETE_COPY: ${lacking}, and no running member has them all; bring back the member that has them, or add one that is restored from a backup`
+      ? `LAST_COMPLETE_COPY: ${lacking}, and no running member has them all, so ${WITHOUT_HISTORY}; ${BRING_HISTORY}`
       : `LAST_COMPLETE_COPY: ${lacking}, and only ${only} has them all; keep ${only} running and keep its backups until the others have fetched the records`,
   ];
 }
 
-export function fetchingNotes({ catchUp }: Pick<NodeCore, 'catchUp'>): readonly string[] {
-  const { progress } = catchUp;
+/** The site that alone has the old records which other members lack; null if there is none, or this node does not lead. */
+export function lastCopySite(node: Node): string | null {
+  const [site = null, second] = new Set(unevenCopies(node)?.complete.map((member) => member.site));
+  return second === undefined ? site : null;
+}
+
+/** Why an ordered member does not come into force, if the cause is that nobody can give it the old records. */
+export function awaitedHistory(node: Node): string | null {
+  const copies = unevenCopies(node);
+  const { progress } = node.catchUp;
+  if (copies === null || copies.complete.length > 0 || progress?.hasSource !== false) return null;
+  const { members } = node.authority.membership().current;
+  const joining = copies.fetching.find(({ id }) => members.every((member) => member.id !== id));
+  return joining === undefined
+    ? null
+    : `${joining.id} lacks old records that no running member has. If this lasts, withdraw the change, and add a member that is restored from a backup of at least ${progress.gapEnd} records`;
+}
+
+function progressText({ fetched, wanted, gapEnd, hasSource, timeLeft }: FillProgress): string {
+  const arrived = `${fetched} of ${wanted} old records have arrived`;
+  if (!hasSource) return `${arrived}, and no running member gives the rest of the first ${gapEnd} records`;
+  return `${arrived}, and ${timeLeft === null ? 'the time left is not known yet' : `about ${formatRoughly(timeLeft)} are left`}`;
+}
+
+export function fetchingNotes({ catchUp: { progress } }: Pick<Node, 'catchUp'>): readonly string[] {
   if (progress === null) return [];
-  const { fetched, wanted, timeLeft } = progress;
-  const left =
-    timeLeft === null ? 'the time left is not known yet' : `about ${formatRoughly(timeLeft)} are left`;
   return [
-    `FETCHING_HISTORY: ${fetched} of ${wanted} old records have arrived, and ${left}; until then other nodes answer for old evidence`,
+    `FETCHING_HISTORY: ${progressText(progress)}; checks of tokens, reports and new backups need a node that has them all`,
   ];
+}
+
+/** The answer to a question about a record that this node lacks. */
+export function stillFetching({ catchUp: { progress } }: Pick<Node, 'catchUp'>): RpcError {
+  if (progress?.hasSource === false)
+    return new RpcError('CATCHING_UP', `${NO_SOURCE}; the operator must ${BRING_HISTORY}`);
+  return new RpcError(
+    'CATCHING_UP',
+    progress === null ? STILL_FETCHING : `${STILL_FETCHING}: ${progressText(progress)}`,
+  );
+}
+
+/** Why the index must not answer; null if it may. A node that is only joining would find nothing, which looks like an answer. */
+export function indexRefusal(node: Node): RpcError | null {
+  const { progress } = node.catchUp;
+  if (progress !== null && progress.fetched < progress.wanted) return stillFetching(node);
+  return node.impairments().includes('NOT_A_MEMBER')
+    ? new RpcError('CATCHING_UP', 'this node is still joining the cluster')
+    : null;
 }

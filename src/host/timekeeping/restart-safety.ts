@@ -12,8 +12,8 @@ import type { ClockObstacle } from '../../wire/link-report.js';
 
 export interface RestartObstacle {
   readonly site: string;
-  /** `critical`: the loss of the site would stop the service. */
-  readonly reason: 'critical' | ClockObstacle;
+  /** `critical`: the loss of the site would stop the service. `history`: it has the last complete copy of the old records. */
+  readonly reason: 'critical' | 'history' | ClockObstacle;
 }
 
 /** Why this node's clock would not have its time back; null if it would. A clock that serves no time has nothing to lose. */
@@ -32,8 +32,10 @@ export function restartObstacles(
   members: readonly Pick<Member, 'id' | 'site' | 'kind'>[],
   criticalSites: readonly string[],
   obstacleOf: (member: string) => ClockObstacle | null,
+  lastCopySite: string | null = null,
 ): RestartObstacle[] {
   const obstacles: RestartObstacle[] = criticalSites.map((site) => ({ site, reason: 'critical' }));
+  if (lastCopySite !== null) obstacles.push({ site: lastCopySite, reason: 'history' });
   for (const { id, site, kind } of members) {
     const reason = kind === 'standby' ? null : obstacleOf(id);
     if (reason !== null && !obstacles.some((other) => other.site === site && other.reason === reason))

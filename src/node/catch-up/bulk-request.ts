@@ -106,6 +106,11 @@ export class BulkRequest {
     else this.sendNext();
   }
 
+  /** Whether every peer has had its turn since the last useful answer. */
+  get hasTriedAll(): boolean {
+    return this.#failures >= this.#net.peers().length;
+  }
+
   /** The peers to ask: silent ones only if all are silent. */
   get answering(): readonly string[] {
     const peers = this.#net.peers();

@@ -11,7 +11,7 @@ import type { Ledger } from '../../audit/ledger.js';
 import type { FillPosition, LedgerOrigin, LedgerStore, LedgerWrites } from '../../audit/storage.js';
 import { fullTiles, TILE_WIDTH } from '../../audit/tiles.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
-import { durNs, type DurNs, type MonoNs } from '../../time/types.js';
+import { durNs, NS_PER_S, type DurNs, type MonoNs } from '../../time/types.js';
 import { HASH_BYTES } from '../../verify/log/merkle.js';
 import { BulkRequest, type BulkPeers } from './bulk-request.js';
 import { ReadAhead } from './read-ahead.js';
@@ -33,9 +33,16 @@ export interface FillProgress {
   /** Counts of old records. */
   readonly fetched: number;
   readonly wanted: number;
-  /** At the pace since this process fetched its first bundle; null before there is such a pace. */
+  /** A source must have this many records to close the gap. */
+  readonly gapEnd: number;
+  /** False if no peer gives the next piece, so that waiting does not help. */
+  readonly hasSource: boolean;
+  /** At the pace since bundles began to arrive; null while none arrive. */
   readonly timeLeft: DurNs | null;
 }
+
+/** Connections take some seconds after a start, which must not count as the lack of a source. */
+const NO_SOURCE_AFTER = 15n * NS_PER_S;
 
 /** The position is saved after as many bytes as the rate allows in this many seconds. */
 const SECONDS_PER_SAVE = 2;
@@ -52,6 +59,8 @@ export class LedgerFill {
   /** The hash of the last body that was fetched; null once all bodies are here. */
   #bodiesAfter: Uint8Array | null;
   #firstBundle: { readonly at: MonoNs; readonly missing: number } | null = null;
+  /** When this process last stored a piece, or began. */
+  #advancedAt: MonoNs;
   /** Bytes stored since the position was saved. */
   #bytesSinceSave = 0;
   /** Peers that say there are no more bodies after this position (true), or that gave no useful answer (false). */
@@ -63,6 +72,7 @@ export class LedgerFill {
   constructor(origin: LedgerOrigin & { readonly next: FillPosition }, deps: LedgerFillDeps) {
     this.#deps = deps;
     this.#origin = origin;
+    this.#advancedAt = deps.mono();
     this.#resumeAt = origin.next;
     const after = origin.next.kind === 'body' ? origin.next.after : new Uint8Array(HASH_BYTES);
     this.#bodiesAfter = origin.hasBodies === true ? null : after;
@@ -89,10 +99,16 @@ export class LedgerFill {
     const missing = missingRecords(this.origin);
     const first = this.#firstBundle;
     const timeLeft =
-      first === null || first.missing === missing
+      first === null || first.missing === missing || this.#request.hasTriedAll
         ? null
         : durNs(((this.#deps.mono() - first.at) * BigInt(missing)) / BigInt(first.missing - missing));
-    return { fetched: wanted - missing, wanted, timeLeft };
+    const gapEnd = fullTiles(size, 0) * TILE_WIDTH;
+    return { fetched: wanted - missing, wanted, gapEnd, hasSource: this.#hasSource, timeLeft };
+  }
+
+  get #hasSource(): boolean {
+    if (this.#deps.peers().length === 0) return false;
+    return !this.#request.hasTriedAll || this.#deps.mono() - this.#advancedAt < NO_SOURCE_AFTER;
   }
 
   get #position(): FillPosition {
@@ -295,6 +311,9 @@ export class LedgerFill {
   #store(writes: LedgerWrites, next: FillPosition, bytes: number): void {
     const goOn = (): void => this.#goOn(bytes);
     this.#busy = true;
+    // The hours without a source say nothing about the pace of the new one.
+    if (!this.#hasSource) this.#firstBundle = null;
+    this.#advancedAt = this.#deps.mono();
     this.#bytesSinceSave += bytes;
     const isDue = this.#bytesSinceSave >= SECONDS_PER_SAVE * this.#deps.rate;
     this.#deps.store.write(

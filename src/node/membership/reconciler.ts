@@ -12,6 +12,8 @@ import { NS_PER_S, type MonoNs } from '../../time/types.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { isVoter, memberOf, type Member } from '../../verify/members/membership.js';
+import type { MembershipStep } from '../../verify/members/membership-chain.js';
+import { decodeRecoveryOrder, type RecoveryOrder } from '../../verify/members/recovery.js';
 import type { Logger } from '../environment.js';
 import { CheckAlarm } from '../health/check-alarm.js';
 import type { PeerNetwork } from '../peer-network.js';
@@ -77,6 +79,8 @@ export class MembershipReconciler {
   #notBefore = 0n;
   /** Members that this node's own log does not name yet. Each has proven its membership. */
   readonly #strangers = new Map<string, Member>();
+  /** A recovery that a peer has proven before this node's log shows it. A restored survivor has another directory than the log says. */
+  #survivor: (RecoveryOrder & { readonly version: number }) | null = null;
   /** The names from `#withdrawn` that the network was last given. */
   #announcedWithdrawn = '';
   #removedAt: MonoNs | null = null;
@@ -149,6 +153,7 @@ export class MembershipReconciler {
     const view = this.#authority.membership();
     const { node, network } = this.#options;
     const known = this.#known();
+    const survivor = (this.#survivor?.version ?? 0) > view.current.version ? this.#survivor : null;
     this.#announcedWithdrawn = namesOf(this.#withdrawn());
     const votes = (name: string): boolean => {
       const member = memberOf(view.current, name);
@@ -162,7 +167,7 @@ export class MembershipReconciler {
           votes: votes(id),
           address,
           tlsKey,
-          incarnation: boundDirectory(view, id),
+          incarnation: id === survivor?.node ? survivor.incarnation : boundDirectory(view, id),
         })),
       votes: votes(node),
       former: view.current.former.map(({ id }) => id),
@@ -296,6 +301,7 @@ export class MembershipReconciler {
       this.#endAtOnce(settled);
       return;
     }
+    if (settled?.recovery != null) this.#noteSurvivor(steps, settled.recovery.version);
     if (this.#hasKnownLeader() || this.#known().some(({ id }) => id === from)) return;
     const later = laterMembers(steps, known, genesis, verifier);
     const stranger = later?.continues === true ? memberOf(later.membership, from) : undefined;
@@ -304,8 +310,19 @@ export class MembershipReconciler {
     this.changed();
   }
 
-  #isExcludedBy({ membership, continues }: LaterMembers): boolean {
+  #noteSurvivor(steps: readonly MembershipStep[], version: number): void {
+    const step = steps[version - 1];
+    if (step === undefined || version <= (this.#survivor?.version ?? 0)) return;
+    this.#survivor = { ...decodeRecoveryOrder(step.order.statement).act, version };
+    this.changed();
+  }
+
+  #isExcludedBy({ membership, continues, recovery }: LaterMembers): boolean {
     const { node } = this.#options;
+    // The entry after the survivor's last one is the recovery, which is pending until the next. A node that has applied others in their
+    // place was restored from a newer backup than the survivor.
+    const beyond = this.#raft.status().appliedIndex - (recovery?.lastIndex ?? Infinity);
+    if (beyond > (this.#authority.membership().pending ? 1 : 0)) return true;
     const wasMember = memberOf(this.#authority.membership().current, node) !== undefined;
     return !continues || (wasMember && memberOf(membership, node) === undefined);
   }

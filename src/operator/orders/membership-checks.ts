@@ -5,6 +5,7 @@ import type { Connection } from '../../client/connection.js';
 import { historyOf } from '../../client/history-copies.js';
 import type { Order } from '../../state-machine/orders/index.js';
 import type { MembershipOrder } from '../../verify/members/membership-orders.js';
+import { ABANDONED_HISTORY } from '../../wire/missing-history.js';
 import { awaitedAttestation } from './attestation.js';
 import { CliError, exitCodes, usageError } from '../../client/errors.js';
 import {
@@ -61,26 +62,34 @@ export async function checkMembershipOrder(
 /**
  * Refuses an order that takes out the last member with all old records while others are still fetching them. A member that is down may be
  * that one, so it counts as complete when it leaves, and not when it stays.
+ * @param warnInstead for a person who abandons the history
  * @throws CliError
  */
 export async function requireHistoryKept(
   connection: Pick<Connection, 'callAll'>,
   order: Order,
+  warnInstead: ((text: string) => void) | null = null,
 ): Promise<void> {
   if (order.command !== 'removeNode' && order.command !== 'replaceNode') return;
   const answers = await connection.callAll('GetStatus', {});
   const statuses = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
-  const members = (bestView(answers)?.nodes ?? []).map(({ node }) => node);
+  // An ordered member that has never connected has given the cluster no copy.
+  const members = (bestView(answers)?.nodes ?? [])
+    .filter(({ inForce, incarnation }) => inForce || incarnation.length > 0)
+    .map(({ node }) => node);
   if (!members.includes(order.node) || historyOf(order.node, statuses) === 'fetching') return;
   const staying = members.filter((node) => node !== order.node);
   const fetching = staying.filter((node) => historyOf(node, statuses) === 'fetching');
   if (fetching.length === 0 || staying.some((node) => historyOf(node, statuses) === 'complete')) return;
-  throw new CliError(
-    exitCodes.failed,
-    'LAST_COMPLETE_COPY',
-    `old records are still missing at ${fetching.join(' and ')}, and no running member but ${order.node} is known to have them all; ` +
-      `wait until taactl status shows that they have arrived. If ${order.node} is lost for good, take it out with taactl node remove --abandon-history`,
-  );
+  const gap = `old records are still missing at ${fetching.join(' and ')}, and no running member but ${order.node} is known to have them all`;
+  if (warnInstead === null)
+    throw new CliError(
+      exitCodes.failed,
+      'LAST_COMPLETE_COPY',
+      `${gap}; wait until taactl status shows that they have arrived. If ${order.node} is lost for good, first add a member that is restored from a backup. ` +
+        `If there is no backup, taactl node remove --abandon-history gives the records up. ${ABANDONED_HISTORY}`,
+    );
+  warnInstead(`${gap}. ${ABANDONED_HISTORY}`);
 }
 
 /**

@@ -85,7 +85,11 @@ export async function prepareApproval(
   requireDigest(proposal, wanted.sha256);
   if (found.refusal !== null && connected.connection.isReadOnly)
     throw new RpcError('COMMAND_REFUSED', found.refusal);
-  if (wanted.abandonHistory !== true) await requireHistoryKept(connected.connection, proposal.order);
+  await requireHistoryKept(
+    connected.connection,
+    proposal.order,
+    wanted.abandonHistory === true ? warn : null,
+  );
   const consequences = await consequencesOf(connected, warn, proposal.order, file, wanted.force);
   return {
     order: { command: 'approveOrder', waiting: digestOf(proposal) },

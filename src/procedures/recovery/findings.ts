@@ -1,20 +1,15 @@
 /** Collects what a recovered cluster knows about its recovery, its people and its devices. */
 
-import { lacksHistory } from '../../client/history-copies.js';
-import { pastRecords } from '../../auditor/evidence/history-queries.js';
 import { decodeOrderStatement } from '../../state-machine/orders/index.js';
 import { HOLD_REASON } from '../../state-machine/recovery/hold.js';
 import { bytesOf, hexOf } from '../../base/bytes.js';
-import type { CborMap } from '../../base/cbor.js';
 import { sha256 } from '../../base/crypto.js';
 import type { Connection } from '../../client/connection.js';
 import { LogReader } from '../../client/log-reader.js';
 import { EVERYBODY } from '../../register/entry.js';
 import { taiNs, type TaiNs, NS_PER_S } from '../../time/types.js';
 import { hasFeature } from '../../verify/features.js';
-import { recordOf } from '../../verify/log/audit-records.js';
 import type { People } from '../../verify/members/people.js';
-import { decodeRecoveryOrder, orderedAt } from '../../verify/members/recovery.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
 import { fetchRecord } from '../../operator/orders/proposal.js';
@@ -23,25 +18,13 @@ import { listDoubts } from '../../client/doubts.js';
 import { readKeptFiles, type KeptEvidence, type KeptFiles } from './kept-files.js';
 import { isEnterable, planReentries, type Reentry } from './reentry.js';
 import { lostReceipts, type LostAudits } from './receipts.js';
+import { fetchSurvivingState, stateUnlessIndexed, type RecordedRecovery } from './surviving-state.js';
 import { CliError, exitCodes } from '../../client/errors.js';
 import { fingerprintOf } from '../../client/answers.js';
 import { fetchPeople } from '../../operator/orders/approvers.js';
 import { utc } from '../../operator/time-text.js';
 import { nameOf } from '../../client/device-lookup.js';
-import { commonOf, strictFieldsOf } from '../../state-machine/records/index.js';
-
-const MAX_RECOVERIES = 256;
-
-export interface RecordedRecovery {
-  readonly leaf: number;
-  readonly survivor: string;
-  /** The records from this time until `at` are lost. */
-  readonly lostFrom: TaiNs;
-  /** Before version 7, this is the time at which the recovery was ordered. */
-  readonly at: TaiNs;
-  /** Null before version 7, where audit numbers do not jump and the state machine has no holds. */
-  readonly firstAudit: number | null;
-}
+import { commonOf } from '../../state-machine/records/index.js';
 
 export interface DeviceFindings {
   readonly device: string;
@@ -80,6 +63,7 @@ export interface RecoveryFindings {
   readonly lostReports: readonly Reentry[];
   readonly lostRestrictions: KeptEvidence['restrictions'];
   readonly unusedFiles: KeptEvidence['unused'];
+  readonly uncomparedFiles: KeptEvidence['uncompared'];
   /** No answer is final until the review is confirmed, even if no device is held. */
   readonly awaitsReview: boolean;
   /** A short hash of the active people and keys, which must be quoted to release a device. */
@@ -92,35 +76,26 @@ export async function collectFindings(
   kept: KeptFiles | null,
 ): Promise<RecoveryFindings> {
   await connection.askNewest();
-  const log = new LogReader(connection);
-  const query = {
-    filter: { type: 'recovery' },
-    start: 0,
-    end: await log.size(),
-    limit: MAX_RECOVERIES,
-    newest: true,
-  };
-  const recoveries = (await pastRecords(log, query, () => undefined)).map(({ index, leaf }) =>
-    recoveryIn(index, recordOf(leaf) as CborMap),
-  );
-  const [first, recovery] = [recoveries[0], recoveries.at(-1)];
-  if (first === undefined || recovery === undefined)
+  const { status, clients, reports, silentNodes } = await queryNodes(connection);
+  const surviving = await fetchSurvivingState(connection);
+  if (surviving === null)
     throw new CliError(
       exitCodes.failed,
       'NOT_RECOVERED',
       'the cluster has never been recovered, so no device is held',
     );
-  const { status, clients, reports, silentNodes } = await queryNodes(connection);
+  const { recovery } = surviving;
+  const log = new LogReader(connection);
   const evidence = await readKeptFiles(log, kept);
-  const lostReports = await planReentries(connection, evidence, clients, status.stateMachineVersion);
+  const state = kept && (await stateUnlessIndexed(log, surviving));
+  // An old record may have come from a member that has not caught up.
+  connection.preferNode(status.node);
+  const lostReports = await planReentries(connection, evidence, clients, status.stateMachineVersion, state);
   const lost =
     kept === null
       ? new Map<string, LostAudits>()
-      : await lostReceipts(
-          log,
-          { ...kept, paths: evidence.receipts },
-          { first: first.leaf, newest: recovery.leaf },
-        );
+      : await lostReceipts(log, evidence, kept.genesis, { forks: surviving.forks, state });
+  connection.preferNode(status.node);
   const waiting = await waitingReleases(connection, recovery);
   const people = (await fetchPeople(connection)).filter(({ suspended }) => !suspended);
   const devices = clients
@@ -146,6 +121,7 @@ export async function collectFindings(
       ({ device, keys, lostAudits }) => `${device} ${keys.join()} ${lostAudits?.restrictions ?? 0}`,
     ),
     ...lostReports.filter(isEnterable).map(({ description }) => description),
+    ...evidence.uncompared.map(() => 'not compared'),
   ];
   return {
     recovery,
@@ -162,21 +138,11 @@ export async function collectFindings(
     lostReports,
     lostRestrictions: evidence.restrictions,
     unusedFiles: evidence.unused,
+    uncomparedFiles: evidence.uncompared,
     awaitsReview: (await listDoubts(connection))?.awaitsReview === true,
     confirmation: hexOf(sha256(bytesOf(confirmed.join('\n'))))
       .slice(0, 8)
       .replace(/^..../, '$&-'),
-  };
-}
-
-function recoveryIn(leaf: number, record: CborMap): RecordedRecovery {
-  const fields = strictFieldsOf('recovery', record, leaf);
-  return {
-    leaf,
-    survivor: fields.survivor,
-    lostFrom: taiNs(fields.time),
-    at: taiNs(fields.at ?? orderedAt(decodeRecoveryOrder(fields.statement))),
-    firstAudit: fields.firstAudit ?? null,
   };
 }
 
@@ -204,6 +170,7 @@ async function queryNodes(connection: Connection) {
       'HOLDS_UNKNOWN',
       'no node that answers knows which devices are held: each is catching up or runs an earlier program; upgrade the program, or wait',
     );
+  connection.preferNode(best.status.node);
   const answered = new Set(answers.map(({ status }) => status.node));
   const silentNodes = best.status.nodes.map(({ node }) => node).filter((node) => !answered.has(node));
   return {
@@ -214,7 +181,7 @@ async function queryNodes(connection: Connection) {
 }
 
 const knowsHolds = ({ node, nodes, impairments }: GetStatusResponse__Output): boolean =>
-  !lacksHistory({ node, nodes, impairments }) &&
+  !impairments.includes('CATCHING_UP') &&
   nodes.some(
     (member) => member.node === node && member.inForce && hasFeature(member.supportsVersion, 'recoveryHolds'),
   );

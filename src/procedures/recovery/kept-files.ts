@@ -10,7 +10,7 @@ import { equalBytes } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import { usageError } from '../../client/errors.js';
-import type { LogReader } from '../../client/log-reader.js';
+import type { IndexedLeaf, LogReader } from '../../client/log-reader.js';
 import { readFileOf } from '../../operator/trust.js';
 import { trustOfGenesis } from '../../verify/certificate/bundle.js';
 import { instantIn } from '../../verify/doubts/record-fields.js';
@@ -21,6 +21,7 @@ import type { Genesis } from '../../verify/genesis.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { decodeReceipt } from '../../verify/log/receipt.js';
 import { decodeBracket } from '../../verify/moment/bracket.js';
+import { RpcError } from '../../wire/rpc-error.js';
 import type { KeyReport } from './lost-reports.js';
 
 type Log = Pick<LogReader, 'size' | 'leaves'>;
@@ -39,6 +40,29 @@ export interface KeptEvidence {
   /** Other lost records that may restrict somebody. People must look at them. */
   readonly restrictions: { readonly file: string; readonly leaf: number; readonly type: string }[];
   readonly unused: { readonly file: string; readonly why: string }[];
+  /** Files that may show a lost restriction, and that need old records to tell. They block the release. */
+  readonly uncompared: { readonly file: string; readonly why: string }[];
+  /** The file that each of the doubts comes from. */
+  readonly fileOf: Map<Doubt, string>;
+}
+
+export const noEvidence = (): KeptEvidence => ({
+  receipts: [],
+  doubts: [],
+  keys: [],
+  restrictions: [],
+  unused: [],
+  uncompared: [],
+  fileOf: new Map(),
+});
+
+/** The cluster does not give a record with which a kept file must be compared. That says nothing against the file. */
+export class UncomparedError extends Error {
+  override readonly name = 'UncomparedError';
+
+  constructor(index: number, options?: ErrorOptions) {
+    super(`it must be compared with record ${index}, which no node can give now`, options);
+  }
 }
 
 const restrictingTypes: readonly string[] = [
@@ -50,24 +74,45 @@ const restrictingTypes: readonly string[] = [
   'serviceTerminated',
 ];
 
-/** @param log of the recovered cluster @throws CliError usage for a path that does not exist, or an empty directory */
-export async function readKeptFiles(log: Log, kept: KeptFiles | null): Promise<KeptEvidence> {
-  const evidence: KeptEvidence = { receipts: [], doubts: [], keys: [], restrictions: [], unused: [] };
+/** @throws CliError usage for a path that does not exist, or an empty directory */
+export async function readKeptFiles(cluster: Log, kept: KeptFiles | null): Promise<KeptEvidence> {
+  const evidence = noEvidence();
   if (kept === null) return evidence;
+  const log = comparing(await cluster.size(), cluster);
   for (const path of kept.paths) {
     if (!existsSync(path)) throw usageError(`--receipts: ${path} does not exist`);
     const files = filesAt(path);
     if (files.length === 0) throw usageError(`--receipts: there is no file below ${path}`);
     for (const file of files) {
+      const before = evidence.doubts.length;
       // One damaged file must not hide what the others show.
       await readKeptFile(file, log, kept.genesis, evidence).catch((error: unknown) => {
-        if (!(error instanceof Error) || !('code' in error)) throw error;
-        evidence.unused.push({ file, why: error.message });
+        if (error instanceof UncomparedError) evidence.uncompared.push({ file, why: error.message });
+        else if (error instanceof Error && 'code' in error)
+          evidence.unused.push({ file, why: error.message });
+        else throw error;
       });
+      for (const doubt of evidence.doubts.slice(before)) evidence.fileOf.set(doubt, file);
     }
   }
   return evidence;
 }
+
+/** The cluster's log, whose failures must never be taken for faults of a file. */
+export const comparing = (size: number, cluster: Log): Log => ({
+  size: () => Promise.resolve(size),
+  async *leaves(start, end) {
+    try {
+      yield* cluster.leaves(start, end);
+    } catch (cause) {
+      throw cause instanceof RpcError ? new UncomparedError(start, { cause }) : cause;
+    }
+  },
+});
+
+/** @throws UncomparedError */
+export const holdsLeaf = async (log: Log, { index, leaf }: IndexedLeaf): Promise<boolean> =>
+  index < (await log.size()) && equalBytes(await leafAt(log, index), leaf);
 
 const isDirectory = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
@@ -100,8 +145,7 @@ async function readKeptFile(file: string, log: Log, genesis: Genesis, evidence: 
   if (root === undefined) throw usageError('it is not a receipt, a doubts file or a bracket with a doubt');
   const verified = verifyDoubts(doubtsFile, trustOfGenesis(genesis), nodeVerifier);
   if (!verified.ok) throw new ProofError(`it does not verify: ${verified.message}`);
-  const isLost = root.index >= (await log.size()) || !equalBytes(await leafAt(log, root.index), root.leaf);
-  if (isLost) evidence.doubts.push(...verified.doubts);
+  if (!(await holdsLeaf(log, root))) evidence.doubts.push(...verified.doubts);
 }
 
 /** Reads only the records that the cluster lacks, and proves each one that it uses under the cluster's genesis. */
@@ -135,14 +179,26 @@ export function keyReportIn(leaf: Uint8Array): KeptEvidence['keys'] {
   return spki === undefined ? [] : [{ spki, key: sha256(spki), since: instantIn(record, 'since') }];
 }
 
-/** Every record has random bytes, so two histories never agree again once they differ. */
-async function firstDifference(a: Log, b: Log, size: number): Promise<number> {
+/**
+ * Every record has random bytes, so two histories never agree again once they differ. A record that the cluster lacks is taken to agree,
+ * which a later record that agrees must then prove.
+ * @throws UncomparedError
+ */
+async function firstDifference(copy: Log, log: Log, size: number): Promise<number> {
   let [low, high] = [0, size];
+  let unproved: UncomparedError | null = null;
   while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if (equalBytes(await leafAt(a, middle), await leafAt(b, middle))) low = middle + 1;
-    else high = middle;
+    const index = Math.floor((low + high) / 2);
+    try {
+      if (await holdsLeaf(log, { index, leaf: await leafAt(copy, index) }))
+        [low, unproved] = [index + 1, null];
+      else high = index;
+    } catch (error) {
+      if (!(error instanceof UncomparedError)) throw error;
+      [low, unproved] = [index + 1, error];
+    }
   }
+  if (unproved !== null) throw unproved;
   return low;
 }
 

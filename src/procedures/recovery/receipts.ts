@@ -14,7 +14,9 @@ import { trustOfGenesis, verifyCertificateBundle } from '../../verify/certificat
 import { decodeReceipt, type ReceiptBundle } from '../../verify/log/receipt.js';
 import { readRestrictionNumber } from '../../verify/moment/restriction.js';
 import { readFileOf } from '../../operator/trust.js';
-import type { KeptFiles } from './kept-files.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { comparing, holdsLeaf, UncomparedError, type KeptEvidence } from './kept-files.js';
+import type { Fork, SurvivingState } from './surviving-state.js';
 import { CliError, exitCodes, usageError } from '../../client/errors.js';
 
 /** The certified audits of one device that have a receipt and are not in the log. */
@@ -28,33 +30,76 @@ export interface LostAudits {
   readonly restrictions: number;
 }
 
-/** The receipts that a TSA has set aside. A rollback lets histories differ before their first recovery, so each of these is looked up. */
-const AFTER_ROLLBACK = /(^|[\\/])(conflicts|recoveries|replaced)[\\/]|LOG-BASE$/;
+/** The receipts that a TSA has set aside. A rollback lets histories differ without a recovery, so each of these is looked up. */
+const AFTER_ROLLBACK = /(^|[\\/])(conflicts|replaced)[\\/]/;
+/** These may show a rollback too. But sound stores have them, so they are looked up only if the cluster has the record. */
+const LAST_SEEN = /(^|[\\/])recoveries[\\/]|LOG-BASE$/;
 
 interface LostAudit {
+  readonly file: string;
   readonly sequence: number;
   readonly at: TaiNs;
   readonly restrictions: number;
 }
 
+type Log = Pick<LogReader, 'size' | 'leaves'>;
+
 /**
- * @param recoveries the leaf indexes of the first and the newest recovery
+ * @param evidence its receipts are read, and those that cannot be compared are noted in it
  * @returns the lost audits by device id
  * @throws CliError for a file that does not verify
  */
 export async function lostReceipts(
-  log: LogReader,
-  { paths, genesis }: KeptFiles,
-  recoveries: { readonly first: number; readonly newest: number },
+  cluster: LogReader,
+  evidence: KeptEvidence,
+  genesis: Genesis,
+  { forks, state }: Pick<SurvivingState, 'forks' | 'state'>,
 ): Promise<ReadonlyMap<string, LostAudits>> {
-  const [trust, size] = [trustOfGenesis(genesis), await log.size()];
+  const log = comparing(await cluster.size(), cluster);
+  const counters = new Map(
+    forks.map((fork) => [fork, state && new RestrictionCounter(log, fork.leaf, state)]),
+  );
+  const found = new Map<string, LostAudits>();
+  for (const [device, audits] of await auditsNotInLog(log, evidence, genesis, forks)) {
+    const sorted = [...audits.values()].sort((a, b) => Number(a.at - b.at));
+    const [first, last] = [sorted[0], sorted.at(-1)] as [LostAudit, LostAudit];
+    const fork = forkToCompare(forks, last.at);
+    const known = await (
+      counters.get(fork)?.countOf(device) ?? restrictionsBefore(cluster, device, fork.leaf)
+    ).catch(noteUncompared(evidence, last.file));
+    found.set(device, {
+      count: sorted.length,
+      first: first.sequence,
+      last: last.sequence,
+      lastAt: last.at,
+      restrictions: known === null ? 0 : Math.max(0, last.restrictions - known),
+    });
+  }
+  return found;
+}
+
+const noteUncompared =
+  ({ uncompared }: KeptEvidence, file: string) =>
+  (error: unknown): null => {
+    if (!(error instanceof UncomparedError)) throw error;
+    uncompared.push({ file, why: error.message });
+    return null;
+  };
+
+async function auditsNotInLog(
+  log: Log,
+  evidence: KeptEvidence,
+  genesis: Genesis,
+  forks: readonly Fork[],
+): Promise<ReadonlyMap<string, ReadonlyMap<string, LostAudit>>> {
+  const trust = trustOfGenesis(genesis);
   const byDevice = new Map<string, Map<string, LostAudit>>();
-  for (const file of paths) {
+  for (const file of evidence.receipts) {
     const bytes = readFileOf('--receipts', file);
     const receipt = orNull(() => decodeReceipt(bytes));
     if (receipt === null)
       throw usageError(`--receipts: ${file} is not a receipt; remove it, or use another copy`);
-    if (await isInLog(log, size, receipt, AFTER_ROLLBACK.test(file) ? 0 : recoveries.first)) continue;
+    if ((await isInLog(log, file, receipt, forks).catch(noteUncompared(evidence, file))) !== false) continue;
     const verified = verifyCertificateBundle(null, bytes, trust, nodeVerifier);
     if (!verified.ok)
       throw new CliError(exitCodes.verificationFailed, 'RECEIPT_INVALID', `${file}: ${verified.message}`);
@@ -63,39 +108,68 @@ export async function lostReceipts(
       readDeviceHistory(recordOf(receipt.measurement.leaf) ?? new Map())?.restrictions ?? 0;
     const audits = byDevice.get(audited.device) ?? new Map<string, LostAudit>();
     // Two copies of one receipt count once.
-    audits.set(`${sequence} ${measuredAt.latest}`, { sequence, at: measuredAt.latest, restrictions });
+    audits.set(`${sequence} ${measuredAt.latest}`, { file, sequence, at: measuredAt.latest, restrictions });
     byDevice.set(audited.device, audits);
   }
-  const found = new Map<string, LostAudits>();
-  for (const [device, audits] of byDevice) {
-    const sorted = [...audits.values()].sort((a, b) => Number(a.at - b.at));
-    const [first, last] = [sorted[0], sorted.at(-1)] as [LostAudit, LostAudit];
-    const restrictions = Math.max(
-      0,
-      last.restrictions - (await restrictionsBefore(log, device, recoveries.newest)),
-    );
-    found.set(device, {
-      count: sorted.length,
-      first: first.sequence,
-      last: last.sequence,
-      lastAt: last.at,
-      restrictions,
-    });
-  }
-  return found;
+  return byDevice;
 }
 
+/** Two histories with the same recoveries agree up to the next recovery of either, so years of receipts need no record each. */
 async function isInLog(
-  log: LogReader,
-  size: number,
-  { issuance: { leaf, index }, members = [] }: ReceiptBundle,
-  firstRecovery: number,
+  log: Log,
+  file: string,
+  { issuance, members = [] }: ReceiptBundle,
+  forks: readonly Fork[],
 ): Promise<boolean> {
-  // All histories agree up to their first recovery, so years of older receipts need no call each.
-  if (index < firstRecovery && members.every(({ allowed }) => allowed === undefined)) return true;
-  if (index >= size) return false;
-  for await (const found of log.leaves(index, index + 1)) return equalBytes(found.leaf, leaf);
-  return false;
+  const taken = members.filter(({ allowed }) => allowed !== undefined);
+  const next = forks[taken.length];
+  const isOnTheWay =
+    next !== undefined &&
+    taken.every(({ order }, n) => equalBytes(order.statement, (forks[n] as Fork).statement));
+  if (!isOnTheWay || AFTER_ROLLBACK.test(file)) return holdsLeaf(log, issuance);
+  if (issuance.index >= next.leaf) return false;
+  if (!LAST_SEEN.test(file)) return true;
+  return holdsLeaf(log, issuance).catch((error: unknown) => {
+    if (error instanceof UncomparedError) return true;
+    throw error;
+  });
+}
+
+/** The newest recovery, unless an earlier one has lost the audit and nobody has reviewed since: its hold would hide one lost restriction. */
+function forkToCompare(forks: readonly Fork[], measuredAt: TaiNs): Fork {
+  const reviewed = forks.slice(0, -1).findLastIndex(({ isUnreviewed }) => !isUnreviewed);
+  return forks.slice(reviewed + 1).find(({ at }) => at >= measuredAt) ?? (forks.at(-1) as Fork);
+}
+
+/**
+ * Counts the restrictions that devices had at a recovery, from newer records only. The state's count includes the hold and whatever came
+ * later, so it holds only for a device without a restriction since. Nearly every device has its hold right after the recovery.
+ */
+class RestrictionCounter {
+  readonly #unread: ReturnType<Log['leaves']>;
+  readonly #present: Readonly<Record<string, number>>;
+  readonly #counts = new Map<string, number>();
+  /** Kept, because a generator that has thrown looks like one that has ended. */
+  #lastRead: ReturnType<ReturnType<Log['leaves']>['next']> | null = null;
+
+  constructor(log: Log, recovery: number, { logSize, restrictions }: NonNullable<SurvivingState['state']>) {
+    this.#unread = log.leaves(recovery, Number(logSize));
+    this.#present = restrictions;
+  }
+
+  /** @throws UncomparedError */
+  async countOf(device: string): Promise<number> {
+    const present = this.#present[device] ?? 0;
+    while (present > 0 && !this.#counts.has(device)) {
+      await this.#lastRead;
+      const read = await (this.#lastRead = this.#unread.next());
+      if (read.done === true) break;
+      const found = readRestrictionNumber(read.value.leaf);
+      if (found?.number != null && !this.#counts.has(found.device))
+        this.#counts.set(found.device, found.number - 1);
+    }
+    return this.#counts.get(device) ?? present;
+  }
 }
 
 /** The number of the last restriction of the device before this leaf. */

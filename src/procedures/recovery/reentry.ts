@@ -6,15 +6,19 @@ import { versionFor, type Order } from '../../state-machine/orders/index.js';
 import { hexOf } from '../../base/bytes.js';
 import { fingerprintOf } from '../../client/answers.js';
 import type { ClusterAccess, Connection } from '../../client/connection.js';
+import { listDoubts } from '../../client/doubts.js';
 import { LogReader } from '../../client/log-reader.js';
 import { signAndSubmit, type CommittedOrder } from '../../operator/submit-order.js';
 import { utc } from '../../operator/time-text.js';
 import type { TaiNs } from '../../time/types.js';
+import { isAboutKey } from '../../verify/doubts/doubt.js';
+import { unitCertificatesIn } from '../../verify/moment/units.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import { fetchDoubtsInLog } from '../doubts.js';
 import { planReport, submitSteps } from '../key-compromise.js';
 import { keyReportIn, type KeptEvidence } from './kept-files.js';
-import { lostReports, REENTRY_REASON } from './lost-reports.js';
+import { lostReports, REENTRY_REASON, type Reports } from './lost-reports.js';
+import type { SurvivingState } from './surviving-state.js';
 
 export interface Reentry {
   /** What was reported; and what people must do, if `action` is null. */
@@ -25,35 +29,72 @@ export interface Reentry {
 
 const sinceText = (since: TaiNs | null): string => `since ${since === null ? 'an unknown time' : utc(since)}`;
 
-/** @param version of the state machine */
-export async function planReentries(
-  connection: Connection,
-  evidence: KeptEvidence,
-  clients: readonly Client__Output[],
-  version: number,
-): Promise<readonly Reentry[]> {
-  if (evidence.doubts.length + evidence.keys.length === 0) return [];
+/** What the recovered cluster knows. */
+interface Known extends Reports {
+  /** The keys of nodes and of time-stamping units, each a DER SubjectPublicKeyInfo. */
+  readonly usedKeys: readonly Uint8Array[];
+  readonly nodes: readonly string[];
+}
+
+async function knownFromLog(connection: Connection): Promise<Known> {
   const log = new LogReader(connection);
   const { found, size } = await fetchDoubtsInLog(connection, () => undefined);
   for (const hash of found.keys.unreadUnits()) found.keys.learnUnits(hash, await bodyOf(log, hash));
   const query = { filter: { type: 'keyCompromised' }, start: 0, end: size, limit: size, newest: false };
   const keys = (await pastRecords(log, query, () => undefined)).flatMap(({ leaf }) => keyReportIn(leaf));
+  return { doubts: found.doubts(), keys, usedKeys: found.keys.keys(), nodes: found.keys.nodes() };
+}
+
+/** Lacks the keys that units and nodes have replaced. */
+async function knownFromState(
+  connection: Connection,
+  { compromisedKeys, issuingKeys }: NonNullable<SurvivingState['state']>,
+  clients: readonly Client__Output[],
+): Promise<Known> {
+  const log = new LogReader(connection);
+  const doubts = (await listDoubts(connection))?.doubts ?? [];
+  const usedKeys: Uint8Array[] = Object.values(issuingKeys).map((spki) => new Uint8Array(spki));
+  for (const { units } of clients.filter((client) => client.units.length > 0))
+    usedKeys.push(...unitCertificatesIn(await bodyOf(log, new Uint8Array(units))).map(({ spki }) => spki));
+  const keys = compromisedKeys.map((key) => ({ key: new Uint8Array(key), since: null }));
+  return { doubts, keys, usedKeys, nodes: Object.keys(issuingKeys) };
+}
+
+/**
+ * @param evidence a file whose stolen key only the index could identify is noted in it as uncompared
+ * @param version of the state machine
+ * @param state null if the log is to be searched
+ */
+export async function planReentries(
+  connection: Connection,
+  evidence: KeptEvidence,
+  clients: readonly Client__Output[],
+  version: number,
+  state: SurvivingState['state'],
+): Promise<readonly Reentry[]> {
+  if (evidence.doubts.length + evidence.keys.length === 0) return [];
+  const known = await (state === null
+    ? knownFromLog(connection)
+    : knownFromState(connection, state, clients));
   // A doubts file names a key only by its hash.
   const named = [...evidence.keys, ...clients.flatMap((client) => client.keys)].map(
     ({ spki }) => new Uint8Array(spki),
   );
-  const byHash = new Map([...named, ...found.keys.keys()].map((spki) => [fingerprintOf(spki), spki]));
-  const clocks = new Set([...clients.map(({ device }) => device), ...found.keys.nodes()]);
-  return lostReports(evidence, { doubts: found.doubts(), keys }).map((report): Reentry => {
+  const byHash = new Map([...named, ...known.usedKeys].map((spki) => [fingerprintOf(spki), spki]));
+  const clocks = new Set([...clients.map(({ device }) => device), ...known.nodes]);
+  return lostReports(evidence, known).map((report): Reentry => {
     if (report.kind === 'key') {
       const [spki, { since }] = [byHash.get(hexOf(report.key)), report];
       const description = `key ${hexOf(report.key).slice(0, 16)} was reported stolen, ${sinceText(since)}`;
-      return spki === undefined
-        ? impossible(
-            description,
-            'its registration is lost too, so give its certificate to taactl key compromise',
-          )
-        : { description, action: { spki, since } };
+      if (spki !== undefined) return { description, action: { spki, since } };
+      const remedy = 'so give its certificate to taactl key compromise';
+      if (state === null) return impossible(description, `its registration is lost too, ${remedy}`);
+      const [, file = ''] = [...evidence.fileOf].find(([doubt]) => isAboutKey(doubt, report.key)) ?? [];
+      evidence.uncompared.push({
+        file,
+        why: 'it names a stolen key that only the index of the log can identify',
+      });
+      return impossible(description, `nobody uses the key now, ${remedy}`);
     }
     const { order } = report;
     const period = `${sinceText(order.since)} until ${utc(order.until)}`;
@@ -77,13 +118,18 @@ const impossible = (description: string, why: string): Reentry => ({
 
 export const isEnterable = ({ action }: Reentry): boolean => action !== null;
 
-/** Can be repeated after an interruption. @returns the leaves of the proposals that wait for approval */
-export async function reenter(
-  connected: ClusterAccess,
-  reentries: readonly Reentry[],
-): Promise<readonly string[]> {
+export interface Reentered {
+  /** The leaves of the proposals that wait for approval. */
+  readonly waiting: readonly string[];
+  /** Whether a stolen key was reported without its former users, which `taactl doubt enter` must add. */
+  readonly partial: boolean;
+}
+
+/** Can be repeated after an interruption. */
+export async function reenter(connected: ClusterAccess, reentries: readonly Reentry[]): Promise<Reentered> {
   const { connection, credentials } = connected;
   const orders: (CommittedOrder | null)[] = [];
+  let partial = false;
   for (const action of reentries.flatMap((reentry) => reentry.action ?? [])) {
     if ('command' in action) orders.push(await signAndSubmit(connection, credentials.person, action));
     else {
@@ -94,8 +140,14 @@ export async function reenter(
         action.since,
         REENTRY_REASON,
       );
+      partial ||= steps.some(
+        ({ order }) => order.command === 'compromiseKey' && order.uses?.partial === true,
+      );
       orders.push(...(await submitSteps(connected, steps)).map(({ committed }) => committed));
     }
   }
-  return orders.flatMap((order) => (order?.waiting == null ? [] : [String(order.leaf)]));
+  return {
+    waiting: orders.flatMap((order) => (order?.waiting == null ? [] : [String(order.leaf)])),
+    partial,
+  };
 }

@@ -39,12 +39,14 @@ export function readListedDevices(file: string, { devices }: RecoveryFindings): 
 
 /**
  * @param named the devices that the person named one by one; null: all
- * @throws CliError if a lost report has not been entered again
+ * @param waivesUncompared whether people release although kept files could not be compared
+ * @throws CliError if a lost report has not been entered again, or may be hidden in such a file
  */
 export function planRelease(
   findings: RecoveryFindings,
   named: readonly DeviceFindings[] | null,
-  reason: string,
+  givenReason: string,
+  waivesUncompared = false,
 ): ReleasePlan {
   const lost = findings.lostReports.find(isEnterable);
   if (lost !== undefined)
@@ -53,6 +55,18 @@ export function planRelease(
       'NOT_CONFIRMED',
       `a lost report is not in force again (${lost.description}); run taactl recovery reenter with the same --receipts first. No device was released`,
     );
+  const [uncompared] = findings.uncomparedFiles;
+  if (uncompared !== undefined && !waivesUncompared)
+    throw new CliError(
+      exitCodes.notFullyChecked,
+      'NOT_CONFIRMED',
+      `${uncompared.file} may show a lost restriction (${uncompared.why}); repeat the review when a node has the history and its index, or accept the risk with --waive-uncompared. No device was released`,
+    );
+  // The approver and the auditors must see the waiver.
+  const reason =
+    uncompared === undefined
+      ? givenReason
+      : `${givenReason} (kept files not compared: ${findings.uncomparedFiles.length})`;
   const meant = [...new Set(named ?? findings.devices.filter(({ isHeld }) => isHeld))];
   const judged = meant.map((one) => ({ one, why: obstacleOf(one, findings, named !== null) }));
   const released = judged.flatMap(({ one, why }) => (why === null ? [one] : []));

@@ -82,8 +82,9 @@ export class PeerAdmission {
   /** Why a new connection is refused; null if it is accepted. */
   admit(caller: PeerCaller): PeerRefusal | null {
     // This includes configured peers: a new node asks only members for a snapshot, and no member of the genesis may be left.
-    if (!this.#members.has(caller.name) && !this.#former.has(caller.name))
-      this.learn(caller.name, caller.history);
+    // A member with another directory may be the survivor of a recovery from a backup.
+    const isFamiliar = this.#members.has(caller.name) && this.isExpected(caller.name, caller.incarnation);
+    if (!isFamiliar && !this.#former.has(caller.name)) this.learn(caller.name, caller.history);
     const refusal = this.refusal(caller);
     if (refusal === null) {
       this.#callers.set(caller.name, caller.tlsKey);

@@ -97,6 +97,8 @@ export function adminHandlers(
       orders: admin.waitingOrders().map(waitingToProto),
     }),
 
+    GetRecoveryState: () => admin.recoveryState(),
+
     ListSubscribers: () => ({ subscribers: admin.subscribers().map(subscriberToProto) }),
 
     ListNotices: async (request) => {

@@ -32,8 +32,10 @@ export interface RecoveryView {
   readonly leaf: LeafIndex;
   /** When it was carried out. Before version 7 only the time of its order is known. */
   readonly at: TaiNs;
-  /** Null before version 7, like `incident`. */
+  /** Null before version 7, like the next three. */
   readonly lostFrom: TaiNs | null;
+  readonly firstAudit: number | null;
+  readonly isConfirmed: boolean | null;
   readonly incident: number | null;
   /** False before version 7: then each node holds the devices and refuses the waiting orders itself (src/node/recovery). */
   readonly isEnforcedByApply: boolean;
@@ -50,13 +52,17 @@ export function listRecoveries({ members, recoveries }: State): readonly Recover
       leaf: inForce,
       at: orderedAt(decodeRecoveryOrder(order.statement)),
       lostFrom: null,
+      firstAudit: null,
+      isConfirmed: null,
       incident: null,
       isEnforcedByApply: false,
     })),
-    ...recoveries.map(({ leaf, at, lostFrom, incident }) => ({
+    ...recoveries.map(({ leaf, at, lostFrom, firstAudit, isConfirmed, incident }) => ({
       leaf,
       at,
       lostFrom,
+      firstAudit,
+      isConfirmed,
       incident,
       isEnforcedByApply: true,
     })),

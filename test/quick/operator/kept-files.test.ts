@@ -23,7 +23,7 @@ test('the review takes the receipts from a copy of a TSA’s store, and names on
     throw new Error('no file needs the log');
   };
   const { receipts, unused } = await readKeptFiles(
-    { size: unread, leaves: unread },
+    { size: () => Promise.resolve(0), leaves: unread },
     { paths: [store], genesis: genesisOf() },
   );
   t.deepEqual(receipts, [join(store, receipt)]);

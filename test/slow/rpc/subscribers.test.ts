@@ -153,7 +153,7 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
   'taa.v1.AdminService': refused(
     'GetStatus SubmitCommand CheckOrder ListClients GetPolicy ListPeople ListWaitingOrders ListSubscribers ListNotices GetNotice',
     'ListInterruptions GetClock GetGenesis ListEntries ListDocuments GetDocument PutDocument TransferLeadership TestMail',
-    'IssueNtpKey ListCertificates ListExpiries ExportCertificates PutCertificates DismissFinding',
+    'IssueNtpKey ListCertificates ListExpiries ExportCertificates PutCertificates DismissFinding GetRecoveryState',
   ),
   'taa.v1.LogService': refused(
     'GetCheckpoint GetEntries ListAudits GetTrend FindEntries GetInclusionProof GetConsistencyProof GetTile GetBody GetReceipt Tail',

@@ -214,6 +214,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
         submit: (command) => node.submit(command),
         people: () => [],
         waitingOrders: () => [],
+        recoveryState: () => ({}),
         subscribers: () => [],
         notices: () => [],
         testMail: () => Promise.reject(new Error('no mail in this test')),

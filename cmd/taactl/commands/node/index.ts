@@ -143,7 +143,12 @@ const withForce = <T>(cli: Argv<T>) =>
       'force',
       flag('give the order even if no certificate can be issued until the members that are down return'),
     )
-    .option('abandon-history', flag('give the order even if no other member has all old records'));
+    .option(
+      'abandon-history',
+      flag(
+        'give the order even if no other member has all old records; without them no token can ever be checked',
+      ),
+    );
 
 async function readMember(file: string, cluster: string, address: string | undefined): Promise<Member> {
   const { readMemberFile } = await import('../../../../src/operator/genesis-making.js');
@@ -158,7 +163,7 @@ async function submit(
   await withConnection(flags, session, async (connected) => {
     const { connection, credentials } = connected;
     const act = await buildOrder(connection.cluster);
-    if (flags.abandonHistory !== true) await requireHistoryKept(connection, act);
+    await requireHistoryKept(connection, act, flags.abandonHistory === true ? warnerOf(session) : null);
     await checkMembershipOrder(connection, warnerOf(session), act, flags.force);
     if (flags.dryRun === true) return printDryRun(flags, session, connected, [{ order: act }]);
     await checkBeforeProposing(connection, session, act);

@@ -6,6 +6,7 @@ type LeaderView = Pick<GetStatusResponse__Output, 'criticalSites' | 'restartObst
 
 const reasons: Readonly<Record<string, string>> = {
   critical: 'the service depends on it',
+  history: 'it has the last complete copy of the old records',
   requests: 'its clock has too few requests left for a start',
   reference: 'its clock gets no time from its reference',
 };

@@ -108,12 +108,16 @@ export const reenterCommand = command(
       const { isEnterable, reenter } = await import('../../../../src/procedures/recovery/reentry.js');
       const { lostReportsJson, reenteredText } = await import('./text.js');
       const findings = await collectFindings(connected.connection, keptReceipts(flags, session));
-      const { lostReports, unusedFiles } = findings;
-      const waiting = await reenter(connected, lostReports);
-      if (waiting.length > 0) session.exitCode = exitCodes.waiting;
-      else if (!lostReports.every(isEnterable)) session.exitCode = exitCodes.notFullyChecked;
-      print(session, flags, { lostReports: lostReportsJson(lostReports), unusedFiles, waiting }, () =>
-        reenteredText(findings, waiting),
+      const { lostReports, unusedFiles, uncomparedFiles } = findings;
+      const done = await reenter(connected, lostReports);
+      if (done.waiting.length > 0) session.exitCode = exitCodes.waiting;
+      else if (!lostReports.every(isEnterable) || uncomparedFiles.length > 0)
+        session.exitCode = exitCodes.notFullyChecked;
+      print(
+        session,
+        flags,
+        { lostReports: lostReportsJson(lostReports), unusedFiles, uncomparedFiles, ...done },
+        () => reenteredText(findings, done),
       );
     }),
 );
@@ -140,6 +144,10 @@ export const releaseCommand = command(
         optionalString('the code that taactl recovery review prints under the people and keys'),
       )
       .option('receipts', receipts)
+      .option(
+        'waive-uncompared',
+        flag('release although the review could not compare some files for lack of old records'),
+      )
       .option('reason', publicReason),
   (flags, session) => {
     const { devices = [], list, all, confirm } = flags;
@@ -159,7 +167,7 @@ export const releaseCommand = command(
         ...devices.map((name) => selectDevice(findings.devices, name)),
         ...(list === undefined ? [] : readListedDevices(list, findings)),
       ];
-      const plan = planRelease(findings, all ? null : named, flags.reason);
+      const plan = planRelease(findings, all ? null : named, flags.reason, flags.waiveUncompared);
       const says = plan.skipped.map(({ name, why }) => ['not released', `${name}: ${why}`] as const);
       if (flags.dryRun === true)
         await printDryRun(

@@ -14,7 +14,7 @@ import {
   lostPeriod,
   reasonToStopAgain,
 } from '../../../../src/procedures/recovery/findings.js';
-import { devicesText, peopleText, summaryText } from './text.js';
+import { devicesText, PARTIAL_REENTRY, peopleText, summaryText } from './text.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { CliError, exitCodes, usageError } from '../../../../src/client/errors.js';
 import {
@@ -55,10 +55,15 @@ export class RecoveryGuide {
       await this.#reviewStops(findings);
       const now = await this.#refresh();
       await this.#confirm(now);
+      const isWaived =
+        now.uncomparedFiles.length > 0 &&
+        (await this.#askYesNo(
+          'Files that are NOT COMPARED may show lost restrictions. Release all the same?',
+        ));
       const named = await this.#chooseDevices(now);
       if ((await this.#refresh()).confirmation !== now.confirmation)
         throw notConfirmed('people or keys have changed meanwhile; run this command again');
-      return planRelease(now, named, 'staff, keys and stops were checked');
+      return planRelease(now, named, 'staff, keys and stops were checked', isWaived);
     } finally {
       this.#lines.close();
     }
@@ -68,7 +73,8 @@ export class RecoveryGuide {
     if (!lostReports.some(isEnterable)) return;
     if (!(await this.#askYesNo('\nEnter the lost reports above again?')))
       throw notConfirmed('the lost reports were not entered');
-    const waiting = await reenter(this.#connected, lostReports);
+    const { waiting, partial } = await reenter(this.#connected, lostReports);
+    if (partial) this.#print(`Note: ${PARTIAL_REENTRY}.\n`);
     if (waiting.length > 0)
       throw new CliError(
         exitCodes.waiting,

@@ -4,6 +4,7 @@
  * runs again are in ./commands.ts.
  */
 
+import { ABANDONED_HISTORY } from '../../../../src/wire/missing-history.js';
 import { fileKinds, readNamedFile, readNamedText } from '../../../../src/files/named-file.js';
 import { writeNewFile } from '../../../../src/files/new-file.js';
 import { hexOf } from '../../../../src/base/bytes.js';
@@ -57,8 +58,8 @@ const order = command(
     const outline = readOutline(flags.outline, readNamedText(flags.outline, fileKinds.configuration));
     if (outline.lacksHistory !== undefined)
       warnerOf(session)(
-        `${outline.act.node} lacks ${outline.lacksHistory}; choose a survivor with a complete ledger, or restore a backup. ` +
-          'taad recover accepts this survivor only with --abandon-history',
+        `${outline.act.node} lacks ${outline.lacksHistory}; taad recover accepts this survivor with --history-later if a backup has them, ` +
+          `and otherwise only with --abandon-history. ${ABANDONED_HISTORY}`,
       );
     const { person } = readCredentials({
       ca: requireSetting(resolved, 'ca', 'it names the root certificate to trust'),

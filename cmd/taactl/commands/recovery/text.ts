@@ -10,7 +10,7 @@ import {
   lostPeriod,
   reasonToStopAgain,
 } from '../../../../src/procedures/recovery/findings.js';
-import { isEnterable, type Reentry } from '../../../../src/procedures/recovery/reentry.js';
+import { isEnterable, type Reentered, type Reentry } from '../../../../src/procedures/recovery/reentry.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { fingerprintOf } from '../../../../src/client/answers.js';
 import type { ReleaseResult } from '../../../../src/procedures/recovery/release.js';
@@ -31,19 +31,27 @@ const limited = (label: string, lines: readonly string[]): (readonly [string, st
     : []),
 ];
 
-const unusedFields = ({ unusedFiles }: RecoveryFindings) =>
-  limited(
-    'not used',
-    unusedFiles.map(({ file, why }) => `${file}: ${why}`),
-  );
+const fileLines = (files: RecoveryFindings['unusedFiles']): string[] =>
+  files.map(({ file, why }) => `${file}: ${why}`);
 
-export const reenteredText = (findings: RecoveryFindings, waiting: readonly string[]): string =>
+const unusedFields = ({ unusedFiles, uncomparedFiles }: RecoveryFindings) => [
+  ...limited('NOT COMPARED', fileLines(uncomparedFiles)),
+  ...limited('not used', fileLines(unusedFiles)),
+];
+
+export const PARTIAL_REENTRY =
+  'the former users of a stolen key are not known yet, so no Yes is final; run taactl doubt enter once a node has the history and its index';
+
+export const reenteredText = (findings: RecoveryFindings, { waiting, partial }: Reentered): string =>
   renderFields([
-    ...(findings.lostReports.length === 0 ? [['lost reports', 'none in these files'] as const] : []),
+    ...(findings.lostReports.length + findings.uncomparedFiles.length === 0
+      ? [['lost reports', 'none in these files'] as const]
+      : []),
     ...findings.lostReports.map(
       (report) => [isEnterable(report) ? 'ordered' : 'NOT ENTERED', report.description] as const,
     ),
     ...waiting.map((leaf) => ['waits for approval', `taactl approval show ${leaf}`] as const),
+    ...(partial ? [['PARTIAL', PARTIAL_REENTRY] as const] : []),
     ...unusedFields(findings),
   ]);
 
@@ -188,6 +196,14 @@ export function stepsText(findings: RecoveryFindings, receipts: readonly string[
       'Ask your colleagues what else was restricted in the lost period, and enter it again with taactl person suspend,',
       '   key compromise, client suspend-key, client stop or service suspend. Then run this command again.',
     ],
+    ...(findings.uncomparedFiles.length === 0
+      ? []
+      : [
+          [
+            'Files that are NOT COMPARED may show lost restrictions. Repeat this review when a node has the history and its index.',
+            '   To release before that, add --waive-uncompared.',
+          ],
+        ]),
     ...(isOpen && !hasLostReports ? [release] : []),
   ];
   return steps.map((lines, i) => `${i + 1}. ${lines.join('\n')}\n`).join('');

@@ -21,7 +21,13 @@ const findings = (version: number, devices: readonly DeviceFindings[]): Recovery
   recovery: { leaf: 9, survivor: 'n1', lostFrom: at, at, firstAudit: version < 7 ? null : 1_000_000 },
   ...{ version, needsSecondMember: false, earlierPrograms: [], silentNodes: [], incident: 1, people: [] },
   ...{ devices, unknownDevices: [], confirmation: '0000-0000' },
-  ...{ lostReports: [], lostRestrictions: [], unusedFiles: [], awaitsReview: version >= 8 },
+  ...{
+    lostReports: [],
+    lostRestrictions: [],
+    unusedFiles: [],
+    uncomparedFiles: [],
+    awaitsReview: version >= 8,
+  },
 });
 
 const devices = [

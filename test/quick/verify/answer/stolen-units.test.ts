@@ -7,7 +7,7 @@ import { activeStaff } from '../../../../src/state-machine/orders/release-held.j
 import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
 import { generateKey, spkiOf } from '../../../../src/pki/signer.js';
-import { readLostRecords, type KeptEvidence } from '../../../../src/procedures/recovery/kept-files.js';
+import { noEvidence, readLostRecords } from '../../../../src/procedures/recovery/kept-files.js';
 import { lostReports } from '../../../../src/procedures/recovery/lost-reports.js';
 import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
 import { doubtLines, missingLines } from '../../../../src/verify/answer/findings-messages.js';
@@ -137,7 +137,7 @@ test('a newer copy of the log yields each lost report once, and only under the r
   const copy = { ...tsa.log(), published: tsa.cluster.leaves.length };
   restore();
   tsa.recoverAndHold(HOUR);
-  const evidence: KeptEvidence = { receipts: [], doubts: [], keys: [], restrictions: [], unused: [] };
+  const evidence = noEvidence();
   await t.throwsAsync(
     readLostRecords('copy', copy, tsa.log(), { ...tsa.genesis, clusterId: 'other' }, evidence),
     { code: 'PROOF_INVALID' },

@@ -18,6 +18,8 @@ import type { GetNoticeRequest as _taa_v1_GetNoticeRequest, GetNoticeRequest__Ou
 import type { GetNoticeResponse as _taa_v1_GetNoticeResponse, GetNoticeResponse__Output as _taa_v1_GetNoticeResponse__Output } from '../../taa/v1/GetNoticeResponse.js';
 import type { GetPolicyRequest as _taa_v1_GetPolicyRequest, GetPolicyRequest__Output as _taa_v1_GetPolicyRequest__Output } from '../../taa/v1/GetPolicyRequest.js';
 import type { GetPolicyResponse as _taa_v1_GetPolicyResponse, GetPolicyResponse__Output as _taa_v1_GetPolicyResponse__Output } from '../../taa/v1/GetPolicyResponse.js';
+import type { GetRecoveryStateRequest as _taa_v1_GetRecoveryStateRequest, GetRecoveryStateRequest__Output as _taa_v1_GetRecoveryStateRequest__Output } from '../../taa/v1/GetRecoveryStateRequest.js';
+import type { GetRecoveryStateResponse as _taa_v1_GetRecoveryStateResponse, GetRecoveryStateResponse__Output as _taa_v1_GetRecoveryStateResponse__Output } from '../../taa/v1/GetRecoveryStateResponse.js';
 import type { GetStatusRequest as _taa_v1_GetStatusRequest, GetStatusRequest__Output as _taa_v1_GetStatusRequest__Output } from '../../taa/v1/GetStatusRequest.js';
 import type { GetStatusResponse as _taa_v1_GetStatusResponse, GetStatusResponse__Output as _taa_v1_GetStatusResponse__Output } from '../../taa/v1/GetStatusResponse.js';
 import type { IssueNtpKeyRequest as _taa_v1_IssueNtpKeyRequest, IssueNtpKeyRequest__Output as _taa_v1_IssueNtpKeyRequest__Output } from '../../taa/v1/IssueNtpKeyRequest.js';
@@ -173,6 +175,21 @@ export interface AdminServiceClient extends grpc.Client {
   getPolicy(argument: _taa_v1_GetPolicyRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
   getPolicy(argument: _taa_v1_GetPolicyRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
   getPolicy(argument: _taa_v1_GetPolicyRequest, callback: grpc.requestCallback<_taa_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * What the review after a recovery needs from the replicated state, so that it reads no old record. Unknown up to release 0.7.0.
+   */
+  GetRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
+  GetRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
+  GetRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
+  GetRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * What the review after a recovery needs from the replicated state, so that it reads no old record. Unknown up to release 0.7.0.
+   */
+  getRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
+  getRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
+  getRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
+  getRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * The status of the called node, and what it knows about the others.
@@ -473,6 +490,11 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   GetPolicy: grpc.handleUnaryCall<_taa_v1_GetPolicyRequest__Output, _taa_v1_GetPolicyResponse>;
   
   /**
+   * What the review after a recovery needs from the replicated state, so that it reads no old record. Unknown up to release 0.7.0.
+   */
+  GetRecoveryState: grpc.handleUnaryCall<_taa_v1_GetRecoveryStateRequest__Output, _taa_v1_GetRecoveryStateResponse>;
+  
+  /**
    * The status of the called node, and what it knows about the others.
    */
   GetStatus: grpc.handleUnaryCall<_taa_v1_GetStatusRequest__Output, _taa_v1_GetStatusResponse>;
@@ -568,6 +590,7 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   GetGenesis: MethodDefinition<_taa_v1_GetGenesisRequest, _taa_v1_GetGenesisResponse, _taa_v1_GetGenesisRequest__Output, _taa_v1_GetGenesisResponse__Output>
   GetNotice: MethodDefinition<_taa_v1_GetNoticeRequest, _taa_v1_GetNoticeResponse, _taa_v1_GetNoticeRequest__Output, _taa_v1_GetNoticeResponse__Output>
   GetPolicy: MethodDefinition<_taa_v1_GetPolicyRequest, _taa_v1_GetPolicyResponse, _taa_v1_GetPolicyRequest__Output, _taa_v1_GetPolicyResponse__Output>
+  GetRecoveryState: MethodDefinition<_taa_v1_GetRecoveryStateRequest, _taa_v1_GetRecoveryStateResponse, _taa_v1_GetRecoveryStateRequest__Output, _taa_v1_GetRecoveryStateResponse__Output>
   GetStatus: MethodDefinition<_taa_v1_GetStatusRequest, _taa_v1_GetStatusResponse, _taa_v1_GetStatusRequest__Output, _taa_v1_GetStatusResponse__Output>
   IssueNtpKey: MethodDefinition<_taa_v1_IssueNtpKeyRequest, _taa_v1_IssueNtpKeyResponse, _taa_v1_IssueNtpKeyRequest__Output, _taa_v1_IssueNtpKeyResponse__Output>
   ListCertificates: MethodDefinition<_taa_v1_ListCertificatesRequest, _taa_v1_ListCertificatesResponse, _taa_v1_ListCertificatesRequest__Output, _taa_v1_ListCertificatesResponse__Output>

@@ -10,8 +10,8 @@ export interface RestartObstacle {
    */
   'site'?: (string);
   /**
-   * `critical` (its loss would stop the service), `requests` (its clock's polling budget does not hold a start) or `reference` (its
-   * clock gets no time from its reference).
+   * `critical` (its loss would stop the service), `requests` (its clock's polling budget does not hold a start), `reference` (its
+   * clock gets no time from its reference) or `history` (other members still need its old records).
    */
   'reason'?: (string);
 }
@@ -25,8 +25,8 @@ export interface RestartObstacle__Output {
    */
   'site': (string);
   /**
-   * `critical` (its loss would stop the service), `requests` (its clock's polling budget does not hold a start) or `reference` (its
-   * clock gets no time from its reference).
+   * `critical` (its loss would stop the service), `requests` (its clock's polling budget does not hold a start), `reference` (its
+   * clock gets no time from its reference) or `history` (other members still need its old records).
    */
   'reason': (string);
 }
