@@ -15,7 +15,7 @@ import { LostSites, SURVIVOR } from '../../test/support/cluster/lost-sites.js';
 import { TIMEOUT_MS } from '../../test/support/cluster/until.js';
 import { resticRepository } from '../../test/support/host/restic.js';
 import { appendAudits } from '../catch-up.js';
-import { EAGER_TRIMMING, trimPast } from '../../test/support/cluster/trimming.js';
+import { EAGER_TRIMMING } from '../../test/support/cluster/trimming.js';
 import { BenchError } from '../support/errors.js';
 import { whenInterrupted } from '../support/interrupt.js';
 import { workDirectory } from '../support/machine.js';
@@ -102,18 +102,11 @@ async function growAndLose(site: Site, audits: number, day: number) {
   await appendAudits(cluster, audits - day);
   const secondCopy = (await cluster.status()).value.logSize;
   await appendAudits(cluster, day - day / SNAPSHOTS_A_DAY);
-  await trimPast(cluster, Number((await cluster.status()).value.lastIndex));
-  await Promise.all(
-    cluster.names.map(async (node) => {
-      await cluster.process(node).stop();
-      sites.configure(node, { store: undefined });
-      await cluster.launch(node).ready(TIMEOUT_MS);
-    }),
-  );
+  await sites.keepSnapshot();
   await appendAudits(cluster, day / SNAPSHOTS_A_DAY);
   const { environment } = await resticRepository(sites.at('repository'));
   sites.environment = environment;
-  await sites.backUp();
+  await sites.backUpOffsite();
   await certify(site, 'store');
   await sites.loseEverySite(sites.at('store'));
   const { address, sent } = await serveRepository(sites.at('repository'));

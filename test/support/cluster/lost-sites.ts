@@ -8,6 +8,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
+import { backUp } from '../../../src/host/backup/index.js';
 import type { NodePorts } from '../../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { freePorts } from '../../../src/lab/ports.js';
@@ -15,7 +16,8 @@ import { TaadProcess } from '../../../src/lab/taad-process.js';
 import { block } from '../../sites/support/guides.js';
 import { commandLine } from './command-line.js';
 import { newNode, type NewNode } from './new-node.js';
-import { until } from './until.js';
+import { trimPast } from './trimming.js';
+import { TIMEOUT_MS, until } from './until.js';
 
 export const SURVIVOR = 'tokyo';
 
@@ -77,17 +79,38 @@ export class LostSites {
     writeFileSync(file, stringify({ ...(parse(readFileSync(file, 'utf8')) as object), ...sections }));
   }
 
-  /** Backs up all that is committed into the survivor's folder `backup`, and that into the repository. */
-  async backUp(): Promise<void> {
+  /** For a cluster that began with `EAGER_TRIMMING`: waits for a snapshot, which would take ten minutes, and goes on with the defaults. */
+  async keepSnapshot(): Promise<void> {
+    const cluster = this.#cluster;
+    await trimPast(cluster, Number((await cluster.status()).value.lastIndex));
+    await Promise.all(cluster.names.map((node) => cluster.process(node).stop()));
+    for (const node of cluster.names) this.configure(node, { store: undefined });
+    await Promise.all(cluster.names.map((node) => cluster.launch(node).ready(TIMEOUT_MS)));
+    await cluster.retry(() => cluster.status());
+  }
+
+  /** Runs in this process, because `taad backup` gives way to every other program of a busy machine. @returns what it prints */
+  async backUp(name: string): Promise<string> {
+    const lines: string[] = [];
+    const configFile = this.at('nodes', SURVIVOR, 'taad.yaml');
+    await backUp(
+      { configFile, to: this.at(name), keysPassphraseFile: null, recordTimeoutMs: 0 },
+      { say: (line) => lines.push(line), warn: () => undefined, progress: () => undefined },
+    );
+    return lines.join('\n');
+  }
+
+  /** Waits until a backup would hold all that is committed now. */
+  async published(): Promise<void> {
+    await this.#cluster.operator.askNewest();
     const size = Number((await this.#cluster.status()).value.logSize);
-    await until(
-      'its checkpoint',
-      async () => Number((await this.#cluster.statusOf(SURVIVOR)).publishedSize) >= size,
-    );
-    await this.type(
-      SURVIVOR,
-      'taad backup --config taad.yaml --to backup\ntaad offsite --data-dir data --from backup --keep-days 28',
-    );
+    await until('its checkpoint', async () => Number((await this.#cluster.statusOf(SURVIVOR)).publishedSize) >= size);
+  }
+
+  async backUpOffsite(): Promise<void> {
+    await this.published();
+    await this.backUp('backup');
+    await this.type(SURVIVOR, 'taad offsite --data-dir data --from ../../backup --keep-days 28');
   }
 
   /** Leaves the keys, the survivor's configuration with new addresses, and the first and the last receipt in a TSA's store. */
@@ -108,7 +131,7 @@ export class LostSites {
     const listen = Object.fromEntries(
       Object.entries(ports).map(([name, port]) => [name, `127.0.0.1:${port}`]),
     );
-    this.configure(SURVIVOR, { listen, store: undefined });
+    this.configure(SURVIVOR, { listen });
     const receipts = readdirSync(store, { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.receipt'))
       .sort();

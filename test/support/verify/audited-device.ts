@@ -29,6 +29,7 @@ import {
 import { nodesOf } from '../../../src/verify/log/checkpoint-policy.js';
 import { trustOfGenesis } from '../../../src/verify/certificate/bundle.js';
 import { sha256 } from '../../../src/base/crypto.js';
+import { hasFeature } from '../../../src/verify/features.js';
 import { formatNote } from '../../../src/verify/log/note.js';
 import { encodeUnits } from '../../../src/verify/moment/units.js';
 import { encodeDeviceReport, type DeviceReport } from '../../../src/verify/device-reports.js';
@@ -257,6 +258,16 @@ export class AuditedDevice {
   recoverAndHold(downtime: bigint): TaiNs {
     const { cluster, fixture, attest } = this.#keyed;
     cluster.configure(['n1', 'n2', 'n3']);
+    const at = this.goOnAlone(downtime, 'n2');
+    this.order({ command: 'addNode', member: fixture.n4 });
+    cluster.configure(['n1', 'n4']);
+    attest(['n1', 'n4']);
+    return at;
+  }
+
+  /** The recovery itself, which the keys of n1 and `cosigner` allow. @returns its time */
+  goOnAlone(downtime: bigint, cosigner: string): TaiNs {
+    const { cluster, fixture, attest } = this.#keyed;
     const at = taiNs(cluster.now + downtime);
     const statement = encodeRecoveryOrder(
       { cluster: clusterId, nonce: cluster.random.bytes(16), expires: taiNs(at + DAY) },
@@ -269,19 +280,17 @@ export class AuditedDevice {
         reason: 'fire',
       },
     );
-    const signatures = ['n1', 'n2'].map((node) => ({
+    const signatures = ['n1', cosigner].map((node) => ({
       node,
       signature: fixture.log.get(node)?.signNow(recoveryToBeSigned(statement)) ?? new Uint8Array(0),
     }));
     const file = encodeRecovery({ order: fixture.sign(statement), signatures });
-    const step = cluster.propose('n1', { kind: 'recovery', file, at });
+    const isDated = hasFeature(cluster.authority.stateMachineVersion(), 'recoveryHolds');
+    const step = cluster.propose('n1', { kind: 'recovery', file, at: isDated ? at : undefined });
     if (!step.accepted) throw new Error(step.reason);
     cluster.now = at;
     cluster.configure(['n1']);
     attest(['n1']);
-    this.order({ command: 'addNode', member: fixture.n4 });
-    cluster.configure(['n1', 'n4']);
-    attest(['n1', 'n4']);
     return at;
   }
 

@@ -6,7 +6,9 @@ import { readApprovedList } from '../../../../src/host/timekeeping/leap-list.js'
 import type { ApprovedLeapTable } from '../../../../src/state-machine/model.js';
 import { withInsertion } from '../../../support/state-machine/clock-evidence-story.js';
 import { leapSecondsList } from '../../../support/time/transfer-files.js';
-import { fetchingNotes, lastCopyWarnings } from '../../../../src/host/monitors/history-copies.js';
+import { fetchingNotes, indexRefusal, lastCopyWarnings, stillFetching } from '../../../../src/host/monitors/history-copies.js';
+import { currentSiteSafety } from '../../../../src/host/backends/node-status.js';
+import { isWorthRepeating } from '../../../../src/wire/missing-history.js';
 import { isUpToDate } from '../../../../src/host/reporting/monthly-reports.js';
 import type { NodeCore } from '../../../../src/node/node.js';
 import { firstVersionWith } from '../../../../src/verify/features.js';
@@ -94,4 +96,33 @@ test('a voter finds the approved leap-second list before the record of its appro
   const list = readApprovedList(core, core.authority.leap().table as ApprovedLeapTable);
   cluster.run(S / 100n);
   t.is((await list).hash, withInsertion.hash);
+});
+
+test('the site with the last complete copy is not safe to restart, although every node is ready', (t) => {
+  const { cluster, leader, other } = stage();
+  const obstacles = () =>
+    currentSiteSafety(coreOf(leader), { broken: [], obstacleOf: () => null }, { contributionOf: () => 'all' }, { unreachable: [] }).restartObstacles;
+  t.deepEqual(obstacles(), []);
+  cluster.kill(other);
+  other.disk.loseLedger();
+  cluster.boot(other);
+  cluster.until(() => other.ready && coreOf(other).catchUp.progress !== null && coreOf(other).impairments().length === 0, 60n * S, 'it is ready');
+  t.deepEqual(obstacles(), [{ site: coreOf(leader).site, reason: 'history' }]);
+  cluster.until(() => obstacles().length === 0, 300n * S, 'a second copy');
+});
+
+test('a node without a source promises no time, and tells callers not to wait until one is back', (t) => {
+  const { cluster, leader, fetching, other } = stage();
+  const core = coreOf(fetching);
+  t.regex(indexRefusal(core)?.detail ?? '', /still fetching old records.* are left/);
+  t.is(indexRefusal(coreOf(leader)), null);
+  for (const node of [leader, other]) cluster.kill(node);
+  cluster.run(120n * S);
+  t.regex(fetchingNotes(core).join(), /no running member gives the rest of the first \d+ records/);
+  t.is(core.catchUp.progress?.timeLeft, null);
+  t.false(isWorthRepeating(stillFetching(core)));
+  cluster.boot(leader);
+  cluster.until(() => core.catchUp.progress?.timeLeft != null, 60n * S, 'an estimate');
+  t.true(isWorthRepeating(stillFetching(core)));
+  t.true((core.catchUp.progress?.timeLeft ?? 0n) < 100n * S, 'the wait does not count for the pace');
 });

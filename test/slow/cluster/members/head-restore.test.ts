@@ -13,21 +13,21 @@ import { block, blocksOf, section } from '../../../sites/support/guides.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { LostSites, SURVIVOR } from '../../../support/cluster/lost-sites.js';
+import { EAGER_TRIMMING } from '../../../support/cluster/trimming.js';
 import { TIMEOUT_MS, until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { hasRestic, resticRepository, WITHOUT_RESTIC } from '../../../support/host/restic.js';
-import { Backup } from '../../../../src/store/index.js';
 
 const ENTRIES_PER_BUNDLE = 32;
 
-/** A cluster with the default trimming, a TSA with two units, and a repository. */
+/** A cluster with a TSA that has two units, and a repository. */
 async function stage(t: ExecutionContext) {
-  const cluster = await LabCluster.start({ directory: directoryFor(t), policy: LAB_POLICY });
+  const cluster = await LabCluster.start({ directory: directoryFor(t), policy: LAB_POLICY, store: EAGER_TRIMMING });
   const sites = new LostSites(cluster);
   const { at, taactl } = sites;
   t.teardown(async () => {
     for (const node of t.passed ? [] : sites.ports.keys())
-      t.log(readFileSync(at('nodes', node, 'taad.log'), 'utf8').slice(-2_000));
+      t.log(readFileSync(at('nodes', node, 'taad.log'), 'utf8').slice(-1_500));
     await Promise.all([sites.close(), cluster.close()]);
   });
   sites.environment = (await resticRepository(at('repository'))).environment;
@@ -56,46 +56,26 @@ async function stage(t: ExecutionContext) {
     await audits();
     await tsa.close();
   };
-  const backUpTo = (name: string): Promise<string> =>
-    sites.type('osaka', `taad backup --config taad.yaml --to '${at(name)}'`);
-  /** By default a cluster keeps its first snapshot after ten minutes, or at an erasure. */
-  const keepSnapshot = async (): Promise<void> => {
-    writeFileSync(at('plan.txt'), 'the plan');
-    writeFileSync(at('list.csv'), 'kind,title,files\ntraining,Training,plan.txt\n');
-    await taactl('register', 'import', at('list.csv'));
-    await cluster.operator.askNewest();
-    const [entry] = (await cluster.operator.call('ListEntries', { start: 1 })).value.entries.filter(
-      ({ kind }) => kind === 'training',
-    );
-    await cluster.order({
-      command: 'eraseDocument',
-      document: new Uint8Array(entry?.documents[0]?.hash ?? []),
-      reason: 'asked for',
-    });
-    await until('a kept snapshot', async () => {
-      await sites.type(SURVIVOR, 'taad backup --config taad.yaml --to backup');
-      return (await Backup.open(at('nodes', SURVIVOR, 'backup'))).head.kept !== null;
-    });
-  };
+  const backUpTo = (name: string): Promise<string> => sites.published().then(() => sites.backUp(name));
   const addBundles = (count: number): Promise<void> =>
     append(cluster, SURVIVOR, count * ENTRIES_PER_BUNDLE, 100);
-  return { cluster, sites, stamp, backUpTo, keepSnapshot, addBundles };
+  return { cluster, sites, stamp, backUpTo, addBundles };
 }
 
 (hasRestic ? test.serial : test.skip)(
   `a TSA stamps after a restore of the head, and its tokens get their Yes when the history arrives${WITHOUT_RESTIC}`,
   async (t) => {
     t.timeout(30 * 60_000);
-    const { cluster, sites, stamp, backUpTo, keepSnapshot, addBundles } = await stage(t);
+    const { cluster, sites, stamp, backUpTo, addBundles } = await stage(t);
     const { at, taactl, attempt } = sites;
     await stamp('old');
     await taactl('cert', 'get', 'tsa', '--doubts-only', '--out', at('early'));
     await addBundles(4);
+    await sites.keepSnapshot();
+    await addBundles(1);
     const secondCopy = /up to (\S+)/.exec(await backUpTo('second'))?.[1] ?? '';
-    await addBundles(1);
-    await keepSnapshot();
-    await addBundles(1);
-    await sites.backUp();
+    await addBundles(2);
+    await sites.backUpOffsite();
     await stamp('lost');
     await taactl('key', 'compromise', at('stolen.der'), '--reason', 'theft', '--out', at());
     await taactl('cert', 'get', 'tsa', '--doubts-only', '--out', at('late'));
@@ -163,6 +143,7 @@ async function stage(t: ExecutionContext) {
         command.join(' '),
       );
     }
+    await t.throwsAsync(sites.backUp('next'), { message: /lacks old records.*taactl doctor/ });
     t.regex((await attempt('doubt', 'list')).out, /recovery[^]*unitKey/);
 
     const sendai = await sites.prepareMember('sendai');
@@ -200,7 +181,7 @@ async function stage(t: ExecutionContext) {
         /LEDGER_DAMAGED|SCRUB_FAILED|REPORT_FAILED/,
       );
     }
-    await sites.type(SURVIVOR, 'taad backup --config taad.yaml --to next');
-    t.regex(await taactl('audit', 'verify', '--data-dir', at('nodes', SURVIVOR, 'next')), /verdict +intact/);
+    await sites.backUp('next');
+    t.regex(await taactl('audit', 'verify', '--data-dir', at('next')), /verdict +intact/);
   },
 );
