@@ -12,7 +12,12 @@ import { generateKey, spkiOf } from '../../../src/pki/signer.js';
 import { prepareEntering } from '../../../src/procedures/doubts.js';
 import { planReport } from '../../../src/procedures/key-compromise.js';
 import { collectFindings } from '../../../src/procedures/recovery/findings.js';
-import { comparing, noEvidence, readLostRecords, UncomparedError } from '../../../src/procedures/recovery/kept-files.js';
+import {
+  comparing,
+  noEvidence,
+  readLostRecords,
+  UncomparedError,
+} from '../../../src/procedures/recovery/kept-files.js';
 import { planRelease } from '../../../src/procedures/recovery/release.js';
 import { LogReader } from '../../../src/client/log-reader.js';
 import { HOUR, MINUTE } from '../../../src/time/types.js';
@@ -49,7 +54,10 @@ class Story extends TwoSubscribers {
     this.wait(MINUTE);
     this.audit();
     const sequence = this.cluster.authority.device(this.device)?.lastSequence ?? 0;
-    writeFileSync(join(this.#folder, `${sequence}.receipt`), await receiptFromLog(this.log(), this.device, sequence));
+    writeFileSync(
+      join(this.#folder, `${sequence}.receipt`),
+      await receiptFromLog(this.log(), this.device, sequence),
+    );
   }
 
   async keepDoubts(name: string): Promise<void> {
@@ -62,10 +70,14 @@ class Story extends TwoSubscribers {
     node.refuse = () => null;
     const { admin, log, history, doubts } = node.backend;
     const { authority, leaves } = this.cluster;
-    // A restored head has at least the last record before the recovery.
-    const head = (authority.recoveries().at(-1)?.leaf ?? 0) - 1;
+    // A restored head has at least the last records before the recovery.
+    const head = (authority.recoveries().at(-1)?.leaf ?? 0) - 2;
     const [status, clients, isHead] = [admin.status(), admin.clients(null), kind === 'without old records'];
-    const nodes = status.nodes.map((one) => ({ ...one, supportsVersion: 11, history: isHead ? 'fetching' : 'complete' }));
+    const nodes = status.nodes.map((one) => ({
+      ...one,
+      supportsVersion: 11,
+      history: isHead ? 'fetching' : 'complete',
+    }));
     admin.status = () => ({ ...status, nodes, stateMachineVersion: authority.stateMachineVersion() });
     admin.clients = () => clients.map((one) => ({ ...one, held: one.device.held === true }));
     admin.genesis = () => this.genesisFile;
@@ -73,7 +85,8 @@ class Story extends TwoSubscribers {
       if (kind === 'of release 0.7') throw new RpcError('METHOD_UNKNOWN');
       return recoveryState(authority, leaves.length);
     };
-    doubts.known = () => new NodeDoubtsBackend({ authority, nodeCommands: { doubtRoot: () => undefined } }, log).known();
+    doubts.known = () =>
+      new NodeDoubtsBackend({ authority, nodeCommands: { doubtRoot: () => undefined } }, log).known();
     const notYet = (): Promise<never> => Promise.reject(new RpcError('CATCHING_UP'));
     if (kind !== 'with an index') history.records = notYet;
     this.oldRecordsRead = 0;
@@ -86,20 +99,32 @@ class Story extends TwoSubscribers {
       // People's configurations still name a lost site. Here it fails because the certificate is another node's.
       { node: 'n2', address: `127.0.0.1:${servers.ports.administration}` },
     ];
-    const connection = new Connection({ cluster: clusterId, endpoints, tls: pki.material('admin', 'root-admin') });
+    const connection = new Connection({
+      cluster: clusterId,
+      endpoints,
+      tls: pki.material('admin', 'root-admin'),
+    });
     this.#t.teardown(() => connection.close());
     return connection;
   }
 
   async review(kind: Node) {
-    const findings = await collectFindings(await this.connect(kind), { paths: [this.#folder], genesis: this.genesis });
+    const findings = await collectFindings(await this.connect(kind), {
+      paths: [this.#folder],
+      genesis: this.genesis,
+    });
     const lostAudits = findings.devices.find(({ device }) => device === this.device)?.lostAudits;
-    return { ...findings, lostAudits, uncompared: findings.uncomparedFiles.map(({ file }) => basename(file)) };
+    return {
+      ...findings,
+      lostAudits,
+      uncompared: findings.uncomparedFiles.map(({ file }) => basename(file)),
+    };
   }
 }
 
 const spare = spkiOf(generateKey('ecdsa-p256'));
-const suspendSpare = (tsa: Story): void => tsa.order({ command: 'suspendCredential', device: tsa.device, spki: spare, reason: 'mislaid' });
+const suspendSpare = (tsa: Story): void =>
+  tsa.order({ command: 'suspendCredential', device: tsa.device, spki: spare, reason: 'mislaid' });
 
 /** A device with two old restrictions, whose last receipt and whatever `lose` does are lost. */
 async function losing(tsa: Story, lose: (tsa: Story) => void, isStopped = false): Promise<Story> {
@@ -122,7 +147,9 @@ const stopAndRelease = (tsa: Story): void => {
   release(tsa);
 };
 
-const losses: Readonly<Record<string, readonly [restrictions: number, (t: ExecutionContext) => Promise<Story>]>> = {
+const losses: Readonly<
+  Record<string, readonly [restrictions: number, (t: ExecutionContext) => Promise<Story>]>
+> = {
   'no restriction': [0, (t) => losing(new Story(t), () => undefined)],
   'one refused key': [1, (t) => losing(new Story(t), suspendSpare)],
   'one stop with its release': [2, (t) => losing(new Story(t), stopAndRelease)],
@@ -151,11 +178,15 @@ for (const [what, [restrictions, tell]] of Object.entries(losses))
 
 test('receipts from between two recoveries are compared without their records', async (t) => {
   const tsa = await losing(new Story(t), () => undefined);
-  for (const order of planRelease(await tsa.review('without an index'), null, 'checked').orders) tsa.order(order);
+  for (const order of planRelease(await tsa.review('without an index'), null, 'checked').orders)
+    tsa.order(order);
   await tsa.keepReceipt();
   await tsa.keepReceipt();
   tsa.goOnAlone(HOUR, 'n4');
-  t.like(await tsa.review('without old records'), { lostAudits: { count: 1, last: 2, restrictions: 0 }, uncompared: [] });
+  t.like(await tsa.review('without old records'), {
+    lostAudits: { count: 1, last: 2, restrictions: 0 },
+    uncompared: [],
+  });
 });
 
 test('the hold of an unreviewed recovery hides no restriction from the review of the next', async (t) => {
@@ -199,11 +230,16 @@ test('a doubts file that cannot be compared blocks the release, unless people wa
   const tsa = new Story(t);
   await tsa.keepDoubts('early');
   audited(tsa).recoverAndHold(HOUR);
-  const [compared, findings] = [await tsa.review('without an index'), await tsa.review('without old records')];
+  const [compared, findings] = [
+    await tsa.review('without an index'),
+    await tsa.review('without old records'),
+  ];
   t.deepEqual([compared.uncompared, findings.uncompared, findings.unusedFiles], [[], ['early'], []]);
   t.not(findings.confirmation, compared.confirmation);
   t.throws(() => planRelease(findings, null, 'checked'), { message: /early may show .*--waive-uncompared/ });
-  t.like(planRelease(findings, null, 'checked', true).orders, [{ reason: 'checked (kept files not compared: 1)' }]);
+  t.like(planRelease(findings, null, 'checked', true).orders, [
+    { reason: 'checked (kept files not compared: 1)' },
+  ]);
 });
 
 test('without old records, a newer backup is compared only if it parts from the log at the recovery', async (t) => {
@@ -222,7 +258,9 @@ test('without old records, a newer backup is compared only if it parts from the 
   tsa.recoverAndHold(HOUR);
   const log = comparing(tsa.cluster.leaves.length, new LogReader(await tsa.connect('without old records')));
   const evidence = noEvidence();
-  await t.throwsAsync(readLostRecords('forked', forked, log, tsa.genesis, evidence), { instanceOf: UncomparedError });
+  await t.throwsAsync(readLostRecords('forked', forked, log, tsa.genesis, evidence), {
+    instanceOf: UncomparedError,
+  });
   await readLostRecords('newer', newer, log, tsa.genesis, evidence);
   t.like(evidence.restrictions, [{ file: 'newer', type: 'stopOrder' }]);
 });
@@ -233,19 +271,30 @@ test('the theft of a former key is entered in part without an index, and a Yes i
   const spki = spkiOf(former);
   tsa.units([unitCertificate(former)]);
   const restore = audited(tsa).backup();
-  tsa.order({ command: 'compromiseKey', spki, since: null, uses: { units: [tsa.device], node: null, retired: null }, reason: 'stolen' });
+  tsa.order({
+    command: 'compromiseKey',
+    spki,
+    since: null,
+    uses: { units: [tsa.device], node: null, retired: null },
+    reason: 'stolen',
+  });
   await tsa.keepDoubts('late');
   restore();
   tsa.recoverAndHold(HOUR);
   t.like(await tsa.review('with an index'), { lostReports: [{ action: { spki } }], uncompared: [] });
   t.like(await tsa.review('without old records'), { lostReports: [{ action: null }], uncompared: ['late'] });
 
-  const access = { connection: await tsa.connect('without old records'), credentials: { person: { name: 'root-admin' } } };
+  const access = {
+    connection: await tsa.connect('without old records'),
+    credentials: { person: { name: 'root-admin' } },
+  };
   const { steps } = await planReport(access as ClusterAccess, { spki, certificate: null }, null, 'stolen');
   t.like(steps, [{ order: { uses: { partial: true } } }]);
   for (const { order } of steps) tsa.order(order);
-  for (const order of planRelease(await tsa.review('without old records'), null, 'checked').orders) tsa.order(order);
-  const answer = async () => judgeMoment([await bracketOf(tsa), await tsa.doubtsFile()], { token }, tsa.trust, nodeVerifier);
+  for (const order of planRelease(await tsa.review('without old records'), null, 'checked').orders)
+    tsa.order(order);
+  const answer = async () =>
+    judgeMoment([await bracketOf(tsa), await tsa.doubtsFile()], { token }, tsa.trust, nodeVerifier);
   t.like(await answer(), { answer: 'provisional' });
   const entering = await prepareEntering(await tsa.connect('with an index'), () => t.fail());
   t.like(entering, { doubts: [{ cause: 'unitKey', devices: [tsa.device] }] });

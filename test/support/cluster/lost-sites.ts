@@ -104,7 +104,10 @@ export class LostSites {
   async published(): Promise<void> {
     await this.#cluster.operator.askNewest();
     const size = Number((await this.#cluster.status()).value.logSize);
-    await until('its checkpoint', async () => Number((await this.#cluster.statusOf(SURVIVOR)).publishedSize) >= size);
+    await until(
+      'its checkpoint',
+      async () => Number((await this.#cluster.statusOf(SURVIVOR)).publishedSize) >= size,
+    );
   }
 
   async backUpOffsite(): Promise<void> {

@@ -20,7 +20,10 @@ async function fetchedHead(t: ExecutionContext, version = 11, keepsSnapshot = tr
     cluster.now += HOUR;
     if (hour !== 2) continue;
     writeFileSync(at('old'), await stage.commit());
-    writeFileSync(at('forked'), stage.checkpoint(undefined, { size: stage.ledger.size, root: new Uint8Array(32) }));
+    writeFileSync(
+      at('forked'),
+      stage.checkpoint(undefined, { size: stage.ledger.size, root: new Uint8Array(32) }),
+    );
   }
   await stage.commit();
   await stage.backUp();
@@ -49,8 +52,13 @@ test('the head consists of the first tile and all that the second copy lacks, an
   const secondCopy = { records: 7 * 256 + 255 };
   await t.throwsAsync(run(options(secondCopy)), { message: /entries\/007.*--list-files/ });
   const names = ['0/000', '0/007', '0/008', '0/009', 'entries/007', 'entries/008', 'entries/009'];
-  t.deepEqual(await fetch(options(secondCopy)), names.map((name) => `tile/${name}`));
-  await t.throwsAsync(run(options(secondCopy, { head: { secondCopy, acceptsRisk: false } })), { message: /deny every new token its Yes/ });
+  t.deepEqual(
+    await fetch(options(secondCopy)),
+    names.map((name) => `tile/${name}`),
+  );
+  await t.throwsAsync(run(options(secondCopy, { head: { secondCopy, acceptsRisk: false } })), {
+    message: /deny every new token its Yes/,
+  });
   t.false(existsSync(`${data}/VERSION`));
   await run(options(secondCopy));
   t.notRegex(lines.join(), /no record is missing/);
@@ -70,7 +78,8 @@ test('the head reaches back to the date of the second copy, and a damaged bundle
 
 test('the head includes the kept snapshot, and is compared with old checkpoints', async (t) => {
   const { stage, options, fetch, run, lines } = await fetchedHead(t);
-  const comparedWith = (name: string) => options({ records: stage.ledger.size }, { checkpoints: [stage.at(name)] });
+  const comparedWith = (name: string) =>
+    options({ records: stage.ledger.size }, { checkpoints: [stage.at(name)] });
   await fetch(options({ records: stage.ledger.size }));
   await t.throwsAsync(run(comparedWith('old')), { message: /tile\/0\/003/ });
   t.deepEqual(await fetch(comparedWith('old')), ['tile/0/003']);
@@ -104,16 +113,21 @@ test('a whole restore reports a damaged bundle before it goes on to the next', a
 });
 
 test('the tiles above a record end where the edge of the tree begins', (t) => {
-  const above = (leaf: number): string[] => tilesAbove(leaf, 2 ** 24 + 2 ** 17 + 600).map(({ level, index }) => `${level}/${index}`);
+  const above = (leaf: number): string[] =>
+    tilesAbove(leaf, 2 ** 24 + 2 ** 17 + 600).map(({ level, index }) => `${level}/${index}`);
   t.deepEqual(above(70_000), ['0/273', '1/1', '2/0']);
   t.deepEqual(above(2 ** 24 + 2 ** 17), ['0/66048']);
   t.deepEqual(above(2 ** 24 + 2 ** 17 + 512), []);
 });
 
 test('the options of a restore of the head name what is wrong with them', (t) => {
-  const parse = (...flags: string[]) => () => restoreCommand(['--config', 'c', '--from', 'b', ...flags]);
+  const parse =
+    (...flags: string[]) =>
+    () =>
+      restoreCommand(['--config', 'c', '--from', 'b', ...flags]);
   t.throws(parse('--list-files'), { message: /belongs to --head-only/ });
   t.throws(parse('--head-only'), { message: /needs --second-copy/ });
   t.throws(parse('--head-only', '--second-copy', '3/1/2036'), { message: /could be two dates/ });
-  for (const copy of ['412,870', '４１２８７０', '2036/3/1 9:00 JST']) t.notThrows(parse('--head-only', '--second-copy', copy));
+  for (const copy of ['412,870', '４１２８７０', '2036/3/1 9:00 JST'])
+    t.notThrows(parse('--head-only', '--second-copy', copy));
 });

@@ -6,7 +6,12 @@ import { readApprovedList } from '../../../../src/host/timekeeping/leap-list.js'
 import type { ApprovedLeapTable } from '../../../../src/state-machine/model.js';
 import { withInsertion } from '../../../support/state-machine/clock-evidence-story.js';
 import { leapSecondsList } from '../../../support/time/transfer-files.js';
-import { fetchingNotes, indexRefusal, lastCopyWarnings, stillFetching } from '../../../../src/host/monitors/history-copies.js';
+import {
+  fetchingNotes,
+  indexRefusal,
+  lastCopyWarnings,
+  stillFetching,
+} from '../../../../src/host/monitors/history-copies.js';
 import { currentSiteSafety } from '../../../../src/host/backends/node-status.js';
 import { isWorthRepeating } from '../../../../src/wire/missing-history.js';
 import { isUpToDate } from '../../../../src/host/reporting/monthly-reports.js';
@@ -101,12 +106,21 @@ test('a voter finds the approved leap-second list before the record of its appro
 test('the site with the last complete copy is not safe to restart, although every node is ready', (t) => {
   const { cluster, leader, other } = stage();
   const obstacles = () =>
-    currentSiteSafety(coreOf(leader), { broken: [], obstacleOf: () => null }, { contributionOf: () => 'all' }, { unreachable: [] }).restartObstacles;
+    currentSiteSafety(
+      coreOf(leader),
+      { broken: [], obstacleOf: () => null },
+      { contributionOf: () => 'all' },
+      { unreachable: [] },
+    ).restartObstacles;
   t.deepEqual(obstacles(), []);
   cluster.kill(other);
   other.disk.loseLedger();
   cluster.boot(other);
-  cluster.until(() => other.ready && coreOf(other).catchUp.progress !== null && coreOf(other).impairments().length === 0, 60n * S, 'it is ready');
+  cluster.until(
+    () => other.ready && coreOf(other).catchUp.progress !== null && coreOf(other).impairments().length === 0,
+    60n * S,
+    'it is ready',
+  );
   t.deepEqual(obstacles(), [{ site: coreOf(leader).site, reason: 'history' }]);
   cluster.until(() => obstacles().length === 0, 300n * S, 'a second copy');
 });

@@ -22,7 +22,11 @@ const ENTRIES_PER_BUNDLE = 32;
 
 /** A cluster with a TSA that has two units, and a repository. */
 async function stage(t: ExecutionContext) {
-  const cluster = await LabCluster.start({ directory: directoryFor(t), policy: LAB_POLICY, store: EAGER_TRIMMING });
+  const cluster = await LabCluster.start({
+    directory: directoryFor(t),
+    policy: LAB_POLICY,
+    store: EAGER_TRIMMING,
+  });
   const sites = new LostSites(cluster);
   const { at, taactl } = sites;
   t.teardown(async () => {
