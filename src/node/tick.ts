@@ -13,6 +13,7 @@ import { Denials, type Denial } from './sessions/denials.js';
 import { FormerLedgerRemoval } from './catch-up/former-ledger.js';
 import { impairmentsOf } from './health/impairments.js';
 import { IdleEntryTimer } from './proposing/idle-entry.js';
+import { aloneRefusal } from './recovery/survivor.js';
 import type { NodeContext } from './components.js';
 import { StallTimer } from './health/stall-timer.js';
 import { whyUnpublished } from './health/publication-monitor.js';
@@ -84,7 +85,10 @@ export class PeriodicTasks {
     publication.tick(this.#node.signer.logKeyLatency);
     replica.tick();
     const { names } = authority.register();
-    catchUp.tick(isLeader, names.erasure?.index);
+    // A survivor with a gap can make no backup. Without a newer snapshot, the second member begins with that of the backup and replays all
+    // entries since, so that no record exists on one disk only until the history has arrived.
+    const keepsOldSnapshot = !catchUp.ledgerComplete && aloneRefusal(authority) !== null;
+    catchUp.tick(isLeader && !keepsOldSnapshot, names.erasure?.index);
     erasures.carryOut({
       names,
       publishedSize: publication.publishedSize,

@@ -64,9 +64,10 @@ export function awaitedHistory(node: Node): string | null {
   if (copies === null || copies.complete.length > 0 || progress?.hasSource !== false) return null;
   const { members } = node.authority.membership().current;
   const joining = copies.fetching.find(({ id }) => members.every((member) => member.id !== id));
-  return joining === undefined
+  // A second member votes without its history.
+  return joining === undefined || members.length < 2
     ? null
-    : `${joining.id} lacks old records that no running member has. If this lasts, withdraw the change, and add a member that is restored from a backup of at least ${progress.gapEnd} records`;
+    : `${joining.id} lacks old records that no running member has. If this lasts, stop ${joining.id}, empty its data directory, and restore a backup there that covers the gap in taactl status`;
 }
 
 function progressText({ fetched, wanted, gapEnd, hasSource, timeLeft }: FillProgress): string {

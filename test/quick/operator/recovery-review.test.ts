@@ -1,7 +1,7 @@
 /** The review after a recovery finds the same with an index, without one, and without the old records. */
 
-import { writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { receiptFromLog } from '../../../src/auditor/evidence/receipt.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
@@ -50,12 +50,14 @@ class Story extends TwoSubscribers {
     this.order({ command, device: this.device, reason: 'a drill' });
   }
 
-  async keepReceipt(): Promise<void> {
+  async keepReceipt(name?: string): Promise<void> {
     this.wait(MINUTE);
     this.audit();
     const sequence = this.cluster.authority.device(this.device)?.lastSequence ?? 0;
+    const file = join(this.#folder, name ?? `${sequence}.receipt`);
+    mkdirSync(dirname(file), { recursive: true });
     writeFileSync(
-      join(this.#folder, `${sequence}.receipt`),
+      file,
       await receiptFromLog(this.log(), this.device, sequence),
     );
   }
@@ -207,6 +209,16 @@ test('a receipt from another recovery of the same backup is lost', async (t) => 
   tsa.goOnAlone(HOUR, 'n4');
   t.like(await tsa.review('without an index'), { lostAudits: { count: 1 } });
   t.is((await tsa.review('without old records')).uncompared.length, 1);
+});
+
+test('receipts that may show a rollback are looked up, and only that of a conflict blocks the release', async (t) => {
+  const tsa = new Story(t);
+  const rollBack = tsa.backup();
+  for (const name of ['LOG-BASE', 'conflicts/1/earlier.receipt']) await tsa.keepReceipt(name);
+  rollBack();
+  audited(tsa).recoverAndHold(HOUR);
+  t.like(await tsa.review('without an index'), { lostAudits: { count: 2 } });
+  t.deepEqual((await tsa.review('without old records')).uncompared, ['earlier.receipt']);
 });
 
 test('a doubts file shows the same lost reports to every kind of node, and none once they are in force', async (t) => {

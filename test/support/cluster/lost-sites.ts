@@ -62,9 +62,8 @@ export class LostSites {
   async type(node: string, commands: string): Promise<string> {
     const local = commands
       .replaceAll(' /etc/taad/', ' ')
-      .replaceAll(' /var/lib/taad', ' data')
       .replaceAll(' /mnt/', ' mnt/')
-      .replaceAll(' -o taad -g taad', '');
+      .replaceAll(/ -[og] taad/g, '');
     const env = { ...this.environment, PATH: `${this.at('bin')}:${process.env['PATH']}` };
     const { stdout, stderr } = await promisify(execFile)('bash', ['-ec', local], {
       cwd: this.at('nodes', node),
@@ -117,7 +116,7 @@ export class LostSites {
   }
 
   /** Leaves the keys, the survivor's configuration with new addresses, and the first and the last receipt in a TSA's store. */
-  async loseEverySite(store: string): Promise<void> {
+  async loseEverySite(store: string, keptPorts?: NodePorts): Promise<void> {
     const cluster = this.#cluster;
     await Promise.all([this.close(), ...cluster.names.map((node) => cluster.process(node).kill())]);
     for (const folder of ['data', 'mnt'])
@@ -128,7 +127,7 @@ export class LostSites {
       number,
       number,
     ];
-    const ports = { peers, clients, administration, metrics };
+    const ports = keptPorts ?? { peers, clients, administration, metrics };
     this.ports.clear();
     this.ports.set(SURVIVOR, ports);
     const listen = Object.fromEntries(
@@ -139,7 +138,7 @@ export class LostSites {
       .filter((name) => name.endsWith('.receipt'))
       .sort();
     for (const [name, file = ''] of Object.entries({ first: receipts[0], last: receipts.at(-1) }))
-      cpSync(join(store, file), this.at('nodes', SURVIVOR, 'mnt/kept', `${name}.receipt`));
+      cpSync(join(store, file), this.at('nodes', SURVIVOR, 'kept', `${name}.receipt`));
   }
 
   restoreHead(secondCopy: string): Promise<string> {
@@ -147,14 +146,14 @@ export class LostSites {
   }
 
   /** Leaves the signed file `recovery.taa` at the survivor. */
-  async orderRecovery(): Promise<void> {
+  async orderRecovery(survivor = SURVIVOR, cosigner = 'osaka'): Promise<void> {
     const [outline, file] = [
-      this.at('nodes', SURVIVOR, 'outline.yaml'),
-      this.at('nodes', SURVIVOR, 'recovery.taa'),
+      this.at('nodes', survivor, 'outline.yaml'),
+      this.at('nodes', survivor, 'recovery.taa'),
     ];
-    await this.type(SURVIVOR, 'rm -f recovery.taa\ntaad recover --config taad.yaml > outline.yaml');
+    await this.type(survivor, 'rm -f recovery.taa\ntaad recover --config taad.yaml > outline.yaml');
     await this.taactl('recovery', 'order', outline, '--reason', 'flood', '--out', file);
-    for (const member of [SURVIVOR, 'osaka'])
+    for (const member of [survivor, cosigner])
       await this.taactl(
         'recovery',
         'sign',
@@ -166,8 +165,8 @@ export class LostSites {
       );
   }
 
-  recover(flag: string): Promise<string> {
-    return this.type(SURVIVOR, `taad recover --config taad.yaml --recovery recovery.taa ${flag}`);
+  recover(flag: string, survivor = SURVIVOR): Promise<string> {
+    return this.type(survivor, `taad recover --config taad.yaml --recovery recovery.taa ${flag}`);
   }
 
   /** Kills the node first, if it runs. */

@@ -108,13 +108,17 @@ test.serial(
     );
     await run('cert', 'get', 'tsa', '1', '--out', file('first'));
 
+    const atNagoya = commandLine(cluster, { ports: new Map([['nagoya', nagoya.ports]]) });
+    t.regex((await atNagoya('client', 'history', 'tsa')).err, /warning: this node is still fetching old records/);
+    t.regex(await run('node', 'list'), new RegExp(`not ${survivor}: it has the last complete copy`));
+
     await slow.stop();
     await startNagoya(4096).ready(180_000);
     await until(
       'all records',
       async () => !/FETCHING_HISTORY|LAST_COMPLETE_COPY/.test((await admin('status')).out),
     );
-    const audited = await commandLine(cluster, { ports: new Map([['nagoya', nagoya.ports]]) })(
+    const audited = await atNagoya(
       'audit',
       'verify',
     );
