@@ -86,7 +86,7 @@ async function readSource(node: RunningNode, store: LedgerStore, genesis: Genesi
       `${node.identity.nodeId} ${why}; wait until taactl status shows it as ok and without FETCHING_HISTORY, or make the backup at another site`,
     );
   const origin = await promisifyCall<LedgerOrigin | null>((done) => store.loadOrigin(done));
-  if (origin !== null && origin.next !== null) 
+  if (origin !== null && origin.next !== null)
     throw new BackupError(
       'BACKUP_NOT_YET',
       `${node.identity.nodeId} ${LACKS_HISTORY}; make the backup at another site. taactl doctor says whether the records are arriving, and what to do otherwise`,

@@ -56,10 +56,7 @@ class Story extends TwoSubscribers {
     const sequence = this.cluster.authority.device(this.device)?.lastSequence ?? 0;
     const file = join(this.#folder, name ?? `${sequence}.receipt`);
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(
-      file,
-      await receiptFromLog(this.log(), this.device, sequence),
-    );
+    writeFileSync(file, await receiptFromLog(this.log(), this.device, sequence));
   }
 
   async keepDoubts(name: string): Promise<void> {

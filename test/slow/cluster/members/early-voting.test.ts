@@ -109,7 +109,10 @@ test.serial(
     await run('cert', 'get', 'tsa', '1', '--out', file('first'));
 
     const atNagoya = commandLine(cluster, { ports: new Map([['nagoya', nagoya.ports]]) });
-    t.regex((await atNagoya('client', 'history', 'tsa')).err, /warning: this node is still fetching old records/);
+    t.regex(
+      (await atNagoya('client', 'history', 'tsa')).err,
+      /warning: this node is still fetching old records/,
+    );
     t.regex(await run('node', 'list'), new RegExp(`not ${survivor}: it has the last complete copy`));
 
     await slow.stop();
@@ -118,10 +121,7 @@ test.serial(
       'all records',
       async () => !/FETCHING_HISTORY|LAST_COMPLETE_COPY/.test((await admin('status')).out),
     );
-    const audited = await atNagoya(
-      'audit',
-      'verify',
-    );
+    const audited = await atNagoya('audit', 'verify');
     t.is(audited.code, 0, `${audited.out}${audited.err}`);
     t.notRegex(nagoya.log(), /LEDGER_DAMAGED|SCRUB_FAILED|COVERAGE_FAILED|REPORT_FAILED/);
   },

@@ -192,52 +192,69 @@ withRestic(
   },
 );
 
-withRestic(`the history outlasts the loss of the survivor, and a backup that is too short is named${WITHOUT_RESTIC}`, async (t) => {
-  t.timeout(30 * 60_000);
-  const { cluster, sites, stamp, backUpTo, addBundles } = await stage(t);
-  const { at, taactl, attempt } = sites;
-  await stamp('old');
-  await backUpTo('short');
-  await addBundles(2);
-  await sites.keepSnapshot();
-  await sites.backUpOffsite();
-  await sites.loseEverySite(at('store'), cluster.ports.get(SURVIVOR));
-  await sites.restoreHead('512');
-  await sites.orderRecovery();
-  await sites.recover('--history-later');
-  const join = async (name: string): Promise<void> => {
-    const member = await sites.prepareMember(name);
-    const started = await sites.startMember(member);
-    await sites.add(member);
-    await started.ready(TIMEOUT_MS);
-  };
+withRestic(
+  `the history outlasts the loss of the survivor, and a backup that is too short is named${WITHOUT_RESTIC}`,
+  async (t) => {
+    t.timeout(30 * 60_000);
+    const { cluster, sites, stamp, backUpTo, addBundles } = await stage(t);
+    const { at, taactl, attempt } = sites;
+    await stamp('old');
+    await backUpTo('short');
+    await addBundles(2);
+    await sites.keepSnapshot();
+    await sites.backUpOffsite();
+    await sites.loseEverySite(at('store'), cluster.ports.get(SURVIVOR));
+    await sites.restoreHead('512');
+    await sites.orderRecovery();
+    await sites.recover('--history-later');
+    const join = async (name: string): Promise<void> => {
+      const member = await sites.prepareMember(name);
+      const started = await sites.startMember(member);
+      await sites.add(member);
+      await started.ready(TIMEOUT_MS);
+    };
 
-  // The survivor is alone for long enough to fill a bundle that no backup has, and for a snapshot to be due.
-  sites.configure(SURVIVOR, { store: EAGER_TRIMMING });
-  await sites.start(SURVIVOR);
-  await until('further records', () => addBundles(1).then(() => true));
-  await join('nagoya');
+    // The survivor is alone for long enough to fill a bundle that no backup has, and for a snapshot to be due.
+    sites.configure(SURVIVOR, { store: EAGER_TRIMMING });
+    await sites.start(SURVIVOR);
+    await until('further records', () => addBundles(1).then(() => true));
+    await join('nagoya');
 
-  await sites.close();
-  sites.ports.delete(SURVIVOR);
-  await sites.orderRecovery('nagoya', SURVIVOR);
-  t.regex(await sites.recover('--abandon-history', 'nagoya'), /no token can be checked/);
-  await sites.start('nagoya');
-  await join('kobe');
-  t.regex(await taactl(...(await sites.releaseCommand(at('store')))), /hold ended +tsa/);
+    await sites.close();
+    sites.ports.delete(SURVIVOR);
+    await sites.orderRecovery('nagoya', SURVIVOR);
+    t.regex(await sites.recover('--abandon-history', 'nagoya'), /no token can be checked/);
+    await sites.start('nagoya');
+    await join('kobe');
+    t.regex(await taactl(...(await sites.releaseCommand(at('store')))), /hold ended +tsa/);
 
-  const sendai = await sites.prepareMember('sendai');
-  const startFrom = async (backup: string) => {
-    await sites.type('sendai', `rm -rf data\ntaad restore --config taad.yaml --from '${at(backup)}'`);
-    return sites.startMember(sendai);
-  };
-  const tooShort = await startFrom('short');
-  const replace = ['node', 'replace', 'kobe', sendai.memberFile, '--address', sendai.address, '--reason', 'a move'];
-  await until('the order', async () => (await taactl(...replace)) !== '');
-  await until('the cause', async () => (await attempt('node', 'list')).out.includes('waits: sendai lacks old records'));
-  await tooShort.kill();
-  await (await startFrom('backup')).ready(TIMEOUT_MS);
-  sites.ports.delete('kobe');
-  await until('the history everywhere', async () => !/FETCHING_HISTORY|LAST_COMPLETE_COPY/.test(await taactl('status')));
-  t.regex(await taactl('audit', 'verify'), /verdict +intact/);
-});
+    const sendai = await sites.prepareMember('sendai');
+    const startFrom = async (backup: string) => {
+      await sites.type('sendai', `rm -rf data\ntaad restore --config taad.yaml --from '${at(backup)}'`);
+      return sites.startMember(sendai);
+    };
+    const tooShort = await startFrom('short');
+    const replace = [
+      'node',
+      'replace',
+      'kobe',
+      sendai.memberFile,
+      '--address',
+      sendai.address,
+      '--reason',
+      'a move',
+    ];
+    await until('the order', async () => (await taactl(...replace)) !== '');
+    await until('the cause', async () =>
+      (await attempt('node', 'list')).out.includes('waits: sendai lacks old records'),
+    );
+    await tooShort.kill();
+    await (await startFrom('backup')).ready(TIMEOUT_MS);
+    sites.ports.delete('kobe');
+    await until(
+      'the history everywhere',
+      async () => !/FETCHING_HISTORY|LAST_COMPLETE_COPY/.test(await taactl('status')),
+    );
+    t.regex(await taactl('audit', 'verify'), /verdict +intact/);
+  },
+);
