@@ -18,6 +18,37 @@ const plurals: Readonly<Record<string, string>> = {
 /** Every other spelling of a command's first word. */
 export const aliases: Readonly<Record<string, string>> = { ...plurals, tsa: 'client' };
 
+/** Words that other programs have as commands, and where that task is done here. */
+const pointers: readonly (readonly [readonly string[], string])[] = [
+  [
+    ['log', 'logs', 'tail', 'events'],
+    'taactl audit tail shows the audit log, and journalctl -u taad the messages of a node',
+  ],
+  [
+    ['init', 'setup', 'install'],
+    'taad lab starts a cluster to try, and taactl ceremony --help or taactl ca --help leads to a real one',
+  ],
+  [
+    ['login', 'config', 'context'],
+    'taactl person enrol writes your profile, ~/.config/taactl/config.yaml, and --context chooses among its entries',
+  ],
+  [
+    ['whoami'],
+    'you are the holder of the certificate in --cert, TAACTL_CERT or ~/.config/taactl/config.yaml, and taactl person list shows the roles',
+  ],
+  [
+    ['backup', 'restore'],
+    'run taad backup or taad restore on the machine of a node; taactl doctor checks the backups',
+  ],
+  [
+    ['verify'],
+    'taactl check verifies a stamped document, taactl cert verify a certificate, and taactl audit verify the log',
+  ],
+];
+
+export const pointerFor = (word: string): string | undefined =>
+  pointers.find(([words]) => words.includes(word))?.[1];
+
 export interface CommandLine {
   readonly args: readonly string[];
   /** The first three arguments that are neither options nor their values. */
@@ -44,6 +75,7 @@ export function normaliseCommandLine(given: readonly string[]): CommandLine {
   const [first, second] = places();
   if (first === undefined) return { args, words: [] };
   const word = args[first] ?? '';
+  if (word === 'version' && second === undefined) return { args: args.with(first, '--version'), words: [] };
   const name = (Object.hasOwn(aliases, word) ? aliases[word] : undefined) ?? word;
   if (name === 'check') args = [...withPlainPaths(args)];
   const listing = name === 'clock' ? 'status' : 'list';

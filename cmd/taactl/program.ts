@@ -11,7 +11,7 @@ import { explainModeError, declareWatch, isWatchable, requirePlainDryRun } from 
 import type { Command } from './cli/options.js';
 import { exitCodeOf, messageOf } from '../shared/outcome.js';
 import { globalOptions, type Session, type ProcessContext } from './cli/settings.js';
-import { normaliseCommandLine } from './aliases.js';
+import { normaliseCommandLine, pointerFor } from './aliases.js';
 import { exitCodes, usageError } from '../../src/client/errors.js';
 
 export interface ProgramOptions {
@@ -111,7 +111,10 @@ export function commandTree(
 export function runTaactl(options: ProgramOptions, processContext: ProcessContext): Promise<number> {
   return withErrorReporting(processContext, async () => {
     const line = normaliseCommandLine(options.arguments);
-    const commands = await loadCommands(line.words[0]);
+    const [word = ''] = line.words;
+    const pointer = pointerFor(word);
+    if (pointer !== undefined) throw usageError(`there is no command ${word}; ${pointer}`);
+    const commands = await loadCommands(word);
     requirePlainDryRun(line.args);
     const run = async (given: Omit<Session, 'exitCode'>): Promise<number> => {
       // Sanitise stderr as well, because warnings and prompts quote names and reasons.

@@ -26,23 +26,28 @@ export interface YamlText {
 /** Maximum nesting. Hand-written files stay below it, and the parser crashes the process at several thousand levels. */
 const MAX_DEPTH = 100;
 
-/** @throws YamlError */
-export function readYaml(given: string): YamlText {
+/** `uniqueKeys` is off because the parser's check is quadratic; `requireSound` finds duplicates instead. */
+const PARSE_OPTIONS = { uniqueKeys: false, prettyErrors: false };
+
+/** @param keys `normalised` if the caller ignores spaces in keys @throws YamlError */
+export function readYaml(given: string, keys: 'exact' | 'normalised' = 'exact'): YamlText {
   // CR, LF and CRLF are all line ends (YAML 1.2 §5.4), but the parser does not accept a lone CR.
   const text = given.replace(/\r\n?/g, '\n');
   requireShallow(text);
   const lines = new LineCounter();
-  // `uniqueKeys` is off because the parser's check is quadratic; `requireSound` finds duplicates instead.
-  const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false, prettyErrors: false });
+  const document = parseDocument(text, { ...PARSE_OPTIONS, lineCounter: lines });
   const lineAt = (offset: number): number => lines.linePos(offset).line;
   const [fault] = document.errors;
   if (fault !== undefined) {
     const misindented = misindentedAt(text, fault);
     const line = lineAt(misindented ?? fault.pos[0]);
+    const pasted = pasteErrorBehind(text, fault, line);
+    if (pasted !== null) throw pasted;
     const problem = misindented === null ? describeParseError(fault) : MISINDENTED;
     throw new YamlError(line, describePasteError(text.split('\n')[line - 1] ?? '') ?? problem);
   }
   requireSound(document, lineAt);
+  if (keys === 'exact') requirePlainKeys(document, lineAt);
   return { value: expandAliases(document), lineOf: (path) => lineOf(document, path, lineAt) };
 }
 
@@ -63,6 +68,28 @@ const describeParseError = ({ code, message }: { readonly code: string; readonly
     ? 'a second document begins here (---); leave one in the file'
     : message.split('\n', 1).join('');
 
+const LOOKALIKES = /[\u00a0\u2000-\u200b\u202f\u3000\uff1a]/g;
+/** Each costs one more parse. */
+const MAX_SUSPECTS = 4;
+
+/**
+ * After a special space, the parser reads a key as text, and fails only at a later line. Such characters are harmless in comments and names,
+ * so an earlier line is blamed only if plain characters there remove the fault.
+ */
+function pasteErrorBehind(text: string, fault: YAMLError, faultLine: number): YamlError | null {
+  const lines = text.split('\n');
+  const suspects = [...lines.slice(0, faultLine - 1).entries()].filter(
+    ([, line]) => line.replace(/(^| )#.*/, '').search(LOOKALIKES) >= 0,
+  );
+  for (const [index, line] of suspects.slice(-MAX_SUSPECTS)) {
+    const plain = line.replace(LOOKALIKES, (found) => (found === '\uff1a' ? ': ' : ' '));
+    const [next] = parseDocument(lines.with(index, plain).join('\n'), PARSE_OPTIONS).errors;
+    const isCured = next === undefined || next.pos[0] - plain.length > fault.pos[0] - line.length;
+    if (isCured) return new YamlError(index + 1, describePasteError(line) ?? describeParseError(fault));
+  }
+  return null;
+}
+
 /**
  * Explains characters pasted from a web page or typed with an input method: they look right, and the parser's message would not help. Null
  * if the line has none.
@@ -70,7 +97,7 @@ const describeParseError = ({ code, message }: { readonly code: string; readonly
 function describePasteError(line: string): string | null {
   if (line.startsWith('```')) return 'the line with ``` belongs to a web page; remove it';
   if (/^ *\t/.test(line)) return 'the line is indented with a tab; YAML takes only spaces there';
-  const [found] = /[\u00a0\u2000-\u200b\u202f\u3000\uff1a]/.exec(line) ?? [];
+  const [found] = line.match(LOOKALIKES) ?? [];
   if (found === undefined) return null;
   const name = found === '\uff1a' ? 'a full-width colon' : 'a special space';
   return `the line holds ${name} (U+${found.charCodeAt(0).toString(16).padStart(4, '0').toUpperCase()}); write a plain one`;
@@ -109,6 +136,17 @@ function requireSound(document: Document, lineAt: (offset: number) => number): v
     Scalar: (_, { value, range }) => {
       if (typeof value === 'string' && value.includes('\ufffd'))
         throw new YamlError(lineAt(range?.[0] ?? 0), 'the text is not in UTF-8; save the file as UTF-8');
+    },
+  });
+}
+
+/** In the indentation or after the colon, a special space becomes an invisible part of the key. */
+function requirePlainKeys(document: Document, lineAt: (offset: number) => number): void {
+  visit(document, {
+    Scalar: (place, { type, source = '', range }) => {
+      const isSuspect = place === 'key' && type === 'PLAIN' && /(^|:)\s/.test(source);
+      const problem = isSuspect ? describePasteError(source) : null;
+      if (problem !== null) throw new YamlError(lineAt(range?.[0] ?? 0), problem);
     },
   });
 }

@@ -192,10 +192,10 @@ function readContext(file: string | undefined, name: string | undefined, home: s
     .map((item: unknown) => asMap(item, `${path}: contexts`))
     .find((item) => item['name'] === chosen);
   if (found === undefined) throw usageError(`${path} has no context ${JSON.stringify(chosen)}`);
-  return contextValues(found, path);
+  return contextValues(found, path, home);
 }
 
-function contextValues(found: Readonly<Record<string, unknown>>, path: string): ContextValues {
+function contextValues(found: Readonly<Record<string, unknown>>, path: string, home: string): ContextValues {
   const values: ContextValues = {};
   for (const [key, value] of Object.entries(found)) {
     if (key === 'name') continue;
@@ -208,10 +208,14 @@ function contextValues(found: Readonly<Record<string, unknown>>, path: string): 
     values[known] =
       known === 'endpoints' || /^pkcs11:/i.test(value) || isAbsolute(value)
         ? value
-        : join(dirname(path), value);
+        : pathInContext(value, path, home);
   }
   return values;
 }
+
+/** No shell reads the file, so `~/` is expanded here. Other paths start at the file's directory. */
+const pathInContext = (value: string, file: string, home: string): string =>
+  /^~[/\\]/.test(value) ? join(home, value.slice(2)) : join(dirname(file), value);
 
 function asMap(value: unknown, where: string): Readonly<Record<string, unknown>> {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) {

@@ -70,7 +70,7 @@ function columnOf(
 }
 
 function rowsOfYaml(file: string, text: string): readonly EntryListRow[] {
-  const { value, lineOf } = readYaml(text);
+  const { value, lineOf } = readYaml(text, 'normalised');
   const isMap = (item: unknown): item is Readonly<Record<string, unknown>> =>
     typeof item === 'object' && item !== null && !Array.isArray(item);
   const path = isMap(value) && 'entries' in value ? ['entries'] : [];

@@ -55,6 +55,12 @@ test('a YAML error is one sentence with its line', (t) => {
   t.is(fault('- a: 1\n\tb: 2\n'), '2: the line is indented with a tab; YAML takes only spaces there');
   t.is(fault('a: 1\nname: \ufffd\ufffd\n'), '2: the text is not in UTF-8; save the file as UTF-8');
   t.is(fault('a: 1\nb:\u00a0c\n'), '2: the line holds a special space (U+00A0); write a plain one');
+  t.regex(fault('# x\na:\u00a0b\n# y\u00a0z\n\nc: 1\n'), /^2: the line holds a special space/);
+  for (const text of ['a:\n \u00a0b: 1\n', 'a: 1\nb: { c:\u00a0d }\n', 'a:\n\u3000b: 1\n'])
+    t.regex(fault(text), /^2: the line holds a special space/);
+  t.notThrows(() => readYaml('- \u3000name: a\n', 'normalised'));
+  t.regex(fault('a：b\n# y\nc: 1\n'), /^1: the line holds a full-width colon/);
+  t.regex(fault('a: 東京\u3000本社\nb: 1\n\tc: 2\n'), /^3: /, 'a name may hold such a space');
   t.is(fault('a: 1\nb：c\n'), '2: the line holds a full-width colon (U+FF1A); write a plain one');
   t.is(fault('```yaml\na: 1\n```\n'), '1: the line with ``` belongs to a web page; remove it');
   t.is(fault('a: 1 # \ufffd\n'), 'none', 'nothing depends on a comment');

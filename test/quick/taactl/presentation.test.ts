@@ -198,6 +198,8 @@ test('a flag overrides the environment, which overrides the context; a contextâ€
   t.like(resolveFlags(none, around({})), { key: '/k', passphraseFile: '/p' });
   const other = resolveFlags(none, around({ TAACTL_KEY: '/laboratory' }));
   t.is(other.passphraseFile, undefined, "the laboratory's key was refused, because it is not encrypted");
+  writeFileSync(config, 'current-context: a\ncontexts: [{ name: a, key: ~/keys/k, ca: ~ca.crt }]\n');
+  t.like(resolveFlags(none, around({})), { key: join(home, 'keys', 'k'), ca: join(directory, '~ca.crt') });
   t.throws(() => resolveFlags({ ...none, context: 'c' }, around({})), { message: /no context "c"/ });
   writeFileSync(config, 'current-context: a\ncontexts: [{ name: a, endpoint: x }]\n');
   t.throws(() => resolveFlags(none, around({})), {
@@ -207,10 +209,18 @@ test('a flag overrides the environment, which overrides the context; a contextâ€
   t.throws(() => resolveFlags(none, around({})), { message: /is not YAML/ });
 });
 
+test('taactl version prints the version', async (t) => {
+  t.like(await taactl(['version']), { code: 0, out: '0.0.0-test\n' });
+});
+
 test('an invalid command line exits with 2, and suggests a correction', async (t) => {
   const table: readonly (readonly [readonly string[], RegExp])[] = [
     [[], /give a command/],
     [['stauts'], /there is no command stauts; did you mean status\? taactl --help lists them/],
+    [['logs', '-f'], /there is no command logs; taactl audit tail .* journalctl/],
+    [['init'], /taad lab .* taactl ceremony/],
+    [['whoami'], /certificate .* taactl person list/],
+    [['backup', '--help'], /run taad backup/],
     [['foo'], /there is no command foo;.* taactl --help lists them/],
     [['frobnicate'], /there is no command frobnicate; taactl --help lists them/],
     [['client'], /give one of: client .*\bregister\b/],

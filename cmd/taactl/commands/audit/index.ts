@@ -5,7 +5,13 @@ import { builtinLeapTable } from '../../../../src/time/leap-table.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { formatJst } from '../../../../src/time/utc-label.js';
 import type { DirectoryLog } from '../../../../src/auditor/offline/log.js';
-import { bodyFields, summaryOf, viewRecord, type RecordView } from '../../../../src/auditor/record-view.js';
+import {
+  bodyFields,
+  headlineOf,
+  summaryOf,
+  viewRecord,
+  type RecordView,
+} from '../../../../src/auditor/record-view.js';
 import { recordTypes } from '../../../../src/state-machine/records.js';
 import { refusalReasons } from '../../../../src/state-machine/refusals.js';
 import { hexOf } from '../../../../src/base/bytes.js';
@@ -19,7 +25,8 @@ import { print, resolveFlags, withConnection, type GlobalFlags, type Session } f
 import { flattenFields, renderFields, renderTable, type TableColumn } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { command, group } from '../../cli/options.js';
-import { lookUpDevice, selectDevice } from '../../../../src/client/device-lookup.js';
+import { lookUpDevice, nameOf, selectDevice } from '../../../../src/client/device-lookup.js';
+import type { Connection } from '../../../../src/client/connection.js';
 import { periodOf, periodOptions, type PeriodFlags } from '../../cli/period.js';
 import {
   wholeNumber,
@@ -104,16 +111,33 @@ export const dataDir = optionalString(
   'read an archive, a backup or a copied data directory instead of a node',
 );
 
+/** By the ids, which are all that the log has. */
+type DeviceNames = ReadonlyMap<string, string>;
+
+const namesOf = (devices: readonly { readonly device: string; readonly identity: string }[]): DeviceNames =>
+  new Map(devices.map((each) => [each.device, nameOf(each) || each.device]));
+
+const fetchNames = async (connection: Connection): Promise<DeviceNames> =>
+  namesOf((await connection.call('ListClients', { device: '' })).value.clients);
+
 /** The log of a running node or, with --data-dir, of a copied data directory. */
 export async function withLog<T>(
   flags: LogFlags,
   session: Session,
-  work: (log: DirectoryLog, resolveDevice: (typed: string) => Promise<string>) => Promise<T>,
+  work: (
+    log: DirectoryLog,
+    resolveDevice: (typed: string) => Promise<string>,
+    names: () => Promise<DeviceNames>,
+  ) => Promise<T>,
 ): Promise<T> {
   if (flags.dataDir !== undefined) {
     const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
     return withDirectoryLog(flags.dataDir, (log) =>
-      work(log, (typed) => Promise.resolve(selectDevice(log.devices, typed).device)),
+      work(
+        log,
+        (typed) => Promise.resolve(selectDevice(log.devices, typed).device),
+        () => Promise.resolve(namesOf(log.devices)),
+      ),
     );
   }
   const { LogReader } = await import('../../../../src/client/log-reader.js');
@@ -123,6 +147,7 @@ export async function withLog<T>(
     return work(
       new LogReader(connected.connection),
       async (typed) => (await lookUpDevice(connected, typed)).device,
+      () => fetchNames(connected.connection),
     );
   });
 }
@@ -165,7 +190,7 @@ const tail = command(
       await follow(flags, session, beginning);
       return;
     }
-    await withLog(flags, session, async (log, resolveDevice) => {
+    await withLog(flags, session, async (log, resolveDevice, readNames) => {
       const size = await log.size();
       const start = beginning(size);
       const records: DecodedRecord[] = [];
@@ -179,7 +204,10 @@ const tail = command(
         return;
       }
       const document = { logSize: String(size), records: records.map(recordJson) };
-      print(session, flags, document, () => (hasFilter(flags) ? searchResultTable : recordTable)(records));
+      const names = await readNames();
+      print(session, flags, document, () =>
+        (hasFilter(flags) ? searchResultTable : recordTable)(records, names),
+      );
     });
   },
 );
@@ -233,9 +261,10 @@ async function follow(
     await connection.askNewest();
     await warnOfStaleLeapTable(connected, session);
     const size = await new LogReader(connection).size();
+    const names = await fetchNames(connection);
     await followLog(connection, beginning(size), session.interrupted(), (record) =>
       printStreamed(session.stdout, flags.output, recordJson(decodeLeaf(record)), () =>
-        lineOf(decodeLeaf(record)),
+        lineOf(decodeLeaf(record), names),
       ),
     );
   });
@@ -246,10 +275,16 @@ const recordColumns: readonly TableColumn<DecodedRecord>[] = [
   { title: 'cluster time (UTC)', value: ({ view }) => timeOf(view) },
   { title: 'type', value: ({ view }) => textOf(view, 'type') || 'unreadable' },
   { title: 'node', value: ({ view }) => textOf(view, 'node') },
-  { title: 'says', cut: true, value: ({ view }) => (view === null ? '' : summaryOf(view).slice(0, 120)) },
 ];
 
-const recordTable = (records: readonly DecodedRecord[]): string => renderTable(recordColumns, records);
+const saysColumn = (names: DeviceNames): TableColumn<DecodedRecord> => ({
+  title: 'says',
+  cut: true,
+  value: ({ view }) => (view === null ? '' : headlineOf(view, names).slice(0, 120)),
+});
+
+const recordTable = (records: readonly DecodedRecord[], names: DeviceNames): string =>
+  renderTable([...recordColumns, saysColumn(names)], records);
 
 const datedColumns: readonly TableColumn<DecodedRecord>[] = [
   // UTC is a detail column, because two times would crowd out the summary.
@@ -262,12 +297,14 @@ const datedColumns: readonly TableColumn<DecodedRecord>[] = [
 ];
 
 /** The table of search results. It adds JST, in which people know the time of an event. */
-export const searchResultTable = (records: readonly DecodedRecord[]): string =>
-  renderTable(datedColumns, records);
+export const searchResultTable = (
+  records: readonly DecodedRecord[],
+  names: DeviceNames = new Map(),
+): string => renderTable([...datedColumns, saysColumn(names)], records);
 
 /** CSV has the summary in full. */
 const csvColumns: readonly TableColumn<DecodedRecord>[] = [
-  ...datedColumns.slice(0, -1),
+  ...datedColumns,
   { title: 'says', cut: true, value: ({ view }) => (view === null ? '' : summaryOf(view)) },
 ];
 
@@ -277,7 +314,8 @@ const recordCsv = (records: readonly DecodedRecord[]): string =>
     ...records.map((record) => csvColumns.map(({ value }) => value(record))),
   ]);
 
-const lineOf = (record: DecodedRecord): string => recordTable([record]).split('\n').slice(1).join('\n');
+const lineOf = (record: DecodedRecord, names: DeviceNames): string =>
+  recordTable([record], names).split('\n').slice(1).join('\n');
 
 const get = command(
   'get <leaf>',

@@ -61,5 +61,9 @@ test('doctor names only the TSA that fills the ledger, and another TSA keeps its
     out,
     /client\/noisy causes about \d+ records an hour, where its policy implies 180\. .* GB on every node/,
   );
+  t.regex(
+    (await admin('audit', 'tail', '--device', 'noisy', '-n', '100')).out,
+    /measurement +\w+ +noisy: \w+, audit \d+/,
+  );
   t.deepEqual([...refusals], []);
 });
