@@ -46,7 +46,7 @@ export type ForeignHash = 'sha1' | 'sha224' | 'ripemd160' | 'sha3-256' | 'sha3-3
 export const recordDigest = (name: TokenHash | ForeignHash, data: Uint8Array): Uint8Array =>
   new Uint8Array(hash(name, data, 'buffer'));
 
-export type HashName = TokenHash | ForeignHash;
+export type HashName = TokenHash | ForeignHash | 'shake256';
 
 export interface Hasher {
   update(data: Uint8Array): unknown;
@@ -55,12 +55,23 @@ export interface Hasher {
   copy(): Pick<Hasher, 'digest'>;
 }
 
-/** Hashes a document that is read in chunks. */
-export const createHasher = (name: HashName): Hasher => createHash(name);
+const SHAKE_OUTPUT = { outputLength: 64 };
 
-/** With 64 bytes of output. Only for the content of a token that is signed with ML-DSA (RFC 9882 §3.3). */
+/** Hashes a document that is read in chunks. */
+export function createHasher(name: HashName): Hasher {
+  if (name !== 'shake256') return createHash(name);
+  const hasher = createHash(name, SHAKE_OUTPUT);
+  // A copy does not inherit the length.
+  return {
+    update: (data) => hasher.update(data),
+    digest: () => hasher.digest(),
+    copy: () => hasher.copy(SHAKE_OUTPUT),
+  };
+}
+
+/** With 64 bytes of output. Only for content that is signed with ML-DSA (RFC 9882 §3.3). */
 export const shake256 = (data: Uint8Array): Uint8Array =>
-  new Uint8Array(createHash('shake256', { outputLength: 64 }).update(data).digest());
+  new Uint8Array(createHash('shake256', SHAKE_OUTPUT).update(data).digest());
 
 /** Only for the keys of protected PDFs (`allowListExceptions`). */
 export const md5 = (data: Uint8Array): Uint8Array => new Uint8Array(hash('md5', data, 'buffer'));

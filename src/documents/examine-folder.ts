@@ -40,6 +40,8 @@ export async function* examineFolder(
   const pairs = await pairFiles(files, digests, (done) => onProgress?.(done, asked.length));
   const links = new Map(pairs.links);
   const paired = new Set([...links.values()].flat().flatMap(({ stampFile, via }) => [stampFile, via]));
+  /** These are compared with their documents, which get the warnings. */
+  const bareSignatures = new Set([...pairs.bareLinks.values()].flat().map(({ stampFile }) => stampFile));
   const isAlone = (file: DocumentFile): boolean =>
     !links.has(file) && !paired.has(file) && !skipped.has(file);
   const linksOfCopy = asked.some(isAlone) ? copyFinder(links, digests) : () => Promise.resolve([]);
@@ -57,7 +59,14 @@ export async function* examineFolder(
   const examine = async (file: DocumentFile): Promise<ExaminedFile> => {
     const isSearched = !paired.has(file) && !zips.has(file);
     const examined = await examineDocument(
-      { file, links: links.get(file) ?? [], linksOfCopy, isSearched, withHash: withHashes },
+      {
+        file,
+        links: links.get(file) ?? [],
+        bareLinks: pairs.bareLinks.get(file),
+        linksOfCopy,
+        isSearched,
+        withHash: withHashes,
+      },
       digests,
     );
     digests.forget(file);
@@ -98,7 +107,8 @@ export async function* examineFolder(
         isAnyUnread = true;
         warnings.push([path, notUnpacked]);
       } else if (!inner.findings.every(lacksOnlyStamp)) lines.push({ ...inner, stampsOfZip });
-      else for (const warning of inner.warnings ?? []) warnings.push([path, warning]);
+      else if (!bareSignatures.has(entry))
+        for (const warning of inner.warnings ?? []) warnings.push([path, warning]);
     }
     const remark = contentsRemark(entries.length, isAnyUnread);
     return [

@@ -7,11 +7,12 @@ import { examineLink, examineStampFile, type Link } from './pairing/detached.js'
 import type { CopyFinder } from './pairing/copies.js';
 import type { Digests } from './pairing/digests.js';
 import { requireFewSignatures } from './limits.js';
-import { isPdfName } from './names.js';
-import { containerNotOpened, outcomeOfError, outcomes, unsupported } from './outcomes.js';
+import { isPdfName, withoutExtension } from './names.js';
+import { containerNotOpened, outcomeOfError, outcomes, unlessUnreadable, unsupported } from './outcomes.js';
 import { examinePdf, hasPdfHeader } from './pdf/stamps.js';
 import type { DocumentWarning, Outcome } from './rows.js';
 import {
+  bytesSource,
   CHUNK_BYTES,
   readBetween,
   ReadError,
@@ -19,7 +20,7 @@ import {
   type ByteSource,
   type DocumentFile,
 } from './source.js';
-import { readStampFile } from './stamp-file.js';
+import { readStampFile, type StampFile } from './stamp-file.js';
 import {
   faultOf,
   isBareSignature,
@@ -37,6 +38,8 @@ const HEAD_BYTES = 1_024;
 export interface Examination {
   readonly file: DocumentFile;
   readonly links: readonly Link[];
+  /** Detached signatures without a stamp. They can only cause warnings. */
+  readonly bareLinks?: readonly Link[] | undefined;
   /** Asked if there are no `links`. */
   readonly linksOfCopy?: CopyFinder;
   /** False if the stamps in the file itself belong to another line. */
@@ -56,7 +59,7 @@ export interface Examined {
 
 /** Never throws, whatever the files hold. */
 export async function examineDocument(
-  { file, links, linksOfCopy, isSearched, withHash }: Examination,
+  { file, links, bareLinks = [], linksOfCopy, isSearched, withHash }: Examination,
   digests: Digests,
 ): Promise<Examined> {
   const examineLinks = async (
@@ -72,16 +75,21 @@ export async function examineDocument(
     return await withSource(file, async (source) => {
       const found = links.length > 0 ? links : ((await linksOfCopy?.(file, source)) ?? []);
       const beside = await examineLinks(found, { file, source, digests });
-      const inside = isSearched
+      const inside: readonly Found[] = isSearched
         ? await examineSource(file.name, source).catch((error: unknown) => [outcomeOfError(error)])
         : [];
       const [outer, inner] = [beside.filter(isFinding), inside.filter(isFinding)];
       const isMoot = (finding: Finding): boolean =>
         outer.some(isStamp) ? lacksOnlyStamp(finding) : isUnopened(finding) && inner.length > 1;
-      const compare = revisionComparer(source);
+      const bare = (await examineLinks(bareLinks, { file, source, digests })).flatMap(asBareSignature);
+      const signedEnds = inside.filter(isOfSignature).map(({ revisionEnd = source.size }) => revisionEnd);
+      const compare = revisionComparer(source, new Set(signedEnds));
       // The stamps come first, so that signatures cannot use up the limits of the comparison.
       const findings = await withLaterRevisions([...outer, ...inner.filter((one) => !isMoot(one))], compare);
-      const signatures = await withLaterRevisions([...beside, ...inside].filter(isBareSignature), compare);
+      const signatures = await withLaterRevisions(
+        [...beside, ...inside, ...bare].filter(isBareSignature),
+        compare,
+      );
       return {
         findings,
         signatures,
@@ -101,6 +109,12 @@ export async function examineDocument(
     };
   }
 }
+
+const isOfSignature = (found: Found): boolean =>
+  isBareSignature(found) || (isStamp(found) && found.kind !== 'document');
+
+const asBareSignature = (found: Found): readonly BareSignature[] =>
+  isBareSignature(found) ? [found] : isStamp(found) ? [] : [{ comparison: 'impossible' }];
 
 /** Such a finding does not matter if a stamp covers the file from outside. */
 export const lacksOnlyStamp = (finding: Finding): boolean =>
@@ -138,10 +152,33 @@ const containers: readonly (readonly [RegExp, Outcome])[] = [
   ],
 ];
 
-async function examineSource(name: string, source: ByteSource): Promise<readonly Found[]> {
+const signedFileNotOpened = containerNotOpened('the file within this signature', 'この署名の中のファイル');
+
+/** The file in a CAdES signature may have stamps and signatures of its own, which get no rows. */
+async function examineEnclosed(name: string, file: StampFile): Promise<readonly Outcome[]> {
+  if (file.is !== 'cades' || file.data.content === null) return [];
+  const found = await unlessUnreadable(
+    examineSource(withoutExtension(name), bytesSource(file.data.content), true),
+  );
+  return found?.every((one) => one === outcomes.notPdf || one === outcomes.plainAttachment) === true
+    ? []
+    : [signedFileNotOpened];
+}
+
+async function examineSource(
+  name: string,
+  source: ByteSource,
+  isEnclosed = false,
+): Promise<readonly Found[]> {
   if (isPdfName(name) && (await hasPdfHeader(source))) return examinePdf(source, 0);
   const stampFile = await readStampFile(name, source);
-  if (stampFile !== null) return examineStampFile(stampFile, outcomes.contentMissing);
+  if (stampFile !== null)
+    return isEnclosed
+      ? [signedFileNotOpened]
+      : [
+          ...(await examineStampFile(stampFile, outcomes.contentMissing)),
+          ...(await examineEnclosed(name, stampFile)),
+        ];
   const text = latin1Of(await readBetween(source, 0, HEAD_BYTES));
   // Containers, such as tar, may begin with a PDF whose ranges do not count from their start.
   const headerAt = text.indexOf('%PDF-');
@@ -158,9 +195,16 @@ async function examineSource(name: string, source: ByteSource): Promise<readonly
     (/\.(asic[es]?|sc[es])$/i.test(name) || text.includes('vnd.etsi.asic'))
   )
     return [unsupported('ASiC')];
+  if (text.startsWith('PK\x03\x04') && (await isSignedOfficeFile(source))) return [outcomes.officeSignature];
   if (/^(\xef\xbb\xbf)?\s*</.test(text)) return examineXml(source);
   return containers.flatMap(([pattern, outcome]) => (pattern.test(name) ? [outcome] : []));
 }
+
+/** OOXML and OpenDocument are ZIP files, which end with the names of their parts. */
+const isSignedOfficeFile = async (source: ByteSource): Promise<boolean> =>
+  /_xmlsignatures\/sig|META-INF\/documentsignatures\.xml/.test(
+    new TextDecoder('latin1').decode(await readBetween(source, source.size - CHUNK_BYTES, source.size)),
+  );
 
 /** A signature stands at the beginning or at the end of its XML file. */
 async function examineXml(source: ByteSource): Promise<readonly Outcome[]> {

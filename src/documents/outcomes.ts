@@ -70,6 +70,11 @@ export const outcomes = {
     'a later time-stamp draws on a page, so the document is unchanged only since a later stamp',
     '後のタイムスタンプがページに描画しているため、変更がないと言えるのは後のタイムスタンプ以降です',
   ),
+  fieldDraws: outcome(
+    'signedLater',
+    'a later signature field can draw on a page, so the document is unchanged only since a later stamp',
+    '後から追加された署名欄がページに描画できるため、変更がないと言えるのは後のタイムスタンプ以降です',
+  ),
   certificateMissing: matching(
     outcome(
       'notShown',
@@ -127,6 +132,14 @@ export const outcomes = {
       'unreadable',
       'the file is not a CAdES signature in DER, BER, PEM or Base64',
       'CAdES 署名（DER、BER、PEM、Base64）ではありません',
+    ),
+  ),
+  officeSignature: withUnopened(
+    bilingual('the signature of this office document', 'このオフィス文書の署名'),
+    outcome(
+      'notOpened',
+      'the signature of this office document was not opened; check it in the office program',
+      'このオフィス文書の署名は開いていません。作成したアプリケーションで確認してください',
     ),
   ),
   contentsUnreadable: unjudged(

@@ -68,7 +68,9 @@ export interface DocumentWarning {
     /** A part of the file, such as an attachment, may hold stamps. */
     | 'notSearched'
     /** A document time-stamp draws on a page that was stamped or signed before. */
-    | 'visibleStamp';
+    | 'visibleStamp'
+    /** A signature field can do the same, and holds no signature that could be compared. */
+    | 'visibleField';
   /** Clauses without a final stop. */
   readonly text: Bilingual;
 }

@@ -30,7 +30,7 @@ import { algorithmNotJudged, gravest, outcomes } from './outcomes.js';
 import type { Outcome } from './rows.js';
 import { childrenOf, octetsOf, oidOf, valuesOf, type SignedData, type SignerInfo } from './signed-data.js';
 import { Content } from './source.js';
-import { compareDigest, type Subject } from './stamp.js';
+import { compareDigest, imprintOfSigner, type Subject } from './stamp.js';
 
 const SIGNING_CERTIFICATE = '1.2.840.113549.1.9.16.2.12';
 /** Real signatures carry up to a few dozen certificates. */
@@ -44,16 +44,13 @@ export async function signatureFault(
 ): Promise<Outcome | null> {
   if (signer.signedElement === undefined)
     return 'answer' in subject ? subject : verifySignature(data, signer, [await readWhole(subject)]);
-  const [digest, second] = valuesOf(signer.signed, oids.messageDigest);
+  const [, second] = valuesOf(signer.signed, oids.messageDigest);
   if (second !== undefined) throw new DerError('it signs more than one digest');
   const stored = encode(Tag.set, signer.signedElement.content);
   // RFC 5652 signs the attributes in DER, but some programs sign them in the order in which they store them.
   const fault = await verifySignature(data, signer, [stored, unlessMalformed(() => toDer(stored)) ?? stored]);
   if (fault?.answer === 'altered') return fault;
-  return gravest(
-    await compareDigest({ hashOid: signer.digestOid, digest: octetsOf(digest) }, subject),
-    fault,
-  );
+  return gravest(await compareDigest(imprintOfSigner(signer), subject), fault);
 }
 
 async function readWhole({ parts }: Content): Promise<Uint8Array> {

@@ -10,9 +10,9 @@ import { LimitError, MAX_CADES_BYTES } from './limits.js';
 import { isCadesName, isPdfName, isTokenName } from './names.js';
 import { outcomeOfFault, outcomes } from './outcomes.js';
 import type { Outcome } from './rows.js';
-import { octetsOf, readSignedData, readSignerInfo, valuesOf, type SignedData } from './signed-data.js';
+import { readSignedData, readSignerInfo, type SignedData } from './signed-data.js';
 import { readBetween, type ByteSource } from './source.js';
-import type { Imprint } from './stamp.js';
+import { imprintOfSigner, type Imprint } from './stamp.js';
 
 export type StampFile =
   | { readonly is: 'token'; readonly bytes: Uint8Array }
@@ -64,10 +64,15 @@ export function imprintOf(file: StampFile): Imprint | null {
       const envelope = openEnvelope(file.bytes);
       return 'fault' in envelope ? null : readTstInfo(envelope.content);
     }
-    const { digestOid, signed } = readSignerInfo(file.data.signers[0]);
-    return { hashOid: digestOid, digest: octetsOf(valuesOf(signed, oids.messageDigest)[0]) };
+    return imprintOfSigner(readSignerInfo(file.data.signers[0]));
   };
   const imprint = unlessMalformed(read);
   // A copy, because a view would keep the whole file in memory.
-  return imprint ? { hashOid: imprint.hashOid, digest: new Uint8Array(imprint.digest) } : null;
+  return imprint
+    ? {
+        hashOid: imprint.hashOid,
+        digest: new Uint8Array(imprint.digest),
+        isShakeOfMlDsa: imprint.isShakeOfMlDsa === true,
+      }
+    : null;
 }

@@ -61,6 +61,7 @@ const additionNames: Readonly<Record<Addition, Bilingual>> = {
   signature: bilingual('a signature', '署名'),
   visibleSignature: bilingual('a visible signature', '可視署名'),
   visibleStamp: bilingual('a visible time-stamp', '可視タイムスタンプ'),
+  visibleField: bilingual('a visible signature field', '表示のある署名欄'),
   signatureField: bilingual('a signature field', '署名欄'),
   validationData: bilingual('validation data', '検証情報'),
   metadata: bilingual('metadata', 'メタデータ'),
@@ -81,6 +82,7 @@ function documentFault(finding: Finding, hasGoodStamp: boolean): Outcome | null 
   if (later === undefined || later.verdict === 'unchanged') return fault;
   if ('reason' in later) return { answer: later.verdict, reason: later.reason };
   if (!hasGoodStamp) return outcomes.visibleSignature;
+  if (later.additions.includes('visibleField')) return fault ?? outcomes.fieldDraws;
   return fault ?? (later.additions.includes('visibleStamp') ? outcomes.stampedVisibly : outcomes.signedLater);
 }
 

@@ -5,16 +5,32 @@ import type { TaiNs } from '../time/types.js';
 import type { Bilingual } from '../verify/answer/text.js';
 import type { LaterRevisions } from './pdf/revisions.js';
 import { readToken, type TimeStampToken } from '../verify/time-stamp-token.js';
-import { hashNameOf, notJudged, tokenHashes } from '../verify/token/algorithms.js';
+import { hashNameOf, mlDsaNamedBy, notJudged, SHAKE_256, tokenHashes } from '../verify/token/algorithms.js';
 import { readTstInfo } from '../verify/token/tst-info.js';
 import { algorithmNotJudged, outcomeOfFault, outcomes } from './outcomes.js';
 import type { Fault, Outcome, StampKind } from './rows.js';
 import type { Content } from './source.js';
+import type { HashName } from '../base/crypto.js';
+import { oids } from '../base/oids.js';
+import { octetsOf, valuesOf, type SignerInfo } from './signed-data.js';
 
 export interface Imprint {
   readonly hashOid: string;
   readonly digest: Uint8Array;
+  /** SHAKE256 is judged only under an ML-DSA signature, for which RFC 9882 fixes its length. */
+  readonly isShakeOfMlDsa?: boolean;
 }
+
+/** The digest of the document among the signed attributes. @throws DerError */
+export const imprintOfSigner = ({ digestOid, algorithm, signed }: SignerInfo): Imprint => ({
+  hashOid: digestOid,
+  digest: octetsOf(valuesOf(signed, oids.messageDigest)[0]),
+  isShakeOfMlDsa: digestOid === SHAKE_256 && mlDsaNamedBy(algorithm.content) !== undefined,
+});
+
+/** Undefined if the hash function cannot be computed here. */
+export const hashOfImprint = ({ hashOid, isShakeOfMlDsa }: Imprint): HashName | undefined =>
+  isShakeOfMlDsa === true ? 'shake256' : hashNameOf(hashOid);
 
 export interface FoundStamp {
   readonly kind: StampKind;
@@ -58,18 +74,18 @@ export type Subject = Content | Outcome;
 
 /** A hash function that is not judged can show a change, but not that there was none. */
 export async function compareDigest(
-  { hashOid, digest }: Imprint,
+  imprint: Imprint,
   subject: Subject,
   mismatch: Outcome = outcomes.documentChanged,
 ): Promise<Fault | null> {
   if ('answer' in subject) return subject;
-  const name = hashNameOf(hashOid);
-  if (name !== undefined && !equalBytes(digest, await subject.digest(name))) return mismatch;
-  return weakHash({ hashOid, digest });
+  const name = hashOfImprint(imprint);
+  if (name !== undefined && !equalBytes(imprint.digest, await subject.digest(name))) return mismatch;
+  return weakHash(imprint);
 }
 
-export const weakHash = ({ hashOid }: Imprint): Fault | null =>
-  hashOid in tokenHashes
+export const weakHash = ({ hashOid, isShakeOfMlDsa }: Imprint): Fault | null =>
+  hashOid in tokenHashes || isShakeOfMlDsa === true
     ? null
     : { ...algorithmNotJudged(notJudged(hashOid).notJudged), hidesNoEdit: hashNameOf(hashOid) !== undefined };
 

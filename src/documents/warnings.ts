@@ -45,18 +45,27 @@ export function versionToCompare(revisionEnd: number, time: TaiNs | null = null)
   );
 }
 
-/** Many signatures have a picture, but a document time-stamp needs none (ISO 32000-2 §12.8.5). */
-function ofVisibleStamp(earlier: Finding | BareSignature, time: TaiNs | null): readonly DocumentWarning[] {
+/** Many signatures have a picture, but a document time-stamp needs none (ISO 32000-2 §12.8.5), and nobody answers for that of a bare field. */
+const pictures = [
+  warning(
+    'visibleStamp',
+    'a later time-stamp draws on a page, and may cover text',
+    '後のタイムスタンプがページに描画しており、本文を覆い隠している可能性があります',
+  ),
+  warning(
+    'visibleField',
+    'a later signature field holds no signature that could be checked, but can draw on a page and cover text',
+    '後から追加された署名欄に、照合できる署名がありません。この署名欄の表示が本文を覆い隠している可能性があります',
+  ),
+];
+
+function ofPictures(earlier: Finding | BareSignature, time: TaiNs | null): readonly DocumentWarning[] {
   const { later, revisionEnd = 0 } = earlier;
-  if (later?.verdict !== 'visibleSignature' || !later.additions.includes('visibleStamp')) return [];
+  if (later?.verdict !== 'visibleSignature') return [];
   const { en, ja } = versionToCompare(revisionEnd, time);
-  return [
-    warning(
-      'visibleStamp',
-      `a later time-stamp draws on a page, and may cover text; ${en}`,
-      `後のタイムスタンプがページに描画しており、本文を覆い隠している可能性があります。${ja}`,
-    ),
-  ];
+  return pictures
+    .filter(({ code }) => later.additions.some((addition) => addition === code))
+    .map(({ code, text }) => warning(code, `${text.en}; ${en}`, `${text.ja}。${ja}`));
 }
 
 export function warningsOfSignature(signature: BareSignature): readonly DocumentWarning[] {
@@ -73,7 +82,7 @@ export function warningsOfSignature(signature: BareSignature): readonly Document
     ];
   }
   const isCompared = comparison === 'matches' && later?.verdict !== 'cannotTell';
-  return [...(isCompared ? [] : [notCompared]), ...ofVisibleStamp(signature, null)];
+  return [...(isCompared ? [] : [notCompared]), ...ofPictures(signature, null)];
 }
 
 /** For a finding that does not fail its document. */
@@ -81,7 +90,7 @@ export function warningsOfFinding(finding: Finding): readonly DocumentWarning[] 
   const fault = faultOf(finding);
   return [
     ...(fault === null || fault.hidesNoEdit === true ? [] : [notCompared]),
-    ...ofVisibleStamp(finding, isStamp(finding) ? finding.time : null),
+    ...ofPictures(finding, isStamp(finding) ? finding.time : null),
   ];
 }
 

@@ -34,7 +34,7 @@ export const tokenDigest: typeof OfNode.tokenDigest = (name, data) => sha2[name]
 const hashes = { ...sha2, sha1, ripemd160, 'sha3-256': sha3_256, 'sha3-384': sha3_384, 'sha3-512': sha3_512 };
 
 export const createHasher: typeof OfNode.createHasher = (name) => {
-  const hasher = hashes[name].create();
+  const hasher = name === 'shake256' ? nobleShake256.create({ dkLen: 64 }) : hashes[name].create();
   return Object.assign(hasher, { copy: () => hasher.clone() as typeof hasher });
 };
 

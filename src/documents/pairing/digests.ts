@@ -2,14 +2,13 @@
 
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { HashName } from '../../base/crypto.js';
-import { hashNameOf } from '../../verify/token/algorithms.js';
 import { isAsked } from '../folder.js';
 import { MAX_NEIGHBOUR_BYTES } from '../limits.js';
 import { addTo, isCadesName, isPdfName } from '../names.js';
 import { unlessUnreadable } from '../outcomes.js';
 import { partsOf, type Part } from './parts.js';
 import { Content, withOpenFile, withSource, type ByteSource, type DocumentFile } from '../source.js';
-import type { Imprint } from '../stamp.js';
+import { hashOfImprint, type Imprint } from '../stamp.js';
 
 function cached<Key, Value>(cache: Map<Key, Value>, key: Key, compute: () => Value): Value {
   const value = cache.get(key) ?? compute();
@@ -75,8 +74,8 @@ export class Digests {
   }
 
   /** The part of the file that has this digest. */
-  async match({ hashOid, digest }: Imprint, file: DocumentFile): Promise<Part | undefined> {
-    const hash = hashNameOf(hashOid);
+  async match(imprint: Imprint, file: DocumentFile): Promise<Part | undefined> {
+    const [hash, { digest }] = [hashOfImprint(imprint), imprint];
     const whole = hash && (await this.digestOf(file, hash));
     if (hash === undefined || whole === undefined) return undefined;
     return equalBytes(whole, digest)
@@ -87,8 +86,8 @@ export class Digests {
   /** Reads the files at the first search. Later searches take constant time. */
   searchAmong(files: readonly DocumentFile[], scope: 'whole' | 'parts'): FileSearch {
     const indexes = new Map<HashName, Promise<ReadonlyMap<string, readonly DocumentFile[]>>>();
-    return async ({ hashOid, digest }) => {
-      const hash = hashNameOf(hashOid);
+    return async (imprint) => {
+      const [hash, { digest }] = [hashOfImprint(imprint), imprint];
       if (hash === undefined) return [];
       return (await cached(indexes, hash, () => this.#index(files, hash, scope))).get(hexOf(digest)) ?? [];
     };

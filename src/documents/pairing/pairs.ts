@@ -36,6 +36,8 @@ import type { Imprint } from '../stamp.js';
 export interface Pairs {
   /** By document. */
   readonly links: ReadonlyMap<DocumentFile, readonly Link[]>;
+  /** By document, the detached signatures that have no stamp or cannot be read. They date nothing, but may show an edit. */
+  readonly bareLinks: ReadonlyMap<DocumentFile, readonly Link[]>;
   /** For a file that is named like a token which matches another file: a clause that says so. */
   readonly remarks: ReadonlyMap<DocumentFile, Bilingual>;
   /** For a stamp file that matches no file: the document after which it is named, and which another stamp file matches. */
@@ -71,6 +73,7 @@ export async function pairFiles(
   pairing.withBrokenTokens(stampFiles);
   return {
     links: followChains(pairing.links, stamps),
+    bareLinks: pairing.bareLinks(stamps),
     remarks: pairing.remarks,
     namedAfter: pairing.namedAfter,
   };
@@ -201,6 +204,23 @@ class Pairing {
       );
       if (document !== undefined) addTo(this.links, document, { stampFile });
     }
+  }
+
+  /** Unlike rule 4, this includes a document that a stamp matches: it may have been stamped after an edit. */
+  bareLinks(stamps: readonly Detached[]): Pairs['bareLinks'] {
+    const isStamped = new Map(stamps.map((stamp) => [stamp.file, stamp.hasStamps]));
+    const bare = new Map<DocumentFile, Link[]>();
+    const add = (document: DocumentFile, stampFile: DocumentFile): void => {
+      if (isStamped.get(stampFile) === false) addTo(bare, document, { stampFile });
+    };
+    for (const [document, links] of this.links) for (const { stampFile } of links) add(document, stampFile);
+    for (const [stampFile, document] of this.namedAfter) add(document, stampFile);
+    for (const stampFile of this.#files) {
+      if (!isAsked(stampFile) || isStamped.has(stampFile) || !/\.p7s$/i.test(stampFile.name)) continue;
+      const { files, isFullName } = this.#namesakesOf(stampFile.name);
+      for (const document of isFullName ? files : []) addTo(bare, document, { stampFile });
+    }
+    return bare;
   }
 
   async #isMatch({ file: stampFile, imprint, isSignature }: Detached, file: DocumentFile): Promise<boolean> {

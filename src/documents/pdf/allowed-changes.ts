@@ -10,6 +10,7 @@ import {
   isDictionary,
   isReference,
   isSameReference,
+  numberOf,
   type Dictionary,
   type Entry,
   type List,
@@ -26,6 +27,8 @@ export type Addition =
   | 'signature'
   | 'visibleSignature'
   | 'visibleStamp'
+  /** It can draw on a page like a signature, but holds none that was compared with the document. */
+  | 'visibleField'
   | 'signatureField'
   | 'validationData'
   | 'metadata';
@@ -37,6 +40,9 @@ const anyChange: Rule = () => true;
 const SIGNING_RULES = Object.fromEntries(
   ['V', 'AP', 'AS', 'MK', 'DA', 'F', 'Ff', 'Lock'].map((key) => [key, anyChange]),
 );
+
+/** A field without any of these only reserves a place, in which a viewer invites its user to sign. */
+const DRAWING_KEYS = ['AP', 'MK', 'BS', 'Border'];
 
 const differences = {
   page: (number: number) => bilingual(`page ${number} differs`, `${number} ページ目が異なります`),
@@ -87,6 +93,7 @@ export class Comparison {
   readonly #before: Revision;
   readonly #after: Revision;
   readonly #structure: Structure;
+  readonly #signedEnds: ReadonlySet<number>;
   /** A field is listed both by its page and by the form. */
   readonly #addedFields = new Set<number>();
 
@@ -96,6 +103,7 @@ export class Comparison {
     structure: Structure,
     layers: List,
     formFonts: FormFonts | null,
+    signedEnds: ReadonlySet<number>,
   ) {
     const { pages, pageNodes, extensibleFields } = structure;
     const linkTargets = numbersOf([before.trailer.get('Root'), ...pages, ...pageNodes, ...extensibleFields]);
@@ -103,9 +111,10 @@ export class Comparison {
     this.#before = before;
     this.#after = after;
     this.#structure = structure;
+    this.#signedEnds = signedEnds;
   }
 
-  static async of(before: Revision, after: Revision): Promise<Comparison> {
+  static async of(before: Revision, after: Revision, signedEnds: ReadonlySet<number>): Promise<Comparison> {
     const catalog = await before.dictionary(before.trailer.get('Root'));
     const layers = await before.list((await before.dictionary(catalog.get('OCProperties'))).get('OCGs'));
     return new Comparison(
@@ -114,6 +123,7 @@ export class Comparison {
       await readStructure(before),
       layers,
       await findFormFonts(before, catalog),
+      signedEnds,
     );
   }
 
@@ -208,32 +218,43 @@ export class Comparison {
       this.equality.uncertainty ??= this.#after.decryption?.failure() ?? null;
     if (otherFieldNames.has(name)) this.equality.uncertainty ??= ambiguous('two fields have the same name');
     for (const kid of kids) if (!(await this.#isAddedSignature(kid, depth + 1))) return false;
-    if ((kids.length === 0 || isVisible) && !(await this.#noteSignature(value, isVisible))) return false;
+    if ((kids.length === 0 || isVisible) && !(await this.#noteSignature(dictionary, value, isVisible)))
+      return false;
     if (isReference(entry)) this.#addedFields.add(idOf(entry));
     return true;
   }
 
   /** @returns false if the value is not that of a signature field */
-  async #noteSignature(value: Entry, isVisible: boolean): Promise<boolean> {
+  async #noteSignature(field: Dictionary, value: Entry, isVisible: boolean): Promise<boolean> {
     const signature = await this.#after.resolve(value);
     if (signature !== null && !isDictionary(signature)) return false;
     const isStamp =
       (await this.#after.resolve(signature?.get('SubFilter'))) === 'ETSI.RFC3161' ||
       (await this.#after.resolve(signature?.get('Type'))) === 'DocTimeStamp';
-    if (isVisible) this.additions.add(isStamp ? 'visibleStamp' : 'visibleSignature');
+    if (isVisible)
+      this.additions.add(isStamp ? 'visibleStamp' : await this.#visibleAddition(field, signature));
     else if (signature === null) this.additions.add('signatureField');
     else this.additions.add(isStamp ? 'stamp' : 'signature');
     return true;
   }
 
+  /** A value that only looks like a signature, or repeats an earlier one, vouches for no picture. */
+  async #visibleAddition(field: Dictionary, signature: Dictionary | null): Promise<Addition> {
+    if (signature === null)
+      return DRAWING_KEYS.some((key) => field.has(key)) ? 'visibleField' : 'visibleSignature';
+    const [, , start, length] = (await this.#after.list(signature.get('ByteRange'))).map(numberOf);
+    const end = (start ?? 0) + (length ?? 0);
+    return end > this.#before.end && this.#signedEnds.has(end) ? 'visibleSignature' : 'visibleField';
+  }
+
   async #isAtMostSigned(field: Reference): Promise<boolean> {
-    const { kind, value, isVisible } = await readField(this.#after, field);
+    const { kind, dictionary, value, isVisible } = await readField(this.#after, field);
     const { visible, notSignatures } = this.#structure;
     const rules = { Kids: this.#gainsOnlySignatures };
     if (kind !== 'signature' || value == null || notSignatures.has(field.number))
       return this.#follows(rules, field, field);
     return (
-      (await this.#noteSignature(value, isVisible || visible.has(field.number))) &&
+      (await this.#noteSignature(dictionary, value, isVisible || visible.has(field.number))) &&
       this.#follows({ ...rules, ...SIGNING_RULES }, field, field)
     );
   }

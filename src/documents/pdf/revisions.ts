@@ -17,10 +17,14 @@ export type LaterRevisions =
   | { readonly verdict: 'changed' | 'cannotTell'; readonly reason: Bilingual };
 
 /**
+ * @param signedEnds where the revisions end whose signatures were examined
  * @returns a function that compares the revision which ends at `end` with the last one. Its calls share their work and the limits, and must
  * come in turn. It throws only what `source` throws.
  */
-export function revisionComparer(source: ByteSource): (end: number) => Promise<LaterRevisions> {
+export function revisionComparer(
+  source: ByteSource,
+  signedEnds: ReadonlySet<number> = new Set(),
+): (end: number) => Promise<LaterRevisions> {
   const file = new PdfFile(source);
   const results = new Map<number, LaterRevisions>();
   let last: Promise<Revision> | undefined;
@@ -30,7 +34,7 @@ export function revisionComparer(source: ByteSource): (end: number) => Promise<L
       if (end === source.size || end >= (trimmedSize ??= await file.trimEnd(source.size)))
         return { verdict: 'unchanged', additions: [] };
       const after = await (last ??= Revision.last(file));
-      const result = results.get(end) ?? (await compare(await after.earlier(end), after));
+      const result = results.get(end) ?? (await compare(await after.earlier(end), after, signedEnds));
       results.set(end, result);
       return result;
     } catch (error) {
@@ -40,10 +44,16 @@ export function revisionComparer(source: ByteSource): (end: number) => Promise<L
   };
 }
 
-async function compare(before: Revision, after: Revision): Promise<LaterRevisions> {
+const visibleAdditions: readonly Addition[] = ['visibleSignature', 'visibleStamp', 'visibleField'];
+
+async function compare(
+  before: Revision,
+  after: Revision,
+  signedEnds: ReadonlySet<number>,
+): Promise<LaterRevisions> {
   const encryption = await findEncryptionDifference(before, after);
   if (encryption !== null) return { verdict: 'changed', reason: encryption };
-  const comparison = await Comparison.of(before, after);
+  const comparison = await Comparison.of(before, after, signedEnds);
   const reason = await comparison.findDifference();
   if (reason !== null) return { verdict: 'changed', reason };
   const { equality, additions } = comparison;
@@ -51,8 +61,7 @@ async function compare(before: Revision, after: Revision): Promise<LaterRevision
   await explainAppendedBytes(before, after);
   await readRemainingObjects(before, after, equality);
   return {
-    verdict:
-      additions.has('visibleSignature') || additions.has('visibleStamp') ? 'visibleSignature' : 'unchanged',
+    verdict: visibleAdditions.some((one) => additions.has(one)) ? 'visibleSignature' : 'unchanged',
     additions: [...additions].sort(),
   };
 }

@@ -8,6 +8,8 @@ import { sha256 } from '../../base/crypto.js';
 import { DerError, Tag } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
 import { findHiddenStamps } from './hidden-stamps.js';
+import { latin1 } from './objects.js';
+import { unescapeName } from './parser.js';
 import { SHA_1 } from '../../verify/token/algorithms.js';
 import { examineSignatures } from '../cades.js';
 import { LimitError, MAX_CONTENTS_DIGITS, requireFewSignatures } from '../limits.js';
@@ -53,9 +55,15 @@ export async function examinePdf(source: ByteSource, headerAt: number): Promise<
     const contents = revision?.contents ?? (await misplacedContents(source, range, headerAt));
     if (contents === 'unreadable' || (contents === null && end !== undefined))
       add([outcomes.contentsUnreadable], end);
-    else if (contents !== null && !isEmpty(contents))
-      add(await examine(contents, revision?.content ?? outcomes.rangeWrong), end);
-    else if (contents !== null && (end !== undefined || leavesOut(range, contents)))
+    else if (contents !== null && !isEmpty(contents)) {
+      const found = await examine(contents, revision?.content ?? outcomes.rangeWrong);
+      // A stamp that was overwritten to look like a signature would turn a later edit into a mere warning.
+      const isDisguised = !found.some(isFinding) && (await isDocumentStamp(source, range));
+      add(isDisguised ? [outcomeOfError(new DerError('a document time-stamp holds no token'))] : found, end);
+    } else if (
+      contents !== null &&
+      (end !== undefined || leavesOut(range, contents) || (await isDocumentStamp(source, range)))
+    )
       add([outcomes.contentsEmpty], end);
   }
   // A program that saves a PDF anew may compress its signatures, whose ranges then fit no longer.
@@ -70,6 +78,18 @@ const isEmpty = (contents: Uint8Array): boolean => contents.every((byte) => byte
 /** Tells an erased signature from the space that is reserved for one, whose range has only placeholders. */
 const leavesOut = ({ numbers: [, gapStart = 0, gapEnd = 0] }: ByteRange, contents: Uint8Array): boolean =>
   gapEnd - gapStart === 2 * contents.length + '<>'.length;
+
+/** Whether the object that holds the range calls itself a document time-stamp. */
+async function isDocumentStamp(
+  source: ByteSource,
+  { at, numbers: [, gapStart = 0, gapEnd = 0] }: ByteRange,
+): Promise<boolean> {
+  const reach = Math.min(Math.max(gapEnd - gapStart || 0, 0), MAX_CONTENTS_DIGITS) + DICTIONARY_BYTES;
+  const before = latin1.decode(await readBetween(source, at - reach, at));
+  const after = latin1.decode(await readBetween(source, at, at + reach));
+  const object = before.slice(before.lastIndexOf('endobj') + 1) + (after.split('endobj', 1)[0] ?? '');
+  return /\/Type\s*\/DocTimeStamp|\/SubFilter\s*\/ETSI\.RFC3161/.test(unescapeName(object));
+}
 
 /** The revisions that a signature or a document time-stamp covers. @throws LimitError, ReadError */
 export async function* signedRevisions(source: ByteSource): AsyncGenerator<Revision, void> {
@@ -224,6 +244,7 @@ async function examineContents(contents: Uint8Array, subject: Subject): Promise<
     const data = readSignedData(contents);
     if (data.contentType === oids.timeStampToken)
       return [await examineToken('document', data.bytes, (imprint) => compareDigest(imprint, subject))];
+    if (data.signers.length === 0) return [{ comparison: 'impossible' }];
     if (data.content === null || data.content.length === 0)
       return await examineSignatures({ ...data, content: null }, subject);
     // adbe.pkcs7.sha1 signs the digest of the range instead of the range.

@@ -2,7 +2,7 @@
 
 import { berReader, intoBer } from '../../base/ber.js';
 import { equalBytes } from '../../base/bytes.js';
-import { isTokenSigned, type ForeignHash, type HashName, type TokenHash } from '../../base/crypto.js';
+import { isTokenSigned, type ForeignHash, type TokenHash } from '../../base/crypto.js';
 import { bitString, context, DerError, derNull, DerReader, oid, sequence, Tag } from '../../base/der.js';
 import { isMlDsaKey, isMlDsaSigned, type MlDsaName } from '../../base/ml-dsa.js';
 import { oids } from '../../base/oids.js';
@@ -41,6 +41,10 @@ const mlDsaNames: Readonly<Record<string, MlDsaName>> = {
 };
 const mlDsaIdentifiers = Object.entries(mlDsaNames).map(([id, name]) => [oid(id), name] as const);
 
+/** @param identifier the contents of an AlgorithmIdentifier, which for ML-DSA has no parameters */
+export const mlDsaNamedBy = (identifier: Uint8Array): MlDsaName | undefined =>
+  mlDsaIdentifiers.find(([encoded]) => equalBytes(encoded, identifier))?.[1];
+
 const signatureHashes: Readonly<Record<string, TokenHash>> = {
   [oids.rsaSha256]: 'sha256',
   [oids.rsaSha384]: 'sha384',
@@ -68,7 +72,7 @@ export const foreignHashIds: Readonly<Record<ForeignHash, string>> = {
 };
 
 /** Any hash function that can be computed here, whether it is judged or not. */
-export const hashNameOf = (id: string): HashName | undefined =>
+export const hashNameOf = (id: string): TokenHash | ForeignHash | undefined =>
   tokenHashes[id] ??
   (Object.keys(foreignHashIds) as ForeignHash[]).find((name) => foreignHashIds[name] === id);
 
@@ -103,8 +107,7 @@ export const notJudged = (id: string): NotJudged => ({ notJudged: names[id] ?? `
  * @param identifier the contents of the signature's AlgorithmIdentifier @throws DerError
  */
 export function schemeOf(digestId: string, identifier: Uint8Array): SignatureScheme | NotJudged {
-  // The identifiers of ML-DSA have no parameters.
-  const mlDsa = mlDsaIdentifiers.find(([encoded]) => equalBytes(encoded, identifier))?.[1];
+  const mlDsa = mlDsaNamedBy(identifier);
   if (mlDsa !== undefined) return { hashes: [], mlDsa };
   const algorithm = berReader(identifier);
   const digest = tokenHashes[digestId];

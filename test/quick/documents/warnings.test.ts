@@ -32,6 +32,12 @@ import {
   withStamp,
 } from '../../support/documents/pdf-updates.js';
 import { zipOf } from '../../support/documents/zip.js';
+import {
+  emptySignature,
+  fillSignature,
+  signatureOver,
+  withoutSigners,
+} from '../../support/documents/signatures.js';
 
 const plain = (text: string): string => text.replace(/[\u2068\u2069]/g, '');
 const edited = (bytes: Uint8Array): Buffer => replaced(bytes, '10000 yen', '90000 yen');
@@ -53,16 +59,32 @@ const signedCades = replaced(sample('attached.p7m'), '\x01\x09\x10\x02\x0e', '\x
 const signedAndEdited = appendRevision(signed, { 3: stream('BT (Amount: 90000 yen) Tj ET') });
 
 /** Adds a field with a picture to the page of `signed`, or of the invoice. */
-function withSeal(pdf: Uint8Array, subFilter: string): Buffer {
+function withSeal(pdf: Uint8Array, entries: string): Buffer {
   const text = pdfText(pdf);
   const lists = [...text.matchAll(/\n(\d+) 0 obj\n((?:(?!endobj).)*\/(?:Annots|Fields) \[.*?)\nendobj/gs)];
   return appendRevision(pdf, {
     ...Object.fromEntries(
       lists.map(([, number, body = '']) => [number, body.replace(/\/(Annots|Fields) \[[^\]]*/, '$& 90 0 R')]),
     ),
-    90: `<< /Subtype /Widget /FT /Sig /T (Seal) /Rect [72 700 300 740] /V << /SubFilter /${subFilter} >> >>`,
+    90: `<< /Subtype /Widget /FT /Sig /T (Seal) /Rect [72 700 300 740] ${entries} >>`,
   });
 }
+
+const signedVisibly = (pdf: Uint8Array): Buffer => fillSignature(withSeal(pdf, `/V ${emptySignature}`));
+
+function withContents(pdf: Uint8Array, contents: Uint8Array): Buffer {
+  const old = contentsOf(pdf);
+  return replaced(
+    pdf,
+    old,
+    `<${Buffer.from(contents)
+      .toString('hex')
+      .padEnd(old.length - 2, '0')}>`,
+  );
+}
+
+const bill = sample('invoice.txt');
+const ofSupplier = signatureOver(bill);
 
 /** As pdf-lib saves a stamped invoice after an edit. */
 const savedAnew = newPdf(
@@ -202,10 +224,108 @@ const histories: readonly (readonly [string, History, string])[] = [
   ],
   [
     'a time-stamp that draws on a signed page',
-    () => beside('a.pdf', withSeal(signed, 'ETSI.RFC3161')),
+    () => beside('a.pdf', withSeal(signed, '/V << /SubFilter /ETSI.RFC3161 >>')),
     'yes visibleStamp',
   ],
-  ['a visible signature', (invoice) => beside('a.pdf', withSeal(invoice, 'ETSI.CAdES.detached')), 'yes'],
+  ['a visible signature', (invoice) => beside('a.pdf', signedVisibly(invoice)), 'yes'],
+  ['an empty field that only reserves a place', (invoice) => beside('a.pdf', withSeal(invoice, '')), 'yes'],
+  [
+    'an unsigned field that draws',
+    (invoice) => beside('a.pdf', withSeal(invoice, '/AP << /N 4 0 R >>')),
+    'yes visibleField',
+  ],
+  [
+    'a picture whose signature is a dummy',
+    (invoice) => beside('a.pdf', withSeal(invoice, '/V << /ByteRange [0 1 2 99999] >>')),
+    'yes visibleField',
+  ],
+  [
+    'a picture that repeats an earlier signature',
+    () => beside('a.pdf', withSeal(signed, `/V << ${/\/ByteRange[^\]]*]/.exec(pdfText(signed))?.[0]} >>`)),
+    'yes visibleField',
+  ],
+  [
+    'a token that is made to look like a signature, and a later edit',
+    async (invoice) => ({
+      'a.pdf': await restamped(withAmountChanged(withContents(invoice, Uint8Array.of(4, 1, 1)))),
+    }),
+    'changed',
+  ],
+  [
+    'CMS without signers in place of its token, and a later edit',
+    async (invoice) => ({
+      'a.pdf': await restamped(withAmountChanged(withContents(invoice, withoutSigners))),
+    }),
+    'changed',
+  ],
+  [
+    'CMS without signers in place of its signature',
+    () => beside('a.pdf', edited(withContents(signed, withoutSigners))),
+    'yes notCompared',
+  ],
+  [
+    'an erased token and an erased range',
+    (invoice) => beside('a.pdf', replaced(zeroed(invoice), /ByteRange \[[^\]]*/, 'ByteRange [0 0 0 0')),
+    'yes notCompared',
+  ],
+  [
+    'a sound signature beside it',
+    () => ({ ...beside('a.txt', bill), 'a.txt.p7s': ofSupplier }),
+    'yes noStamp',
+  ],
+  [
+    'an outdated signature beside it',
+    () => ({ ...beside('a.txt', edited(bill)), 'a.txt.p7s': ofSupplier }),
+    'yes signatureMismatch noStamp',
+  ],
+  [
+    'an outdated signature under its stem',
+    () => ({ ...beside('a.txt', edited(bill)), 'a.p7s': ofSupplier }),
+    'yes signatureMismatch noStamp',
+  ],
+  [
+    "another file's signature under its stem",
+    () => ({ ...beside('a.txt', edited(bill)), 'a.p7s': ofSupplier, 'b.txt': bill }),
+    'yes noStamp noStamp',
+  ],
+  [
+    'a damaged signature beside it',
+    () => ({ ...beside('a.txt', bill), 'a.txt.p7s': ofSupplier.subarray(1) }),
+    'yes notCompared unreadable',
+  ],
+  [
+    'an outdated signature in its ZIP file',
+    () =>
+      beside(
+        'a.zip',
+        zipOf([
+          ['a.txt', edited(bill)],
+          ['a.txt.p7s', ofSupplier],
+        ]),
+      ),
+    'yes signatureMismatch',
+  ],
+  [
+    'a plain PDF within its signature',
+    () => beside('a.pdf.p7m', signatureOver(compressed, { isAttached: true })),
+    'yes',
+  ],
+  [
+    'a stamped PDF within its signature',
+    (invoice) => beside('a.p7m', signatureOver(edited(invoice), { isAttached: true })),
+    'yes notSearched',
+  ],
+  [
+    'a signature within its signature',
+    () => beside('a.p7m', signatureOver(edited(signedCades), { isAttached: true })),
+    'yes notSearched',
+  ],
+  ['the form of an office file', () => beside('a.docx', zipOf([['word/document.xml', bill]])), 'yes'],
+  [
+    'the signature of an office file',
+    () => beside('a.docx', zipOf([['_xmlsignatures/sig1.xml', bill]])),
+    'yes notSearched',
+  ],
   ['object streams behind a password', () => beside('a.pdf', withPassword), 'yes notSearched'],
   [
     'a password but no object streams',
@@ -276,8 +396,8 @@ test('the version that a warning or a remark names is the stamped or signed file
   for (const [files, earlier] of [
     [{ 'a.pdf': await covered(invoice) }, invoice],
     [beside('a.pdf', signedAndEdited), signed],
-    [beside('a.pdf', withSeal(invoice, 'ETSI.CAdES.detached')), invoice],
-    [beside('a.pdf', withSeal(signed, 'ETSI.CAdES.detached')), signed],
+    [beside('a.pdf', signedVisibly(invoice)), invoice],
+    [beside('a.pdf', signedVisibly(signed)), signed],
   ] as const) {
     const [result] = (await recordOf(files)).documents;
     const { en, ja } = result?.warnings[0]?.text ?? result?.reason ?? { en: '', ja: '' };

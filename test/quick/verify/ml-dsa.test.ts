@@ -22,6 +22,7 @@ import {
   resigned,
   signWithMlDsa,
 } from '../../support/verify/ml-dsa.js';
+import { signatureOver } from '../../support/documents/signatures.js';
 
 const invoice = sample('invoice.txt');
 const flipped = (bytes: Uint8Array, at: number): Uint8Array => bytes.with(at, (bytes.at(at) ?? 0) ^ 1);
@@ -115,6 +116,25 @@ test('a stamped ML-DSA signature dates its document, although it does not cover 
   t.is(await answerFor({ 'a.p7m': replaced(signed, '10000', '90000'), ...stamp }), 'altered');
 });
 
+test('a stamped ML-DSA signature over SHAKE256 dates its document, within it or under any name beside it', async (t) => {
+  for (const isAttached of [true, false]) {
+    const signed = signatureOver(invoice, { hash: 'shake256', isAttached });
+    const stamp = { 'a.p7s.tsr': tokenOver(readSignerInfo(readSignedData(signed).signers[0]).signature) };
+    const changed = (bytes: Uint8Array) => replaced(bytes, '10000', '90000');
+    t.is(await answerFor({ ...stamp, 'a.p7s': signed, ...(!isAttached && { renamed: invoice }) }), 'yes');
+    t.is(
+      await answerFor({ ...stamp, 'a.p7s': changed(signed), ...(!isAttached && { a: changed(invoice) }) }),
+      'altered',
+    );
+  }
+});
+
 test('the browser computes the same SHAKE256 as Node', (t) => {
   t.deepEqual(ofBrowser.shake256(invoice), ofNode.shake256(invoice));
+  for (const { createHasher } of [ofNode, ofBrowser]) {
+    const hasher = createHasher('shake256');
+    hasher.update(invoice);
+    for (const one of [hasher.copy(), hasher])
+      t.deepEqual(new Uint8Array(one.digest()), ofNode.shake256(invoice));
+  }
 });
