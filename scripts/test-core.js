@@ -17,6 +17,7 @@ export const core = {
     'cluster/releases/released-directory.test.ts',
   ],
   'nodes of two releases judge a command differently': ['state-machine/released-limits.test.ts'],
+  'one command ends every node': ['state-machine/extreme-commands.test.ts'],
   'the agent lets a TSA issue that must not': ['agent/fail-closed.test.ts', 'agent/peers.test.ts'],
   'an answer about a token contradicts the truth': ['simulation/answers.test.ts'],
   'a second verifier disagrees with ours': ['verify/second-verifier.test.ts'],

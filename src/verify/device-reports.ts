@@ -113,8 +113,10 @@ export const decodeAnyDeviceReport = (
     report: readReport(reader),
   }));
 
-function readReport(reader: CborReader): DeviceReport {
-  const report = reader.oneOf('report', ['tokenFault', 'wrongTokens', 'tokenList', 'unitReport']);
+export const deviceReportKinds = ['tokenFault', 'wrongTokens', 'tokenList', 'unitReport'] as const;
+
+export function readReport(reader: CborReader): DeviceReport {
+  const report = reader.oneOf('report', deviceReportKinds);
   const at = reader.int64('at');
   switch (report) {
     case 'tokenFault':

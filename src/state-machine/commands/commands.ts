@@ -150,7 +150,7 @@ export function decodeCommand(bytes: Uint8Array, version: number): DecodedComman
     : { ok: false, unreadable: { ...seen, error: read.error } };
 }
 
-function readHappened(reader: CborReader, kind: Command['kind']): Happened | undefined {
+export function readHappened(reader: CborReader, kind: Command['kind']): Happened | undefined {
   const happened = reader.optionalMap('happened', (map) => ({
     earliest: readInstant(map, 'earliest'),
     latest: readInstant(map, 'latest'),

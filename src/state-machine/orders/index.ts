@@ -242,6 +242,9 @@ export const refusalAfterClosing = <N extends OrderName>(
     ? null
     : refuse('CLUSTER_CLOSED');
 
+/** @throws CborError */
+export const readOrder = (name: OrderName, body: CborReader): Order => byName[name].read(body);
+
 /** The type of the record that an order makes. */
 export const recordTypeOf = (name: OrderName): RecordType => byName[name].record;
 
@@ -261,7 +264,7 @@ export function decodeOrderStatement(statement: Uint8Array, version = SUPPORTED_
   const known = orderNames.filter((name) => knownSince(name) <= version);
   const read = decodeOrder(
     statement,
-    known.map((command) => ({ command, read: (body: CborReader): Order => byName[command].read(body) })),
+    known.map((command) => ({ command, read: (body: CborReader): Order => readOrder(command, body) })),
   );
   if (versionFor(read.order) <= version) return read;
   throw new CborError('unknownKey', read.order.command, `needs version ${versionFor(read.order)}`);

@@ -55,7 +55,7 @@ export function decodeDetails(body: Uint8Array): SubscriberDetails | null {
   return read.ok ? read.value : null;
 }
 
-function readDetails(reader: CborReader): SubscriberDetails {
+export function readDetails(reader: CborReader): SubscriberDetails {
   reader.version(1);
   return {
     name: reader.text('name', { min: 1, max: 200 }),

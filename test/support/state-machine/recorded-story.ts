@@ -77,7 +77,11 @@ export const newbornOf = ({ genesis, born }: RecordedStory, version: number): Cl
     : new Cluster(decodeGenesis(genesis), { verifier: nodeVerifier, statements: statementCodec });
 
 /** Commits to a newborn cluster what the story committed. `each` sees every entry applied. */
-export function replay(cluster: Cluster, { entries }: RecordedStory, each?: (index: number) => void): void {
+export function replay(
+  cluster: Cluster,
+  { entries }: Pick<RecordedStory, 'entries'>,
+  each?: (index: number) => void,
+): void {
   entries.forEach(({ time, payload, isConfiguration }, index) => {
     cluster.now = time;
     cluster.applyPayload(payload, isConfiguration ? describeConfiguration(payload) : undefined);
