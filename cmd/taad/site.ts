@@ -89,7 +89,7 @@ const lastLines: Readonly<Record<UpOutcome, string>> = {
   notStarted: 'The site is prepared. To start its node, repeat this command without --no-start.',
   waiting:
     'The node runs, but is not ready for its backup. A founder needs all other founders, and a new member its approved order. ' +
-    'Repeat this command to go on waiting; otherwise the daily timer makes the first backup.',
+    'To go on waiting, run sudo taad up --genesis-hash HASH; otherwise the daily timer makes the first backup.',
   alone: 'The node runs alone. Add a second member, as docs/guides/recovery.md says.',
   awaitsHistory: 'The site is up. The daily timer makes the first backup when the history has arrived.',
   up: 'The site is up.',

@@ -9,6 +9,8 @@ import { awaitEnd, change, giveDirectory, isRunning, run, unitProperty, type Mac
 const POLL_MS = 2_000;
 /** The survivor of a recovery stays unready until people add a member, which they may do once nothing else is wrong. */
 const ALONE = 'SECOND_MEMBER_NEEDED';
+/** An issuing key that was lost with its token, or is older than the backup, is replaced only after that. */
+const AFTER_RECOVERY = [ALONE, 'SIGNER_UNAVAILABLE', 'NO_ISSUING_KEY'];
 /** Long enough for the history of a young cluster. That of an old one takes a day. */
 const HISTORY_WAIT_MS = 30_000;
 
@@ -36,7 +38,8 @@ export async function awaitNode(machine: Machine, waitMs: number): Promise<'read
   const restartsBefore = await restarts();
   for (let last = ''; ;) {
     const { reasons, silent } = await machine.asNode('readiness');
-    if (reasons.every((reason) => reason === ALONE)) return reasons.length === 0 ? 'ready' : 'alone';
+    if (reasons.length === 0) return 'ready';
+    if (reasons.includes(ALONE) && reasons.every((reason) => AFTER_RECOVERY.includes(reason))) return 'alone';
     // One restart may be that which takes up corrected settings.
     if ((await restarts()) > restartsBefore + 1 || !(await isRunning(machine, 'taad')))
       throw await startFailure(machine);

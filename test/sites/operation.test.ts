@@ -10,6 +10,7 @@ import {
   othersThan,
   outputOf,
   playbook,
+  publishedHash,
   readyz,
   separateFollowers,
   startTimes,
@@ -246,7 +247,8 @@ test.serial('at most 8 commands replace a site, and the new node reaches the mov
     NUMBER: number,
     HASH: orderHash(shown),
   }));
-  await typist.type(office, 'taad_answers');
+  const $HASH = await publishedHash();
+  await typist.type(office, 'taad_answers', () => ({ $HASH }));
   t.deepEqual(typist.omitted, []);
   t.is(typist.count, promised('a site'));
   t.true(typist.count <= 8);

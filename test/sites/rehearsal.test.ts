@@ -416,7 +416,7 @@ test.serial(
         await site.run('sudo -u taad cat /etc/taad/smtp.account /etc/taad/line.key'),
         MAIL_ACCOUNT + REFERENCE_KEY.digits,
       );
-    t.log(await office.run('taactl clock sources'));
+    await untilOutput('taactl clock sources', /(authenticated +yes\nreach +0*1[^]*){3}/);
     t.regex(await office.run('taactl audit verify'), /^verdict +intact/m);
   },
 );

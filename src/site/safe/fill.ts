@@ -123,6 +123,8 @@ export async function fillSafe(machine: Machine, node: string, options: SafeOpti
       ? (await readContents(folder, passphrase)).offsite
       : [];
     const chrony = contentsOf(machine.paths.chrony)?.toString() ?? null;
+    if (/^\s*(server|pool)\s.*\skey\s/m.test(chrony ?? ''))
+      machine.warn(`${machine.paths.chrony} uses a key; put chronyd's keyfile into the safe yourself`);
     const offsite = await offsiteAccesses(machine, earlier);
     await writeSafe(folder, { node, genesis, keys, contents: { ...contents, chrony, offsite } }, passphrase);
     const hasLogKey = existsSync(join(folder, 'keys', node, 'log.key'));

@@ -63,6 +63,18 @@ test('the wait names the missing site once, and ends at its limit or with the no
   t.is(machine.output, 'not ready: NO_QUORUM; no connection to osaka\n');
 });
 
+test('a survivor is awaited until its clock serves, but not for a key that it can only get later', async (t) => {
+  const machine = new FakeMachine(t);
+  machine.start('taad');
+  const outcome = (...reasons: readonly string[]): Promise<string> => {
+    machine.asNode = answering({ reasons, silent: [] });
+    return awaitNode(machine, 0);
+  };
+  t.is(await outcome('CLOCK_NOT_SYNCHRONISED', 'SECOND_MEMBER_NEEDED'), 'waiting');
+  t.is(await outcome('SECOND_MEMBER_NEEDED', 'SIGNER_UNAVAILABLE'), 'alone');
+  t.is(await outcome('SIGNER_UNAVAILABLE'), 'waiting');
+});
+
 test('the first backup waits to the limit for a checkpoint, and only briefly for a history', async (t) => {
   for (const [obstacle, waitedMs] of [
     ['checkpoint', 600_000],

@@ -121,7 +121,7 @@ export async function installCluster(hosts: Record<string, object> = {}): Promis
   }
   await office.carry('.', 'answers', keeper, '.');
   await typist.type(keeper, 'answers --directory spare', () => ({ $HASH }));
-  await typist.type(office, 'taactl status');
+  await typist.type(office, 'taactl status', () => ({ $HASH }));
   await typist.type(keeper, 'person list');
   return typist;
 }

@@ -1,5 +1,6 @@
 /** The timer that publishes evidence, and the renewal of its certificate, typed as coverage.md and certificates.md say. */
 
+import { publishedHash } from './cluster.js';
 import { block, partsOf } from './guides.js';
 import { order } from './installation.js';
 import type { Machine } from './machine.js';
@@ -14,7 +15,7 @@ export async function installPublisher(server: Machine): Promise<void> {
   await authority.run(certify);
   for (const machine of [office, server]) await authority.carry('.', 'certified', machine, '.');
   await order(register);
-  await server.run(enrol);
+  await server.run(`HASH=${await publishedHash()}\n${enrol}`);
 }
 
 export async function renewCertificates(): Promise<void> {
