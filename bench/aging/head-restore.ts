@@ -55,6 +55,8 @@ export async function headRestore(args: readonly string[]): Promise<void> {
     for (const audits of lengths) {
       const cluster = await LabCluster.start({
         directory: join(directory, String(audits)),
+        // A third node would only write the same log once more.
+        sites: [SURVIVOR, 'osaka'],
         policy: LAB_POLICY,
         store: EAGER_TRIMMING,
       });

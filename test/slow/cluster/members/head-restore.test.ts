@@ -228,6 +228,7 @@ withRestic(
     await join('kobe');
     t.regex(await taactl(...(await sites.releaseCommand(at('store')))), /hold ended +tsa/);
 
+    await join('nara');
     const sendai = await sites.prepareMember('sendai');
     const startFrom = async (backup: string) => {
       await sites.type('sendai', `rm -rf data\ntaad restore --config taad.yaml --from '${at(backup)}'`);
