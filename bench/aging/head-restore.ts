@@ -101,13 +101,17 @@ async function certify({ cluster, sites, tsa }: Site, store: string): Promise<nu
 async function growAndLose(site: Site, audits: number, day: number) {
   const { cluster, sites } = site;
   await certify(site, 'store');
-  await appendAudits(cluster, audits - day);
+  const { environment } = await resticRepository(sites.at('repository'));
+  sites.environment = environment;
+  // Daily runs decide which files share a pack, and restic fetches all that lies between two wanted files of a pack.
+  for (let left = audits - day; left > 0; left -= day) {
+    await appendAudits(cluster, Math.min(left, day));
+    await sites.backUpOffsite();
+  }
   const secondCopy = (await cluster.status()).value.logSize;
   await appendAudits(cluster, day - day / SNAPSHOTS_A_DAY);
   await sites.keepSnapshot();
   await appendAudits(cluster, day / SNAPSHOTS_A_DAY);
-  const { environment } = await resticRepository(sites.at('repository'));
-  sites.environment = environment;
   await sites.backUpOffsite();
   await certify(site, 'store');
   await sites.loseEverySite(sites.at('store'));
