@@ -79,6 +79,13 @@ export function clockReason(state: ClockState) {
 }
 
 /**
+ * Whether a peer or an address of the reference contradicts a clock that still serves. Such a clock vouches for no other: it certifies
+ * nothing, and answers neither NTP nor `GetTime`. Its sessions still get its time, which their clients hold against a second site.
+ */
+export const isContradicted = ({ peers, isQuestioned }: ClockReading): boolean =>
+  peers === 'disagree' || isQuestioned === true;
+
+/**
  * `infoStale`: it is in doubt whether the next possible leap second comes. `doubtful`: that midnight is near, or has passed
  * in doubt, and nothing may be issued.
  */

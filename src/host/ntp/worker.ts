@@ -9,7 +9,7 @@ import { ClockReader } from '../../clock/reader.js';
 import { DISTRIBUTED_TIME_REFID, servedTimeOf, type ServedTime } from '../../ntp/served-time.js';
 import { startNtpServer, type NtpExchange } from '../../ntp/server.js';
 import { nextLeap } from '../../time/leap-table.js';
-import { clockReason, DAY, durNs, NS_PER_S, taiNs } from '../../time/types.js';
+import { clockReason, isContradicted, DAY, durNs, NS_PER_S, taiNs } from '../../time/types.js';
 import type { DeviceKey } from './keys.js';
 import { NtpUsage } from './usage.js';
 import { noCounts, type FromNtpWorker, type NtpWorkerData, type ToNtpWorker } from './worker-protocol.js';
@@ -31,8 +31,7 @@ let servedAt = taiNs(0n);
 
 function now(): ServedTime | null {
   const reading = reader.reading();
-  if (clockReason(reading.state) !== null || reading.peers === 'disagree' || reading.isQuestioned)
-    return null;
+  if (clockReason(reading.state) !== null || isContradicted(reading)) return null;
   servedAt = reading.best;
   const leap = nextLeap(table, servedAt);
   const isNear = leap !== null && leap.at - servedAt <= DAY + NS_PER_S;

@@ -8,7 +8,7 @@ import type { Authority, IssuanceStep } from '../../state-machine/api.js';
 import { ROUNDS_TO_CONFIRM, confirmedBy, nextSteps } from '../../state-machine/audits/issuance.js';
 import type { Audit, MeasurementFacts } from '../../state-machine/model.js';
 import { clockReason } from '../../state-machine/audits/verdict.js';
-import { type ClockReading, type MonoNs, durNs, NS_PER_MS } from '../../time/types.js';
+import { type ClockReading, type MonoNs, durNs, isContradicted, NS_PER_MS } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { hasFeature } from '../../verify/features.js';
 import type { OutcomeMessage } from '../../wire/messages.js';
@@ -73,10 +73,7 @@ export class Issuance {
       samples: reading.samples,
       peerRounds: reading.peerRounds,
       mayIssue:
-        clockReason(reading.state) === null &&
-        reading.peers !== 'disagree' &&
-        reading.isQuestioned !== true &&
-        this.#listener.mayIssue(reading),
+        clockReason(reading.state) === null && !isContradicted(reading) && this.#listener.mayIssue(reading),
     };
     this.#requestMoreRounds(reading);
     const asked = (audit: Audit, kind: IssuanceStep['kind']): boolean =>

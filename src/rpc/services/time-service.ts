@@ -4,7 +4,7 @@
  */
 
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import { clockReason, type ClockReading } from '../../time/types.js';
+import { clockReason, isContradicted, type ClockReading } from '../../time/types.js';
 import type { TimeServiceDefinition } from '../../wire/gen/taa/v1/TimeService.js';
 import type { SessionRequest__Output } from '../../wire/gen/taa/v1/SessionRequest.js';
 import type { SessionResponse as ProtoResponse } from '../../wire/gen/taa/v1/SessionResponse.js';
@@ -22,10 +22,11 @@ import {
   timeToProto,
 } from '../../wire/session-mapping.js';
 
-/** @throws RpcError while the clock is in a state in which it serves no time */
+/** @throws RpcError while the clock serves no time, or none with which a client may confirm another site's */
 export function requireServable(reading: ClockReading): void {
   const reason = clockReason(reading.state);
   if (reason) throw new RpcError(reason);
+  if (isContradicted(reading)) throw new RpcError('CLOCK_DISPUTED');
 }
 
 export function timeHandlers(

@@ -331,3 +331,13 @@ for (const [state, reason] of [
     t.true(answer instanceof RpcError && answer.reason === reason && answer.retryable);
   });
 }
+
+test.serial('a clock that an address or a peer contradicts is no second site for a client', async (t) => {
+  const { node, client } = await startFake(t);
+  const tsa = client('taa.v1.TimeService', 'clients', ['client', 'tsa-1']);
+  for (const contradiction of [{ isQuestioned: true }, { peers: 'disagree' }] as const) {
+    node.contradiction = contradiction;
+    const answer = await answerOf<GetTimeResponse__Output>((done) => tsa.GetTime({ nonce }, done));
+    t.true(answer instanceof RpcError && answer.reason === 'CLOCK_DISPUTED' && answer.retryable);
+  }
+});

@@ -73,6 +73,7 @@ export interface FakeNode {
   /** Grows the log and tells those who follow it. */
   append(leaf: Uint8Array): void;
   clockState: ClockState;
+  contradiction?: Partial<Pick<ClockReading, 'peers' | 'isQuestioned'>>;
   /** What `admission` answers. */
   refuse: NodeBackend['admission'];
   /** Runs for every message that a session received. */
@@ -381,6 +382,7 @@ function reading(node: FakeNode): ClockReading {
     anomaly: 'none',
     peers: 'unknown',
     peerRounds: 0,
+    ...node.contradiction,
   };
 }
 

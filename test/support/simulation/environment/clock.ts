@@ -315,9 +315,7 @@ export class SimulatedClock implements PeerClock {
       }
       this.#floor = reading.best;
     }
-    // While its addresses vote, the clock audits nobody and so promises nothing.
-    const promises = reading.isQuestioned !== true;
-    if (promises && this.#host.standard?.walks !== true && this.#host.reference.error === null)
+    if (this.#host.standard?.walks !== true && this.#host.reference.error === null)
       this.#judge(reading, published.known?.bound ?? null);
     return reading;
   }
@@ -355,7 +353,9 @@ export class SimulatedClock implements PeerClock {
     for (const effect of effects) this.#perform(effect);
     const { samples, known } = this.#published;
     const taken = samples !== this.#samples;
+    // Sessions get the time of a clock whose addresses vote. So the clock keeps its earlier promise, and learns only from the vote's end.
     if (
+      this.#published.isQuestioned !== true &&
       input.kind === 'answer' &&
       input.source === SOURCE &&
       input.exchange.m4 - input.exchange.m1 < this.#host.profile.maxDelayNs

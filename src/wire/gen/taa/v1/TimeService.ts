@@ -9,14 +9,14 @@ import type { SessionResponse as _taa_v1_SessionResponse, SessionResponse__Outpu
 
 export interface TimeServiceClient extends grpc.Client {
   /**
-   * One time exchange. It makes no record in the audit log. Fails while the node's clock serves no time.
+   * One time exchange. It makes no record in the audit log. Fails while the node's clock serves no time, or is contradicted.
    */
   GetTime(argument: _taa_v1_GetTimeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTimeResponse__Output>): grpc.ClientUnaryCall;
   GetTime(argument: _taa_v1_GetTimeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetTimeResponse__Output>): grpc.ClientUnaryCall;
   GetTime(argument: _taa_v1_GetTimeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTimeResponse__Output>): grpc.ClientUnaryCall;
   GetTime(argument: _taa_v1_GetTimeRequest, callback: grpc.requestCallback<_taa_v1_GetTimeResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * One time exchange. It makes no record in the audit log. Fails while the node's clock serves no time.
+   * One time exchange. It makes no record in the audit log. Fails while the node's clock serves no time, or is contradicted.
    */
   getTime(argument: _taa_v1_GetTimeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTimeResponse__Output>): grpc.ClientUnaryCall;
   getTime(argument: _taa_v1_GetTimeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetTimeResponse__Output>): grpc.ClientUnaryCall;
@@ -40,7 +40,7 @@ export interface TimeServiceClient extends grpc.Client {
 
 export interface TimeServiceHandlers extends grpc.UntypedServiceImplementation {
   /**
-   * One time exchange. It makes no record in the audit log. Fails while the node's clock serves no time.
+   * One time exchange. It makes no record in the audit log. Fails while the node's clock serves no time, or is contradicted.
    */
   GetTime: grpc.handleUnaryCall<_taa_v1_GetTimeRequest__Output, _taa_v1_GetTimeResponse>;
   
