@@ -78,6 +78,21 @@ scene('the role does not stop a site whose clock would be slow to get its time b
   t.like(await ask('tokyo'), { code: 0 });
 });
 
+scene('the role waits beyond its limit for requests, before a stop and after the last site', async (t) => {
+  const leader = (...reasons: readonly ('requests' | 'reference')[]): State => ({
+    raft: { ...snapshot.raft, role: 'leader' },
+    criticalSites: [],
+    restartObstacles: reasons.map((reason) => ({ site: 'osaka', reason })),
+  });
+  const short = leader('requests');
+  for (const flag of ['--stopping=osaka', '--refilled']) {
+    t.regex((await wait([short, short, leader()], '--seconds=1', flag)).stdout, /"has_waited": true/);
+    t.like(await wait([short], '--seconds=60', '--attempt-seconds=0', flag), { code: 75 });
+  }
+  t.like(await wait([leader('requests', 'reference')], '--seconds=1', '--stopping=osaka'), { code: 1 });
+  t.like(await wait([leader('reference')], '--seconds=0', '--refilled'), { code: 0 });
+});
+
 scene('only a node that is being replaced need not be ready', async (t) => {
   const stalled = [{ impairments: ['DISK_STALLED'] }];
   t.like(await wait(stalled, '--seconds=0'), { code: 1, output: 'tokyo is not ready: DISK_STALLED\n' });

@@ -2,6 +2,7 @@
 
 import test from 'ava';
 import { restartText } from '../../../../cmd/taactl/commands/node/restart-text.js';
+import { noBackOff } from '../../../../src/clock/core/budget.js';
 import { LinkMonitor } from '../../../../src/host/monitors/links.js';
 import { clockObstacle, restartObstacles } from '../../../../src/host/timekeeping/restart-safety.js';
 import { HOUR, MINUTE, NS_PER_S } from '../../../../src/time/types.js';
@@ -23,6 +24,29 @@ test('a clock that is called safe to restart has its time back within two minute
     t.is(obstacleOf(node), 'requests');
     node.world.run(4n * HOUR);
     t.is(obstacleOf(node), null);
+  }
+});
+
+test('a clock that inherits few requests from release 0.6 is not safe to restart, and becomes so within four hours and the daily limit', (t) => {
+  for (const ipv6 of ['works', 'unroutable'] as const) {
+    const node = new AskingNode({ seed: 1, roundTripMs: 11, ipv6 });
+    node.world.server().loss = 0;
+    node.world.run(HOUR);
+    node.restart('restart', 20n * NS_PER_S, (memory) => {
+      const budget = {
+        milliTokens: 8_000n,
+        updatedWallNs: memory.sources['nict']?.budget.updatedWallNs ?? 0n,
+      };
+      return { ...memory, sources: { nict: { budget, backOff: noBackOff } } };
+    });
+    node.untilServing();
+    t.is(obstacleOf(node), 'requests');
+    for (let minutes = 0; obstacleOf(node) !== null && minutes < 240; minutes++) node.world.run(MINUTE);
+    t.is(obstacleOf(node), null, ipv6);
+    node.restart('reboot', 20n * NS_PER_S);
+    t.true(node.untilServing() <= 2n * MINUTE);
+    node.world.run(24n * HOUR);
+    t.true(node.mostInADay <= 438);
   }
 });
 

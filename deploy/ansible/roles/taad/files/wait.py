@@ -18,7 +18,7 @@ REQUEST_SECONDS = 5
 # By the reason that the leader gives in taa_node_restart_unsafe.
 OBSTACLES = {
     "critical": "the loss of {site} would stop the service. Repair what taactl doctor names",
-    "requests": "the clock of {site} has too few requests left for a start. Wait as long as taactl status says",
+    "requests": "the clock of {site} has too few requests left for a start. Wait while it gains about four an hour",
     "reference": "the clock of {site} gets no time from its reference. Wait until taactl clock sources shows answers",
 }
 
@@ -69,11 +69,18 @@ def read_node(address: str) -> Node:
     )
 
 
+def obstacles_of(node: Node, options: argparse.Namespace) -> list:
+    return [
+        (site, reason)
+        for site, reason in (node.obstacles if node.is_leader else ())
+        if site == options.stopping or (options.refilled and reason == "requests")
+    ]
+
+
 def reason_to_wait(node: Node, options: argparse.Namespace) -> Optional[str]:
-    for site, reason in node.obstacles if node.is_leader else ():
-        if site == options.stopping:
-            obstacle = OBSTACLES.get(reason, "{site} is not safe to restart. See taactl node list").format(site=site)
-            return f"leads, and says that {obstacle}, or accept the outage with -e taad_accept_outage=true"
+    for site, reason in obstacles_of(node, options):
+        obstacle = OBSTACLES.get(reason, "{site} is not safe to restart. See taactl node list").format(site=site)
+        return f"leads, and says that {obstacle}, or accept the outage with -e taad_accept_outage=true"
     if options.may_be_broken:
         return None
     if node.readiness != "ok":
@@ -92,11 +99,14 @@ def wait(options: argparse.Namespace) -> None:
             sys.exit(f"{options.name} {reason}")
         time.sleep(PAUSE_SECONDS)
         earlier, node, has_waited = node, read_node(options.address), True
-        if 0 < node.unindexed_records < earlier.unindexed_records:
+        # Only a serving clock reports too few requests, and such a clock gains more than it spends.
+        is_refilling = {why for _, why in obstacles_of(node, options)} == {"requests"}
+        if is_refilling or 0 < node.unindexed_records < earlier.unindexed_records:
             progressed_at = time.monotonic()
             # An index can take a day, and an idle SSH connection would not last that long. The caller starts this program again.
             if progressed_at - started_at >= options.attempt_seconds:
-                print(f"{options.name} has {node.unindexed_records} records left to index", file=sys.stderr)
+                left = reason if is_refilling else f"has {node.unindexed_records} records left to index"
+                print(f"{options.name} {left}", file=sys.stderr)
                 sys.exit(os.EX_TEMPFAIL)
     print(json.dumps({"site": node.site, "term": node.term, "is_leader": node.is_leader, "has_waited": has_waited}))
 
@@ -105,7 +115,8 @@ parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("name", help="what messages call this node")
 parser.add_argument("address", help="its listen.metrics")
 parser.add_argument("--seconds", type=float, required=True, help="how long to wait without progress")
-parser.add_argument("--attempt-seconds", type=float, default=120, help="when to exit with 75 while the index grows")
+parser.add_argument("--attempt-seconds", type=float, default=120, help="when to exit with 75 while there is progress")
 parser.add_argument("--stopping", help="if the node leads, also wait until this site is safe to restart")
+parser.add_argument("--refilled", action="store_true", help="if the node leads, also wait until every clock has the requests for a start")
 parser.add_argument("--may-be-broken", action="store_true", help="wait for neither readiness nor the index")
 wait(parser.parse_args())
