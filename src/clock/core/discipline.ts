@@ -13,6 +13,7 @@ import { taiMinusUtcAt, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs, type MonoNs } from '../../time/types.js';
 import { ResponseHandler } from './sources/response-handler.js';
 import { Continuity } from './continuity/continuity.js';
+import type { OscillatorEvidence } from './continuity/jump-monitor.js';
 import type { Bound } from './bound.js';
 import { LEASE_NS } from './high-water.js';
 import type { HostView } from './host-clock/host-sync.js';
@@ -64,7 +65,7 @@ export interface DisciplineStatus {
   readonly standard: StandardStatus | null;
   /** Names of the authenticated monitors that keep contradicting the reference. */
   readonly contradictingMonitors: readonly string[];
-  /** Reference − earlier time, while the clock waits because its reference has jumped; otherwise null. */
+  /** Reference − earlier time, while the clock waits because its reference has jumped; otherwise null. 0 if the size is unknown. */
   readonly referenceJumpNs: bigint | null;
   /** Why the clock serves no time although it needs no release and may have samples; null if there is no such reason. */
   readonly waitsFor: 'chronyd' | 'narrowerBound' | null;
@@ -105,7 +106,7 @@ export class Discipline {
             this.#leap,
             profile,
             memory.standard,
-            (detail) => this.#onOscillatorChanged('emptyIntersection', detail),
+            (detail) => this.#onOscillatorChanged('movedAgainstStandard', detail),
           );
     this.#responses = new ResponseHandler(
       this.#time,
@@ -116,12 +117,7 @@ export class Discipline {
       profile,
       memory.driftPpb,
     );
-    this.#poller = new SourcePoller(
-      this.#time,
-      this.#sources,
-      profile,
-      () => this.#responses.references.needsVotes,
-    );
+    this.#poller = new SourcePoller(this.#time, this.#sources, profile, this.#responses.references);
     this.#peers = config.peers === undefined ? null : new PeerMonitor(config.peers, now.mono);
     if (config.peers !== undefined) this.#continuity.setPeers(config.peers);
     this.#forgotReleases = memory.released === null;
@@ -205,7 +201,7 @@ export class Discipline {
         out.anomaly('processPaused', null, `the node stood still for ${input.forNs.toString()} ns`);
         return;
       case 'suspended':
-        this.#continuity.oscillatorDoubted();
+        this.#continuity.oscillatorDoubted('suspended');
         this.#time.disrupt('suspended', `the host slept for ${input.forNs.toString()} ns`);
         return;
       case 'wallStepped': {
@@ -228,11 +224,11 @@ export class Discipline {
     }
   }
 
-  #onOscillatorChanged(reason: 'machineDisrupted' | 'emptyIntersection', detail: string): void {
+  #onOscillatorChanged(evidence: OscillatorEvidence, detail: string): void {
     this.#time.forgetDrift();
     this.#responses.oscillatorChanged();
-    this.#continuity.oscillatorDoubted();
-    this.#time.disrupt(reason, detail);
+    this.#continuity.oscillatorDoubted(evidence);
+    this.#time.disrupt(evidence === 'machineDisrupted' ? evidence : 'emptyIntersection', detail);
   }
 
   /** Whether the clock needs further `hostView` inputs. */
@@ -247,7 +243,7 @@ export class Discipline {
     if (!this.awaitsChronyd) out.requestPersist();
     if (view === null || !firstStart.isRateUnbounded || tracker.bound === null) return;
     const detail = `chronyd corrects the oscillator by ${view.tracking.frequencyPpm.toFixed(1)} ppm, and has not settled yet`;
-    this.#continuity.oscillatorDoubted();
+    this.#continuity.oscillatorDoubted('chronydUnsettled');
     if (isServing) this.#time.disrupt('oscillatorDoubted', detail);
     else this.#time.step({ kind: 'moved' }, detail);
   }
@@ -443,7 +439,7 @@ export class Discipline {
     const after = taiMinusUtcAt(read, this.#leap.table);
     if (before === after || tracker.bound === null) return;
     this.#time.step({ kind: 'leapLearnt' }, `TAI − UTC is ${after} s, and time was read with ${before} s`);
-    this.#continuity.acceptReference('a leap second explains the jump');
+    this.#continuity.acceptReference('leapSecond', 'a leap second explains the jump');
   }
 
   #recordLeapFindings(): void {
@@ -493,7 +489,9 @@ export class Discipline {
     this.#time.step({ kind: 'released', inDoubt: inDoubt && !waitsAfterJump }, 'released by an operator');
     // The majority that outvoted an address may be the one that the operator has found wrong.
     if (waitsForOperator) this.#sources.readmitAll();
-    // A release of a clock that only lacks its reference does not approve a jump that nobody has seen yet.
-    if (waitsForOperator) this.#continuity.acceptReference('released by an operator');
+    // A release approves only a jump that the operator was shown.
+    if (waitsAfterJump) this.#continuity.acceptReference('release', 'released by an operator');
+    if (this.#responses.references.isQuestioned && !this.#time.isServing)
+      this.#time.step({ kind: 'reacquire' }, 'released by an operator');
   }
 }

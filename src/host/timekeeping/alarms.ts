@@ -25,7 +25,7 @@ const waits: Readonly<Record<NonNullable<ClockStatus['waitsFor']>, string>> = {
 };
 
 const describeJump = (byNs: bigint, isServing: boolean): string =>
-  `the reference has jumped by ${formatNs(byNs, true)}, which UTC(NICT) never does, so this clock ` +
+  `the reference has jumped${byNs === 0n ? '' : ` by ${formatNs(byNs, true)}`}, which UTC(NICT) never does, so this clock ` +
   (isServing
     ? 'keeps its earlier time, with a bound that covers both times, and stops when that bound reaches taaStop; '
     : 'serves no time; ') +

@@ -47,7 +47,8 @@ export function clockStatus(
     syncLimitNs: String(clock.limits.syncNs),
     holdLimitNs: String(clock.limits.holdNs),
     toSynchronisationNs: String(status?.toSynchronisationNs ?? -1),
-    referenceJumpNs: String(status?.referenceJumpNs ?? 0),
+    // On the wire, 0 means that the clock does not wait.
+    referenceJumpNs: String(status?.referenceJumpNs === 0n ? 1 : (status?.referenceJumpNs ?? 0)),
     correctionsNs: String(status?.correctionsNs ?? 0),
     holdoverAgeNs: String(holdoverAge(status, reading)),
     holdoverLeftNs: String(holdoverLeft(status, reading)),

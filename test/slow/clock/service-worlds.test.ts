@@ -3,10 +3,12 @@
 import { symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
+import { missingRules } from '../../support/clock/overlaps/fixes.js';
+import { allScenes, sweep } from '../../support/clock/overlaps/sweep.js';
 import { eventNames, eventsOf, serviceWorld } from '../../support/clock/service/events.js';
 import { missingFixes } from '../../support/clock/service/fixes.js';
-import { alteredBuild } from '../../support/cluster/altered-build.js';
+import { alteredBuild, type Alteration } from '../../support/cluster/altered-build.js';
 import { runs } from '../../support/runs.js';
 
 const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, seed) => seed);
@@ -41,14 +43,35 @@ test('after two rounds of reboots and a power cut, the addresses still vote at o
 const PARTS = ['src/base', 'src/clock', 'src/time', 'src/verify', 'test/support/clock'];
 const MOST_WORLDS = 12;
 
+function importAltered(
+  t: ExecutionContext,
+  alterations: readonly Alteration[],
+  file: string,
+): Promise<unknown> {
+  const build = alteredBuild(alterations, PARTS);
+  t.teardown(() => build.remove());
+  symlinkSync(resolve('deploy'), join(build.directory, 'deploy'));
+  return import(pathToFileURL(join(build.directory, 'dist/test/support/clock', file)).href);
+}
+
 for (const { without, alterations, event, fault } of missingFixes)
   test.serial(`the worlds find the fault of a clock without ${without}`, async (t) => {
-    const build = alteredBuild(alterations, PARTS);
-    t.teardown(() => build.remove());
-    symlinkSync(resolve('deploy'), join(build.directory, 'deploy'));
-    const events = pathToFileURL(join(build.directory, 'dist/test/support/clock/service/events.js'));
-    const altered = (await import(events.href)) as { readonly serviceWorld: typeof serviceWorld };
+    const altered = (await importAltered(t, alterations, 'service/events.js')) as {
+      readonly serviceWorld: typeof serviceWorld;
+    };
     const seed = seeds(MOST_WORLDS).find((each) => fault.test(altered.serviceWorld(each, [event]) ?? ''));
     t.not(seed, undefined);
     t.is(serviceWorld(seed ?? 0, [event]), null, 'the same world passes with the rule');
+  });
+
+for (const { without, alterations, scenes, fault } of missingRules)
+  test.serial(`the sweep of overlapping events finds the fault of a clock without ${without}`, async (t) => {
+    const altered = (await importAltered(t, alterations, 'overlaps/sweep.js')) as {
+      readonly sweep: typeof sweep;
+    };
+    const found = allScenes().find(
+      (name) => scenes.test(name) && fault.test(altered.sweep([name]).faults.join()),
+    );
+    t.not(found, undefined);
+    t.deepEqual(sweep([found ?? '']).faults, [], 'the same scene passes with the rule');
   });

@@ -12,6 +12,8 @@ import { SimulatedWorld, type WorldOptions } from './simulated-world.js';
 const deployed = (file: string): unknown =>
   parse(readFileSync(join(import.meta.dirname, '../../../../deploy', file), 'utf8'));
 
+let limits: BoundLimits | undefined;
+
 function generatedLimits(): BoundLimits {
   const { taaAlarm, taaStop } = deployed('policy.yaml') as Readonly<Record<'taaAlarm' | 'taaStop', string>>;
   const lengthOf = (text: string): bigint => BigInt(text.replace(/ms$/, '')) * NS_PER_MS;
@@ -31,6 +33,7 @@ export function alertDelay(name: string): bigint {
 
 const IPV6 = ['2001:db8::1', '2001:db8::2', '2001:db8::3'];
 const IPV4 = ['192.0.2.1', '192.0.2.2', '192.0.2.3', '192.0.2.4', '192.0.2.5'];
+export const NICT_ADDRESSES = [...IPV6, ...IPV4];
 
 export interface Site extends Partial<WorldOptions> {
   readonly seed: number;
@@ -42,8 +45,8 @@ export interface Site extends Partial<WorldOptions> {
 export function distantSite({ roundTripMs, hasIpv6 = true, ...more }: Site): SimulatedWorld {
   const world = new SimulatedWorld({
     profile: profiles['public-nict'],
-    limits: generatedLimits(),
-    addresses: [...IPV6, ...IPV4],
+    limits: (limits ??= generatedLimits()),
+    addresses: NICT_ADDRESSES,
     dead: hasIpv6 ? [] : IPV6,
     ...more,
   });

@@ -3,6 +3,7 @@
  * are made (10^6 by default). *edge*: at the edge of the assumptions; *mixed*: troubles of all kinds at once, then an assumption
  * broken. With PART, edge worlds of a clock that claims only that part of its ρ, until one look finds the truth outside.
  * With --service, N worlds of three sites instead, which must stay in service (./service/events.ts).
+ * With --overlaps TEXT, `all` scenes of ./overlaps, or those with TEXT in their names. With --scene NAME, one scene and its story.
  *
  * One JSON line a kind; the exit code is 1 if a promise was broken or a broken assumption not noticed, or if the mutant lives for
  * 10^4 worlds. `alarms` are clocks that stopped without need: a path that turns its whole asymmetry round between two samples looks
@@ -12,18 +13,22 @@
 import { CommandLine } from '../command-line.js';
 import { edgeWorld, nothingYet, percentileOf } from './edge-worlds.js';
 import { mixedWorld, nothingMixed } from './edge-worlds-mixed.js';
+import { sceneOf } from './overlaps/scenes.js';
+import { allScenes, sweep, trace } from './overlaps/sweep.js';
 import { serviceWorld } from './service/events.js';
 
 const MUTANT_WORLDS = 10_000;
 
 const line = new CommandLine(
-  'usage: npm run clock-worlds -- [--checks 1000000] [--from SEED] [--claimed PART] [--service WORLDS]; PART is above 0, at most 1',
+  'usage: npm run clock-worlds -- [--checks 1000000] [--from SEED] [--claimed PART] [--service WORLDS] [--overlaps all|TEXT] [--scene NAME]; PART is above 0, at most 1',
 );
 const { values } = line.read({
   options: {
     checks: { type: 'string', default: '1000000' },
     from: { type: 'string', default: '1' },
     service: { type: 'string' },
+    overlaps: { type: 'string' },
+    scene: { type: 'string' },
     claimed: { type: 'string', default: '1' },
   },
 });
@@ -69,8 +74,29 @@ function service(worlds: number): boolean {
   return faults.length === 0;
 }
 
-const isKept =
-  values.service === undefined
-    ? edge() && (isMutant || mixed())
-    : service(line.wholeNumber('service', values.service, 1));
-process.exitCode = isKept ? 0 : 1;
+/** @returns whether all was as it must be */
+function overlaps(names: readonly string[]): boolean {
+  const summary = sweep(names, from);
+  console.log(JSON.stringify({ kind: 'overlaps', ...summary }, null, 2));
+  return summary.faults.length === 0;
+}
+
+function isKept(): boolean {
+  const { scene, overlaps: part } = values;
+  if (scene !== undefined) {
+    console.log(
+      trace(
+        sceneOf(scene, from) ?? line.refuse('--scene takes a name such as public,partition,300,jump1000'),
+      ),
+    );
+    return overlaps([scene]);
+  }
+  if (part !== undefined) {
+    const names = allScenes(from).filter((name) => part === 'all' || name.includes(part));
+    return overlaps(names.length > 0 ? names : line.refuse(`no scene has "${part}" in its name`));
+  }
+  if (values.service !== undefined) return service(line.wholeNumber('service', values.service, 1));
+  return edge() && (isMutant || mixed());
+}
+
+process.exitCode = isKept() ? 0 : 1;

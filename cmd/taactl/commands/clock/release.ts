@@ -20,8 +20,9 @@ async function refuseAfterJump(connected: ClusterAccess, node: string): Promise<
   const answer = (await askAll(connected)).find((each) => each.node === node);
   const jump = answer !== undefined && 'value' in answer ? BigInt(answer.value.referenceJumpNs) : 0n;
   if (jump === 0n) return;
+  const size = jump === 1n ? '' : ` by ${formatNs(jump, true)}`;
   throw usageError(
-    `the reference of ${node} has jumped by ${formatNs(jump, true)}. Was the time that ${node} served before the jump right? ` +
+    `the reference of ${node} has jumped${size}. Was the time that ${node} served before the jump right? ` +
       'Add --earlier-time right, or --earlier-time wrong if its certificates need a doubt',
   );
 }

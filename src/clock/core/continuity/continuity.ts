@@ -11,7 +11,14 @@ import type { MonitorView } from '../sources/monitors.js';
 import type { SourceSet } from '../sources/source-set.js';
 import type { Timekeeper } from '../timekeeper.js';
 import { CarriedTime, isSameCount, type CarriedMemory } from './carried-time.js';
-import { JumpMonitor, type Jump, type Support } from './jump-monitor.js';
+import {
+  JumpMonitor,
+  type Approval,
+  type Jump,
+  type OscillatorEvidence,
+  type Support,
+  type WaitEnd,
+} from './jump-monitor.js';
 import { OutageMonitor, type ReferenceAnswer } from './outage-monitor.js';
 import { PeerWaits } from './peer-waits.js';
 import { Resumption } from './resumption.js';
@@ -20,6 +27,20 @@ export interface ContinuityMemory extends CarriedMemory {
   readonly isInOutage: boolean;
   readonly jump: Jump | null;
 }
+
+/** What the code that handles samples may do. It can begin a wait and report what the reference says, but never allow a step. */
+export type SampleContinuity = Pick<
+  Continuity,
+  | 'jump'
+  | 'isSteady'
+  | 'onAnswer'
+  | 'onAccepted'
+  | 'beginWait'
+  | 'joinWait'
+  | 'onJumpedTime'
+  | 'onMoved'
+  | 'awaitRound'
+>;
 
 export class Continuity {
   readonly #time: Timekeeper;
@@ -127,8 +148,8 @@ export class Continuity {
   }
 
   /** The oscillator may have stopped, moved or been replaced, so a difference from the earlier time says nothing about the reference. */
-  oscillatorDoubted(): void {
-    this.#carried.distrust();
+  oscillatorDoubted(evidence: OscillatorEvidence): void {
+    this.#jumps.dropEarlierBound(evidence);
   }
 
   epochEnded(): void {
@@ -160,7 +181,8 @@ export class Continuity {
 
   #beginWait(jump: Jump, began: 'contradicted' | 'joined' | 'acquired', evidence: string): void {
     const { isServing, now, out } = this.#time;
-    const detail = `the reference has jumped by ${jump.byNs.toString()} ns, ${evidence}`;
+    const size = jump.byNs === 0n ? '' : ` by ${jump.byNs.toString()} ns`;
+    const detail = `the reference has jumped${size}, ${evidence}`;
     if (isServing) this.#time.revise('referenceJumped', detail);
     this.#jumps.begin(jump, now.mono);
     this.#waitBegan = began;
@@ -179,17 +201,16 @@ export class Continuity {
     const isBack = this.#jumps.onMoved(says, this.#leap.table) && this.#hasProvedJump;
     const earlier = this.#carried.trustedBound(this.#leap.table);
     if (this.#waitBegan === 'joined' && earlier !== null && boundsExclude(earlier, says))
-      this.#waitBegan = 'contradicted';
-    if (isBack) this.#endWait('the reference has stepped back to the earlier time');
+      this.#waitBegan = this.#time.isServing ? 'contradicted' : 'acquired';
+    if (isBack) this.#endWait('returned', 'the reference has stepped back to the earlier time');
     this.#time.out.requestPersist();
     return isBack;
   }
 
   /** The clock may follow the reference, whatever time it served before. */
-  acceptReference(why: string): void {
-    this.#carried.distrust();
-    if (this.jump === null) this.#jumps.end();
-    else this.#endWait(why);
+  acceptReference(approval: Approval, why: string): void {
+    if (this.jump === null) this.#jumps.end(approval);
+    else this.#endWait(approval, why);
   }
 
   /** A clock that has changed its claim does not begin to serve before the peers have seen it. */
@@ -201,17 +222,25 @@ export class Continuity {
   checkWait(): void {
     const { jump } = this;
     if (jump === null) return;
-    const isAlone = this.#waitBegan === 'joined' && !this.#peers.isAnyWaiting;
-    const support = isAlone
-      ? { why: 'no other voter waits any more', blamesEarlierTime: false, needsNewSamples: true }
-      : this.#jumps.supportFor(jump, this.#monitors(), this.#time.now.mono);
-    if (support !== null) this.#follow(support);
+    const support = this.#jumps.supportFor(jump, this.#monitors(), this.#time.now.mono);
+    const isJoined = this.#waitBegan === 'joined';
+    if (isJoined && !this.#peers.isAnyWaiting) this.#leaveWait('no other voter waits any more');
+    else if (support !== null) this.#follow(support);
+    else if (isJoined && !this.#time.isServing && this.#jumps.isBacked)
+      this.#leaveWait('the synchronised voters form a majority with this clock');
   }
 
-  #follow({ why, blamesEarlierTime, needsNewSamples }: Support): void {
+  /** The reference may have stepped back since this clock's last sample. */
+  #leaveWait(why: string): void {
+    this.#endWait('left', why);
+    if (this.#time.isServing) this.#time.tracker.adoptHull();
+    else this.#time.step({ kind: 'reacquire' }, why);
+  }
+
+  #follow({ approval, why, blamesEarlierTime, needsNewSamples }: Support): void {
     const { isServing, tracker } = this.#time;
     const isFault = blamesEarlierTime && this.#waitBegan === 'contradicted';
-    this.acceptReference(why);
+    this.#endWait(approval, why);
     if (isFault) {
       // The reference has not jumped, so the oscillator has left the rate that was learnt.
       this.#time.forgetDrift();
@@ -220,8 +249,8 @@ export class Continuity {
     else if (needsNewSamples) this.#time.step({ kind: 'reacquire' }, why);
   }
 
-  #endWait(why: string): void {
-    this.#jumps.end();
+  #endWait(how: WaitEnd, why: string): void {
+    this.#jumps.end(how);
     this.#time.waitsAfterJump = false;
     if (!this.#time.isServing) this.awaitRound();
     this.#time.out.anomaly('jumpResolved', null, why);
@@ -238,12 +267,15 @@ export class Continuity {
 
   /** Decides after every input whether time may be served, and remembers what is served. */
   assess(isAgreed: boolean, isQuestioned: boolean): void {
+    this.#checkLoneService();
     if (!isQuestioned) this.#checkJump();
     this.#time.assess(isQuestioned || this.#jumps.forbidsServing);
     const { isServing, inDoubt, tracker, limits, now, out } = this.#time;
     const { standardPpb = null, lastSampleMono = now.mono } = tracker.known ?? {};
     if (isServing && tracker.bound !== null)
       this.#carried.onServed(tracker.bound, isAgreed && !inDoubt, standardPpb);
+    this.#jumps.onAssessed(isServing, isAgreed);
+    if (isServing) this.#resumption.onServed();
     const lacksReference = standardPpb !== null || now.mono - lastSampleMono > limits.staleAfterNs;
     if (this.#outages.check(now.mono, isServing && lacksReference)) out.requestPersist();
   }
@@ -251,7 +283,21 @@ export class Continuity {
   memory(): { readonly continuity?: ContinuityMemory } {
     const carried = this.#carried.memory(this.#time.now);
     if (carried === null) return {};
-    return { continuity: { ...carried, isInOutage: this.#outages.isInOutage, jump: this.#jumps.jump } };
+    // A stored wait counts as proved. The next run joins the others again if they still wait.
+    const jump = this.#hasProvedJump ? this.jump : null;
+    return { continuity: { ...carried, isInOutage: this.#outages.isInOutage, jump } };
+  }
+
+  /** A clock may have begun to serve before it could hear of a wait, for example in a partition. What it has served is then in doubt. */
+  #checkLoneService(): void {
+    const { isServing, tracker, limits } = this.#time;
+    if (!isServing || this.jump !== null || tracker.samples < limits.samplesNeeded) return;
+    const voter = this.#jumps.heldBackBy;
+    if (voter !== null)
+      this.#time.disrupt(
+        'outvoted',
+        `${voter} waits after a jump of the reference, and no majority has agreed with this clock`,
+      );
   }
 
   #checkJump(): void {
@@ -262,7 +308,9 @@ export class Continuity {
       areEnough: tracker.samples >= limits.samplesNeeded && tracker.addresses >= limits.addressesNeeded,
       areFromMostAddresses: 2 * tracker.addresses > this.#sources.answeringReferences(now.wallNs).length,
     };
-    const jump = this.#jumps.check(samples, this.#monitors(), this.#leap.table, now.mono);
-    if (jump !== null) this.#beginWait(jump, 'acquired', 'and the peers show that no oscillator has');
+    const wait = this.#jumps.check(samples, this.#monitors(), this.#leap.table, now.mono);
+    if (wait === null) return;
+    if (wait.voter !== null) this.#beginWait(wait.jump, 'joined', `as ${wait.voter} has found`);
+    else this.#beginWait(wait.jump, 'acquired', "and nothing shows that this host's oscillator has");
   }
 }

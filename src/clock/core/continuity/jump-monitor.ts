@@ -1,20 +1,16 @@
 /**
- * UTC(NICT) never steps, so a clock does not follow a jump of its reference by itself.
+ * UTC(NICT) never steps, so a clock does not follow a jump of its reference by itself. Only this file lets a clock accept a step.
  *
  * Terms: the *earlier bound* is the one with which the clock last served (./carried-time.ts). The *new bound* is what the samples since
- * then say. A serving clock learns of a jump from a vote among the addresses (../sources/reference-samples.ts). Any other clock decides
- * where it would start to serve again, so several samples have agreed by then:
+ * then say. A serving clock holds each sample against its bound, and learns of a jump from a vote among the addresses
+ * (../sources/reference-samples.ts). Any other clock is judged here, where it would begin to serve:
  *
- * | the new bound                                                      | the clock       |
- * | overlaps the earlier bound                                         | serves          |
- * | lies outside, and no majority shows that the oscillator was steady | serves          |
- * | lies outside, but a majority of the voters serves that time        | serves          |
- * | lies outside, but monitors that could stop the clock support it    | serves          |
- * | lies outside, from at most half of the answering addresses         | keeps acquiring |
- * | lies outside otherwise: the jump counts                            | waits           |
- *
- * The wait ends when the reference steps back by as much as it has jumped, by the same majority or monitors, by a learnt leap second, or
- * by a release.
+ * 1. A clock with other voters begins to serve only if the new bound overlaps the earlier one, or it has no earlier one. While a voter
+ *    waits after a jump, the clock must also form a majority with synchronised voters.
+ * 2. Otherwise the clock waits, until the step is approved (`Approval`) or the reference steps back by as much as it has jumped. A clock
+ *    that has only joined the wait of others leaves that wait with them.
+ * 3. Apart from an approval, only evidence about the clock's own oscillator (`OscillatorEvidence`) drops the earlier bound. Samples of the
+ *    reference, silent peers and the reboot of a peer are no such evidence.
  *
  * Invariant: no wait ends because two bounds overlap. The earlier bound widens by 54 ms an hour, and so grows over any jump in the end.
  */
@@ -39,6 +35,26 @@ export interface Jump {
   readonly says: Bound | null;
 }
 
+/** Who says that the reference is right, whatever time the clock served before. */
+export type Approval = 'release' | 'leapSecond' | 'monitors' | 'servingMajority';
+
+/** What shows, without the reference, that this host's oscillator may have stopped, moved or been replaced. */
+export type OscillatorEvidence =
+  | 'suspended'
+  | 'machineDisrupted'
+  | 'chronydUnsettled'
+  | 'movedAgainstStandard'
+  | 'movedAgainstPeers';
+
+/** `returned`: the reference has stepped back. `left`: the clock had only joined the wait of others. */
+export type WaitEnd = Approval | 'returned' | 'left';
+
+export interface Wait {
+  readonly jump: Jump;
+  /** The voter whose wait the clock joins; null if the clock has proved the jump itself. */
+  readonly voter: string | null;
+}
+
 /** What the samples of this epoch amount to. */
 export interface NewSamples {
   readonly bound: Bound;
@@ -49,6 +65,7 @@ export interface NewSamples {
 
 /** Who shows that the new bound is right. */
 export interface Support {
+  readonly approval: Approval;
   readonly why: string;
   /** The reference has not jumped for anybody else, or is proved right. So the earlier time was wrong. */
   readonly blamesEarlierTime: boolean;
@@ -74,8 +91,13 @@ export class JumpMonitor {
   #sinceMono: MonoNs;
   #hasCompany = false;
   #isUndecided = false;
-  /** What the rounds have shown since the first sample of this epoch. One lost datagram must not decide. */
-  #rounds = { isSteady: false, isServedByMajority: false };
+  /** The last wait has ended with proof or approval, so the waits of others do not hold the clock back. Lasts until the clock serves. */
+  #isVouched = false;
+  /** The present service began with such an end, or a majority has agreed with it since. */
+  #isAdmitted = false;
+  #lastRound: RoundViews | null = null;
+  /** In some round since the first sample of this epoch. One lost datagram must not decide. */
+  #isServedByMajority = false;
   /** In the last round, a majority had asked the reference since the wait began, and had found no jump. */
   #isMajorityContent = false;
 
@@ -102,33 +124,59 @@ export class JumpMonitor {
     return this.#oscillators.isSteady;
   }
 
+  /** In the last round, this clock formed a majority with synchronised voters. */
+  get isBacked(): boolean {
+    if (this.#lastRound === null) return false;
+    const { voters, selfVotes, majority } = this.#lastRound;
+    return voters.filter(({ name }) => this.#peers.isContent(name)).length + Number(selfVotes) >= majority;
+  }
+
+  /** The clock may step. The reason is demanded so that the two lists name every way to a step. */
+  dropEarlierBound(_reason: Approval | OscillatorEvidence): void {
+    this.#carried.distrust();
+  }
+
+  /** The voter whose wait keeps this clock from serving; null if there is none. */
+  get heldBackBy(): string | null {
+    return this.#isVouched || this.#isAdmitted || this.isBacked ? null : this.#peers.waitingSince(0n);
+  }
+
+  /** Called after every input. @param isAgreed a majority of the cluster agrees with the clock */
+  onAssessed(isServing: boolean, isAgreed: boolean): void {
+    this.#isAdmitted = isServing && (this.#isAdmitted || this.#isVouched || isAgreed);
+    this.#isVouched &&= !isServing;
+  }
+
   epochEnded(): void {
     this.#isUndecided = false;
-    this.#rounds = { isSteady: false, isServedByMajority: false };
+    this.#isServedByMajority = false;
   }
 
   begin(jump: Jump, now: MonoNs): void {
     this.#jump = jump;
     this.#sinceMono = now;
     this.#hasCompany = false;
+    this.#isVouched = false;
     this.#isMajorityContent = false;
-    this.#rounds.isServedByMajority = false;
+    this.#isServedByMajority = false;
   }
 
-  /** The wait is over. */
-  end(): void {
+  /** The wait is over, or need not begin. After `returned` and `left`, the earlier bound still guards the next samples. */
+  end(how: WaitEnd): void {
+    if (how !== 'returned' && how !== 'left') this.dropEarlierBound(how);
+    this.#isVouched = how !== 'left';
     this.#jump = null;
     this.#isUndecided = false;
     this.#isMajorityContent = false;
-    this.#rounds.isServedByMajority = false;
+    this.#isServedByMajority = false;
   }
 
   /** @param newBound what the samples of this epoch say; null while the clock serves, or has no sample */
   onRound(views: RoundViews, newBound: Bound | null, now: MonoNs): OscillatorFinding {
     const finding = this.#oscillators.onRound(views, now);
-    if (finding === 'moved') this.#carried.distrust();
+    if (finding === 'moved') this.dropEarlierBound('movedAgainstPeers');
     this.#hasCompany ||= this.#peers.isAnyWaiting;
-    this.#rounds.isSteady ||= newBound !== null && finding === 'steady';
+    this.#lastRound = views;
     this.#countVoters(views, newBound, now);
     return finding;
   }
@@ -145,31 +193,49 @@ export class JumpMonitor {
         : [],
     );
     const telling = serving.filter((claim) => before !== null && tells(claim, after, before));
-    this.#rounds.isServedByMajority ||= telling.length >= views.majority;
+    this.#isServedByMajority ||= telling.length >= views.majority;
     // Over a long path no claim tells a small jump from none. But a voter that has asked the reference since would have noticed it.
     const haveAsked = jump !== null && now - this.#sinceMono >= everyPeerHasAskedNs(this.#profile);
     const content = serving.filter((claim) => !excludes(claim, after) && this.#peers.isContent(claim.name));
     this.#isMajorityContent = haveAsked && content.length >= views.majority;
   }
 
-  /** Called after every input while the clock acquires time. @returns a jump that has just been found; otherwise null */
-  check(samples: NewSamples, monitors: readonly MonitorView[], table: LeapTable, now: MonoNs): Jump | null {
+  /** Called after every input while the clock acquires time. @returns the wait that must begin; otherwise null */
+  check(samples: NewSamples, monitors: readonly MonitorView[], table: LeapTable, now: MonoNs): Wait | null {
     this.#isUndecided = false;
+    this.#isAdmitted = false;
     if (!samples.areEnough) return null;
     if (this.#jump !== null) {
       if (this.#jump.says === null) this.narrow(samples.bound);
       return null;
     }
-    const earlier = this.#carried.trustedBound(table);
-    if (earlier === null || !boundsExclude(earlier, samples.bound) || !this.#rounds.isSteady) return null;
-    const says = withRate(samples.bound, now, earlier.ratePpb, earlier.rhoPpb);
-    const jump = { byNs: middleOf(says) - middleOf(claimAt(earlier, now)), says };
-    if (this.supportFor(jump, monitors, now) !== null) {
-      this.#carried.distrust();
+    // To a single site, a pause of its machine looks exactly like a jump.
+    if (!this.#peers.hasVoters) return null;
+    const wait = this.#provedWait(samples.bound, table, now) ?? this.#joinedWait(samples.bound, now);
+    if (wait === null) return null;
+    const support = this.supportFor(wait.jump, monitors, now);
+    if (support !== null) {
+      this.end(support.approval);
       return null;
     }
     this.#isUndecided = !samples.areFromMostAddresses;
-    return this.#isUndecided ? null : jump;
+    return this.#isUndecided ? null : wait;
+  }
+
+  #provedWait(newBound: Bound, table: LeapTable, now: MonoNs): Wait | null {
+    const earlier = this.#carried.trustedBound(table);
+    if (earlier === null || !boundsExclude(earlier, newBound)) return null;
+    const says = withRate(newBound, now, earlier.ratePpb, earlier.rhoPpb);
+    return { jump: { byNs: middleOf(says) - middleOf(claimAt(earlier, now)), says }, voter: null };
+  }
+
+  /** The size of the jump is taken from the earlier bound that a waiting voter states, and is 0 if none does. */
+  #joinedWait(says: Bound, now: MonoNs): Wait | null {
+    const voter = this.heldBackBy;
+    if (voter === null) return null;
+    const after = claimAt(says, now);
+    const before = this.#lastRound?.voters.find((each) => waitsAfterJump(each) && each.claim !== null)?.claim;
+    return { jump: { byNs: middleOf(after) - middleOf(before ?? after), says }, voter };
   }
 
   /** A later sample agrees with the new bound. */
@@ -187,21 +253,28 @@ export class JumpMonitor {
     const from = jump.says;
     const step = middleOf(to) - middleOf(claimAt(from, to.mono));
     const byNs = jump.byNs + step;
-    this.#jump = { byNs, says: to };
-    this.#rounds.isServedByMajority = false;
-    // Each of the two steps is known to the width of a bound and the drift between two samples. A silence does not widen this allowance.
-    const allowance = widthOf(from) + widthOf(to) + 2n * scaleUp(this.#profile.pollNs, to.rhoPpb);
-    const isUndone = [allowance, step, jump.byNs].every((limit) => magnitude(byNs) < magnitude(limit));
+    // An oscillator that has left its rate shows such a step every few polls. The steps would use up the requests, and add up to a return.
+    this.#jump = { byNs, says: { ...to, ratePpb: 0n, rhoPpb: this.#profile.rhoColdPpb } };
+    this.#isServedByMajority = false;
     const earlier = this.#carried.trustedBound(table);
-    return isUndone && earlier !== null && !boundsExclude(earlier, to);
+    if (earlier === null) return false;
+    // Each of the two steps is known to the width of a bound and the drift between two samples. A silence does not widen this allowance.
+    const allowance = widthOf(from) + widthOf(to) + 2n * scaleUp(this.#profile.pollNs, earlier.rhoPpb);
+    const isUndone = [allowance, step, jump.byNs].every((limit) => magnitude(byNs) < magnitude(limit));
+    return isUndone && !boundsExclude(earlier, to);
   }
 
   /** Null if nobody shows that the new bound is right. @param monitors the authenticated ones that answer */
   supportFor({ byNs, says }: Jump, monitors: readonly MonitorView[], now: MonoNs): Support | null {
     if (says === null) return null;
-    if (this.#rounds.isServedByMajority || this.#isMajorityContent) {
+    if (this.#isServedByMajority || this.#isMajorityContent) {
       const why = 'a majority of the voters serves the time of the reference';
-      return { why, blamesEarlierTime: !this.#hasCompany, needsNewSamples: true };
+      return {
+        approval: 'servingMajority',
+        why,
+        blamesEarlierTime: !this.#hasCompany,
+        needsNewSamples: true,
+      };
     }
     const after = claimAt(says, now);
     const before = shifted(after, -byNs);
@@ -211,6 +284,7 @@ export class JumpMonitor {
     if (!canStopClock(supporting, telling(before, after))) return null;
     const names = supporting.map(({ name }) => name).join(', ');
     return {
+      approval: 'monitors',
       why: `the monitors ${names} agree with the reference`,
       blamesEarlierTime: true,
       needsNewSamples: false,

@@ -14,6 +14,8 @@ const inAnyEpoch = (view: NodeView): NodeView => ({ ...view, epoch: 0 });
 
 export class OscillatorCheck {
   readonly #tracks = new Map<string, OscillatorTrack>();
+  /** The least that each peer's oscillator had counted when it last answered. */
+  readonly #counts = new Map<string, bigint>();
   /** Rounds for which the last `steady` still counts. One or two lost datagrams do not end it. */
   #steadyRounds = 0;
 
@@ -36,9 +38,11 @@ export class OscillatorCheck {
   }
 
   #compare(self: NodeView, peer: NodeView, now: MonoNs): OscillatorFinding {
-    const known = this.#tracks.get(peer.name);
+    // Only a reboot sets a count back, and no fault of this host's oscillator can look like that.
+    const hasRebooted = now + peer.oscillator.hi < (this.#counts.get(peer.name) ?? 0n);
+    this.#counts.set(peer.name, now + peer.oscillator.lo);
+    const known = hasRebooted ? undefined : this.#tracks.get(peer.name);
     if (known?.update(self, peer, now) === null) return 'steady';
-    // A peer that has rebooted is compared from here on.
     const track = new OscillatorTrack();
     track.update(self, peer, now);
     this.#tracks.set(peer.name, track);

@@ -27,6 +27,10 @@ export class PeerWaits {
     else if (!this.#waiting.has(peer)) this.#waiting.set(peer, now);
   }
 
+  get hasVoters(): boolean {
+    return this.#voters.length > 0;
+  }
+
   get isAnyWaiting(): boolean {
     return this.#waiting.size > 0;
   }

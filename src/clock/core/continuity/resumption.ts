@@ -33,6 +33,7 @@ export class Resumption {
   readonly #startedMono: MonoNs;
   /** The voters confirmed the earlier bound in the last round. */
   #wasConfirmed = false;
+  #hasServed = false;
 
   constructor(time: Timekeeper, carried: CarriedTime, leap: LeapTracker, profile: ClockProfile) {
     this.#time = time;
@@ -40,6 +41,10 @@ export class Resumption {
     this.#leap = leap;
     this.#profile = profile;
     this.#startedMono = time.now.mono;
+  }
+
+  onServed(): void {
+    this.#hasServed = true;
   }
 
   onRound(views: RoundViews): void {
@@ -71,8 +76,8 @@ export class Resumption {
 
   /** The bound with which the previous run served, if nothing but the restart keeps this clock from serving; otherwise null. */
   #earlierBound(): Bound | null {
-    const { isServing, takesSamples, waitsForOperator, knowsOscillator, tracker } = this.#time;
-    if (isServing || tracker.resumedWith !== null || !takesSamples || waitsForOperator) return null;
+    const { takesSamples, waitsForOperator, knowsOscillator, tracker } = this.#time;
+    if (this.#hasServed || tracker.resumedWith !== null || !takesSamples || waitsForOperator) return null;
     const bound = this.#carried.hasStopped ? null : this.#carried.trustedBound(this.#leap.table);
     if (bound === null) return null;
     const { rhoColdPpb, rhoFloorPpb } = this.#profile;

@@ -60,12 +60,21 @@ export class AddressRotation {
     return addresses.filter((address) => !this.#silent.has(address));
   }
 
+  /** Those of the addresses that have left their last request without a sample, but not the one before. */
+  missedOnce(addresses: readonly string[]): readonly string[] {
+    return addresses.filter((address) => this.#silent.get(address) === 1);
+  }
+
   answered(address: string, askable: readonly string[]): void {
     // A silence of all addresses says nothing against any one that answered before.
     if (this.answering(askable).length === 0) for (const other of this.#heard) this.#silent.delete(other);
     this.#silent.delete(address);
     this.#heard = [address, ...this.#heard.filter((other) => other !== address)].slice(0, MAX_HEARD);
     this.#unroutable.clear();
+  }
+
+  forgetSilence(address: string): void {
+    this.#silent.delete(address);
   }
 
   unanswered(address: string): void {

@@ -1,5 +1,6 @@
 /** Runs an inquiry (./inquiry.ts): asks all addresses at once, says when their answers suffice, and excludes the outvoted ones. */
 
+import { clamp, MINUTE } from '../../../time/types.js';
 import type { Bound } from '../bound.js';
 import type { ClockProfile } from '../profile.js';
 import type { Timekeeper } from '../timekeeper.js';
@@ -17,6 +18,7 @@ interface OpenVote {
   readonly inquiry: Inquiry<Answer>;
   /** When the addresses were last asked, and the number of answers until then; null before the first time. */
   asked: { readonly mono: bigint; readonly answers: number } | null;
+  answeredMono: bigint;
   isReported: boolean;
 }
 
@@ -43,7 +45,8 @@ export class AddressVote {
 
   /** @param incumbent what the clock knew; null if it has dropped that */
   open(incumbent: Bound | null, challenger: Side<Answer>): void {
-    this.#open = { inquiry: new Inquiry(incumbent, challenger), asked: null, isReported: false };
+    const inquiry = new Inquiry(incumbent, challenger, this.#profile.rhoColdPpb);
+    this.#open = { inquiry, asked: null, answeredMono: this.#time.now.mono, isReported: false };
   }
 
   close(): void {
@@ -51,8 +54,21 @@ export class AddressVote {
     this.#open = null;
   }
 
+  /** One answer in an outage must not pause the audits until the outage ends. The next contradiction opens a new vote. */
+  closeIfUnanswered(): void {
+    if (this.#open === null) return;
+    const { mono, wallNs } = this.#time.now;
+    const { staleAfterNs } = this.#profile;
+    // A few lost packets can make all addresses look silent. They must neither restart a vote nor end a tie.
+    const seemsSilent = this.needsAnswers && this.#sources.answeringReferences(wallNs).length === 0;
+    const patienceNs = seemsSilent ? clamp(staleAfterNs, 0n, MINUTE) : 2n * staleAfterNs;
+    if (mono - this.#open.answeredMono > patienceNs) this.close();
+  }
+
   add(answer: Answer): void {
-    this.#open?.inquiry.add(answer);
+    if (this.#open === null) return;
+    this.#open.inquiry.add(answer);
+    this.#open.answeredMono = this.#time.now.mono;
   }
 
   /** Asks every address, those without a vote first, and again for as long as that brings answers. */
@@ -73,7 +89,7 @@ export class AddressVote {
     const { inquiry, isReported } = this.#open;
     const { isServing, waitsAfterJump, now, out } = this.#time;
     const answering = this.#sources.answeringReferences(now.wallNs);
-    const majority = inquiry.majorityOf(answering);
+    const majority = inquiry.majorityOf(answering, this.#sources.referencesMissedOnce(now.wallNs));
     const isComplete =
       inquiry.answers >= this.#profile.samplesNeeded &&
       answering.every((address) => inquiry.hasHeard(address));
@@ -83,7 +99,7 @@ export class AddressVote {
       this.close();
       return majority;
     }
-    if (isComplete && answering.length > 0 && !isReported) {
+    if (isComplete && !this.needsAnswers && answering.length > 0 && !isReported) {
       this.#open.isReported = true;
       const detail =
         `of the addresses that answer (${answering.join(', ')}), too few agree on one time, so nobody is audited here: ` +

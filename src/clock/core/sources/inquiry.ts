@@ -19,6 +19,12 @@ import type { Sample } from '../sample.js';
 /** A side keeps this many of its answers, which is twice what a start needs. */
 const ANSWERS_KEPT = 16;
 
+/**
+ * A lost packet must not break a tie, and a server that is switched off must not keep it for ever. So a silent address still counts among
+ * those of which a majority is needed, for this many further answers. It is asked again within that time.
+ */
+const SILENCE_COUNTS_FOR = 24;
+
 export interface Vote {
   readonly address: string;
   readonly sample: Sample;
@@ -61,17 +67,27 @@ interface Party<T extends Vote> {
 
 export class Inquiry<T extends Vote> {
   readonly #rate: Rate;
+  /** For a third side. It may mean that the oscillator has left the assumed rate, at which no two answers would ever agree. */
+  readonly #anyRate: Rate;
   readonly #incumbent: Party<T> | null;
   readonly #votes = new Map<string, { readonly answer: T; readonly party: Party<T> }>();
+  /** By address, the number of answers when it last voted. */
+  readonly #votedAt = new Map<string, number>();
   #answers: number;
 
   /** @param incumbent null if the clock has dropped what it knew */
-  constructor(incumbent: Bound | null, challenger: Side<T>) {
+  constructor(incumbent: Bound | null, challenger: Side<T>, rhoColdPpb: bigint) {
     this.#rate = challenger.bound;
+    this.#anyRate = { ratePpb: 0n, rhoPpb: rhoColdPpb };
     this.#incumbent = incumbent && { side: { bound: incumbent, answers: [] }, firstSaid: incumbent };
     const party = { side: challenger, firstSaid: challenger.bound };
-    for (const answer of challenger.answers) this.#votes.set(answer.address, { answer, party });
     this.#answers = challenger.answers.length;
+    for (const answer of challenger.answers) this.#cast(answer, party);
+  }
+
+  #cast(answer: T, party: Party<T>): void {
+    this.#votes.set(answer.address, { answer, party });
+    this.#votedAt.set(answer.address, this.#answers);
   }
 
   /** Number of answers so far, those of the challenger included. */
@@ -90,18 +106,25 @@ export class Inquiry<T extends Vote> {
     const [nearest] = this.#parties()
       .filter(({ side }) => joined(side, answer) !== null)
       .sort((a, b) => distance(a.side) - distance(b.side));
-    const side = (nearest && joined(nearest.side, answer)) ?? sideOf(answer, this.#rate);
+    const side = (nearest && joined(nearest.side, answer)) ?? sideOf(answer, this.#anyRate);
     const party = nearest ?? { side, firstSaid: side.bound };
     party.side = side;
-    this.#votes.set(answer.address, { answer, party });
     this.#answers++;
+    this.#cast(answer, party);
   }
 
-  /** The side for which more than half of these addresses vote; null while there is none. */
-  majorityOf(answering: readonly string[]): Majority<T> | null {
+  /**
+   * The side for which more than half of the addresses vote; null while there is none.
+   * @param missedOnce the addresses that have left only their last request unanswered
+   */
+  majorityOf(answering: readonly string[], missedOnce: readonly string[]): Majority<T> | null {
     const votersOf = (party: Party<T>): readonly string[] =>
       answering.filter((address) => this.#votes.get(address)?.party === party);
-    const winner = this.#parties().find((party) => 2 * votersOf(party).length > answering.length);
+    const recent = [...this.#votedAt.keys(), ...missedOnce].filter(
+      (address) => this.#answers - (this.#votedAt.get(address) ?? 0) < SILENCE_COUNTS_FOR,
+    );
+    const entitled = new Set([...answering, ...recent]);
+    const winner = this.#parties().find((party) => 2 * votersOf(party).length > entitled.size);
     if (winner === undefined) return null;
     const { side, firstSaid } = winner;
     const outvoted = [...this.#votes.values()]

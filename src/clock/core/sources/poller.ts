@@ -8,27 +8,29 @@ import { AddressMonitor } from './address-monitor.js';
 import type { SourceFaultCode } from '../events.js';
 import { ADDRESSES_TO_VOTE } from './address-vote.js';
 import type { ClockProfile } from '../profile.js';
+import type { ReferenceSamples } from './reference-samples.js';
 import type { SourceSet } from './source-set.js';
 import type { Timekeeper } from '../timekeeper.js';
+
+type VoteState = Pick<ReferenceSamples, 'isQuestioned' | 'needsVotes'>;
 
 export class SourcePoller {
   readonly #time: Timekeeper;
   readonly #sources: SourceSet;
   readonly #pollNs: bigint;
-  readonly #needsVotes: () => boolean;
+  readonly #vote: VoteState;
   readonly #addresses: AddressMonitor;
 
-  /** @param needsVotes whether a vote among the addresses needs more answers. For a clock that does not serve, that is a start */
   constructor(
     time: Timekeeper,
     sources: SourceSet,
     { pollNs }: Pick<ClockProfile, 'pollNs'>,
-    needsVotes: () => boolean,
+    vote: VoteState,
   ) {
     this.#time = time;
     this.#sources = sources;
     this.#pollNs = pollNs;
-    this.#needsVotes = needsVotes;
+    this.#vote = vote;
     this.#addresses = new AddressMonitor(time.limits);
   }
 
@@ -113,14 +115,16 @@ export class SourcePoller {
     if (!takesSamples || (isServing && tracker.samples === 0)) return false;
     // A resumed clock only wants its estimate back, which is not worth the requests of a later start.
     if (isServing && tracker.resumedWith !== null && this.#sources.isBudgetLow) return false;
-    return tracker.samples < limits.samplesNeeded || (!isServing && this.#needsVotes());
+    // A tie gives no samples, and would use up the requests that the start needs once the tie is over.
+    if (!isServing && this.#vote.isQuestioned) return this.#vote.needsVotes;
+    return tracker.samples < limits.samplesNeeded;
   }
 
   /** Number of addresses that must answer before silent ones are skipped. */
   #addressesWanted(): number {
     const { isServing, limits, tracker } = this.#time;
     if (isServing && tracker.addresses >= limits.addressesNeeded) return 1;
-    if (this.#needsVotes()) return ADDRESSES_TO_VOTE;
+    if (this.#vote.needsVotes) return ADDRESSES_TO_VOTE;
     return tracker.addresses < limits.addressesNeeded ? limits.addressesNeeded : 1;
   }
 }

@@ -56,6 +56,9 @@ const KEPT_FROM_LATE_SAMPLES = 20;
 const UNANSWERED_TO_KEEP = 3;
 const KEPT_FOR_LOSSES = 2;
 
+/** So often in one silence are the excluded addresses tested. Later the bound has grown, and would hide their error. */
+const RETESTS_IN_SILENCE = 3;
+
 const later = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 const sooner = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
@@ -84,6 +87,7 @@ export class SourcePolling {
   #followUps = 0;
   /** Requests since the last sample that have left the host and got none. */
   #unanswered: number;
+  #retests = 0;
   /** This run has got a sample. */
   #hasAnswered = false;
   /** Responses since the last RATE, or since the back-off factor last changed. */
@@ -155,6 +159,10 @@ export class SourcePolling {
     return this.#rotation.answering(this.#askable(wallNs));
   }
 
+  missedOnce(wallNs: bigint): readonly string[] {
+    return this.#rotation.missedOnce(this.#askable(wallNs));
+  }
+
   #askable(wallNs: bigint): readonly string[] {
     return this.addresses.filter((address) => mayAsk(this.#backOff, address, wallNs));
   }
@@ -179,7 +187,16 @@ export class SourcePolling {
     return isOnTrial(this.#backOff, address);
   }
 
+  /** If no other address answers, tests the excluded ones before their day is over. They may have been repaired. */
+  retestIfSilent(mono: bigint, wallNs: bigint): void {
+    if (this.#retests >= RETESTS_IN_SILENCE || this.#urgent !== null || this.answering(wallNs).length > 0)
+      return;
+    const excluded = this.addresses.filter((address) => this.isOnTrial(address));
+    if (this.askAtOnce(excluded, mono, wallNs).length > 0) this.#retests++;
+  }
+
   readmit(address: string): void {
+    if (this.isOnTrial(address)) this.#rotation.forgetSilence(address);
     this.#backOff = readmitAddress(this.#backOff, address);
   }
 
@@ -196,9 +213,12 @@ export class SourcePolling {
   /** The server responded with a sample. */
   answered(address: string): void {
     const { updatedWallNs } = this.#budget;
+    // The answer of an excluded address does not end the silence of the others.
+    if (!mayAsk(this.#backOff, address, updatedWallNs)) return;
     this.#rotation.answered(address, this.#askable(updatedWallNs));
     this.#unanswered = 0;
     this.#hasAnswered = true;
+    if (!this.isOnTrial(address)) this.#retests = 0;
     if (this.#startedMono !== null) this.#cutPauseShort(updatedWallNs);
     this.#responsesSinceRate++;
     if (this.#responsesSinceRate < RESPONSES_TO_RELAX) return;

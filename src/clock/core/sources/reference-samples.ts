@@ -18,7 +18,7 @@
 
 import { NS_PER_MS, NS_PER_S, taiNs } from '../../../time/types.js';
 import { boundFromSample, boundsExclude, intersectSample, scaleUp, type Bound } from '../bound.js';
-import type { Continuity } from '../continuity/continuity.js';
+import type { SampleContinuity } from '../continuity/continuity.js';
 import type { LeapTracker } from '../leap/leap-tracker.js';
 import type { SmearMonitor } from '../leap/smear-monitor.js';
 import { everyPeerHasAskedNs, type ClockProfile, tuning } from '../profile.js';
@@ -37,7 +37,7 @@ export interface ReferenceParts {
   readonly time: Timekeeper;
   readonly sources: SourceSet;
   readonly leap: LeapTracker;
-  readonly continuity: Continuity;
+  readonly continuity: SampleContinuity;
   readonly standard: FrequencyStandard | null;
   readonly smear: SmearMonitor;
   readonly reports: SampleReports;
@@ -92,7 +92,7 @@ export class ReferenceSamples {
     if (this.#hasMissedLeap(answer)) return;
     if (this.#vote.isOpen) this.#onVote(answer);
     else if (says !== null) this.#onAnswerInWait(answer, says);
-    else if (this.#isOnlyTested(answer)) this.#retest(answer);
+    else if (this.isOnlyTested(answer)) this.#retest(answer);
     else if (this.#aside !== null && intersectSample(this.#aside.bound, answer.sample) === null) {
       this.#vote.open(this.#time.tracker.bound, this.#aside);
       this.#onVote(answer);
@@ -109,6 +109,7 @@ export class ReferenceSamples {
 
   /** Called after every input, before the state of the clock is assessed. */
   update(): void {
+    if (this.#awaitsRound === null) this.#vote.closeIfUnanswered();
     this.#decide();
     this.#updateHull();
     this.#vote.askOn();
@@ -249,10 +250,11 @@ export class ReferenceSamples {
   }
 
   /** A clock that has no time, or no other address, takes the answer of an excluded address like any other. */
-  #isOnlyTested({ source: { polling }, address }: Answer): boolean {
+  isOnlyTested({ source: { polling }, address }: Answer): boolean {
     const { isServing, now } = this.#time;
     if (!isServing || !polling.isOnTrial(address)) return false;
-    return this.#parts.sources.answeringReferences(now.wallNs).some((other) => !polling.isOnTrial(other));
+    const others = [...polling.addresses, ...this.#parts.sources.answeringReferences(now.wallNs)];
+    return others.some((other) => !polling.isOnTrial(other));
   }
 
   #readmit({ source, address }: Answer): void {
@@ -266,7 +268,10 @@ export class ReferenceSamples {
     this.#time.out.requestPersist();
   }
 
-  /** An excluded address returns only with a sample that fits, and is too quick to hide an error. That sample is not used, and another address is asked. */
+  /**
+   * An excluded address returns only with a sample that fits. While others answer, the sample must also be too quick to hide an error.
+   * That sample is not used, and another address is asked.
+   */
   #retest(answer: Answer): void {
     const { source, address, sample } = answer;
     const { tracker, now, out } = this.#time;
@@ -278,7 +283,8 @@ export class ReferenceSamples {
       source.polling.exclude(address, now.wallNs);
       this.#parts.reports.rejected(source, address, 'innovation');
       out.requestPersist();
-    } else if (doubt === undefined) this.#readmit(answer);
+    } else if (doubt === undefined || this.#parts.sources.answeringReferences(now.wallNs).length === 0)
+      this.#readmit(answer);
     source.polling.scheduleFollowUp('unanswered', now.mono, now.wallNs);
   }
 
@@ -378,8 +384,8 @@ export class ReferenceSamples {
       this.#goOnWith(rest, answers);
       this.#vote.excludeOutvoted(majority);
     } else if (answers.some(({ sample }) => this.#hasCreptTo(sample))) {
+      // A change of route before a jump looks the same, so the earlier bound stays, and judges the next acquisition.
       this.#time.forgetDrift();
-      this.#parts.continuity.oscillatorDoubted();
       this.#time.disrupt('emptyIntersection', `${majority.addresses.join(', ')} drift away from this clock`);
     } else if (this.#isSteady) {
       this.#parts.continuity.beginWait(bound);

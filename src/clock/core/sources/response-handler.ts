@@ -6,7 +6,7 @@
  */
 
 import { taiNs, type ReferenceAnomaly } from '../../../time/types.js';
-import type { Continuity } from '../continuity/continuity.js';
+import type { SampleContinuity } from '../continuity/continuity.js';
 import type { HostReport } from '../host-clock/host-report.js';
 import type { LeapTracker } from '../leap/leap-tracker.js';
 import { MonitorPanel } from './monitor-panel.js';
@@ -26,7 +26,7 @@ export class ResponseHandler {
   readonly #time: Timekeeper;
   readonly #sources: SourceSet;
   readonly #leap: LeapTracker;
-  readonly #continuity: Continuity;
+  readonly #continuity: SampleContinuity;
   readonly #standard: FrequencyStandard | null;
   readonly #rhoColdPpb: bigint;
   readonly #smear: SmearMonitor;
@@ -38,7 +38,7 @@ export class ResponseHandler {
     time: Timekeeper,
     sources: SourceSet,
     leap: LeapTracker,
-    continuity: Continuity,
+    continuity: SampleContinuity,
     standard: FrequencyStandard | null,
     profile: ClockProfile,
     driftPpb: number | null,
@@ -124,6 +124,8 @@ export class ResponseHandler {
     source.polling.unanswered(address);
     // Otherwise every lost packet, and every retry of an address without a route, would let the bound grow for a second interval.
     if (source.role !== 'monitor') source.polling.scheduleFollowUp('unanswered', mono, wallNs);
+    // Only a serving clock can tell whether an excluded address is right again.
+    if (this.#time.isServing && !this.#time.waitsAfterJump) source.polling.retestIfSilent(mono, wallNs);
     this.#reports.rejected(source, address, 'answered');
   }
 
@@ -190,8 +192,16 @@ export class ResponseHandler {
 
   #onReferenceSample(answer: Answer): void {
     const { source, address, sample } = answer;
-    this.#continuity.onAnswer({ source: source.config.name, address, sample, isReceiver: source.isReceiver });
-    this.#standard?.onReferenceHeard();
+    // An address that is known to be wrong neither ends an outage nor contradicts the time that was carried through it.
+    if (!this.references.isOnlyTested(answer)) {
+      this.#continuity.onAnswer({
+        source: source.config.name,
+        address,
+        sample,
+        isReceiver: source.isReceiver,
+      });
+      this.#standard?.onReferenceHeard();
+    }
     if (!this.#time.takesSamples) return;
     this.#recordLeapIndicator(answer, true);
     this.references.onAnswer(answer);

@@ -105,6 +105,11 @@ export class SourceSet {
     return [...new Set(this.#references().flatMap(({ polling }) => polling.answering(wallNs)))];
   }
 
+  /** The addresses of the references whose silence may be a single lost packet. */
+  referencesMissedOnce(wallNs: bigint): readonly string[] {
+    return this.#references().flatMap(({ polling }) => polling.missedOnce(wallNs));
+  }
+
   /** Asks the references beside their schedule. @param choose gets the addresses of each that are not excluded, and returns those to ask */
   askAtOnce(choose: (addresses: readonly string[]) => readonly string[], { mono, wallNs }: InputTime): void {
     for (const { polling } of this.#references()) {

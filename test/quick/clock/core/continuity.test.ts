@@ -4,6 +4,7 @@ import test from 'ava';
 import type { Bound } from '../../../../src/clock/core/bound.js';
 import { decodeMemory, encodeMemory, type ClockMemory } from '../../../../src/clock/core/memory.js';
 import { NOTHING_KNOWN } from '../../../../src/clock/core/packets/peer-packet.js';
+import { profiles } from '../../../../src/clock/core/profile.js';
 import { builtinLeapTable, withLeap } from '../../../../src/time/leap-table.js';
 import { HOUR, MINUTE, monoNs, NS_PER_MS, NS_PER_S, taiNs } from '../../../../src/time/types.js';
 import { distantSite, type Site } from '../../../support/clock/distant-site.js';
@@ -205,13 +206,49 @@ test('a clock whose own oscillator has jumped follows the reference', (t) => {
   t.is(site.jump(), null);
 });
 
-test('a clock that hears no peers follows the reference, because its oscillator may have jumped', (t) => {
+test('a clock that hears no peers waits after a jump, until a majority serves the new time', (t) => {
   const site = serving();
   site.others.answer = false;
   site.world.run(2n * MINUTE);
   site.world.server().error = JUMP;
+  t.false(site.servesWrongTime(15n * MINUTE));
+  t.true(isNear(site.jump(), JUMP));
+  Object.assign(site.others, { answer: true, error: JUMP });
+  site.world.run(3n * MINUTE);
+  t.true(site.serves());
+});
+
+test('a clock whose other voters were removed follows the reference, because its oscillator may have jumped', (t) => {
+  const site = serving();
+  site.world.input({ kind: 'peers', peers: { peers: [{ name: 'osaka', votes: false }], votes: true } });
+  site.world.run(2n * MINUTE);
+  site.others.error = null;
+  site.world.server().error = JUMP;
   t.true(site.servesWrongTime(15n * MINUTE));
   t.is(site.jump(), null);
+});
+
+test('the vote of a single address proves a jump although every third packet is lost', (t) => {
+  const site = serving({ profile: profiles.leased, addresses: ['192.0.2.1'] });
+  let requests = 0;
+  site.world.send = () => requests++ % 3 !== 0;
+  site.world.server().error = JUMP;
+  site.world.run(5n * MINUTE);
+  t.true(isNear(site.jump(), JUMP));
+});
+
+test('the release of a quarantine approves no jump that the clock has not shown', (t) => {
+  const site = serving({ monitors: ['a', 'b'], operators: { a: 'A', b: 'B' } });
+  for (const name of ['a', 'b'])
+    Object.assign(site.world.server(name), { authenticated: true, error: -JUMP });
+  site.world.run(20n * MINUTE);
+  t.is(site.world.reading().state, 'quarantined');
+  for (const name of ['a', 'b']) site.world.server(name).up = false;
+  site.world.server().error = JUMP;
+  site.others.error = null;
+  site.world.input({ kind: 'release', what: 'latch', number: 1 });
+  t.false(site.servesWrongTime(15n * MINUTE));
+  t.true(isNear(site.jump(), JUMP));
 });
 
 test('a wrong address among right ones is no jump', (t) => {

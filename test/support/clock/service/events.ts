@@ -21,6 +21,9 @@ const WARM_UP_NS = 2n * HOUR;
 /** By how much the bound grows between two requests. */
 const DRIFT_NS = ms(4);
 
+/** A wrong machine is repaired after this time. */
+const WRONG_FOR_NS = 12n * HOUR;
+
 const detourOf = ({ around }: ServiceWorld): bigint => around.detours.tokyo.there + around.detours.tokyo.back;
 
 const conditions = {
@@ -41,11 +44,18 @@ const conditions = {
       const error = size * random.pick([-1n, 1n]);
       world.tell(`${addresses.join(' and ')} off by ${(error / NS_PER_MS).toString()} ms`);
       for (const address of addresses) around.errorAt.set(address, error);
-      world.excuse(SITES, ['pause'], 10n * DAY);
+      world.after(WRONG_FOR_NS, () => around.errorAt.clear());
+      const forNs = WRONG_FOR_NS + HOUR;
+      world.excuse(SITES, ['pause'], forNs);
       // No answer proves an error that is less than the round trip. Only the estimate keeps it out, and other events restart the estimate.
       const isHidden = (name: SiteName): boolean =>
         size < ms(ROUND_TRIPS_MS[name]) + detourOf(world) + DRIFT_NS;
-      if (!isAlone) world.excuse(SITES.filter(isHidden), ['falseInterval'], 10n * DAY);
+      if (!isAlone)
+        world.excuseFalse(SITES.filter(isHidden), {
+          name: 'an error within the round trip',
+          sizeNs: size,
+          forNs,
+        });
     });
   },
 

@@ -10,7 +10,7 @@ export interface MissingFix {
   readonly fault: RegExp;
 }
 
-const core = (file: string, find: string, replace: string): Alteration => ({
+export const core = (file: string, find: string, replace: string): Alteration => ({
   file: `src/clock/core/${file}.js`,
   find,
   replace,
@@ -55,7 +55,7 @@ export const missingFixes: readonly MissingFix[] = [
       core(
         'continuity/continuity',
         'this.#jumps.narrow(says);',
-        "this.#jumps.narrow(says); if (!boundsExclude(this.#carried.bound, says)) this.acceptReference('back');",
+        "this.#jumps.narrow(says); if (!boundsExclude(this.#carried.bound, says)) this.acceptReference('release', 'back');",
       ),
     ],
     event: 'jump',

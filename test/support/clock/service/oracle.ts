@@ -16,9 +16,13 @@ import type { SimulatedSite } from '../three-sites.js';
  */
 export type Fault = 'falseInterval' | 'pause' | 'outage' | 'release' | 'doubt' | 'alarm' | 'falseRecord';
 
+/** A false interval is excused only with its size. */
+export type ExcusableFault = Exclude<Fault, 'falseInterval'>;
+
 export class SiteOracle {
   readonly #site: SimulatedSite;
   readonly #excusedUntil = new Map<Fault, bigint>();
+  readonly #excusedErrors: { readonly sizeNs: bigint; readonly until: bigint }[] = [];
   #questionedSince: bigint | null = null;
   /** The run whose events were read last, and how many of them. */
   #read: { readonly events: readonly ClockEvent[]; count: number } | null = null;
@@ -27,9 +31,13 @@ export class SiteOracle {
     this.#site = site;
   }
 
-  excuse(faults: readonly Fault[], until: bigint): void {
+  excuse(faults: readonly ExcusableFault[], until: bigint): void {
     for (const fault of faults)
       if (until > (this.#excusedUntil.get(fault) ?? 0n)) this.#excusedUntil.set(fault, until);
+  }
+
+  excuseError(sizeNs: bigint, until: bigint): void {
+    this.#excusedErrors.push({ sizeNs, until });
   }
 
   /** The faults that have no excuse now. @param isJumped the reference is off, and nobody has released the clocks */
@@ -50,7 +58,9 @@ export class SiteOracle {
       const { quarantined, disputed, rateHeld } = discipline.memory();
       return quarantined || disputed || rateHeld ? ['release', 'outage'] : ['outage'];
     }
-    if (truth < earliest || truth > latest) return ['falseInterval'];
+    const error = truth < earliest ? earliest - truth : truth - latest;
+    if (error > 0n && !this.#excusedErrors.some(({ sizeNs, until }) => error <= sizeNs && now <= until))
+      return ['falseInterval'];
     if (leap === 'doubtful' || peers === 'disagree') return ['outage'];
     if (this.#questionedSince === null) return [];
     // Without requests to spare, the addresses vote at the pace of the usual polling.

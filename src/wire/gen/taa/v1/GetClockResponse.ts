@@ -115,7 +115,7 @@ export interface GetClockResponse {
   'standard'?: (_taa_v1_FrequencyStandard | null);
   /**
    * By how much the reference has jumped against the time that this clock served before, while the clock waits for that reason. Unit: ns;
-   * otherwise 0.
+   * otherwise 0. 1 if the clock waits with other voters, and does not know the size.
    */
   'referenceJumpNs'?: (number | string | Long);
 }
@@ -226,7 +226,7 @@ export interface GetClockResponse__Output {
   'standard': (_taa_v1_FrequencyStandard__Output | null);
   /**
    * By how much the reference has jumped against the time that this clock served before, while the clock waits for that reason. Unit: ns;
-   * otherwise 0.
+   * otherwise 0. 1 if the clock waits with other voters, and does not know the size.
    */
   'referenceJumpNs': (string);
 }

@@ -89,7 +89,8 @@ test('a released clock is held back by two that serve the hull; after a second r
   const world = afterJump(ms(60));
   const release = (name: SiteName): void =>
     world.sites[name].world.input({ kind: 'release', what: 'latch', number: 1 });
-  world.excuse(SITES, ['falseInterval', 'falseRecord'], DAY);
+  world.excuse(SITES, ['falseRecord'], HOUR);
+  world.excuseFalse(SITES, { name: 'a jump that people approve', sizeNs: ms(60), forNs: HOUR });
   world.excuse(['tokyo'], ['outage'], 7n * MINUTE);
   release('tokyo');
   world.run(5n * MINUTE);
@@ -126,7 +127,8 @@ test('a clock whose oscillator leaves its rate, unseen by the peers, is disrupte
   const { tokyo } = world.sites;
   const driftBy = tokyo.driftBy.bind(tokyo);
   tokyo.driftBy = () => driftBy(29_000n);
-  world.excuse(['tokyo'], ['falseInterval', 'pause', 'alarm', 'outage', 'doubt'], 40n * MINUTE);
+  world.excuseFalse(['tokyo'], { name: 'a jump of the rate', sizeNs: ms(15), forNs: 40n * MINUTE });
+  world.excuse(['tokyo'], ['pause', 'alarm', 'outage', 'doubt'], 40n * MINUTE);
   world.run(2n * HOUR);
   t.true(reasonsOf(tokyo).includes('emptyIntersection'));
   t.deepEqual(waiting(world), []);

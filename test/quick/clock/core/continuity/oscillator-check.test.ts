@@ -33,3 +33,18 @@ for (const [title, majority, selfVotes, movedMs, finding] of [
     const unmoved = movedMs.map(() => 0);
     t.deepEqual([round(0n, unmoved), round(NS_PER_S, movedMs)], ['unknown', finding]);
   });
+
+test('in the check of the oscillator, peers that have rebooted say nothing, and are compared from then on', (t) => {
+  const check = new OscillatorCheck();
+  const round = (seconds: bigint, aheadMs: number): string => {
+    const voters = ['a', 'b'].map((name) => viewOf(name, aheadMs));
+    return check.onRound(
+      { self: viewOf('self', 0), selfVotes: true, voters, majority: 2 },
+      monoNs(seconds * NS_PER_S),
+    );
+  };
+  t.deepEqual(
+    [round(1000n, 0), round(1100n, -1_070_000), round(1101n, -1_070_000), round(1102n, -1_070_500)],
+    ['unknown', 'unknown', 'steady', 'moved'],
+  );
+});

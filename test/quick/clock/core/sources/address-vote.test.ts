@@ -117,7 +117,8 @@ test('a bound that a wrong address has narrowed is rebuilt without it, in a new 
   const reconnect = cutOff(tokyo);
   world.run(2n * MINUTE);
   const { epoch, samples } = host.reading();
-  world.excuse(['tokyo'], ['falseInterval', 'pause'], 6n * MINUTE);
+  world.excuseFalse(['tokyo'], { name: 'a wrong address', sizeNs: ms(3), forNs: 6n * MINUTE });
+  world.excuse(['tokyo'], ['pause'], 6n * MINUTE);
   const { send } = host;
   host.send = (_source, address) => {
     world.around.errorAt.set(address, ms(3));

@@ -1,4 +1,4 @@
-/** Peers cannot see every jump of an oscillator's rate, so such a jump must not pass for a change of route or a jump of the reference. */
+/** Peers cannot see every jump of an oscillator's rate, so the samples must reveal such a jump. */
 
 import test from 'ava';
 import { HOUR, MINUTE } from '../../../../../src/time/types.js';
@@ -17,21 +17,24 @@ test('after a change of route, the bound grows like that of a cold oscillator un
   t.true(tokyo.world.reading().rhoPpb < 20_000);
 });
 
-test('samples that creep away disrupt the clock, and raise no alarm about the reference', (t) => {
+test('samples that creep away disrupt the clock, which serves again without a person once the other voters have found no jump', (t) => {
   const world = warmWorld();
   const { tokyo } = world.sites;
-  world.excuse(['tokyo'], ['falseInterval', 'pause', 'outage', 'doubt'], HOUR);
+  world.excuse(['tokyo'], ['pause', 'outage', 'doubt', 'alarm'], 25n * MINUTE);
+  world.excuseFalse(['tokyo'], { name: 'a jump of the rate', sizeNs: ms(10), forNs: 15n * MINUTE });
   tokyo.migrate(0n, 28_000n);
   world.run(15n * MINUTE);
   t.true(reasonsOf(tokyo).includes('emptyIntersection'));
-  t.deepEqual(anomaliesOf(tokyo, 'referenceJumped'), []);
+  world.run(HOUR);
+  t.is(jumpOf(tokyo), null);
 });
 
 test('a clock that was disrupted within the hour does not serve on through a contradiction', (t) => {
   const world = warmWorld();
   const { tokyo, osaka } = world.sites;
   world.excuse(SITES, ['pause', 'alarm'], HOUR);
-  world.excuse(['tokyo'], ['falseInterval', 'outage', 'doubt'], HOUR);
+  world.excuseFalse(['tokyo'], { name: 'a pause, until the next round', sizeNs: ms(500), forNs: MINUTE });
+  world.excuse(['tokyo'], ['outage', 'doubt'], HOUR);
   tokyo.migrate(ms(500), 0n);
   world.run(20n * MINUTE);
   world.around.jumpNs = ms(30);

@@ -1,0 +1,41 @@
+/** A sample of `npm run clock-worlds -- --overlaps all`, and the limits of its oracle. */
+
+import test from 'ava';
+import { HOUR, MINUTE, NS_PER_MS } from '../../../src/time/types.js';
+import { faultsOf } from '../../support/clock/overlaps/oracle.js';
+import { sceneOf, type Scene } from '../../support/clock/overlaps/scenes.js';
+import { allScenes, sweep } from '../../support/clock/overlaps/sweep.js';
+import type { Outcome } from '../../support/clock/overlaps/world.js';
+
+test('events that overlap give no false time without an excuse, and leave no clock stuck', (t) => {
+  t.deepEqual(sweep(allScenes().filter((_, at) => at % 163 === 0)).faults, []);
+});
+
+test('a clock whose oscillator changes its rate in a wait recovers within the hour, and sees no false return', (t) => {
+  const { faults, slowerThanAnHour } = sweep(['public,jump1000,300,rateJump', 'public,jump60,3600,rateJump']);
+  t.deepEqual([faults, slowerThanAnHour], [[], []]);
+});
+
+test('an excuse of the sweep holds only for its events, its sites, its size and its time', (t) => {
+  const fine: Outcome = { falseLooks: [], unansweredVoteNs: 0n, toSettleNs: 0n, toRecoverNs: null };
+  const falseAt = (minute: bigint, ...errorsMs: readonly bigint[]): Partial<Outcome> => ({
+    falseLooks: [
+      {
+        sinceHealedNs: minute * MINUTE,
+        lastsNs: 20n * MINUTE,
+        errorsNs: errorsMs.map((ms) => ms * NS_PER_MS),
+      },
+    ],
+  });
+  for (const [name, outcome, faults] of [
+    ['public,partition,12,pause', falseAt(-108n, 490n), 0],
+    ['public,partition,3600,pause', falseAt(-108n, 490n), 1],
+    ['public,partition,12,pause', falseAt(-108n, 490n, 1n), 1],
+    ['public,partition,12,pause', falseAt(-108n, 510n), 1],
+    ['public,partition,12,pause', falseAt(-100n, 490n), 1],
+    ['public,jump1000,12,rebootTwo', falseAt(0n, 990n, 990n), 0],
+    ['monitors,jump1000,12,rebootTwo', falseAt(0n, 990n, 990n), 1],
+    ['public,jump60,12,pause', { toSettleNs: HOUR + MINUTE, toRecoverNs: HOUR + MINUTE }, 2],
+  ] as const)
+    t.is(faultsOf(sceneOf(name) as Scene, { ...fine, ...outcome }).length, faults, name);
+});

@@ -1,0 +1,60 @@
+/** What can go wrong. An event only begins its trouble and returns, so the next event meets that trouble. */
+
+import { MINUTE, NS_PER_MS, NS_PER_S } from '../../../../src/time/types.js';
+import { NICT_ADDRESSES } from '../distant-site.js';
+import { SITES, type SiteName } from '../three-sites.js';
+import type { OverlapWorld } from './world.js';
+
+/** The seed draws the site and the direction. */
+type Event = (world: OverlapWorld, site: SiteName, sign: bigint) => void;
+
+export const DRIFT_PPB = 12_000n;
+const RATE_JUMP_PPB = 40_000n;
+
+const jumpBy =
+  (ms: bigint): Event =>
+  ({ around }, _site, sign) =>
+    void (around.jumpNs += sign * ms * NS_PER_MS);
+
+const ofFalseReference = {
+  /** The hull of both times fits below `taaStop`. */
+  jump60: jumpBy(60n),
+  /** A bound grows over this within the life of a world. */
+  jump150: jumpBy(150n),
+  jump1000: jumpBy(1000n),
+  /** An oscillator may drift as fast. */
+  drift: (world, _site, sign) => void (world.driftPpb = sign * DRIFT_PPB),
+  halfWrong({ around }, _site, sign): void {
+    for (const address of NICT_ADDRESSES.filter((_, at) => at % 2 === 1))
+      around.errorAt.set(address, sign * 60n * NS_PER_MS);
+  },
+  strayAnswer({ around }, _site, sign): void {
+    for (const name of SITES) around.strays.set(name, sign * 200n * NS_PER_MS);
+  },
+} satisfies Record<string, Event>;
+
+const ofHonestReference = {
+  routeChange({ around: { detours } }): void {
+    for (const name of SITES) detours[name] = { there: detours[name].back, back: detours[name].there };
+  },
+  silence: (world) => void (world.silentUntil = world.now + 70n * MINUTE),
+  partition: (world) => void (world.partitionedUntil = world.now + 15n * MINUTE),
+  restartAll: (world) => world.stop(SITES, 'restart', 5n * NS_PER_S),
+  longStop: (world, site) => world.stop([site], 'restart', 90n * MINUTE),
+  rebootOne: (world, site) => world.stop([site], 'reboot', MINUTE),
+  rebootTwo(world, site): void {
+    const others = SITES.filter((name) => name !== site);
+    world.stop(others, 'reboot', MINUTE);
+  },
+  /** A virtual machine stands still with all its clocks. */
+  pause: (world, site) => world.sites[site].migrate(500n * NS_PER_MS, 0n),
+  /** A second jump leads back, because no host's crystal is off by twice as much. */
+  rateJump({ sites }, site): void {
+    sites[site].migrate(0n, sites[site].world.ratePpb > 0n ? -RATE_JUMP_PPB : RATE_JUMP_PPB);
+  },
+} satisfies Record<string, Event>;
+
+export type EventName = keyof typeof ofFalseReference | keyof typeof ofHonestReference;
+export const events: Readonly<Record<EventName, Event>> = { ...ofFalseReference, ...ofHonestReference };
+export const eventNames = Object.keys(events) as readonly EventName[];
+export const isHonest = (name: EventName): boolean => name in ofHonestReference;

@@ -1,0 +1,51 @@
+/** The rules against two faults at once, each taken out of a copy of the compiled program, and where the sweep must then find what. */
+
+import type { Alteration } from '../../cluster/altered-build.js';
+import { core } from '../service/fixes.js';
+
+export interface MissingRule {
+  readonly without: string;
+  readonly alterations: readonly Alteration[];
+  /** The part of the sweep that is searched. */
+  readonly scenes: RegExp;
+  readonly fault: RegExp;
+}
+
+export const missingRules: readonly MissingRule[] = [
+  {
+    without: 'the rule that no sample drops the earlier bound',
+    alterations: [
+      core(
+        'sources/reference-samples',
+        'this.#time.forgetDrift();',
+        'this.#time.forgetDrift(); this.#parts.continuity.oscillatorDoubted();',
+      ),
+    ],
+    scenes: /routeChange,\d+,jump/,
+    fault: /false by \d{3,} and \d{3,}/,
+  },
+  {
+    without: 'the end of a vote that nobody answers',
+    alterations: [core('sources/reference-samples', 'this.#vote.closeIfUnanswered();', ';')],
+    scenes: /^standards,silence,\d+,strayAnswer$/,
+    fault: /a vote without answers/,
+  },
+  {
+    without: 'the wait beside a waiting voter',
+    alterations: [core('continuity/jump-monitor', 'this.#peers.waitingSince(0n)', 'null')],
+    scenes: /^public,longStop,\d+,jump/,
+    fault: /false by \d{2,} ms/,
+  },
+  {
+    without: 'the count of an address that has just fallen silent',
+    alterations: [core('sources/inquiry', 'entitled.size', 'answering.length')],
+    scenes: /^public.*halfWrong/,
+    fault: /false by \d{2,}/,
+  },
+  {
+    without: 'the rule that silent peers allow no step',
+    alterations: [core('continuity/jump-monitor', '!this.#peers.hasVoters', '!this.isOscillatorSteady')],
+    scenes: /^public,partition,\d+,jump1000$/,
+    fault: /false by \d{3,} and \d{3,}/,
+  },
+];

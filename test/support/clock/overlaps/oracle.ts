@@ -1,0 +1,159 @@
+/**
+ * Judges the outcome of a scene by the same rules, whatever its events:
+ *
+ * - No interval misses the truth, beyond the excuses below. The sizes of excuses that meet add up.
+ * - With two monitors, no majority stays false for long, whatever its excuse.
+ * - No vote stays open while nobody answers.
+ * - An hour after the healing, each node audits or asks for a person. An hour after the first release, each node audits.
+ */
+
+import { HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../../src/time/types.js';
+import { DRIFT_PPB, isHonest, type EventName } from './events.js';
+import type { Scene } from './scenes.js';
+import { TROUBLE_NS, type FalseLook, type Outcome } from './world.js';
+
+export interface Excuse {
+  readonly name: string;
+  /** How many sites may be false at once; 0 if the excuse is not for this scene. */
+  readonly sites: number;
+  readonly sizeNs: bigint;
+  /** Counted from the healing. */
+  readonly endsNs: bigint;
+}
+
+const ms = (count: number): bigint => BigInt(count) * NS_PER_MS;
+const ERRORS_MS: Partial<Record<EventName, number>> = {
+  jump60: 60,
+  jump150: 150,
+  jump1000: 1000,
+  halfWrong: 60,
+  strayAnswer: 200,
+};
+const JUMPS = ['jump60', 'jump150', 'jump1000'] as const;
+
+/** A clock that has followed the reference learns of the healing from its next samples, and from a vote, which a tie or a low budget slows down. */
+const NOTICED_NS = 30n * MINUTE;
+
+function excusesOf({ events, gapsS }: Scene): readonly Excuse[] {
+  const timed = events.map((name, at) => {
+    const laterS = gapsS.slice(at).reduce((sum, gap) => sum + gap, 0);
+    return { name, at: -TROUBLE_NS - BigInt(laterS) * NS_PER_S };
+  });
+  const times = (...names: readonly EventName[]): readonly bigint[] =>
+    timed.filter(({ name }) => names.includes(name)).map(({ at }) => at);
+  const count = (...names: readonly EventName[]): number => times(...names).length;
+  const isNear = (some: readonly bigint[], others: readonly bigint[], withinNs: bigint): boolean =>
+    some.some((a) => others.some((b) => a - b <= withinNs && b - a <= withinNs));
+  const errorNs = ms(events.reduce((sum, name) => sum + (ERRORS_MS[name] ?? 0), 0));
+  const isPair = events.length <= 2;
+  const withoutEarlierBound = count('rebootOne', 'pause') + 2 * count('rebootTwo');
+  const isLostAroundJump = isNear(times('rebootOne', 'rebootTwo', 'pause'), times(...JUMPS), 5n * MINUTE);
+  const hasOutage =
+    count('silence') > 0 || (count('halfWrong') > 0 && events.filter((name) => !isHonest(name)).length > 1);
+  // A third event may leave the oscillator cold, and the bound then grows by 3 ms a minute instead of 1 ms.
+  const hiddenNs = ms(isPair ? 100 : 300);
+  return [
+    {
+      name: 'a slow drift of the reference',
+      sites: count('drift') > 0 ? 3 : 0,
+      sizeNs: (-(times('drift')[0] ?? 0n) * DRIFT_PPB) / NS_PER_S,
+      endsNs: NOTICED_NS,
+    },
+    {
+      name: 'a jump that an outage or a tie hides',
+      sites: hasOutage ? 3 : 0,
+      sizeNs: errorNs < hiddenNs ? errorNs : hiddenNs,
+      endsNs: NOTICED_NS,
+    },
+    {
+      name: 'a majority that reboots or pauses around a jump',
+      sites: withoutEarlierBound >= 2 && isLostAroundJump ? 3 : 0,
+      sizeNs: errorNs,
+      endsNs: NOTICED_NS,
+    },
+    {
+      name: 'one clock that reboots or pauses around a jump, until it hears of the wait',
+      sites: withoutEarlierBound === 1 && isLostAroundJump ? 1 : 0,
+      sizeNs: errorNs,
+      endsNs:
+        (times('rebootOne', 'pause', ...JUMPS).at(-1) ?? 0n) + (count('partition') > 0 ? 16n : 3n) * MINUTE,
+    },
+    {
+      name: 'a pause that no peer sees, until the next sample',
+      sites:
+        isNear(times('pause'), times('partition'), 15n * MINUTE) ||
+        isNear(times('pause'), times('rebootTwo', 'restartAll'), 2n * MINUTE)
+          ? count('pause')
+          : 0,
+      sizeNs: ms(500 * count('pause')),
+      endsNs: (times('pause').at(-1) ?? 0n) + (count('silence') > 0 ? 16n : 6n) * MINUTE,
+    },
+    {
+      name: 'an oscillator that leaves its rate',
+      sites: count('rateJump'),
+      sizeNs: ms(40),
+      endsNs: (times('rateJump').at(-1) ?? 0n) + HOUR,
+    },
+  ].filter(({ sites, sizeNs }) => sites > 0 && sizeNs > 0n);
+}
+
+function isCovered({ sinceHealedNs, errorsNs }: FalseLook, excuses: readonly Excuse[]): boolean {
+  return errorsNs.every((error, worse) => {
+    const valid = excuses.filter(({ endsNs }) => sinceHealedNs <= endsNs);
+    const sites = valid.reduce((sum, excuse) => sum + excuse.sites, 0);
+    // The worse sites may have used up the excuses that are for few sites, and leave at best all but the largest of those.
+    const largest = valid.reduce(
+      (most, each) => (each.sites <= worse && each.sizeNs > most ? each.sizeNs : most),
+      0n,
+    );
+    return worse < sites && error <= valid.reduce((sum, { sizeNs }) => sum + sizeNs, -largest);
+  });
+}
+
+/** The one exception to the hour: the rate makes a waiting clock spend its requests, and it then gets one sample in four minutes. */
+const hourOf = ({ events }: Scene): bigint =>
+  events.includes('rateJump') && !events.every(isHonest) ? 2n * HOUR : HOUR;
+
+/** Monitors see a drift only once it exceeds the round trips. */
+const MONITORS_END = [
+  { aboveNs: ms(100), withinNs: 15n * MINUTE },
+  { aboveNs: ms(20), withinNs: 30n * MINUTE },
+];
+const UNANSWERED_VOTE_NS = 30n * MINUTE;
+
+export const minutesOf = (ns: bigint): number => Math.ceil(Number(ns) / Number(MINUTE));
+export const msOf = (ns: bigint): number => Math.ceil(Number(ns) / Number(NS_PER_MS));
+
+/** For how long at least so many sites were false by more than this. */
+export const falseFor = ({ falseLooks }: Outcome, sites: number, aboveNs: bigint): bigint =>
+  falseLooks
+    .filter(({ errorsNs }) => (errorsNs[sites - 1] ?? 0n) > aboveNs)
+    .reduce((sum, { lastsNs }) => sum + lastsNs, 0n);
+
+export function faultsOf(scene: Scene, outcome: Outcome): readonly string[] {
+  const { falseLooks, unansweredVoteNs, toSettleNs, toRecoverNs } = outcome;
+  const faults: string[] = [];
+  const excuses = excusesOf(scene);
+  const totalOf = ({ errorsNs }: FalseLook): number => Number(errorsNs.reduce((sum, error) => sum + error));
+  const [look] = falseLooks
+    .filter((each) => !isCovered(each, excuses))
+    .sort((a, b) => totalOf(b) - totalOf(a));
+  if (look !== undefined) {
+    const names = excuses.map(({ name }) => name).join('; ') || 'none';
+    faults.push(
+      `false by ${look.errorsNs.map(msOf).join(' and ')} ms at minute ${minutesOf(look.sinceHealedNs)} of the healing (excuses: ${names})`,
+    );
+  }
+  for (const { aboveNs, withinNs } of scene.setup === 'monitors' ? MONITORS_END : []) {
+    const forNs = falseFor(outcome, 2, aboveNs);
+    if (forNs > withinNs)
+      faults.push(`a majority is off by over ${msOf(aboveNs)} ms for ${minutesOf(forNs)} minutes`);
+  }
+  if (unansweredVoteNs > UNANSWERED_VOTE_NS)
+    faults.push(`a vote without answers lasts ${minutesOf(unansweredVoteNs)} minutes`);
+  if (toSettleNs > hourOf(scene))
+    faults.push(`a node neither audits nor asks for a person for ${minutesOf(toSettleNs)} minutes`);
+  if (toRecoverNs !== null && toRecoverNs > HOUR)
+    faults.push(`a node does not audit for ${minutesOf(toRecoverNs)} minutes after the release`);
+  return faults;
+}

@@ -1,0 +1,59 @@
+/** The scenes of the sweep. A scene's name says all about it: in `public,partition,300,jump1000`, the jump comes after 300 s. */
+
+import { createHash } from 'node:crypto';
+import { profiles } from '../../../../src/clock/core/profile.js';
+import type { Site } from '../distant-site.js';
+import { Random } from '../random.js';
+import { eventNames, type EventName } from './events.js';
+
+export const setups = {
+  public: {},
+  monitors: { monitors: ['a', 'b'], operators: { a: 'A', b: 'B' } },
+  standards: { standardPpb: 100n, standardSlowdown: 6n },
+  leased: { profile: profiles.leased, addresses: ['192.0.2.1', '192.0.2.2'] },
+} satisfies Record<string, Partial<Site>>;
+
+export type SetupName = keyof typeof setups;
+export const setupNames = Object.keys(setups) as readonly SetupName[];
+
+const GAPS_S = [12, 120, 300, 3600];
+
+export interface Scene {
+  readonly name: string;
+  readonly setup: SetupName;
+  readonly events: readonly EventName[];
+  /** Between each event and the next. */
+  readonly gapsS: readonly number[];
+  readonly seed: number;
+}
+
+/** @param seed another one gives the same events with other sites, directions and delays @returns null if the name is no scene's */
+export function sceneOf(name: string, seed = 1): Scene | null {
+  const [first, ...words] = name.split(',');
+  const setup = setupNames.find((each) => each === first);
+  const events = words.flatMap((word, at) => eventNames.filter((each) => at % 2 === 0 && each === word));
+  const gapsS = words.filter((word, at) => at % 2 === 1 && /^\d{1,5}$/.test(word)).map(Number);
+  if (setup === undefined || words.length !== 2 * events.length - 1 || gapsS.length !== events.length - 1)
+    return null;
+  return {
+    name,
+    setup,
+    events,
+    gapsS,
+    seed: createHash('sha256').update(`${name},${seed}`).digest().readUInt32BE(),
+  };
+}
+
+/** Every ordered pair at every gap. */
+export const pairsOf = (setup: SetupName): readonly string[] =>
+  eventNames.flatMap((a) => eventNames.flatMap((b) => GAPS_S.map((gap) => [setup, a, gap, b].join())));
+
+export function triples(count: number, seed = 1): readonly string[] {
+  const random = new Random(seed);
+  const event = (): string => random.pick(eventNames);
+  // As many gaps of 10 to 60 s as of 10 to 60 minutes.
+  const gap = (): number => Math.round(10 * 360 ** random.unit());
+  return Array.from({ length: count }, () =>
+    [random.pick(setupNames), event(), gap(), event(), gap(), event()].join(),
+  );
+}
