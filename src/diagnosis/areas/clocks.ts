@@ -128,8 +128,8 @@ export const clocks = inArea('clocks', {
   }),
   LEAP_TABLE_STALE: problem(alarm, {
     alerts: ['TaaLeapTableEnds'],
-    en: 'The leap-second list is out of date, or a source contradicts it. [Approve the new list, or enter the announcement](timekeeping.md#leap-seconds). If this follows a start and the UTC of the reference is right, release the clock with `--what leap`.',
-    ja: 'うるう秒表が古いか、時刻源と食い違っています。[新しい表を承認するか、発表の内容を登録](timekeeping.md#うるう秒)してください。起動の直後で、基準時刻源の UTC が正しい場合は、`--what leap` を付けて時計を解除します。',
+    en: 'The leap-second list is out of date, or a source contradicts it. [Approve the new list, or enter the announcement](time-sources.md#leap-seconds). If this follows a start and the UTC of the reference is right, release the clock with `--what leap`.',
+    ja: 'うるう秒表が古いか、時刻源と食い違っています。[新しい表を承認するか、発表の内容を登録](time-sources.md#うるう秒)してください。起動の直後で、基準時刻源の UTC が正しい場合は、`--what leap` を付けて時計を解除します。',
   }),
   LEAP_TABLE_NOT_APPROVED: problem(check, {
     en: 'A node does not use the approved leap-second list. The node takes the list from the log once it has caught up; see `taactl clock leap`.',
