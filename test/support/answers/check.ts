@@ -22,6 +22,7 @@ import { Oracle } from './oracle/oracle.js';
 import { count, type Property, type Summary } from './summary.js';
 import { formatInstant } from './timeline.js';
 import { World } from './world.js';
+import { falseAlarmsOf } from './kept-evidence/false-alarms.js';
 
 export interface Sample {
   readonly genesisFile: Uint8Array;
@@ -165,15 +166,9 @@ class WorldCheck {
     }
   }
 
-  /** No world rewrites its log without a recovery. */
   #checkLogWatches(): void {
-    const { logWatches, cluster } = this.#world;
-    for (const result of logWatches) {
-      count(this.#summary.logWatches, result);
-      const isTrue = result === 'recovery' && cluster.authority.recoveries().length > 0;
-      if (result !== 'proof' && result !== 'noProof' && !isTrue)
-        this.#violate('no alarm of a TSA', `a TSA reports "${result}" about an honest log`);
-    }
+    for (const result of this.#world.logWatches) count(this.#summary.logWatches, result);
+    for (const alarm of falseAlarmsOf(this.#world)) this.#violate('no alarm of a TSA', alarm);
   }
 
   #checkDecisions(): void {

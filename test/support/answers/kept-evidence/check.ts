@@ -25,11 +25,13 @@ import { verifier } from '../signatures.js';
 import { formatInstant } from '../timeline.js';
 import { World } from '../world.js';
 import { doubtsFilesOf, keepSnapshots, type Snapshot } from './snapshots.js';
+import { falseAlarmsOf } from './false-alarms.js';
 
 export class KeptEvidenceCheck {
   readonly violations: string[] = [];
   readonly counts = {
     worlds: 0,
+    'comparisons by TSAs': 0,
     'pairs of doubts files': 0,
     'pairs with a doubt': 0,
     'files given to audit verify': 0,
@@ -56,6 +58,8 @@ export class KeptEvidenceCheck {
         const isLost = leaves.some((leaf, i) => !equalBytes(leaf, last.leaves[i] ?? new Uint8Array(0)));
         for (const [device, file] of await doubtsFiles(log)) kept.push({ device, file, isLost });
       }
+      this.counts['comparisons by TSAs'] += world.logWatches.length;
+      for (const alarm of falseAlarmsOf(world)) this.#violate(world, alarm);
       this.#comparePairs(world, kept);
       await this.#audit(world, log, kept);
       if (world.description.records) await this.#compareExport(world, log);
