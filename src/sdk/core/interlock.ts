@@ -28,7 +28,7 @@ export type ClosedCode =
 
 const remedies: Readonly<Record<ClosedCode, string>> = {
   NOT_CONFIRMED:
-    'wait for the first session with a node; if none begins, check the endpoints, the network and the certificate',
+    'wait for the first session with a node; if none begins, check the certificate, and that this host reaches the endpoints directly, without an HTTP proxy',
   NOT_YET_AUDITED: 'wait for the audit in progress; if none passes, look at the verdict events',
   NO_LEASE:
     'a plain clock needs no lease, and tells taa-agent so with plainClock: true; a TSA asks the operator of the TAA for a lease',
