@@ -180,10 +180,10 @@ async function runUntilStopped(directory: string, stopped: AbortSignal): Promise
     await startLaboratory(lab);
     await lab.site.start();
     print(`anybody can check the documents of tsa-honest at ${lab.site.url}`);
-    const sample = await lab.stampSample(stopped);
-    if (sample !== null) terminal.print(`a time-stamped PDF to try:  taactl check ${shellQuote(sample)}`);
     await writeSettings(lab, shown.address);
     terminal.print(`the settings for tests and scripts are in ${settingsFile(directory)}`);
+    const sample = await lab.stampSample(stopped);
+    if (sample !== null) terminal.print(`a time-stamped PDF to try:  taactl check ${shellQuote(sample)}`);
     await interrupted;
     print('stopping …');
     return 0;

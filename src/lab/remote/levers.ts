@@ -67,7 +67,13 @@ export async function pullLever(directory: string, lever: LabControl): Promise<N
   const {
     offers,
     stories: [previous],
-  } = await ask(directory, labState, {});
+  } = await poll(START_TIMEOUT_MS, async () => {
+    const view = await ask(directory, labState, {});
+    // The laboratory tells each effect by the certificates of this TSA.
+    return view.honest.certificate === null
+      ? new Error(`${view.honest.name} has got no certificate yet`)
+      : view;
+  });
   if (!offers.some((offer) => offer.lever === lever)) return null;
   await poll(HINDRANCE_TIMEOUT_MS, async () => {
     const { hindrance } = await ask(directory, useControl, { lever });
