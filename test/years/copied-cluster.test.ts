@@ -79,22 +79,26 @@ class Story {
     );
     await this.#expect('taactl check held --save-proof', 6, CONTRADICTED);
     await this.#expect('taactl check held --genesis genesis', 6, CONTRADICTED, 'holder');
-    await cluster.succeed('taactl archive export archive');
+    for (const file of ['held/*.proof', 'kept.doubts', 'public/tsa-1.evidence'])
+      await this.#expect(`taactl audit verify --checkpoint ${file}`, 4, /earlierMismatch/);
+    await this.#operator.type(
+      `taactl service terminate --all --from ${labelOf(cluster.now + DAY_S + 3_600)} --reason ended`,
+    );
+    await cluster.stop();
     await this.#expect(
-      `taactl check backdated --data-dir archive ${DEMAND}`,
+      `taactl check backdated --data-dir nodes/tokyo/data ${DEMAND}`,
       6,
       /Not shown .*more than two days/,
     );
-    await this.#expect('taactl check genuine --data-dir archive --evidence kept.doubts', 6, CONTRADICTED);
-    for (const file of ['held/*.proof', 'kept.doubts', 'public/tsa-1.evidence'])
-      await this.#expect(`taactl audit verify --checkpoint ${file}`, 4, /earlierMismatch/);
+    await this.#expect(
+      'taactl check genuine --data-dir nodes/tokyo/data --evidence kept.doubts',
+      6,
+      CONTRADICTED,
+    );
   }
 
   async reportKeyAfterClosing(): Promise<void> {
     const cluster = this.#cluster;
-    await this.#operator.type(
-      `taactl service terminate --all --from ${labelOf(cluster.now + DAY_S + 3_600)} --reason ended`,
-    );
     await cluster.skipDays(32);
     await this.#await('taactl service close --reason ended --dry-run', /dry run:/);
     await this.#operator.type('taactl service close --reason ended');
