@@ -2,13 +2,14 @@
 
 import { latin1Of } from '../../base/bytes.js';
 import { commonOf } from '../../state-machine/records/index.js';
-import { HOUR, NS_PER_S } from '../../time/types.js';
+import { HOUR, NS_PER_S, type TaiInterval } from '../../time/types.js';
 import { withAnchorLine } from '../../verify/log/anchor-lines.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import type { Checkpoint } from '../../verify/log/checkpoint.js';
 import type { ProvenLeaf } from '../../verify/log/receipt.js';
 import { ANCHOR_LATE_AFTER_S } from '../../verify/moment/anchors.js';
 import type { TokenListsFile } from '../../verify/moment/list-file.js';
+import { USUAL_DELAY } from '../../verify/moment/recording.js';
 import { readAnchorRecord, type AnchorRecord } from '../anchors.js';
 import { memoize } from './cached-log.js';
 import { pastRecords } from './history-queries.js';
@@ -19,6 +20,8 @@ import { firstAt, type LogSource } from './receipt.js';
 const BLOCK = 1 << 16;
 /** After an outage the anchor comes late, but within a few leaves. The holder then learns its date. */
 const LEAVES_AFTER_DUE = 4_096;
+
+const LATE_AFTER = BigInt(ANCHOR_LATE_AFTER_S) * NS_PER_S;
 
 type Prover = (tree: Checkpoint) => Promise<readonly ProvenLeaf[]>;
 
@@ -41,15 +44,23 @@ export class ListAnchors {
   }
 
   /**
-   * The whole file under the first anchor that covers it; without such an anchor, the file as it is.
-   * @param leaf a further leaf that the anchor must cover
+   * The whole file of a period under one anchor; without a covering anchor, the file as it is. An anchor from after the period is preferred if
+   * it is in time. Under an earlier one, verifiers say of a token without a record that its record may still be on its way.
    * @param prove fetches the same lists in pages, because an hour has thousands
    * @throws RpcError
    */
-  async underFirst(file: TokenListsFile, leaf: number, prove: Prover): Promise<TokenListsFile> {
+  async underOne(file: TokenListsFile, period: TaiInterval, prove: Prover): Promise<TokenListsFile> {
     const last = file.records.at(-1);
     if (last === undefined) return file;
-    const [note] = await this.#notesCovering(file, { ...last, index: Math.max(last.index, leaf) });
+    const leafAt = (time: bigint): Promise<number> =>
+      firstAt(this.#log, time, checkpointIn(file.checkpoint).size);
+    const index = Math.max(last.index, await leafAt(period.latest + USUAL_DELAY));
+    const [preferred] = await this.#notesCovering(
+      file,
+      { ...last, index },
+      await leafAt(period.earliest + LATE_AFTER),
+    );
+    const note = preferred ?? (await this.#notesCovering(file, last))[0];
     const anchored = note && (await provenUnder(note, file, prove));
     return anchored?.records.length === file.records.length ? anchored : file;
   }
@@ -58,10 +69,11 @@ export class ListAnchors {
   async #notesCovering(
     { checkpoint }: TokenListsFile,
     { index, leaf }: ProvenLeaf,
+    before = Infinity,
   ): Promise<readonly Uint8Array[]> {
     const { size } = checkpointIn(checkpoint);
-    const due = (commonOf(recordOf(leaf)).time ?? 0n) + BigInt(ANCHOR_LATE_AFTER_S) * NS_PER_S;
-    const end = Math.min(size, (await this.#firstOfHour(due / HOUR + 2n, size)) + LEAVES_AFTER_DUE);
+    const due = (commonOf(recordOf(leaf)).time ?? 0n) + LATE_AFTER;
+    const end = Math.min(size, before, (await this.#firstOfHour(due / HOUR + 2n, size)) + LEAVES_AFTER_DUE);
     const [services, notes] = [new Set<string>(), new Map<string, Uint8Array>()];
     for (let start = index - (index % BLOCK); start < end; start += BLOCK)
       for (const anchor of await this.#anchorsIn(start, Math.min(start + BLOCK, size))) {

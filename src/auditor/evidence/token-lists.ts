@@ -20,7 +20,6 @@ import {
   verifyTokenLists,
   type VerifiedTokenLists,
 } from '../../verify/moment/list-file.js';
-import { USUAL_DELAY } from '../../verify/moment/recording.js';
 import { tokenHash, type TimeStampToken } from '../../verify/time-stamp-token.js';
 import {
   CERTIFYING_FOR,
@@ -182,13 +181,13 @@ async function findCertificate(
 const PROOF_BYTES = 48 * HASH_BYTES;
 
 /**
- * The lists are proved under their first anchor, if there is one by now.
+ * The lists are proved under an anchor, if there is one by now.
  * @param published a checkpoint from after the hour was settled
  * @returns null if the lists do not fit into one file
  * @throws RpcError; ProofError
  */
 export async function listFileOfHour(
-  log: Pick<LogReader, 'findPage' | 'leaves'>,
+  log: Pick<LogReader, 'findPage'>,
   device: string,
   hour: number,
   published: FetchedCheckpoint,
@@ -199,11 +198,8 @@ export async function listFileOfHour(
   const records = await listsUnder(checkpointIn(published.note));
   if (records === null) return null;
   const file = { ...checkpointFields(published), device, hour, records };
-  if (records.length === 0) return encodeTokenListsFile(file);
-  // Under an earlier checkpoint, verifiers would say for ever that the record of a missing token may still be on its way.
-  const leaf = await firstAt(log, periodOfHour(hour).latest + USUAL_DELAY, published.size);
   return encodeTokenListsFile(
-    await anchors.underFirst(file, leaf, async (tree) => (await listsUnder(tree)) ?? []),
+    await anchors.underOne(file, periodOfHour(hour), async (tree) => (await listsUnder(tree)) ?? []),
   );
 }
 

@@ -68,6 +68,16 @@ test('an hourly file has the first anchor after its hour, also after a change of
   t.is(dateWith(files), scene.read.seconds + 90);
 });
 
+test('an hourly file has an anchor from within its hour, if the next anchor is missing or late', async (t) => {
+  const scene = new RecordingScene(11).recorded();
+  const early = await proofOf(scene);
+  for (const after of [MINUTE, 72n * HOUR]) {
+    await anchor(scene.tsa, after);
+    const files = [early, await hourlyFileOf(scene)];
+    t.like(poolOf(scene, files, demand).judge(scene.read), { outsideDate: { timing: 'inTime' } });
+  }
+});
+
 test('a proof from before the anchor asks for the hourly file', async (t) => {
   const scene = new RecordingScene(11).recorded();
   const files = [await proofOf(scene), await publishedEvidence(scene.tsa)];
