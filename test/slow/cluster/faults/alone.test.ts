@@ -23,6 +23,7 @@ import type { CborMap } from '../../../../src/base/cbor.js';
 import { openClient } from '../../../../src/wire/clients.js';
 import type { GetTimeResponse__Output } from '../../../../src/wire/gen/taa/v1/GetTimeResponse.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { rebootHosts } from '../../../support/cluster/moved-reference.js';
 import { clockOf, recordsOf, statusOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
 
@@ -150,6 +151,11 @@ test.serial('a node without peers serves uncertified time, and issues nothing', 
 });
 
 test.serial('faults without a quorum are spooled, survive a kill, and are recorded as delayed', async (t) => {
+  // Only a clock with which no majority has agreed yet follows a jump, as at a first start.
+  await cluster.process('tokyo').stop();
+  rebootHosts(cluster, ['tokyo'], { isTrusted: false });
+  cluster.launch('tokyo');
+  await until('synchronised alone', inState('SYNCHRONISED'));
   // The reference jumps an hour ahead. The time that is then served raises the high-water mark, below which time is never
   // served again.
   const { epoch } = await clockOf(cluster, 'tokyo');
