@@ -1,15 +1,18 @@
 /** Counts the commands that the guides make people type, on all machines together. test/sites/rehearsal.test.ts shows that they suffice. */
 
 import test from 'ava';
-import { blocksOf, commandsOf, guideText } from '../../sites/support/guides.js';
+import { blocksOf, commandsOf, guideText, section } from '../../sites/support/guides.js';
+
+const commandsIn = (text: string): readonly string[] =>
+  blocksOf(text)
+    .flatMap(commandsOf)
+    .flatMap((line) => line.split(/ && |; /));
 
 /** The commands from one heading up to another. */
 function commandsBetween(guide: string, from: string, to: string): readonly string[] {
   const [start = -1, end = -1] = [from, to].map((heading) => guideText(guide).indexOf(`# ${heading}\n`));
   if (start < 0 || end < start) throw new Error(`${guide} lacks "${from}" or "${to}"`);
-  return blocksOf(guideText(guide).slice(start, end))
-    .flatMap(commandsOf)
-    .flatMap((line) => line.split(/ && |; /));
+  return commandsIn(guideText(guide).slice(start, end));
 }
 
 const [SITES, ADMINISTRATORS, KEEPERS, ROOTS] = [3, 3, 1, 2];
@@ -45,7 +48,9 @@ test('a site is replaced with 8 commands', (t) => {
 
 test('three sites and a TSA are back at new addresses after at most 49 commands', (t) => {
   const commands = [
-    ...commandsBetween('troubleshooting.md', 'The majority is lost', 'A key is lost or stolen'),
+    ...['Every site is lost', 'The majority is lost'].flatMap((heading) =>
+      commandsIn(section('troubleshooting.md', heading)),
+    ),
     ...commandsBetween('backup.md', 'Restoring', 'Restoring a damaged backup'),
     ...commandsBetween('recovery.md', 'New addresses', 'Finishing the recovery'),
     'taactl audit verify',

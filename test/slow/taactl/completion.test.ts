@@ -29,7 +29,7 @@ test('taactl completes commands, options and their choices', (t) => {
 
 test('taad completes what its help names', (t) => {
   const complete = completer('taad');
-  t.is(complete('re'), 'ready restore recover');
+  t.is(complete('re'), 'request ready restore recover');
   t.is(complete('backup --k'), '--keys-passphrase-file');
   t.is(complete('completion '), 'bash zsh');
 });

@@ -125,6 +125,8 @@ async function newMachine(): Promise<OwnRoot> {
   machine.run(
     'rm -f /usr/sbin/policy-rc.d /etc/dpkg/dpkg.cfg.d/* /var/lib/man-db/auto-update; mkdir -p /run/systemd/system',
   );
+  // apt would hide the scripts below from the package.
+  machine.run(`echo 'DPkg::Path "";' >/etc/apt/apt.conf.d/path`);
   machine.replace('node', 'echo this Node is too old >&2; exit 1');
   machine.replace(
     'sudo',
@@ -369,7 +371,7 @@ test('the blocks of the guides replace a node on its own machine, with the setti
       .replaceAll('nagoya', 'tokyo-2')
       .replaceAll('osaka', 'tokyo')
       .replace('198.51.100.2', `${network}.1`);
-  atOffice(`mkdir -p medium /mnt/safe; mount --bind medium /mnt/safe; ln -s /root/safe.pass
+  atOffice(`mkdir -p medium /mnt/safe; mount --bind medium /mnt/safe; ln -sf /root/safe.pass
     (cd; ${step('backup.md', 'fill-safe')})`);
   services.tokyo.child.kill();
   await services.tokyo.ended;
