@@ -178,7 +178,7 @@ test('the overview shows how far a member has fetched its history, as a note', (
   const shown = assess(surveyOf([fukuoka, fetching, tokyo], []), [], inside);
   t.regex(
     textOf(overviewView(shown, 'en')),
-    /All is well.*Notes.*fetching old records.*osaka.*5 of 9 .* 3 h are left/s,
+    /All is well.*Notes.*lacks old records.*osaka.*5 of 9 .* 3 h are left/s,
   );
 });
 
