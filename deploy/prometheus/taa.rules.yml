@@ -95,7 +95,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A TSA fills the ledgers of {{ $labels.job }}. taactl doctor names the TSA, and the bytes that a year would take.'
-          runbook: docs/guides/troubleshooting.md#findings
+          runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
       # Whatever else a node knows to be wrong. The codes that are left out have alerts of their own.
       - alert: TaaFindingStands
         expr: taa_node_findings{level="problem",code!~"backup|certificate|index|link|notice|DEVICE_FILLS_LEDGER|SERVICE_LOST"}

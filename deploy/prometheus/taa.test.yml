@@ -762,7 +762,7 @@ tests:
           - exp_labels: { severity: warning, job: taa }
             exp_annotations:
               summary: A TSA fills the ledgers of taa. taactl doctor names the TSA, and the bytes that a year would take.
-              runbook: docs/guides/troubleshooting.md#findings
+              runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
 
   - name: a firewall cuts off every TSA for ten minutes
     interval: 1m

@@ -58,14 +58,13 @@ export class RecordFloodMonitor {
   }
 
   async #count(start: number, end: number): Promise<void> {
-    // While the nodes cannot serve, sound TSAs go from one to the next.
-    if (this.#core.impairments().length > 0) return;
+    const isServing = this.#core.impairments().length === 0;
     for (let next = start; next < end;) {
       const [first, count] = [next, Math.min(TILE_WIDTH - (next % TILE_WIDTH), end - next)];
       const leaves = await promisifyCall<readonly Uint8Array[]>((done) =>
         this.#core.ledger.leaves(first, count, done),
       );
-      for (const leaf of leaves) this.#floods.count(leaf);
+      for (const leaf of leaves) this.#floods.count(leaf, isServing);
       next += count;
       await nextTurn();
     }

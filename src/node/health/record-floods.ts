@@ -67,10 +67,12 @@ export class RecordFloods {
     this.#intervalOf = intervalOf;
   }
 
-  count(leaf: Uint8Array): void {
+  /** @param isServing false while this node is impaired, which makes sound TSAs go from node to node */
+  count(leaf: Uint8Array, isServing: boolean): void {
     const record = picker.pick(leaf);
     const [type, device] = [record.get('type'), record.get('device')];
     if (typeof device !== 'string' || record.has('signer') || NOT_COUNTED.has(type)) return;
+    if (!isServing && (type === 'sessionOpened' || type === 'sessionClosed')) return;
     const tally = this.#tallies.get(device) ?? { records: 0, bytes: 0, audits: 0 };
     tally.records += 1;
     tally.bytes += leaf.length;

@@ -103,8 +103,9 @@ test('restarts of a device that is audited hourly are no flood of records', asyn
   t.is(await pass(5, 1, [...SESSION, ...AUDIT]), '');
 });
 
-test('a node that cannot serve blames no device for connecting again and again', async (t) => {
+test('a node that cannot serve names a device for its audits, but not for connecting again and again', async (t) => {
   const { pass, impairments } = watch(t);
   impairments.push('CLOCK_QUARANTINED');
   t.is(await pass(6, 30, SESSION), '');
+  t.regex(await pass(3, 300), /noisy/);
 });

@@ -50,7 +50,10 @@ test('doctor names only the TSA that fills the ledger, and another TSA keeps its
     'the finding',
     async () => JSON.stringify(await cluster.statusOf('tokyo')).includes('DEVICE_FILLS_LEDGER'),
     400_000,
-  );
+  ).catch(async (error: unknown) => {
+    t.log((await admin('status')).out, (await admin('audit', 'tail', '-n', '50')).out);
+    throw error;
+  });
   t.regex(
     await (await fetch(metrics)).text(),
     /^taa_node_findings{code="DEVICE_FILLS_LEDGER",level="problem"} 1$/m,
