@@ -54,7 +54,8 @@ export async function followVariants(
         // A report needs a subscriber.
         for (const { name } of cluster.authority.people())
           if (cluster.authority.devices().length === 0) cluster.order(name, registration('reader'));
-        const month = monthOfTai(taiNs(time));
+        // Cluster time is zero until the first stamp, and no report is older than the genesis.
+        const month = monthOfTai(time === 0n ? genesis.createdAt : taiNs(time));
         passMonth(cluster);
         restoreSnapshot(cluster);
         for (const kind of wordNotices(cluster, before.leaves.length)) tally.notices.add(kind);
