@@ -1,15 +1,9 @@
 /** A TSA joins a cluster of real processes in three steps, takes new policies, and follows the cluster while every node is replaced. */
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import test, { type ExecutionContext } from 'ava';
-import { TOKEN_HEADER } from '../../../../src/console/view/api.js';
-import type { Overview } from '../../../../src/console/view/overview/api.js';
-import { findPackageRoot } from '../../../../src/files/package-root.js';
+import test from 'ava';
 import type { NodePorts } from '../../../../src/lab/cluster-files.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
@@ -20,6 +14,7 @@ import { NS_PER_MS, durNs } from '../../../../src/time/types.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { newNode } from '../../../support/cluster/new-node.js';
 import { until } from '../../../support/cluster/until.js';
+import { openConsole } from '../../../support/console/process.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';
 
 const base = mkdtempSync(join(tmpdir(), 'taa-following-'));
@@ -57,32 +52,6 @@ function start(name: string, change: Partial<ConnectOptions> = {}) {
       .map(({ node }) => node)
       .sort();
   return { client, seen, certifiedAgain, nodes };
-}
-
-/** Opens a console that knows one address of one node. @returns a function that lists the members on its overview */
-async function openConsole(t: ExecutionContext): Promise<() => Promise<string>> {
-  const flags = connection(cluster.files.administrator, ports).with(
-    1,
-    `127.0.0.1:${ports.get('tokyo')?.administration}`,
-  );
-  const child = spawn(process.execPath, [
-    join(findPackageRoot(), 'dist/cmd/taactl.js'),
-    'console',
-    '--no-open',
-    ...flags,
-  ]);
-  t.teardown(() => child.kill());
-  const [address] = (await once(createInterface(child.stdout), 'line')) as [string];
-  const [origin = '', token = ''] = address.split('/#token=');
-  return async () => {
-    const response = await fetch(`${origin}/api/overview`, {
-      method: 'POST',
-      headers: { origin, [TOKEN_HEADER]: token },
-      body: '{}',
-    });
-    const members = ((await response.json()) as { answer?: Overview }).answer?.members ?? [];
-    return members.map(({ name, clock }) => (clock === null ? `${name} is silent` : name)).join();
-  };
 }
 
 test.before(async (t) => {
@@ -162,7 +131,11 @@ test.serial(
     const endpoints = cluster.clientEndpoints().slice(0, 1);
     const { client, seen, certifiedAgain, nodes } = start('tsa-1', { endpoints, store: file('store') });
     await client.permitted();
-    const shownMembers = await openConsole(t);
+    const onlyTokyo = `127.0.0.1:${ports.get('tokyo')?.administration}`;
+    const shownMembers = await openConsole(
+      t,
+      connection(cluster.files.administrator, ports).with(1, onlyTokyo),
+    );
     for (const [i, old] of cluster.names.entries()) {
       const name = `${old}-2`;
       const node = await newNode(cluster, name, old, cluster.names.slice(i));
