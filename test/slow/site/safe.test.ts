@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { NO_WRITES, type FillPosition } from '../../../src/audit/storage.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
@@ -15,7 +16,7 @@ import { readContents } from '../../../src/site/safe/format.js';
 import { trySafe } from '../../../src/site/safe/trial.js';
 import { unpackSafe } from '../../../src/site/safe/unpack.js';
 import { bringUp, type UpOptions } from '../../../src/site/up.js';
-import { backupWorkDirectoryOf } from '../../../src/store/index.js';
+import { backupWorkDirectoryOf, promisifyCall } from '../../../src/store/index.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { backupStage } from '../../support/host/backup-stage.js';
 import '../../support/pki/decryption-cache.js';
@@ -226,7 +227,7 @@ async function otherNode(t: ExecutionContext): Promise<FakeMachine> {
 }
 
 test.serial(
-  'a node that can make no backup yet fills its safe, and its first backup reports the copy',
+  'a node that lacks its history fills its safe, and its first backup reports the copy',
   async (t) => {
     const stage = await backupStage(t);
     const machine = new FakeMachine(t, { node: stage.at('nodes/tokyo'), data: stage.data });
@@ -236,6 +237,13 @@ test.serial(
         .filter((name) => name.startsWith('made-'))
         .map((name) => name.endsWith('-keys'));
     t.is(await machine.asNode('backupObstacle'), 'checkpoint');
+    const fetchNext = (next: FillPosition | null): Promise<void> => {
+      const origin = { appliedIndex: 0, appliedTerm: 0, time: 0n, size: 0, present: 0, next };
+      return promisifyCall((done) => stage.node.ledger.write({ ...NO_WRITES, origin }, done));
+    };
+    await stage.commit();
+    await fetchNext({ kind: 'bundle', index: 0 });
+    t.is(await machine.asNode('backupObstacle'), 'history');
     const obstacle = join(safe.medium, 'tokyo/site.enc.new');
     mkdirSync(obstacle, { recursive: true });
     await t.throwsAsync(fillSafe(machine, 'tokyo', safe));
@@ -244,7 +252,7 @@ test.serial(
     await fillSafe(machine, 'tokyo', safe);
     t.deepEqual(reports(), []);
     t.is(await machine.asNode('safeNote', 'tokyo-2'), null);
-    await stage.commit();
+    await fetchNext(null);
     t.is(await machine.asNode('backupObstacle'), null);
     t.notRegex((await stage.backUp()).warned, /the safe lacks/);
     t.deepEqual(reports(), [true]);
