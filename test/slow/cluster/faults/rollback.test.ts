@@ -8,6 +8,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
+import { exitCodes } from '../../../../src/client/errors.js';
 import { LabCluster, type RegisteredClient } from '../../../../src/lab/lab-cluster.js';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
@@ -195,6 +196,11 @@ test.serial(
     await client.close();
     t.regex(readFileSync(join(folder, 'conflict.json'), 'utf8'), /by the proof of \w+ and of \w+/);
     t.deepEqual(new Uint8Array(readFileSync(join(folder, 'earlier.receipt'))), last?.receipt);
+    const verify = (name: string) => run('audit', 'verify', '--checkpoint', join(folder, name));
+    t.deepEqual(
+      [(await verify('later.receipt')).code, (await verify('earlier.receipt')).code],
+      [0, exitCodes.verificationFailed],
+    );
   },
 );
 
@@ -246,7 +252,6 @@ test.serial(
     ports.set('nagoya', node.ports);
 
     const { out: found } = await run(...review);
-    t.log(found);
     for (const finding of [/OBEYS A LOST STOP/, /LOST REPORT/, /tsa-1 .*lost\s+receipt/])
       t.regex(found, finding);
     t.notRegex(found, /not used/);
