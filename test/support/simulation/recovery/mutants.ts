@@ -42,8 +42,8 @@ export const recoveryMutants: readonly RecoveryMutant[] = [
     'StopEndsByRelease',
     'a stop whose record is lost counts as released',
     'node/recovery/gate',
-    'return lost === null ? null : notOnRecord(lost);',
-    'return null;',
+    'lost && notOnRecord(lost)',
+    'null',
   ),
   mutant(
     'B4',
@@ -114,8 +114,8 @@ export const recoveryMutants: readonly RecoveryMutant[] = [
     'StopEndsByRelease',
     'a stop from before the recovery replaces a later one that was lost',
     'node/recovery/gate',
-    'inForce.leaf > recovery.leaf && ',
-    '',
+    'if (stop === null || !hasOwnCause(stop)',
+    'if (stop !== null && hasOwnCause(stop)) return { order: stop.leaf, reason: stop.reason }; if (true',
   ),
   mutant(
     'B13',
