@@ -1,4 +1,4 @@
-/** An operator goes on with a copy of the cluster, and later closes that copy. `npm run test:years` runs this; it needs libfaketime. */
+/** An operator goes on with a copy of the cluster, or reports a key after the closing. `npm run test:years` runs this; it needs libfaketime. */
 
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import ava, { type ExecutionContext } from 'ava';
@@ -14,7 +14,8 @@ import { libfaketime, NODES, ProductionCluster } from '../support/years/producti
 const test = libfaketime === undefined ? ava.serial.skip : ava.serial;
 
 const BIRTH = Date.UTC(2031, 2, 22, 3) / 1000;
-const CATCH_UP_MS = 600_000;
+/** A node whose anchor did not reach the log asks again after ten minutes. */
+const CATCH_UP_MS = 1_800_000;
 const DEMAND = '--tsa-roots roots.pem';
 const CONTRADICTED = /In doubt .*contradict each other about doubt/;
 
@@ -31,12 +32,15 @@ class Story {
     this.#operator = new Operator(cluster);
   }
 
-  async anchorAndDoubtInOriginal(): Promise<void> {
-    const cluster = this.#cluster;
+  async stampWithConsent(): Promise<void> {
     await this.#operator.type('taactl coverage enable tsa-1 --reason consent');
     await this.#operator.type('taactl client publish-lists tsa-1 --reason consent');
     await this.#await('taactl audit tail --type anchor', /token=/);
     await this.#stamp('genuine');
+  }
+
+  async anchorAndDoubtInOriginal(): Promise<void> {
+    const cluster = this.#cluster;
     await this.#expect(`taactl check genuine ${DEMAND}`, 0, /Provisional .*awaits an outside time-stamp/);
     await cluster.stop();
     await cluster.succeed('mkdir copy; cp -a nodes agent copy');
@@ -81,9 +85,6 @@ class Story {
     await this.#expect('taactl check held --genesis genesis', 6, CONTRADICTED, 'holder');
     for (const file of ['held/*.proof', 'kept.doubts', 'public/tsa-1.evidence'])
       await this.#expect(`taactl audit verify --checkpoint ${file}`, 4, /earlierMismatch/);
-    await this.#operator.type(
-      `taactl service terminate --all --from ${labelOf(cluster.now + DAY_S + 3_600)} --reason ended`,
-    );
     await cluster.stop();
     await this.#expect(
       `taactl check backdated --data-dir nodes/tokyo/data ${DEMAND}`,
@@ -99,6 +100,9 @@ class Story {
 
   async reportKeyAfterClosing(): Promise<void> {
     const cluster = this.#cluster;
+    await this.#operator.type(
+      `taactl service terminate --all --from ${labelOf(cluster.now + DAY_S + 3_600)} --reason ended`,
+    );
     await cluster.skipDays(32);
     await this.#await('taactl service close --reason ended --dry-run', /dry run:/);
     await this.#operator.type('taactl service close --reason ended');
@@ -168,7 +172,7 @@ class Story {
   }
 }
 
-test('a copy of a cluster lifts no doubt and gets no old outside date, and gap proofs outlast a late report of a key', async (t) => {
+async function begin(t: ExecutionContext): Promise<Story> {
   t.timeout(2 * HOUR_MS);
   const clock = { now: () => BIRTH };
   const outside = await serveTokens(t, (query) =>
@@ -181,7 +185,16 @@ test('a copy of a cluster lifts no doubt and gets no old outside date, and gap p
   clock.now = () => cluster.now;
   writeFileSync(cluster.path('roots.pem'), encodePem('CERTIFICATE', mlDsaSample('root.crt')));
   const story = new Story(t, cluster);
+  await story.stampWithConsent();
+  return story;
+}
+
+test('a copy of a cluster lifts no doubt, and gets no old outside date', async (t) => {
+  const story = await begin(t);
   await story.anchorAndDoubtInOriginal();
   await story.backdateInCopy();
-  await story.reportKeyAfterClosing();
+});
+
+test('a key report to a closed cluster shows its consequence first, and gap proofs keep the Yes of the other nodes', async (t) => {
+  await (await begin(t)).reportKeyAfterClosing();
 });

@@ -21,6 +21,7 @@ import { describeSeed, type Traits } from '../description.js';
 import { fetchFiles, judge, summarise } from '../evidence.js';
 import type { LogCopy } from '../log-copy.js';
 import { clearCaches } from '../memoise.js';
+import { Oracle } from '../oracle/oracle.js';
 import { verifier } from '../signatures.js';
 import { formatInstant } from '../timeline.js';
 import { World } from '../world.js';
@@ -40,8 +41,12 @@ export class KeptEvidenceCheck {
     'tokens that need their gap proof': 0,
   };
 
+  /** A list does not name the signers of its tokens. So a list in a covered period gets no gap proof, even if a signer was not registered. */
+  #unregistered = 0;
+
   report(): string {
     const counts = Object.entries(this.counts).map(([name, count]) => `${count} ${name}`);
+    counts.push(`${this.#unregistered} tokens of unregistered units with Not shown in place of No`);
     return [...this.violations, `${counts.join(', ')}, ${this.violations.length} violations`].join('\n');
   }
 
@@ -105,7 +110,9 @@ export class KeptEvidenceCheck {
 
   async #compareExport(world: World, log: LogCopy): Promise<void> {
     const { publicOnly, whole } = await exportedPools(world, log);
-    for (const { bytes, madeAt, host } of world.facts.tokens) {
+    const oracle = new Oracle(world.facts, world.description, world.hosts);
+    for (const made of world.facts.tokens) {
+      const { bytes, madeAt, host } = made;
       const files = await fetchFiles(log, host.device, bytes);
       const [ofCluster, token] = [judge(world.cluster, files, bytes), readTimeStampToken(bytes)];
       const lists = files.filter((file) => kindOfEvidence(file) === 'lists');
@@ -114,7 +121,12 @@ export class KeptEvidenceCheck {
       const [answer, isRecorded] = [answerOf(whole), ofCluster.ok && ofCluster.record?.recorded === true];
       if (isRecorded) this.counts['recorded tokens'] += 1;
       if (isRecorded && answerOf(publicOnly) !== answer) this.counts['tokens that need their gap proof'] += 1;
-      if ((isRecorded || isCovered(answer)) && !(ofCluster.ok && ofCluster.answer === answer))
+      const expected = ofCluster.ok ? ofCluster.answer : 'refused';
+      if (answer === expected || !(isRecorded || isCovered(answer))) continue;
+      const lacksOnlyNo = expected === 'no' && answer === 'notShown' && whole.judgeMoment(bytes) === null;
+      if (lacksOnlyNo && oracle.prohibitions(made, host.device).includes('unregistered'))
+        this.#unregistered += 1;
+      else
         this.#violate(
           world,
           `the token made at ${formatInstant(madeAt)} gets ${answer} from the export, and ${summarise(ofCluster)} from the cluster`,
