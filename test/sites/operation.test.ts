@@ -291,8 +291,8 @@ test.serial('a cluster that lost every site and a token goes on from the safes',
   await releaseDevices();
   await untilReady([tokyo, osaka]);
   await untilCertified();
-  // The office holds what the safes held, and the survivor holds the copy from which it was restored.
-  const isFromSafe = /^(office|tokyo):\/mnt\/safe\//;
+  // The media for the safes have outlived the sites, and the office has copies of them.
+  const isFromSafe = /^(office|tokyo|osaka|fukuoka):\/mnt\/safe\//;
   const made = firstKeys.filter((file) => !sites.some(({ name }) => file.startsWith(`${name}:`)));
   const present = [...nodeKeys(osaka), ...nodeKeys(tokyo)];
   t.deepEqual(
