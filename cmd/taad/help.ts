@@ -28,7 +28,7 @@ const running = [
         describe: 'start nothing; pull this lever in the laboratory of --dir, and wait for its effect',
       },
     ],
-    examples: ['taad lab', 'taad lab --once --dir lab', 'taad lab --dir lab --pull stop-cluster'],
+    examples: ['taad lab', 'taad lab --once --dir lab', 'taad lab --dir lab --wait --pull stop-cluster'],
   }),
 ];
 
