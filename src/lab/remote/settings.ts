@@ -35,7 +35,8 @@ export function readConsoleAddress(directory: string): URL | null {
     const address = new URL(settings.TAA_LAB_CONSOLE);
     return address.hostname === '127.0.0.1' ? address : null;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EACCES') throw error;
+    // Waiting would cure neither.
+    if (['EACCES', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
     return null;
   }
 }
