@@ -118,7 +118,7 @@ class Story {
       /irreversible[^]*--since[^]*NOT_CONFIRMED/,
     );
     await this.#expect(
-      `taactl doubt add --faulty-node ${idle} --since 2031-03-01 --until 2031-03-02 --reason x --dry-run`,
+      `taactl doubt add --faulty-node ${idle} --since ${labelOf(BIRTH)} --until ${labelOf(BIRTH + DAY_S)} --reason x --dry-run`,
       0,
       /irreversible/,
     );

@@ -21,9 +21,9 @@ export async function confirmFinalDoubt(
   if (warnings.length === 0) return;
   for (const warning of warnings) warnerOf(session)(warning);
   const input = session.stdin ?? process.stdin;
-  const isTerminal = [input, session.stdout, session.stderr].every((one) => 'isTTY' in one && one.isTTY);
+  const isTerminal = [input, session.stdout].every((one) => 'isTTY' in one && one.isTTY);
   if (flags.dryRun === true || !isTerminal || ['json', 'yaml'].includes(flags.output)) return;
-  session.stderr.write('Add this doubt for good? [yes/no] ');
+  session.stdout.write('Add this doubt for good? [yes/no] ');
   const lines = createInterface({ input, terminal: false });
   const answer = await lines[Symbol.asyncIterator]().next();
   lines.close();
