@@ -443,7 +443,9 @@ export class SimulatedNode {
       logger: {
         notify: ({ code, message, stack }) => {
           demand(code !== 'MEMBER_CONTRADICTS', 'NoContradiction', () => message);
-          demand(code !== 'INTERNAL_ERROR', 'NoContainedBug', () => stack ?? message);
+          // The node also contains the violation that a simulated client throws when it is sent a message.
+          const invariant = /\(Violation: (\w+)/.exec(message)?.[1] ?? 'NoContainedBug';
+          demand(code !== 'INTERNAL_ERROR', invariant, () => stack ?? message);
         },
       },
     };
