@@ -16,10 +16,10 @@ import { parseCertificate } from '../../../../src/base/x509.js';
 import { certificateFor, filesOf } from '../../../support/node/node-certificate.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
-const now = Math.floor(Date.now() / 1000);
+const now = () => Math.floor(Date.now() / 1000);
 const DAY_S = 86_400;
 /** The laboratory's root is valid from an hour ago. */
-const until = (day: number) => ({ notBefore: now - 3000, notAfter: now + day * DAY_S });
+const until = (day: number) => ({ notBefore: now() - 3000, notAfter: now() + day * DAY_S });
 
 const ports = { peers: 7401, clients: 7402, administration: 7403, metrics: 7404 };
 
@@ -74,7 +74,7 @@ async function world(t: ExecutionContext, change: (config: NodeConfig) => NodeCo
     },
     ends: (): number => {
       const { notAfter } = parseCertificate(renewal.tls.chain[0] as Uint8Array);
-      return Math.round((notAfter - now) / DAY_S);
+      return Math.round((notAfter - now()) / DAY_S);
     },
   };
 }

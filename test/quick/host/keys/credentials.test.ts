@@ -14,7 +14,6 @@ import { softwareSigner } from '../../../../src/pki/signer.js';
 import { certificateFor, filesOf } from '../../../support/node/node-certificate.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
-const now = Math.floor(Date.now() / 1000);
 const DAY_S = 86_400;
 
 test('a node that has run before still starts after the root in its genesis has expired', (t) => {
@@ -30,6 +29,7 @@ test('a node that has run before still starts after the root in its genesis has 
   const config = readConfig(files.configurations.get('tokyo') as string);
   // Renewed since with the same name and key: what the authority issues outlives the root that the genesis names.
   const key = createPrivateKey(readFileSync(join(directory, 'ca.key'), 'utf8'));
+  const now = Math.floor(Date.now() / 1000);
   // The certificate is from before its end: at no other time would its peers accept it.
   const validity = { notBefore: now - 900 * DAY_S, notAfter: now - 1000 };
   const ended = createRoot({ commonName: `${clusterId} laboratory CA`, ...validity }, softwareSigner(key));
