@@ -145,7 +145,12 @@ const scenes: readonly (readonly [string, Scene, Exception | null])[] = [
     'unreportedTheft',
   ],
   ['a reported error with a key that has moved away', { method: 'gateless', isKeyMoved: true }, null],
-  ['a pause that is over before anybody can tell', { ...paused, wrongFor: S }, 'unprovedError'],
+  [
+    'a pause that is over before anybody can tell',
+    { ...paused, method: 'sdk', wrongFor: S },
+    'unprovedError',
+  ],
+  ['a short pause whose correction the agent sees', { ...paused, wrongFor: S }, null],
   ['a pause whose error lasts for an audit', paused, null],
   [
     'a confirmed token of a pause, however short',
