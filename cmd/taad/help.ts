@@ -16,7 +16,7 @@ const running = [
   }),
   simpleCommand('lab', {
     summary: 'Start a laboratory on this machine: three nodes, a reference clock and two TSAs',
-    details: 'Once it serves, it writes the variables for taactl into lab-settings.json in its directory.',
+    details: 'Once it serves, it writes the connection settings into lab-settings.json in its directory.',
     options: [
       { name: 'once', value: null, describe: 'end after the first verified certificate' },
       { name: 'dir', value: 'DIR', describe: 'keep the state in this directory' },

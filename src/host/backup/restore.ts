@@ -116,7 +116,7 @@ export async function restore(options: RestoreOptions, output: BackupOutput): Pr
     leftOut === 0
       ? `from the genesis to the published root ${hexOf(root)} no record is missing or changed`
       : `the state and the records from ${leftOut} on are proved against the published root ${hexOf(root)}\n` +
-          `the first ${leftOut} records are NOT restored and NOT checked: begin to restore the whole backup at another site now, and give taad recover --history-later`,
+          `the first ${leftOut} records are NOT restored and NOT checked: begin to restore the whole backup at another site now, and add --history-later when you recover`,
   );
   for (const line of compared) output.say(line);
   const lacking = state.authority.register().documents.size - documents;

@@ -49,6 +49,6 @@ const PUBLIC_LOSS =
 
 function stolenKey(what: string, since: TaiNs | null, endedAt: TaiNs, loss: string): string {
   if (since === null)
-    return `${what} come into doubt from the first day on. ${loss} If the key was stolen after the service ended at ${utc(endedAt)}, say so with taactl key compromise --since TIME.`;
+    return `${what} come into doubt from the first day on. ${loss} If the key was stolen after the service ended at ${utc(endedAt)}, say so with taactl key compromise KEY --since TIME --reason TEXT.`;
   return `${what} come into doubt from ${utc(since)} on. ${since > endedAt ? 'The service had ended by then.' : loss}`;
 }
