@@ -41,12 +41,14 @@ export class KeptEvidenceCheck {
     'tokens that need their gap proof': 0,
   };
 
-  /** A list does not name the signers of its tokens. So a list in a covered period gets no gap proof, even if a signer was not registered. */
+  /** A list does not name the signers of its tokens. So a list in a covered period gets no gap proof, even if a signer was not valid. */
   #unregistered = 0;
 
   report(): string {
     const counts = Object.entries(this.counts).map(([name, count]) => `${count} ${name}`);
-    counts.push(`${this.#unregistered} tokens of unregistered units with Not shown in place of No`);
+    counts.push(
+      `${this.#unregistered} tokens of unregistered or expired units with Not shown in place of No`,
+    );
     return [...this.violations, `${counts.join(', ')}, ${this.violations.length} violations`].join('\n');
   }
 
@@ -124,7 +126,10 @@ export class KeptEvidenceCheck {
       const expected = ofCluster.ok ? ofCluster.answer : 'refused';
       if (answer === expected || !(isRecorded || isCovered(answer))) continue;
       const lacksOnlyNo = expected === 'no' && answer === 'notShown' && whole.judgeMoment(bytes) === null;
-      if (lacksOnlyNo && oracle.prohibitions(made, host.device).includes('unregistered'))
+      if (
+        lacksOnlyNo &&
+        oracle.prohibitions(made, host.device).some((one) => one === 'unregistered' || one === 'expired')
+      )
         this.#unregistered += 1;
       else
         this.#violate(
