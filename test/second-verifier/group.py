@@ -17,7 +17,7 @@ def judge_token(claim: Claim, devices: list[Evidence], lists: list[dict], doubts
     changes = {evidence.device: changes_during(evidence, moment) for evidence in devices}
     questions = [Question(evidence, moment, signing_key(claim, evidence), judge_signer(claim, evidence, own, moment), own.lacks_record,
                           doubts_since=doubts_since) for evidence, own in zip(devices, changes.values())]
-    if any(is_recording(question.key, question.evidence) for question in questions):
+    if needs_record := any(is_recording(question.key, question.evidence) for question in questions):
         def with_record(question: Question, among: list[Evidence]) -> Question:
             record = counting_list(claim.hash, moment.earliest + claim.token.time - claim.made.earliest, lists, among)
             if record is None:
@@ -34,14 +34,19 @@ def judge_token(claim: Claim, devices: list[Evidence], lists: list[dict], doubts
         own += [part for question in own if question.is_confirmed for part in _since_gate_opened(claim, question)]
         if holders := [judge(question) for question in own if not question.lacks_record]:
             return _best((one.answer, one.basis) for one in holders)
-        questions = [with_record(question, devices) for question in questions]
+
+    def judge_among(group: set[str]) -> tuple[str, str | None]:
+        members = [one for one in questions if one.evidence.device in group]
+        among = [one.evidence for one in members]
+        return _judge_group(group, [with_record(one, among) for one in members] if needs_record else members)
+
     groups = _groups({device: own.group for device, own in changes.items()})
     if whole := [group for group in groups if group >= changes.keys()]:
-        return _judge_group(whole[0], questions)
+        return judge_among(whole[0])
     ever = {evidence.device: {other for _, record in evidence.standings for other in record.get("group", [])} for evidence in devices}
     if not any(group >= changes.keys() for group in _groups(ever)):
         raise Refused("OTHER_DEVICE", "the files are of devices that are not one group")
-    return _best(_judge_group(group, [one for one in questions if one.evidence.device in group]) for group in groups)
+    return _best(map(judge_among, groups))
 
 
 def _since_gate_opened(claim: Claim, question: Question) -> list[Question]:

@@ -134,7 +134,8 @@ async function filesOfGroup(
     if (member === null || doubtsFile === undefined) continue;
     const brackets = await bracketsDuring(member, span);
     if (brackets === null || files.push(...brackets, doubtsFile) > MAX_BRACKETS_OF_LIST) return null;
-    for (const record of recordsIn(brackets))
+    // The record that settles the answer names the partners of two days later.
+    for (const record of recordsIn(brackets).filter((one) => (commonOf(one).time ?? 0n) <= span.latest))
       for (const partner of readStanding(record, 0)?.group ?? []) group.add(partner);
   }
   return files;

@@ -207,9 +207,15 @@ function judgeToken(
   );
   if (named.length === 1 || !werePartners) return null;
   return bestOf(
-    groups.map((devices, i) =>
-      devices.length > 1 ? judgeGroup(devices, cases) : judgeDevice(cases[i] as DeviceCase),
-    ),
+    groups.map((devices) => {
+      // The list of a device that was not in the group then says nothing about a token of the group.
+      const members = cases.filter(({ evidence }) => devices.includes(evidence.device));
+      const own = members.map((one) => ({
+        ...one,
+        record: one.record && judgeRecord(token, one.moment, doubtsByDevice(members), lists),
+      }));
+      return devices.length > 1 ? judgeGroup(devices, own) : judgeDevice(own[0] as DeviceCase);
+    }),
   );
 }
 

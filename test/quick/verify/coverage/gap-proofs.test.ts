@@ -2,19 +2,23 @@
 
 import { writeFileSync } from 'node:fs';
 import test from 'ava';
+import { sha256 } from '../../../../src/base/crypto.js';
 import { finalDoubtWarnings } from '../../../../src/operator/orders/final-doubts.js';
+import { generateKey, spkiOf } from '../../../../src/pki/signer.js';
 import { HOUR, taiNs } from '../../../../src/time/types.js';
-import { decodeProofFile } from '../../../../src/verify/proof/file.js';
+import { decodeProofFile, encodeProofFile } from '../../../../src/verify/proof/file.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { anchor, first } from '../../../support/verify/anchoring.js';
 import { made } from '../../../support/verify/answer-stories.js';
+import { AuditedDevice, LEASE } from '../../../support/verify/audited-device.js';
 import { close } from '../../../support/verify/closing.js';
 import { evidenceFileOf, gapProofsOf, publishedEvidence } from '../../../support/verify/coverage.js';
 import { poolOf } from '../../../support/verify/one-history-stories.js';
 import { recordedInvoice } from '../../../support/verify/recorded-invoice.js';
-import { RecordingScene } from '../../../support/verify/recording-stories.js';
-import { stop } from '../../../support/verify/token-stories.js';
+import { GATE, RecordingScene } from '../../../support/verify/recording-stories.js';
+import { unitCertificate } from '../../../support/verify/token-maker.js';
+import { stop, UNIT } from '../../../support/verify/token-stories.js';
 
 const doubtAbout = (node: string) => (scene: RecordingScene) =>
   scene.recorded().tsa.order({ command: 'addDoubt', node, since: null, until: made.latest, reason: 'found' });
@@ -137,4 +141,24 @@ test('the report of an issuing key to a closed cluster is called irreversible, a
   t.regex(warning('n1', endedAt - HOUR), /from 2026-12-22T23.* no Yes/);
   t.notRegex(warning('n1', endedAt + HOUR), /no Yes/);
   t.is(warning(null, null), '');
+});
+
+test("the list of a device that joins the group only later puts no token of the group's unit on record", async (t) => {
+  const scene = new RecordingScene(11).recording();
+  const other = new AuditedDevice(11, LEASE, scene.tsa.keyed, 'other');
+  other.interlock = GATE;
+  const key = generateKey('ecdsa-p256');
+  other.units([unitCertificate(key)], [sha256(spkiOf(key))]);
+  scene.pass(-30).at(-20, other).audit();
+  scene.at(10, other).recordTokens([scene.token]);
+  scene.pass(30).at(40, other).audit();
+  scene.at(600, other).units([UNIT]);
+  scene.idle(3);
+  const files = [
+    ...(await scene.fetch()).files,
+    ...(await scene.fetch(other.device)).files,
+    ...(await scene.lists([other])),
+  ];
+  const verdict = poolOf(scene, [encodeProofFile([{ token: scene.read, files }])]).judge(scene.read);
+  t.regex(verdict?.reason.en ?? '', /the token is not on record/);
 });

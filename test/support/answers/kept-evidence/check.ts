@@ -43,12 +43,15 @@ export class KeptEvidenceCheck {
 
   /** A list does not name the signers of its tokens. So a list in a covered period gets no gap proof, even if a signer was not valid. */
   #unregistered = 0;
+  /** A check against a cluster tries the statement first too, but a subscriber and an archive have only the bracket. */
+  #byStatement = 0;
 
   report(): string {
     const counts = Object.entries(this.counts).map(([name, count]) => `${count} ${name}`);
     counts.push(
       `${this.#unregistered} tokens of unregistered or expired units with Not shown in place of No`,
     );
+    counts.push(`${this.#byStatement} right tokens with a Yes from their statement alone`);
     return [...this.violations, `${counts.join(', ')}, ${this.violations.length} violations`].join('\n');
   }
 
@@ -112,6 +115,7 @@ export class KeptEvidenceCheck {
 
   async #compareExport(world: World, log: LogCopy): Promise<void> {
     const { publicOnly, whole } = await exportedPools(world, log);
+    world.end();
     const oracle = new Oracle(world.facts, world.description, world.hosts);
     for (const made of world.facts.tokens) {
       const { bytes, madeAt, host } = made;
@@ -131,6 +135,13 @@ export class KeptEvidenceCheck {
         oracle.prohibitions(made, host.device).some((one) => one === 'unregistered' || one === 'expired')
       )
         this.#unregistered += 1;
+      else if (
+        expected === 'notShown' &&
+        answer === 'yes' &&
+        answerOf(publicOnly) === 'yes' &&
+        oracle.objectionToYes(made) === null
+      )
+        this.#byStatement += 1;
       else
         this.#violate(
           world,
