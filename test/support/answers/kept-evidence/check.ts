@@ -129,7 +129,14 @@ export class KeptEvidenceCheck {
       if (isRecorded && answerOf(publicOnly) !== answer) this.counts['tokens that need their gap proof'] += 1;
       const expected = ofCluster.ok ? ofCluster.answer : 'refused';
       if (answer === expected || !(isRecorded || isCovered(answer))) continue;
-      const lacksOnlyNo = expected === 'no' && answer === 'notShown' && whole.judgeMoment(bytes) === null;
+      // If the unit was registered for another device, the log too answers Not shown when that device is named.
+      const exact = whole.judgeMoment(bytes);
+      const ofOwner =
+        exact?.ok === true ? judge(world.cluster, await fetchFiles(log, exact.device, bytes), bytes) : null;
+      const lacksOnlyNo =
+        expected === 'no' &&
+        answer === 'notShown' &&
+        (exact === null || (ofOwner?.ok === true && ofOwner.answer === answer));
       if (
         lacksOnlyNo &&
         oracle.prohibitions(made, host.device).some((one) => one === 'unregistered' || one === 'expired')
