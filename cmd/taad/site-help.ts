@@ -56,6 +56,8 @@ export const siteCommands: readonly CommandDescription[] = [
     examples: [
       'taad request --name tokyo --address 192.0.2.1',
       'taad request --name osaka-2 --site osaka --address 198.51.100.1',
+      'taad request --name sendai --kind standby --address 203.0.113.9 --administration sendai.taa.example.jp',
+      'taad request --name tokyo --address 192.0.2.1 --issuing-key "$ISSUING_KEY" --log-key "$LOG_KEY" --existing-keys',
     ],
   }),
   simpleCommand('up', {
@@ -103,6 +105,9 @@ export const siteCommands: readonly CommandDescription[] = [
     ],
     examples: [
       'taad up answers --genesis-hash "$HASH" --settings site.yaml --offsite offsite.env --safe /mnt/safe --safe-passphrase-file safe.pass',
+      'taad up answers --genesis-hash "$HASH" --settings site.yaml --safe /mnt/safe --safe-passphrase-file safe.pass --no-start --dry-run',
+      'taad up answers --genesis-hash "$HASH" --settings site.yaml --safe safe --unmounted-safe --safe-passphrase-file safe.pass --spare-log-key "$SPARE_KEY"',
+      'taad up --genesis-hash "$HASH" --wait-seconds 3600',
     ],
   }),
   simpleCommand('fill-safe', {
@@ -111,7 +116,10 @@ export const siteCommands: readonly CommandDescription[] = [
     synopsis: '<medium>',
     positionals: [{ name: 'medium', value: 'DIR', describe: 'where the medium is mounted' }],
     options: [{ ...passphrase, isRequired: true }, ...filling],
-    examples: ['taad fill-safe /mnt/safe --safe-passphrase-file safe.pass'],
+    examples: [
+      'taad fill-safe /mnt/safe --safe-passphrase-file safe.pass',
+      'taad fill-safe safe --unmounted-safe --safe-passphrase-file safe.pass --spare-log-key "$SPARE_KEY"',
+    ],
   }),
   simpleCommand('unpack-safe', {
     summary: 'Install a lost node from its safe, ready for a restore',
@@ -129,6 +137,9 @@ export const siteCommands: readonly CommandDescription[] = [
       },
       { name: 'offsite-only', value: null, describe: 'unpack only the access to the off-site backup' },
     ],
-    examples: ['taad unpack-safe /mnt/safe/osaka --genesis-hash "$HASH" --safe-passphrase-file safe.pass'],
+    examples: [
+      'taad unpack-safe /mnt/safe/osaka --genesis-hash "$HASH" --safe-passphrase-file safe.pass --address 198.51.100.7',
+      'taad unpack-safe /mnt/safe/osaka --genesis-hash "$HASH" --safe-passphrase-file safe.pass --offsite-only',
+    ],
   }),
 ];

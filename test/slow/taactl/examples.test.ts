@@ -16,6 +16,11 @@ const nowhere = join(import.meta.filename, 'nowhere');
 const brakes: Readonly<Record<string, readonly string[]>> = {
   'taad lab': ['--dir', nowhere],
   'taad build-rocksdb': ['--help'],
+  // These would change the machine that runs the test.
+  'taad request': ['--help'],
+  'taad up': ['--help'],
+  'taad fill-safe': ['--help'],
+  'taad unpack-safe': ['--help'],
   'taa-agent': ['--config', nowhere, '--directory', nowhere],
 };
 
@@ -37,7 +42,8 @@ for (const program of [taad, agent]) {
         const args = wordsOf(example.split('\n').at(-1) ?? '')
           .slice(1)
           .map((word, i, all) => (word.startsWith('/') || all[i - 1] === '--dir' ? nowhere : word));
-        const { status, stderr } = run(args.includes(nowhere) ? args : [...args, ...brake]);
+        const isHarmless = args.includes(nowhere) && !brake.includes('--help');
+        const { status, stderr } = run(isHarmless ? args : [...args, ...brake]);
         t.true(status === 0 || status === 1, `${example}: ${stderr}`);
       }
     }
