@@ -58,7 +58,7 @@ const order = command(
     const outline = readOutline(flags.outline, readNamedText(flags.outline, fileKinds.configuration));
     if (outline.lacksHistory !== undefined)
       warnerOf(session)(
-        `${outline.act.node} lacks ${outline.lacksHistory}; taad recover accepts this survivor with --history-later if a backup has them, ` +
+        `${outline.act.node} lacks ${outline.lacksHistory}; choose a survivor with a complete ledger if there is one. taad recover accepts this survivor with --history-later if a backup has them, ` +
           `and otherwise only with --abandon-history. ${ABANDONED_HISTORY}`,
       );
     const { person } = readCredentials({

@@ -111,7 +111,7 @@ test.serial(
     const atNagoya = commandLine(cluster, { ports: new Map([['nagoya', nagoya.ports]]) });
     t.regex(
       (await atNagoya('client', 'history', 'tsa')).err,
-      /warning: this node is still fetching old records/,
+      /^taactl: this node is still fetching old records/,
     );
     t.regex(await run('node', 'list'), new RegExp(`not ${survivor}: it has the last complete copy`));
 

@@ -15,11 +15,11 @@ export interface PastRecovery {
    */
   'statement'?: (Buffer | Uint8Array | string);
   /**
-   * When the recovery was carried out; before version 7, when it was ordered.
+   * When the recovery was carried out; before version 7, when it was ordered. Unit: ns.
    */
   'atTaiNs'?: (number | string | Long);
   /**
-   * The time of the last entry that survived; 0 before version 7.
+   * The time of the last entry that survived; 0 before version 7. Unit: ns.
    */
   'lostFromTaiNs'?: (number | string | Long);
   /**
@@ -45,11 +45,11 @@ export interface PastRecovery__Output {
    */
   'statement': (Buffer);
   /**
-   * When the recovery was carried out; before version 7, when it was ordered.
+   * When the recovery was carried out; before version 7, when it was ordered. Unit: ns.
    */
   'atTaiNs': (string);
   /**
-   * The time of the last entry that survived; 0 before version 7.
+   * The time of the last entry that survived; 0 before version 7. Unit: ns.
    */
   'lostFromTaiNs': (string);
   /**
