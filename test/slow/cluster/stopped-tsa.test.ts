@@ -22,6 +22,7 @@ import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { DAY } from '../../../src/time/types.js';
 import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
 import { commandLine } from '../../support/cluster/command-line.js';
+import { rebootHosts } from '../../support/cluster/moved-reference.js';
 import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
@@ -144,6 +145,7 @@ step(
   async (t) => {
     t.timeout(TIMEOUT_MS);
     await cluster.close();
+    rebootHosts(cluster);
     // The TSA is switched off. Otherwise it would be sampled again, and be found 40 days behind.
     server.close().closeAllConnections();
     cluster = await LabCluster.start({ ...options, ahead: 40n * DAY });
