@@ -244,7 +244,11 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
         ] as const) {
           const { code, err, out } = await ask(...question.split(' '), '-o', 'json');
           t.is(code, 0, `${whose} taactl ${question}: ${err}`);
-          t.deepEqual(missingPaths(before, JSON.parse(out)), [], `${whose} taactl ${question} lacks keys`);
+          // The keys of `rejections` are data: the reasons for which this process has rejected samples so far.
+          const missing = missingPaths(before, JSON.parse(out)).filter(
+            (path) => !path.includes('.rejections.'),
+          );
+          t.deepEqual(missing, [], `${whose} taactl ${question} lacks keys`);
         }
       }
 
