@@ -113,6 +113,12 @@ function readOAuth2(oauth2: Section, sender: string): OAuth2Config {
 /** `notices@taa.example` of `TAA <notices@taa.example>`. */
 export const senderAddress = (sender: string): string => sender.replace(/^.*<|>$/g, '');
 
+/** The name before the address, as plain text. A parser of mail headers would drop the `(株)` of a company's name as a comment. */
+export function senderName(sender: string): string {
+  const name = /^(.*)</.exec(sender)?.[1]?.trim() ?? '';
+  return /^".*"$/.test(name) ? name.slice(1, -1).replace(/\\(.)/g, '$1') : name;
+}
+
 /** Whether anybody on the network could read the password or the access token. The node starts all the same, and warns. */
 export const sendsCredentialsInClear = (smtp: SmtpConfig | null): boolean =>
   smtp?.tls === 'none' && (smtp.accountFile !== null || smtp.oauth2 !== null);

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { hostname } from 'node:os';
 import type * as Nodemailer from 'nodemailer';
 import type { XOAuth2ProvisionCallback } from 'nodemailer/lib/xoauth2';
-import { senderAddress, type OAuth2Config, type SmtpConfig } from '../config/notices.js';
+import { senderAddress, senderName, type OAuth2Config, type SmtpConfig } from '../config/notices.js';
 import { requestToken, type AccessToken } from './oauth2.js';
 import type { EnvironmentVariables } from './proxy.js';
 import { readAccount, readClientSecret, trustedRoots } from './secrets.js';
@@ -49,7 +49,7 @@ export class SmtpClient {
     try {
       const { response } = (await pool.mailer.sendMail({
         ...mail,
-        from: this.#config.sender,
+        from: { name: senderName(this.#config.sender), address: senderAddress(this.#config.sender) },
         to: { name: '', address: to },
         // Base64 keeps the lines as they are: no relay rewraps or changes them.
         textEncoding: 'base64',

@@ -76,6 +76,20 @@ test('an e-mail arrives unchanged, whatever it contains', async (t) => {
   t.is(mail.text.trim(), text.trim());
 });
 
+test('the name of the sender stays text', async (t) => {
+  const { server, transport } = await mailServer(t);
+  const names = ['(株)時刻', 'TAA: notices', 'TAA@Tokyo', '"Example, Inc."'];
+  for (const name of names) await transport({ sender: `${name} <notices@taa.example>` }).send(envelope);
+  t.deepEqual(
+    server.received.map(({ raw }) =>
+      readMail(raw)
+        .header('From')
+        .replace(/ ?<notices@taa\.example>$/, ''),
+    ),
+    ['(株)時刻', '"TAA: notices"', '"TAA@Tokyo"', '"Example, Inc."'],
+  );
+});
+
 test('every attempt has the same Message-ID; a notice that is ordered again, or has a reused number, gets another', async (t) => {
   const { server, transport } = await mailServer(t);
   const other = { ...envelope.letter, values: { device: 'd-2' } };
