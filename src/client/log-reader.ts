@@ -24,7 +24,7 @@ const plain = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
 export interface IndexedLeaf {
   readonly index: number;
   readonly leaf: Uint8Array;
-  /** Of a search with `tokens`: the inclusion proof in the tree of `end` leaves. */
+  /** The inclusion proof: with `tokens` in the tree of `end` leaves, and otherwise in that of `proofSize` leaves. */
   readonly path?: readonly Uint8Array[];
 }
 
@@ -46,6 +46,8 @@ export interface RecordSearch {
   readonly end: number;
   readonly limit: number;
   readonly newest: boolean;
+  /** Asks for proofs in the tree of this size, which a node need not give. */
+  readonly proofSize?: number;
 }
 
 /** Waits while the node limits the rate, for calls of which thousands are made in a row. */
@@ -171,10 +173,11 @@ export class LogReader {
     end,
     limit,
     newest,
+    proofSize = 0,
   }: RecordSearch): Promise<{ readonly entries: readonly IndexedLeaf[]; readonly next: number | null }> {
     const { type = '', node = '', device = '', person = '', types = [] } = filter;
     const request = {
-      ...{ type, node, device, person, types: [...types], start, end, newest },
+      ...{ type, node, device, person, types: [...types], start, end, newest, proofSize },
       count: Math.min(LEAVES_PER_CALL, limit),
       partial: true,
       ...(tokens && {
@@ -189,7 +192,7 @@ export class LogReader {
     const entries = value.entries.map(({ index, leaf, path }) => ({
       index: Number(index),
       leaf: plain(leaf),
-      ...(tokens && { path: path.map(plain) }),
+      ...((tokens !== undefined || path.length > 0) && { path: path.map(plain) }),
     }));
     return { entries, next: Number(value.next) || null };
   }

@@ -42,7 +42,7 @@ const bracketTypes = [
 ];
 
 /** Most searches want only the next audit, so pages of the index start small. */
-const FIRST_PAGE = 8;
+export const FIRST_PAGE = 8;
 const PAGE = 256;
 /** Half a year of audits, one a minute, of which none passed. */
 const MAX_PAGES = 1_024;

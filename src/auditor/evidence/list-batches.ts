@@ -17,6 +17,8 @@ export class ListBatches {
   #expected = new Map<string, TokenSearch>();
   readonly #found: Found = new Map();
   #nextBatch: Promise<Found | null> | null = null;
+  /** Callers take turns, because the batch that one of them awaits usually answers the others. */
+  #lastTurn: Promise<unknown> = Promise.resolve();
 
   constructor(reader: Pick<LogReader, 'findLists'>, device: string) {
     this.#reader = reader;
@@ -30,8 +32,13 @@ export class ListBatches {
   }
 
   /** All lists among the first `end` leaves that hold the token; null if the token needs a search of its own. @throws RpcError */
-  async listsOf(hash: Uint8Array, end: number): Promise<readonly IndexedLeaf[] | null> {
-    const name = hexOf(hash);
+  listsOf(hash: Uint8Array, end: number): Promise<readonly IndexedLeaf[] | null> {
+    const lists = this.#lastTurn.then(() => this.#listsOf(hexOf(hash), end));
+    this.#lastTurn = lists.catch(() => null);
+    return lists;
+  }
+
+  async #listsOf(name: string, end: number): Promise<readonly IndexedLeaf[] | null> {
     if (this.#known(name, end) === null && this.#expected.has(name)) {
       this.#keep(await this.#nextBatch);
       if (this.#known(name, end) === null) this.#keep(await this.#search(name, end));

@@ -17,6 +17,7 @@ import { RpcError } from '../../wire/rpc-error.js';
 import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
 import {
   judgeMoment,
+  queryOfToken,
   readMomentQuery,
   type Asked,
   type JudgedMoment,
@@ -29,6 +30,7 @@ import { momentFilesFromLog, type BracketOptions, type BracketSource, type Momen
 import { cachedLog, type CachedLog } from './cached-log.js';
 import { deviceLog } from './device-log.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
+import { ReadAhead } from './read-ahead.js';
 import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
 import { listFileOfToken } from './token-lists.js';
 import { nameOf } from '../../client/device-lookup.js';
@@ -84,13 +86,21 @@ export function clusterSource(
     : new LogReader(connection);
   const log = cachedLog(reader, device);
   const ownRecords = deviceLog(log, device);
+  const fetchFiles: EvidenceSource['momentFiles'] = (when, options) =>
+    momentFilesFromLog(ownRecords, device, when, { ...options, lastSequence: Number(lastSequence) });
+  const ahead = new ReadAhead<MomentFiles>();
   return {
     device,
     name: nameOf(client),
     receipt: (sequence) => receiptOf(reader, device, sequence),
     momentFiles: (when, options) =>
-      momentFilesFromLog(ownRecords, device, when, { ...options, lastSequence: Number(lastSequence) }),
-    expect: log.expect,
+      options?.token
+        ? ahead.read(options.token, (token) => fetchFiles(queryOfToken(token).when, { ...options, token }))
+        : fetchFiles(when, options),
+    expect: (tokens) => {
+      log.expect(tokens);
+      ahead.expect(tokens);
+    },
     ofDevice: async (id) => {
       const { value } = await connection.call('ListClients', { device: '' });
       const other = value.clients.find((one) => one.device === id);

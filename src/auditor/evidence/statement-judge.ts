@@ -1,4 +1,4 @@
-/** Answers for tokens from the coverage statements in a cluster's log. That takes two calls for a day, where a bracket takes ten for a token. */
+/** Answers for tokens from the coverage statements in a cluster's log. That takes two calls for a day, where a bracket takes five for a token. */
 
 import { strictFieldsOf } from '../../state-machine/records/index.js';
 import type { SignatureVerifier } from '../../base/crypto.js';

@@ -107,7 +107,9 @@ export async function handleFindEntries(
     ({ leaf }) => request.tokenHash.length === 0 || listsToken(leaf, request.tokenHash),
   );
   return {
-    entries: request.withProofs ? await withProofs(log, matches, request.end) : matches,
+    entries: request.withProofs
+      ? await withProofs(log, matches, request.end)
+      : await withOptionalProofs(log, matches, request.proofSize),
     next: (entries.length < leaves.length ? cut : next) ?? beyond,
     size,
     timeIndexPlusOne: timeIndex + 1,
@@ -189,6 +191,21 @@ async function withProofs<Entry extends { readonly index: number }>(
     proven.push({ ...entry, path });
   }
   return proven;
+}
+
+async function withOptionalProofs<Entry extends { readonly index: number }>(
+  log: NodeBackend['log'],
+  entries: Entry[],
+  proofSize: string,
+): Promise<Entry[]> {
+  const size = countOf('proof_size', proofSize);
+  if (size === 0 || size > log.size()) return entries;
+  const proven = await withProofs(
+    log,
+    entries.filter(({ index }) => index < size),
+    proofSize,
+  );
+  return [...proven, ...entries.slice(proven.length)];
 }
 
 /** @throws MalformedMessage */

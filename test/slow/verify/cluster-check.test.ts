@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { DAY, HOUR, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
+import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { taactl } from '../../support/taactl/run.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
@@ -225,6 +226,42 @@ test('tokens between the same audits share their calls, and each gets the answer
     t.deepEqual(essence(rows), essence(alone));
     t.true(calls < 1.7 * names.length, `${calls} calls`);
   }
+});
+
+test('scattered tokens are searched side by side, and a search that fails ahead changes no answer', async (t) => {
+  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const documents = join(folder, 'in');
+  log.registerUnit(true);
+  for (let i = 0; i < 12; i++) {
+    log.audits(6);
+    const token = log.stamp(documents, String(100 + i));
+    if (i !== 7) log.recordTokens([token]);
+  }
+  log.audits(12);
+  log.wait(3n * DAY);
+  log.audits(2);
+  const { auditor, subscriber, backend, used } = await log.listen(t, folder);
+  const { rows, calls } = await check(documents, auditor, used);
+  for (const count of [calls, (await check(documents, subscriber, used)).calls])
+    t.true(count <= 15 + 5 * rows.length, `${count} calls; the proofs come with the pages`);
+  t.deepEqual(
+    rows.flatMap(({ answer }, at) => (answer === 'yes' ? [] : at)),
+    [7],
+  );
+  // Each token begins with one search backwards. That of the second token ends only when those of the next three have arrived.
+  const { records } = backend.history;
+  const starts = new Set<number | null>();
+  backend.history.records = async (query, options) => {
+    if (query.newest && query.filter.types !== undefined && !starts.has(query.end)) {
+      const { size } = starts.add(query.end);
+      if (size === 2) await until('further tokens are searched', () => starts.size >= 5);
+      t.false(options?.signal?.aborted, 'the caller gave up first');
+      if (size === 8) throw new RpcError('NOT_FOUND');
+    }
+    return records(query, options);
+  };
+  t.deepEqual((await check(documents, auditor)).rows, rows);
+  t.true(starts.size >= 12);
 });
 
 test('the recorded tokens of a covered TSA take one call for many documents', async (t) => {

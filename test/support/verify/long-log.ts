@@ -114,16 +114,14 @@ export class LongLog extends TwoSubscribers {
   async listen(t: Pick<ExecutionContext, 'teardown'>, folder: string, otherType = 'other') {
     const doubts = new Map<string, Uint8Array>();
     for (const { id } of this.cluster.authority.devices()) doubts.set(id, await this.doubtsFile(id));
-    const { node, servers } = await startFake(t as ExecutionContext);
+    const { node, servers, metrics } = await startFake(t as ExecutionContext);
     const [{ backend }, size, { genesisFile }] = [node, this.cluster.leaves.length, this];
     const used = { calls: 0, files: 0 };
     const segments = this.#segments(otherType, () => (used.files += 1));
     this.stand(node);
     const { refuse } = node;
-    node.refuse = (caller, acts) => {
-      used.calls += 1;
-      return caller.role === 'subscriber' ? refuse(caller, acts) : null;
-    };
+    node.refuse = (caller, acts) => (caller.role === 'subscriber' ? refuse(caller, acts) : null);
+    Object.assign(metrics, { onCall: () => (used.calls += 1) });
     const status = { ...backend.admin.status(), laboratory: true };
     backend.admin.status = () => status;
     backend.admin.genesis = () => genesisFile;

@@ -69,6 +69,11 @@ export interface FindEntriesRequest {
    * The answer says in `token_matches` which of the tokens it covers.
    */
   'tokens'?: (_taa_v1_TokenSearch)[];
+  /**
+   * Without `with_proofs` and `tokens`: also prove the entries that lie in the tree of this size. An entry may come without its path,
+   * because the node does not have that tree yet, or does not know the field. Unit: leaves; 0: no proofs.
+   */
+  'proofSize'?: (number | string | Long);
 }
 
 export interface FindEntriesRequest__Output {
@@ -137,4 +142,9 @@ export interface FindEntriesRequest__Output {
    * The answer says in `token_matches` which of the tokens it covers.
    */
   'tokens': (_taa_v1_TokenSearch__Output)[];
+  /**
+   * Without `with_proofs` and `tokens`: also prove the entries that lie in the tree of this size. An entry may come without its path,
+   * because the node does not have that tree yet, or does not know the field. Unit: leaves; 0: no proofs.
+   */
+  'proofSize': (string);
 }
