@@ -128,6 +128,8 @@ test.serial(
     const check = new KeptEvidenceCheck();
     for (const [seed, fault] of (['recovery', 'hostClock', 'recovery'] as const).entries())
       await check.addWorld(seed + 1, { method: 'sdk', records: true, faults: [fault] });
+    // A recovery that nobody reviews, and a stolen unit that was never registered.
+    for (const seed of [1855, 1862]) await check.addWorld(seed);
     t.deepEqual(check.violations, []);
     for (const [name, count] of Object.entries(check.counts)) t.true(count > 0, name);
   },

@@ -45,13 +45,16 @@ export class KeptEvidenceCheck {
   #unregistered = 0;
   /** A check against a cluster tries the statement first too, but a subscriber and an archive have only the bracket. */
   #byStatement = 0;
+  /** Until people have reviewed a recovery, no token gets a Yes and the cluster cannot close. So no final export has such a token. */
+  #beforeReview = 0;
 
   report(): string {
     const counts = Object.entries(this.counts).map(([name, count]) => `${count} ${name}`);
     counts.push(
-      `${this.#unregistered} tokens of unregistered or expired units with Not shown in place of No`,
+      `${this.#unregistered} tokens of unregistered or expired units with Not shown or In doubt in place of No`,
     );
     counts.push(`${this.#byStatement} right tokens with a Yes from their statement alone`);
+    counts.push(`${this.#beforeReview} tokens with Provisional in place of Not shown before a review`);
     return [...this.violations, `${counts.join(', ')}, ${this.violations.length} violations`].join('\n');
   }
 
@@ -115,6 +118,7 @@ export class KeptEvidenceCheck {
 
   async #compareExport(world: World, log: LogCopy): Promise<void> {
     const { publicOnly, whole } = await exportedPools(world, log);
+    const awaitsReview = world.cluster.authority.recoveries().at(-1)?.isConfirmed === false;
     world.end();
     const oracle = new Oracle(world.facts, world.description, world.hosts);
     for (const made of world.facts.tokens) {
@@ -135,7 +139,7 @@ export class KeptEvidenceCheck {
         exact?.ok === true ? judge(world.cluster, await fetchFiles(log, exact.device, bytes), bytes) : null;
       const lacksOnlyNo =
         expected === 'no' &&
-        answer === 'notShown' &&
+        (answer === 'notShown' || answer === 'inDoubt') &&
         (exact === null || (ofOwner?.ok === true && ofOwner.answer === answer));
       if (
         lacksOnlyNo &&
@@ -149,6 +153,7 @@ export class KeptEvidenceCheck {
         oracle.objectionToYes(made) === null
       )
         this.#byStatement += 1;
+      else if (expected === 'notShown' && answer === 'provisional' && awaitsReview) this.#beforeReview += 1;
       else
         this.#violate(
           world,
