@@ -174,7 +174,7 @@ function moveKeysToSoftHsm({ names, files }: LabCluster, directory: string): voi
 }
 
 /** Leases as long as the audits ask for, but never shorter than those of the laboratory. */
-function policyFor(everyMs: number): CborMap {
+export function policyFor(everyMs: number): CborMap {
   const interval = Math.round(Math.max(1000, everyMs) * NS_PER_MILLISECOND);
   return new Map([
     [

@@ -15,7 +15,7 @@ import { cpuSeconds, workDirectory } from './support/machine.js';
 import { optionError, optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
 import { residentMiB } from './support/process-memory.js';
-import { configureAsInProduction, registerRecordingUnit } from './support/production.js';
+import { configureAsInProduction, registerUnit } from './support/production.js';
 import { rounded } from './support/statistics.js';
 
 const USAGE = '--tsas 100, --recording yes|no, --beside CHECKOUT, --rounds 3, --dir /var/tmp';
@@ -84,7 +84,8 @@ async function startSide(build: Build, { tsas, recordsTokens }: Load, directory:
       Array.from({ length: tsas }, (_, n) => `tsa-${n + 1}`),
     );
     const { clients } = (await cluster.operator.call('ListClients', {})).value;
-    for (const { device } of recordsTokens ? clients : []) await registerRecordingUnit(cluster, device);
+    for (const { device } of recordsTokens ? clients : [])
+      await registerUnit(cluster, device, { isRecording: true });
     const crowd = await Crowd.start(cluster, holders, {
       processes: 2,
       directory: join(directory, 'stores'),

@@ -6,13 +6,14 @@
 import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { dirname, join } from 'node:path';
 import type { ChannelCredentials, ServiceClientConstructor, ServiceError } from '@grpc/grpc-js';
 import { credentials, loadPackageDefinition, makeClientConstructor } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
+import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { freePorts } from '../src/lab/ports.js';
 import { findPackageRoot } from '../src/files/package-root.js';
+import { until } from '../test/support/cluster/until.js';
 import { Batcher } from './support/batcher.js';
 import type { Done, Target } from './support/closed-loop.js';
 import { BenchError } from './support/errors.js';
@@ -20,7 +21,6 @@ import { whenInterrupted } from './support/interrupt.js';
 import { recordOf } from './support/records.js';
 
 const MEMBERS = 3;
-const START_TIMEOUT_MS = 20_000;
 const CALL_TIMEOUT_MS = 5_000;
 const STOP_TIMEOUT_MS = 5_000;
 const KEY_DIGITS = 12;
@@ -30,6 +30,11 @@ type Answered<T> = (error: ServiceError | null, answer: T) => void;
 interface Put {
   readonly key: Buffer;
   readonly value: Buffer;
+}
+
+interface MemberStatus {
+  readonly leader: string;
+  readonly header: { readonly member_id: string };
 }
 
 interface PendingPut {
@@ -46,11 +51,7 @@ interface Client {
     options: { readonly deadline: number },
     done: Answered<{ readonly count: string }>,
   ): void;
-  Status(
-    request: object,
-    options: { readonly deadline: number },
-    done: Answered<{ readonly leader: string; readonly header: { readonly member_id: string } }>,
-  ): void;
+  Status(request: object, options: { readonly deadline: number }, done: Answered<MemberStatus>): void;
   close(): void;
 }
 
@@ -79,15 +80,22 @@ export class EtcdTarget implements Target {
   readonly name = 'etcd';
   /** The most records in one request. By default etcd accepts 128 in a transaction. */
   maxBatch = 1;
-  readonly #members: readonly ChildProcess[];
+  readonly #members: ChildProcess[];
+  readonly #launch: (member: number) => ChildProcess;
+  /** One connection to each member. */
+  #direct: readonly Client[] = [];
   /** Connections to the leader, used in turn. */
   #clients: readonly Client[] = [];
   #batchers: readonly Batcher<PendingPut>[] = [];
   #next = 0;
   #acknowledged = 0;
 
-  private constructor(members: readonly ChildProcess[]) {
-    this.#members = members;
+  private constructor(launch: (member: number) => ChildProcess) {
+    this.#launch = launch;
+    this.#members = Array.from({ length: MEMBERS }, (_, member) => launch(member));
+    whenInterrupted(() => {
+      for (const member of this.#members) member.kill('SIGKILL');
+    });
   }
 
   /** @throws BenchError with how to install it */
@@ -108,7 +116,8 @@ export class EtcdTarget implements Target {
     const peers = listening.map(linkTo).map(url);
     const cluster = peers.map((peer, member) => `m${member}=${peer}`).join(',');
     mkdirSync(directory, { recursive: true });
-    const members = clients.map((client, member) => {
+    const target = new EtcdTarget((member) => {
+      const client = clients[member] as string;
       const log = openSync(join(directory, `m${member}.log`), 'a');
       const peer = peers[member] as string;
       const listen = url(listening[member] as number);
@@ -126,10 +135,6 @@ export class EtcdTarget implements Target {
       closeSync(log);
       return child;
     });
-    whenInterrupted(() => {
-      for (const member of members) member.kill('SIGKILL');
-    });
-    const target = new EtcdTarget(members);
     try {
       await target.#connect(
         ports.slice(0, MEMBERS).map((port) => `127.0.0.1:${port}`),
@@ -154,6 +159,37 @@ export class EtcdTarget implements Target {
     batcher.add({ put: { key: keyOf(number), value: recordOf(number) }, done }, this.maxBatch);
   }
 
+  /** Resolves with the leader once all members name it. */
+  async agreedLeader(): Promise<number> {
+    let member = -1;
+    await until('the members of etcd agree on a leader', async () => {
+      const views = await Promise.all(this.#direct.map(statusOf));
+      member = views.findIndex(
+        (one) => one !== null && views.every((view) => view?.leader === one.header.member_id),
+      );
+      return member >= 0;
+    });
+    return member;
+  }
+
+  appendAt(member: number, onAcknowledged: () => void): void {
+    const number = this.#next++;
+    const done: Done = (error) => {
+      if (error === null) onAcknowledged();
+    };
+    this.#send(this.#direct[member] as Client, [
+      { put: { key: keyOf(number), value: recordOf(number) }, done },
+    ]);
+  }
+
+  kill(member: number): Promise<void> {
+    return stopped(this.#members[member] as ChildProcess, 'SIGKILL');
+  }
+
+  restart(member: number): void {
+    this.#members[member] = this.#launch(member);
+  }
+
   #send(client: Client, batch: readonly PendingPut[]): void {
     const answered: Answered<unknown> = (error) => {
       if (error === null) this.#acknowledged += batch.length;
@@ -168,23 +204,35 @@ export class EtcdTarget implements Target {
   async requireAllStored(): Promise<void> {
     const range = { key: Buffer.from('log/'), range_end: Buffer.from('log0'), count_only: true };
     const { count } = await answer<{ readonly count: string }>((done) =>
-      this.#clients[0]?.Range(range, { deadline: Date.now() + CALL_TIMEOUT_MS }, done),
+      this.#direct[0]?.Range(range, { deadline: Date.now() + CALL_TIMEOUT_MS }, done),
     );
     if (Number(count) >= this.#acknowledged) return;
     throw new BenchError(`etcd acknowledged ${this.#acknowledged} puts and holds ${count}`);
   }
 
   async stop(): Promise<void> {
-    for (const client of this.#clients) client.close();
-    await Promise.all(this.#members.map(stopped));
+    for (const client of [...this.#clients, ...this.#direct]) client.close();
+    await Promise.all(this.#members.map((member) => stopped(member, 'SIGTERM')));
   }
 
   /** Connects to the leader, which is the fastest way into the cluster. */
   async #connect(addresses: readonly string[], connections: number, as: ChannelCredentials): Promise<void> {
-    const leader = await leaderAmong(addresses, as);
+    this.#direct = addresses.map((address) => openClient(address, as));
+    const leader = addresses[await this.agreedLeader()] as string;
     this.#clients = Array.from({ length: connections }, () => openClient(leader, as));
     this.#batchers = this.#clients.map((client) => new Batcher((batch) => this.#send(client, batch)));
   }
+}
+
+/** The certificates of this cluster, for etcd as well. */
+export function tlsLike({ files }: LabCluster): EtcdTls {
+  const { administrator, authorityFile: authority, configurations } = files;
+  const [configuration] = configurations.values();
+  const node = dirname(configuration as string);
+  return {
+    member: { certificate: join(node, 'tls.crt'), key: join(node, 'keys', 'tls.key'), authority },
+    client: administrator.files,
+  };
 }
 
 function tlsArguments({ certificate, key, authority }: TlsFiles): readonly string[] {
@@ -196,21 +244,6 @@ function tlsArguments({ certificate, key, authority }: TlsFiles): readonly strin
 
 const credentialsOf = ({ certificate, key, authority }: TlsFiles): ChannelCredentials =>
   credentials.createSsl(readFileSync(authority), readFileSync(key), readFileSync(certificate));
-
-/** @throws BenchError if no leader is elected in time */
-async function leaderAmong(addresses: readonly string[], as: ChannelCredentials): Promise<string> {
-  const members = addresses.map((address) => ({ address, client: openClient(address, as) }));
-  const deadline = performance.now() + START_TIMEOUT_MS;
-  try {
-    while (performance.now() < deadline) {
-      for (const { address, client } of members) if (await leads(client)) return address;
-      await sleep(100);
-    }
-  } finally {
-    for (const { client } of members) client.close();
-  }
-  throw new BenchError('etcd has elected no leader; see its logs with --keep');
-}
 
 function openClient(address: string, as: ChannelCredentials): Client {
   const definition = loadSync(join(findPackageRoot(), 'bench', 'etcd.proto'), {
@@ -232,16 +265,9 @@ function openClient(address: string, as: ChannelCredentials): Client {
   }) as unknown as Client;
 }
 
-async function leads(client: Client): Promise<boolean> {
-  try {
-    const { leader, header } = await answer<{ leader: string; header: { member_id: string } }>((done) =>
-      client.Status({}, { deadline: Date.now() + 500 }, done),
-    );
-    return leader !== '0' && leader === header.member_id;
-  } catch {
-    return false; // not started yet
-  }
-}
+/** Null while the member does not run. */
+const statusOf = (client: Client): Promise<MemberStatus | null> =>
+  answer<MemberStatus>((done) => client.Status({}, { deadline: Date.now() + 500 }, done)).catch(() => null);
 
 function answer<T>(call: (done: Answered<T>) => void): Promise<T> {
   return new Promise((resolve, reject) => {
@@ -252,10 +278,10 @@ function answer<T>(call: (done: Answered<T>) => void): Promise<T> {
   });
 }
 
-async function stopped(member: ChildProcess): Promise<void> {
+async function stopped(member: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   if (member.exitCode !== null || member.signalCode !== null || member.pid === undefined) return;
   const gone = new Promise((resolve) => member.once('exit', resolve));
-  member.kill('SIGTERM');
+  member.kill(signal);
   const timer = setTimeout(() => member.kill('SIGKILL'), STOP_TIMEOUT_MS);
   await gone;
   clearTimeout(timer);

@@ -1,199 +1,168 @@
 /**
- * How long writes stop when the leader is killed. A client appends to every node that is up at a steady pace, over a stream to
- * each. The leader is killed with SIGKILL, and the gap is the longest time between two acknowledgements around the kill. The
- * killed node is started again, and the next leader is killed once all three nodes agree.
+ * How long writes stop when the leader is killed. A client appends to every member that is up at a steady pace. The leader is killed or
+ * frozen, and the gap is the longest time between two acknowledgements around the kill. The killed member is started again, and the next
+ * leader is killed once all three agree. Beside etcd, the two clusters take turns.
  */
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
+import { until } from '../test/support/cluster/until.js';
+import { EtcdTarget, tlsLike } from './etcd-target.js';
+import { stopAndWalk } from './stored-logs.js';
 import { Acknowledged } from './support/acknowledged.js';
 import { AppendStream } from './support/append-stream.js';
+import { buildsOf } from './support/builds.js';
 import { BenchError } from './support/errors.js';
 import { whenInterrupted } from './support/interrupt.js';
-import { fdatasyncMs, watchOthers, workDirectory } from './support/machine.js';
-import { optionsOf, positive } from './support/options.js';
+import { workDirectory } from './support/machine.js';
+import { optionError, optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { configureAsInProduction } from './support/production.js';
 import { recordOf } from './support/records.js';
-import { percentile, rounded } from './support/statistics.js';
-import { startCluster } from './support/taa-target.js';
-import { stopAndWalk } from './stored-logs.js';
+import { median, rounded } from './support/statistics.js';
 
-const USAGE = '--kills 20, --dir /var/tmp';
-/** Interval of the appends to each node, and so the resolution of the gap. */
-const APPEND_EVERY_MS = 5;
-const WARM_MS = 3_000;
-/** How long the load is observed after a kill: acknowledgements have surely resumed by then. */
-const AFTER_KILL_MS = 3_000;
-const WHOLE_TIMEOUT_MS = 60_000;
+const USAGE = '--kills 10, --beside etcd, --loss crash|silence, --timing wan|lan, --dir /var/tmp';
+/** Interval of the appends to each member, and so the resolution of the gap. */
+const APPEND_EVERY_MS = 10;
+/** The pace counts as steady after this many acknowledgements, which is more than can be on their way at a kill. */
+const STEADY_APPENDS = 100;
+const MEMBERS = [0, 1, 2];
 
-interface Options {
-  readonly kills: number;
-  readonly directory: string;
+interface FailoverTarget {
+  readonly name: string;
+  readonly pids: readonly number[];
+  /** Resolves with the leader once all members name it. */
+  agreedLeader(): Promise<number>;
+  /** An append that is refused, or whose outcome is unknown, is dropped. */
+  appendAt(member: number, onAcknowledged: () => void): void;
+  kill(member: number): Promise<void>;
+  restart(member: number): Promise<void> | void;
+  /** @throws BenchError if an acknowledged record is lost */
+  requireAllStored(): Promise<void>;
 }
 
 export async function failover(args: readonly string[]): Promise<void> {
-  const options = readOptions(args);
-  const directory = workDirectory(options.directory);
-  const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
-  const orderly = whenInterrupted(removeDirectory);
-  let cluster: LabCluster | null = null;
-  try {
-    cluster = await startCluster({ directory: join(directory, 'taa'), policy: new Map() });
-    const load = new SteadyLoad(cluster);
-    await sleep(WARM_MS);
-    const gaps: number[] = [];
-    const others: number[] = [];
-    const syncMs = fdatasyncMs(directory);
-    for (let kill = 1; kill <= options.kills; kill++) {
-      const one = await killLeader(cluster, load);
-      gaps.push(one.gapMs);
-      others.push(one.otherCpu);
-      console.error(
-        `kill ${kill}: ${one.leader} led; ${rounded(one.gapMs)} ms without a commit (others ${rounded(one.otherCpu * 100)} % CPU)`,
-      );
-    }
-    load.stop();
-    const ascending = gaps.sort((a, b) => a - b);
-    process.stdout.write(
-      `${JSON.stringify({
-        bench: 'failover',
-        kills: gaps.length,
-        gapP50Ms: rounded(percentile(ascending, 0.5)),
-        gapP90Ms: rounded(percentile(ascending, 0.9)),
-        gapMaxMs: rounded(ascending.at(-1) ?? Number.NaN),
-        gapsMs: ascending.map(rounded),
-        appendsPerSecond: (1000 / APPEND_EVERY_MS) * cluster.names.length,
-        fdatasyncP50Ms: rounded(syncMs),
-        otherCpu: rounded(
-          percentile(
-            [...others].sort((a, b) => a - b),
-            0.5,
-          ),
-        ),
-      })}\n`,
-    );
-    const walked = await stopAndWalk(cluster, load.acknowledged);
-    process.stdout.write(`${JSON.stringify({ bench: 'failover', verified: true, ...walked })}\n`);
-  } finally {
-    await cluster?.close();
-    orderly();
-    removeDirectory();
-  }
-}
-
-async function killLeader(
-  cluster: LabCluster,
-  load: SteadyLoad,
-): Promise<{ readonly leader: string; readonly gapMs: number; readonly otherCpu: number }> {
-  const leader = await whole(cluster);
-  // The pace must be steady before the kill, or an earlier disturbance would be measured.
-  await sleep(500);
-  const survivors = cluster.names.filter((name) => name !== leader);
-  const others = watchOthers(survivors.map((name) => cluster.process(name).pid));
-  const before = performance.now();
-  load.leave(leader);
-  await cluster.process(leader).kill();
-  await sleep(AFTER_KILL_MS);
-  // Otherwise a gap that is still open would be cut short.
-  await load.nextAcknowledgement();
-  const gapMs = load.longestGap(before);
-  const otherCpu = others();
-  await cluster.startNode(leader);
-  load.join(leader);
-  return { leader, gapMs, otherCpu };
-}
-
-/** Resolves with the leader once all nodes name it and have nearly the same log. */
-async function whole(cluster: LabCluster): Promise<string> {
-  const deadline = performance.now() + WHOLE_TIMEOUT_MS;
-  while (performance.now() < deadline) {
-    const answers = await cluster.operator.callAll('GetStatus', {});
-    const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
-    const leaders = new Set(views.map(({ leader }) => leader));
-    const indices = views.map(({ appliedIndex }) => Number(appliedIndex));
-    const [leader = ''] = leaders;
-    const level = Math.max(...indices) - Math.min(...indices) < 50;
-    if (views.length === cluster.names.length && leaders.size === 1 && leader !== '' && level) return leader;
-    await sleep(50);
-  }
-  throw new BenchError('the three nodes did not come together again; see taad.log of the nodes');
-}
-
-/** Appends single records at a steady pace to every node that is up, and notes when each was acknowledged. */
-class SteadyLoad {
-  readonly acknowledged = new Acknowledged();
-  readonly #cluster: LabCluster;
-  readonly #streams = new Map<string, AppendStream>();
-  readonly #timer: NodeJS.Timeout;
-  #times: number[] = [];
-  #next = 0;
-
-  constructor(cluster: LabCluster) {
-    this.#cluster = cluster;
-    for (const name of cluster.names) this.join(name);
-    this.#timer = setInterval(() => this.#append(), APPEND_EVERY_MS);
-  }
-
-  join(name: string): void {
-    const node = this.#cluster.operator.nodes.find(({ endpoint }) => endpoint.node === name);
-    if (node === undefined) throw new BenchError(`${name} has no address`);
-    this.#streams.set(name, new AppendStream(node.lab));
-  }
-
-  leave(name: string): void {
-    this.#streams.get(name)?.close();
-    this.#streams.delete(name);
-  }
-
-  /** The longest time between two acknowledgements, or since the last one. Unit: ms. */
-  longestGap(since: number): number {
-    const times = [...this.#times.filter((time) => time >= since), performance.now()];
-    const before = this.#times.findLast((time) => time < since) ?? since;
-    let longest = 0;
-    let previous = before;
-    for (const time of times) {
-      longest = Math.max(longest, time - previous);
-      previous = time;
-    }
-    this.#times = this.#times.filter((time) => time >= since);
-    return longest;
-  }
-
-  async nextAcknowledgement(): Promise<void> {
-    const [known, deadline] = [this.#times.length, performance.now() + WHOLE_TIMEOUT_MS];
-    while (this.#times.length === known) {
-      if (performance.now() > deadline) throw new BenchError('the survivors commit nothing');
-      await sleep(10);
-    }
-  }
-
-  stop(): void {
-    clearInterval(this.#timer);
-    for (const name of this.#cluster.names) this.leave(name);
-  }
-
-  #append(): void {
-    for (const stream of this.#streams.values()) {
-      const number = this.#next++;
-      stream.append(recordOf(number), (error, leaf) => {
-        // Refused, or the outcome is unknown: the next appends are already on their way.
-        if (error !== null) return;
-        this.acknowledged.set(number, leaf);
-        this.#times.push(performance.now());
-      });
-    }
-  }
-}
-
-function readOptions(args: readonly string[]): Options {
   const values = optionsOf(
     args,
-    {
-      kills: '20',
-      dir: '/var/tmp',
-    },
+    { kills: '10', beside: '', loss: 'crash', timing: 'wan', dir: '/var/tmp' },
     USAGE,
   );
-  return { kills: Math.floor(positive('kills', values.kills, 1, USAGE)), directory: values.dir };
+  const kills = Math.floor(positive('kills', values.kills, 1, USAGE));
+  if (!['', 'etcd'].includes(values.beside)) throw optionError('--beside takes only etcd', USAGE);
+  if (!['wan', 'lan'].includes(values.timing)) throw optionError('--timing is wan or lan', USAGE);
+  if (!['crash', 'silence'].includes(values.loss)) throw optionError('--loss is crash or silence', USAGE);
+  const etcdVersion = values.beside === '' ? null : EtcdTarget.version();
+  const directory = workDirectory(values.dir);
+  whenInterrupted(() => rmSync(directory, { recursive: true, force: true }));
+  const [build] = buildsOf('');
+  // A new node in production has the timing wan, and a laboratory has lan.
+  const cluster = await build.startCluster(
+    { directory: join(directory, 'taa'), policy: new Map() },
+    async (prepared) => {
+      if (values.timing === 'wan') await configureAsInProduction(prepared, build);
+    },
+  );
+  let etcd: EtcdTarget | undefined;
+  try {
+    if (etcdVersion !== null)
+      etcd = await EtcdTarget.start(join(directory, 'etcd'), { connections: 1, tls: tlsLike(cluster) });
+    const sides = [taaTarget(cluster), ...(etcd ? [etcd] : [])].map((target) => ({
+      target,
+      gapsMs: [] as number[],
+    }));
+    for (let kill = 0; kill < kills; kill++)
+      for (const { target, gapsMs } of sides)
+        gapsMs.push(rounded(await gapAtLoss(target, values.loss === 'silence')));
+    for (const { target, gapsMs } of sides) {
+      await target.agreedLeader();
+      await target.requireAllStored();
+      const setting = target === etcd ? { etcdVersion } : { timing: values.timing };
+      print({
+        bench: 'failover',
+        of: target.name,
+        ...setting,
+        loss: values.loss,
+        gapP50Ms: median(gapsMs),
+        gapMaxMs: Math.max(...gapsMs),
+        gapsMs,
+      });
+    }
+  } finally {
+    await Promise.all([cluster.close(), etcd?.stop()]);
+  }
+}
+
+/** Unit: ms. @param isSilent a host that loses its power closes no connection, so the others must wait for their timers */
+async function gapAtLoss(target: FailoverTarget, isSilent: boolean): Promise<number> {
+  const leader = await target.agreedLeader();
+  const running = new Set(MEMBERS);
+  const times: number[] = [];
+  const load = setInterval(() => {
+    for (const member of running) target.appendAt(member, () => times.push(performance.now()));
+  }, APPEND_EVERY_MS);
+  try {
+    await until(`${target.name} commits`, () => times.length >= STEADY_APPENDS);
+    if ((await target.agreedLeader()) !== leader)
+      throw new BenchError(`the leader of ${target.name} changed before the kill`);
+    times.splice(0, times.length - 1);
+    running.delete(leader);
+    process.kill(target.pids[leader] as number, isSilent ? 'SIGSTOP' : 'SIGKILL');
+    await until(`the survivors of ${target.name} commit`, () => times.length >= STEADY_APPENDS);
+  } finally {
+    clearInterval(load);
+    await target.kill(leader);
+  }
+  const gap = Math.max(...times.map((time, at) => time - (times[at - 1] ?? time)));
+  await target.restart(leader);
+  return gap;
+}
+
+function taaTarget(cluster: LabCluster): FailoverTarget {
+  const acknowledged = new Acknowledged();
+  const nodeOf = (member: number) =>
+    cluster.operator.nodes[member] as LabCluster['operator']['nodes'][number];
+  const names = MEMBERS.map((member) => nodeOf(member).endpoint.node);
+  const streams = new Map<number, AppendStream>();
+  let next = 0;
+  return {
+    name: 'taa',
+    get pids() {
+      return names.map((name) => cluster.process(name).pid);
+    },
+    agreedLeader: async () => {
+      let leader = '';
+      await until('the three nodes agree', async () => (leader = await leaderOfAll(cluster)) !== '');
+      return names.indexOf(leader);
+    },
+    appendAt: (member, onAcknowledged) => {
+      const [number, stream] = [next++, streams.get(member) ?? new AppendStream(nodeOf(member).lab)];
+      streams.set(member, stream);
+      stream.append(recordOf(number), (error, leaf) => {
+        if (error !== null) return;
+        acknowledged.set(number, leaf);
+        onAcknowledged();
+      });
+    },
+    kill: async (member) => {
+      streams.get(member)?.close();
+      streams.delete(member);
+      await cluster.process(names[member] as string).kill();
+    },
+    restart: async (member) => void (await cluster.startNode(names[member] as string)),
+    requireAllStored: async () => {
+      for (const stream of streams.values()) stream.close();
+      await stopAndWalk(cluster, acknowledged);
+    },
+  };
+}
+
+/** Empty unless all nodes name one leader, and have nearly the same log. */
+async function leaderOfAll(cluster: LabCluster): Promise<string> {
+  const answers = await cluster.operator.callAll('GetStatus', {});
+  const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+  const [leader = '', other] = new Set(views.map((view) => view.leader));
+  const indices = views.map(({ appliedIndex }) => Number(appliedIndex));
+  const isLevel = Math.max(...indices) - Math.min(...indices) < 50;
+  return views.length === MEMBERS.length && other === undefined && isLevel ? leader : '';
 }

@@ -7,15 +7,11 @@ import { setFlagsFromString } from 'node:v8';
 import { messageGcFlags } from '../src/host/process/gc-flags.js';
 import { aging } from './aging/index.js';
 import { audit } from './audit.js';
-import { auditMemory } from './audit-memory.js';
 import { backups } from './aging/backups.js';
-import { beside } from './beside.js';
 import { capacity } from './capacity.js';
 import { catchUp } from './catch-up.js';
 import { check } from './check/index.js';
 import { clock } from './clock.js';
-import { compaction } from './compaction.js';
-import { consoleBench } from './console.js';
 import { crowd } from './crowd.js';
 import { disk } from './disk.js';
 import { BenchError } from './support/errors.js';
@@ -23,39 +19,27 @@ import { failover } from './failover.js';
 import { gate } from './gate.js';
 import { headRestore } from './aging/head-restore.js';
 import { idle } from './idle.js';
-import { indexes } from './indexes.js';
-import { memory } from './memory.js';
 import { month } from './month.js';
-import { register } from './register.js';
 import { replicate } from './replicate.js';
-import { steady } from './steady.js';
 import { verify } from './verify.js';
 import { tokenLog } from './token-log.js';
 
 const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void>>> = {
   aging,
   audit,
-  'audit-memory': auditMemory,
   backups,
-  beside,
   capacity,
   'catch-up': catchUp,
   check,
   clock,
-  compaction,
-  console: consoleBench,
   crowd,
   disk,
   failover,
   gate,
   'head-restore': headRestore,
   idle,
-  indexes,
-  memory,
   month,
-  register,
   replicate,
-  steady,
   'token-log': tokenLog,
   verify,
 };

@@ -5,15 +5,14 @@
  */
 
 import { rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { NodePorts } from '../src/lab/cluster-files.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { closedLoop } from './support/closed-loop.js';
 import type { Duration, Sample } from './support/closed-loop.js';
 import { DelayedLinks } from './support/delayed-links.js';
-import { EtcdTarget } from './etcd-target.js';
-import type { EtcdTls } from './etcd-target.js';
+import { EtcdTarget, tlsLike } from './etcd-target.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { fdatasyncMs, QuietMoments, workDirectory } from './support/machine.js';
 import { numbersOf, optionError, positive } from './support/options.js';
@@ -119,17 +118,6 @@ function startEtcd(
     tls: tlsLike(cluster),
     ...(links !== null && { linkTo: (port) => links.to(`etcd ${port}`, port) }),
   });
-}
-
-/** The certificates of this cluster, for etcd as well. */
-function tlsLike({ files }: LabCluster): EtcdTls {
-  const { administrator, authorityFile: authority, configurations } = files;
-  const [configuration] = configurations.values();
-  const node = dirname(configuration as string);
-  return {
-    member: { certificate: join(node, 'tls.crt'), key: join(node, 'keys', 'tls.key'), authority },
-    client: administrator.files,
-  };
 }
 
 /** The round trip of the links, and the latency of a write as a multiple of one round trip and one sync. */

@@ -23,7 +23,7 @@ import { recordAs } from '../src/state-machine/records/index.js';
 import { recordOf } from '../src/verify/log/audit-records.js';
 import { treeOf } from '../test/support/store/aged-ledger.js';
 import { MAX_LIST_HASHES } from '../src/verify/token-lists.js';
-import { registerRecordingUnit } from './support/production.js';
+import { registerUnit } from './support/production.js';
 
 const USAGE = '--rate 5000, --seconds 60, --dir /var/tmp';
 const BATCH_MS = 20;
@@ -70,7 +70,7 @@ export async function tokenLog(args: readonly string[]): Promise<void> {
 async function recordingTsa(cluster: LabCluster): Promise<TsaClient> {
   const holder = await cluster.register('tsa-1');
   const [{ device }, { operator, files }] = [holder, cluster];
-  await registerRecordingUnit(cluster, device);
+  await registerUnit(cluster, device, { isRecording: true });
   await signAndSubmit(operator, files.administrator, {
     command: 'setTokenQuota',
     device,

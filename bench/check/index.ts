@@ -3,9 +3,7 @@
  * for one large PDF, and its time with validation data and with a cluster. `--beside` applies to the tokens that no statement covers.
  */
 
-import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import {
   appendFileSync,
   mkdirSync,
@@ -16,10 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { setTimeout as delay } from 'node:timers/promises';
 import { hexOf } from '../../src/base/bytes.js';
-import { Laboratory } from '../../src/lab/laboratory.js';
 import { stampedPdf } from '../../src/lab/rfc3161/sample-pdf.js';
 import { DAY, NS_PER_S } from '../../src/time/types.js';
 import { encodeTimeStampRequest } from '../../src/verify/token/request.js';
@@ -34,12 +29,13 @@ import { whenInterrupted } from '../support/interrupt.js';
 import { optionsOf, positive } from '../support/options.js';
 import { print } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
+import { measureScattered } from './scattered.js';
+import { TAACTL, timed, timedCheck } from './timed.js';
 
 const USAGE =
-  '--files 10000, --large-mb 1000, --cluster-files 300, --month-files 1000, --bracket-files 1720 (0 leaves a part out), --beside CHECKOUT, --dir /var/tmp';
+  '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720 (0 leaves a part out), --beside CHECKOUT, --dir /var/tmp';
 /** With the invoice and its stamp, this makes 100 kB. */
 const invoiceFiller = (): string => randomBytes(68_100).toString('base64');
-const TAACTL = join(import.meta.dirname, '../../cmd/taactl.js');
 /** Three certificates, an OCSP response and a revocation list. */
 const VALIDATION_BYTES = [1_500, 1_500, 1_500, 2_000, 20_000];
 const MONTH_ROUNDS = 5;
@@ -50,7 +46,7 @@ export async function check(args: readonly string[]): Promise<void> {
     {
       files: '10000',
       'large-mb': '1000',
-      'cluster-files': '300',
+      'cluster-files': '1000',
       'month-files': '1000',
       'bracket-files': '1720',
       beside: '',
@@ -71,7 +67,7 @@ export async function check(args: readonly string[]): Promise<void> {
     writeLargePdf(path, megabytes, tsa);
     print({ bench: 'check', of: 'one large PDF', megabytes, ...(await timedCheck(path, 1, tsa.flags)) });
   }
-  if (clusterFiles > 0) await measureCluster(folder, clusterFiles);
+  if (clusterFiles > 0) await measureScattered(mkdtempSync(join(folder, 'scattered-')), clusterFiles, builds);
   if (monthFiles > 0) await measureMonths(folder, monthFiles);
   if (bracketFiles > 0) await measureBrackets(mkdtempSync(join(folder, 'brackets-')), bracketFiles, builds);
 }
@@ -210,61 +206,14 @@ async function serveMonth(
   };
 }
 
-async function measureCluster(folder: string, files: number): Promise<void> {
-  const lab = await Laboratory.prepare(join(folder, 'lab'), () => undefined);
-  const awaitAudits = async (): Promise<void> => {
-    const before = lab.honest.observation.certificates;
-    while (lab.honest.observation.certificates < before + 2) await delay(100);
-  };
-  try {
-    await lab.startNodes();
-    await lab.startTsas();
-    await lab.firstCertificate();
-    await awaitAudits();
-    await writePdfs(join(folder, 'cluster'), files, (request) =>
-      lab.gate.ask(request, AbortSignal.timeout(60_000)),
-    );
-    await awaitAudits();
-    const { authority, certificate, key } = lab.cluster.files.administrator.files;
-    const endpoints = [...lab.cluster.ports]
-      .map(([name, { administration }]) => `${name}=127.0.0.1:${administration}`)
-      .join();
-    const run = await timedCheck(join(folder, 'cluster'), files, [
-      '--endpoints',
-      endpoints,
-      '--ca',
-      authority,
-      '--cert',
-      certificate,
-      '--key',
-      key,
-      '--genesis',
-      lab.cluster.files.genesisFile,
-    ]);
-    print({
-      bench: 'check',
-      of: 'a cluster',
-      files,
-      ...run,
-      msPerFile: rounded((1000 * run.seconds) / files),
-    });
-  } finally {
-    await lab.close();
-  }
-}
-
 async function writePdfs(
   folder: string,
   count: number,
   ask: Parameters<typeof stampedPdf>[0],
 ): Promise<void> {
   mkdirSync(folder, { recursive: true });
-  for (let written = 0; written < count;) {
-    const pdf = await stampedPdf(ask, invoiceFiller());
-    // The gate of a laboratory may be closed for a moment.
-    if (pdf === null) await delay(100);
-    else writeFileSync(join(folder, `${written++}.pdf`), pdf);
-  }
+  for (let n = 0; n < count; n++)
+    writeFileSync(join(folder, `${n}.pdf`), (await stampedPdf(ask, invoiceFiller())) ?? '');
 }
 
 /**
@@ -307,39 +256,4 @@ function writeLargePdf(path: string, megabytes: number, { ask }: CoveredTsa): vo
     path,
     `${update}xref\n1 1\n${entryAt(stampedEnd)}${ending(stampedEnd + update.length, `/Prev ${tableStart}`)}`,
   );
-}
-
-async function timed(
-  program: string,
-  args: readonly string[],
-): Promise<{ readonly seconds: number; readonly output: string }> {
-  const begun = performance.now();
-  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
-  const orderly = whenInterrupted(() => child.kill());
-  const [output] = await Promise.all([text(child.stdout), once(child, 'exit')]);
-  orderly();
-  if (child.exitCode !== 0)
-    throw new BenchError(`${program} exited with ${String(child.exitCode)}: ${output.slice(-1_000)}`);
-  return { seconds: rounded((performance.now() - begun) / 1000), output };
-}
-
-/** @throws BenchError unless every file was vouched for */
-async function timedCheck(
-  path: string,
-  files: number,
-  flags: readonly string[],
-): Promise<{ readonly seconds: number; readonly cpuSeconds: number; readonly peakMiB: number }> {
-  const probe = new URL('usage-probe.js', import.meta.url).href;
-  const { seconds, output } = await timed(process.execPath, [
-    '--import',
-    probe,
-    TAACTL,
-    'check',
-    path,
-    ...flags,
-  ]);
-  if (!new RegExp(`: ${files} (Yes|Provisional)\\.`).test(output))
-    throw new BenchError(`not every file was checked: ${output.slice(-1_000)}`);
-  const [cpuMicroseconds = 0, peakKiB = 0] = output.slice(output.lastIndexOf('\n')).split(' ').map(Number);
-  return { seconds, cpuSeconds: rounded(cpuMicroseconds / 1e6), peakMiB: rounded(peakKiB / 1024) };
 }

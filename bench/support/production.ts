@@ -37,9 +37,20 @@ export async function configureAsInProduction(cluster: LabCluster, build: Build)
   }
 }
 
-export async function registerRecordingUnit({ operator, files }: LabCluster, device: string): Promise<void> {
-  const units = [createUnit('Benchmark').certificate];
+export async function registerUnit(
+  { operator, files }: LabCluster,
+  device: string,
+  { isRecording }: { readonly isRecording: boolean },
+): Promise<ReturnType<typeof createUnit>> {
+  const unit = createUnit('Benchmark');
+  const units = [unit.certificate];
   const details = detailsOf(encodeUnits(units));
-  const change = { device, replaces: null, details: details.hash, recording: unitKeysOf(units) };
+  const change = {
+    device,
+    replaces: null,
+    details: details.hash,
+    recording: unitKeysOf(isRecording ? units : []),
+  };
   await signAndSubmit(operator, files.administrator, { command: 'registerUnits', ...change }, details);
+  return unit;
 }

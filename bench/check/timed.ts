@@ -1,0 +1,47 @@
+/** Times a program, or one run of `taactl check`. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { BenchError } from '../support/errors.js';
+import { whenInterrupted } from '../support/interrupt.js';
+import { rounded } from '../support/statistics.js';
+
+export const TAACTL = join(import.meta.dirname, '../../cmd/taactl.js');
+
+export async function timed(
+  program: string,
+  args: readonly string[],
+): Promise<{ readonly seconds: number; readonly output: string }> {
+  const begun = performance.now();
+  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const orderly = whenInterrupted(() => child.kill());
+  const [output] = await Promise.all([text(child.stdout), once(child, 'exit')]);
+  orderly();
+  if (child.exitCode !== 0)
+    throw new BenchError(`${program} exited with ${String(child.exitCode)}: ${output.slice(-1_000)}`);
+  return { seconds: rounded((performance.now() - begun) / 1000), output };
+}
+
+/** @throws BenchError unless every file was vouched for */
+export async function timedCheck(
+  path: string,
+  files: number,
+  flags: readonly string[],
+  taactl = TAACTL,
+): Promise<{ readonly seconds: number; readonly cpuSeconds: number; readonly peakMiB: number }> {
+  const probe = new URL('usage-probe.js', import.meta.url).href;
+  const { seconds, output } = await timed(process.execPath, [
+    '--import',
+    probe,
+    taactl,
+    'check',
+    path,
+    ...flags,
+  ]);
+  if (!new RegExp(`: ${files} (Yes|Provisional)\\.`).test(output))
+    throw new BenchError(`not every file was checked: ${output.slice(-1_000)}`);
+  const [cpuMicroseconds = 0, peakKiB = 0] = output.slice(output.lastIndexOf('\n')).split(' ').map(Number);
+  return { seconds, cpuSeconds: rounded(cpuMicroseconds / 1e6), peakMiB: rounded(peakKiB / 1024) };
+}
