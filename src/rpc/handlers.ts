@@ -69,11 +69,14 @@ export function requireReadable<T>(message: T | Unreadable): T {
   return message;
 }
 
+/** Without a reason, each abort would make an exception with its stack trace. */
+const CALL_ENDED = new DOMException('the call has ended', 'AbortError');
+
 /** Aborted when the call ends, for whatever reason. */
 export function signalOf(call: { once(event: 'cancelled', listener: () => void): unknown }): AbortSignal {
   const controller = new AbortController();
   call.once('cancelled', () => {
-    controller.abort();
+    controller.abort(CALL_ENDED);
   });
   return controller.signal;
 }
