@@ -34,7 +34,7 @@ import {
   responseFromProto,
   timeAnswer,
   timeRequestToProto,
-} from '../wire/session-mapping.js';
+} from '../wire/mapping/session.js';
 
 export interface SessionStream {
   send(message: SessionRequest): void;

@@ -1,6 +1,6 @@
 /**
  * The messages of a client session in our own types: what taa.v1.TimeService.Session carries, without protobuf. Node, SDK
- * and simulator use these; ./session-mapping.ts converts them to protobuf and back.
+ * and simulator use these; ./mapping/session.ts converts them to protobuf and back.
  */
 
 import type { ClockState, DurNs, LeapState, TaiNs } from '../time/types.js';

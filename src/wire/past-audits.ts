@@ -5,7 +5,7 @@
 
 import type { DurNs, TaiNs } from '../time/types.js';
 import type { StatementVerdict } from '../verify/certificate/statement-facts.js';
-import { verdicts } from './common-mapping.js';
+import { verdicts } from './mapping/common.js';
 import { countOf, instantOf, lengthOf } from './fields.js';
 import type { ListAuditsResponse__Output } from './gen/taa/v1/ListAuditsResponse.js';
 import type { PastAudit__Output } from './gen/taa/v1/PastAudit.js';

@@ -1,7 +1,7 @@
 /** A node's clock and its limits, for the pages. */
 
 import type { Connection } from '../../client/connection.js';
-import { clockStates } from '../../wire/common-mapping.js';
+import { clockStates } from '../../wire/mapping/common.js';
 import type { ClockLimits, ClockNow } from '../view/clock-state.js';
 import { servesTime, type Clock } from '../../client/survey.js';
 

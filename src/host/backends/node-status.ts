@@ -6,7 +6,7 @@ import { knownMembers } from '../../node/membership/reconciler.js';
 import type { RaftStatus } from '../../raft/driver-api.js';
 import type { StatusMessage } from '../../rpc/backend.js';
 import { criticalSites, type BrokenLink } from '../../verify/members/membership.js';
-import { clockStates } from '../../wire/common-mapping.js';
+import { clockStates } from '../../wire/mapping/common.js';
 import type { LinkMonitor } from '../monitors/links.js';
 import { awaitedHistory, historyOfMember, lastCopySite } from '../monitors/history-copies.js';
 import type { ProgressMonitor } from '../monitors/progress.js';

@@ -13,7 +13,7 @@ import { coveredDaysLeft } from '../../clock/core/leap/leap-policy.js';
 import { refidLabel } from '../../clock/core/packets/ntp-packet.js';
 import { builtinLeapTable, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, type ClockReading, type MonoNs } from '../../time/types.js';
-import { clockStates, instantToProto, leapStates } from '../../wire/common-mapping.js';
+import { clockStates, instantToProto, leapStates } from '../../wire/mapping/common.js';
 import { carrierOf, holdoverAge, holdoverLeft, referenceAge } from './holdover.js';
 
 export interface ClockKnowledge {

@@ -3,7 +3,7 @@
 import type { AuditPolicy } from '../../state-machine/model.js';
 import type { PolicyChange } from '../../state-machine/policy.js';
 import type { DurNs } from '../../time/types.js';
-import { auditPolicyFromProto } from '../../wire/common-mapping.js';
+import { auditPolicyFromProto } from '../../wire/mapping/common.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import { lookUpDevice } from '../../client/device-lookup.js';
 import type { ClusterAccess } from '../../client/connection.js';

@@ -12,7 +12,7 @@ import {
 } from '../../state-machine/policy.js';
 import type { PolicyKey } from '../../state-machine/policy-keys.js';
 import { formatNs } from '../../time/duration-text.js';
-import { auditPolicyFromProto } from '../../wire/common-mapping.js';
+import { auditPolicyFromProto } from '../../wire/mapping/common.js';
 import type { GetPolicyResponse__Output as PolicyMessage } from '../../wire/gen/taa/v1/GetPolicyResponse.js';
 import { formatSpan } from '../time-text.js';
 import type { OrderChange } from './changes.js';

@@ -4,7 +4,7 @@ import { maxBodyOf } from '../../state-machine/file-rules.js';
 import type { WaitingView } from '../../state-machine/api.js';
 import { noticeTime } from '../../state-machine/subscribers/outbox.js';
 import { taiNs } from '../../time/types.js';
-import { auditPolicyToProto, verdicts } from '../../wire/common-mapping.js';
+import { auditPolicyToProto, verdicts } from '../../wire/mapping/common.js';
 import { bytesOf, countOf, textOf } from '../../wire/fields.js';
 import type { AdminServiceDefinition } from '../../wire/gen/taa/v1/AdminService.js';
 import type { Client } from '../../wire/gen/taa/v1/Client.js';

@@ -8,7 +8,7 @@ import {
   type ClusterPolicy,
   type ProtoName,
 } from '../../state-machine/policy.js';
-import { auditPolicyToProto } from '../../wire/common-mapping.js';
+import { auditPolicyToProto } from '../../wire/mapping/common.js';
 import type { GetPolicyResponse } from '../../wire/gen/taa/v1/GetPolicyResponse.js';
 
 export function policyToProto(policy: ClusterPolicy): GetPolicyResponse {

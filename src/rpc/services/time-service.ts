@@ -20,7 +20,7 @@ import {
   responseToProto,
   timeRequestFromProto,
   timeToProto,
-} from '../../wire/session-mapping.js';
+} from '../../wire/mapping/session.js';
 
 /** @throws RpcError while the clock serves no time, or none with which a client may confirm another site's */
 export function requireServable(reading: ClockReading): void {

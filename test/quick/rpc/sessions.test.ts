@@ -9,7 +9,7 @@ import type { SessionResponse } from '../../../src/wire/messages.js';
 import type { Clients } from '../../../src/wire/clients.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { answerOf, clusterId, endOf, policy, startFake, until } from '../../support/rpc/fake-node.js';
-import { requestToProto, responseFromProto } from '../../../src/wire/session-mapping.js';
+import { requestToProto, responseFromProto } from '../../../src/wire/mapping/session.js';
 import { timeFromProto } from '../../support/wire/time-answer.js';
 
 const hello = {

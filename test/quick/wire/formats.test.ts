@@ -14,7 +14,7 @@ import { NS_PER_S, taiNs } from '../../../src/time/types.js';
 import { parseUtc } from '../../../src/time/utc-label.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { readingsOf } from '../../../src/verify/device-statements.js';
-import { instantFromProto, instantToProto } from '../../../src/wire/common-mapping.js';
+import { instantFromProto, instantToProto } from '../../../src/wire/mapping/common.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { messages, sender, tag } from '../../support/raft/every-message.js';
 import {

@@ -19,7 +19,7 @@ import {
   timeRequestFromProto,
   timeRequestToProto,
   timeToProto,
-} from '../../../src/wire/session-mapping.js';
+} from '../../../src/wire/mapping/session.js';
 import { timeFromProto } from '../../support/wire/time-answer.js';
 
 const { Session, GetTime } = serviceDefinition('taa.v1.TimeService');

@@ -16,7 +16,7 @@ import type { Audit, AuditPolicy, Device } from '../../../src/state-machine/mode
 import { durNs, monoNs, taiNs } from '../../../src/time/types.js';
 import { noExpiries } from './no-expiries.js';
 import type { ClockReading, ClockState } from '../../../src/time/types.js';
-import { clockStates, instantToProto } from '../../../src/wire/common-mapping.js';
+import { clockStates, instantToProto } from '../../../src/wire/mapping/common.js';
 import { openClient } from '../../../src/wire/clients.js';
 import type { Clients } from '../../../src/wire/clients.js';
 import type { Refusal, SessionRequest, SessionResponse } from '../../../src/wire/messages.js';

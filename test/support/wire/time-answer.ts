@@ -2,7 +2,7 @@
 
 import type { GetTimeResponse__Output } from '../../../src/wire/gen/taa/v1/GetTimeResponse.js';
 import type { TimeMessage } from '../../../src/wire/messages.js';
-import { timeAnswer } from '../../../src/wire/session-mapping.js';
+import { timeAnswer } from '../../../src/wire/mapping/session.js';
 
 /** @throws MalformedMessage */
 export const timeFromProto = (proto: GetTimeResponse__Output): TimeMessage => ({

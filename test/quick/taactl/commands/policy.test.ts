@@ -11,7 +11,7 @@ import {
 } from '../../../../src/operator/orders/policy-gaps.js';
 import { DEFAULT_AUDIT_POLICY } from '../../../../src/state-machine/policy.js';
 import { NS_PER_MS, NS_PER_S, durNs } from '../../../../src/time/types.js';
-import { auditPolicyToProto } from '../../../../src/wire/common-mapping.js';
+import { auditPolicyToProto } from '../../../../src/wire/mapping/common.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';
 
 const seconds = (count: number) => durNs(BigInt(count) * NS_PER_S);

@@ -26,7 +26,7 @@ import type { ErrorReason } from '../../../../src/wire/reasons.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
 import { clockOf, recordsOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
-import { requestToProto, responseFromProto } from '../../../../src/wire/session-mapping.js';
+import { requestToProto, responseFromProto } from '../../../../src/wire/mapping/session.js';
 
 const NODE = 'tokyo';
 const directory = mkdtempSync(join(tmpdir(), 'taa-bad-input-'));

@@ -1,12 +1,12 @@
 /** Converts the types of proto/taa/v1/common.proto. */
 
-import type { ClockState, LeapState } from '../time/types.js';
-import { instant, message, seconds, span, type Codec } from './codec.js';
-import { EnumNames } from './fields.js';
-import type { AuditPolicy__Output } from './gen/taa/v1/AuditPolicy.js';
-import type { Instant__Output } from './gen/taa/v1/Instant.js';
-import { MalformedMessage } from './malformed.js';
-import type { AuditPolicyMessage, InstantMessage } from './messages.js';
+import type { ClockState, LeapState } from '../../time/types.js';
+import { instant, message, seconds, span, type Codec } from '../codec.js';
+import { EnumNames } from '../fields.js';
+import type { AuditPolicy__Output } from '../gen/taa/v1/AuditPolicy.js';
+import type { Instant__Output } from '../gen/taa/v1/Instant.js';
+import { MalformedMessage } from '../malformed.js';
+import type { AuditPolicyMessage, InstantMessage } from '../messages.js';
 
 export const clockStates = new EnumNames({
   unsynchronised: 'CLOCK_STATE_UNSYNCHRONISED',

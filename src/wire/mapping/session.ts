@@ -4,17 +4,10 @@
  * too; in node messages, the numbers on which leases and stops depend.
  */
 
-import * as field from './codec.js';
-import {
-  auditPolicy,
-  boundedInstant,
-  clockStates,
-  leapStates,
-  timescales,
-  verdicts,
-} from './common-mapping.js';
-import type { GetTimeRequest__Output } from './gen/taa/v1/GetTimeRequest.js';
-import type { GetTimeResponse } from './gen/taa/v1/GetTimeResponse.js';
+import * as field from '../codec.js';
+import { auditPolicy, boundedInstant, clockStates, leapStates, timescales, verdicts } from './common.js';
+import type { GetTimeRequest__Output } from '../gen/taa/v1/GetTimeRequest.js';
+import type { GetTimeResponse } from '../gen/taa/v1/GetTimeResponse.js';
 import type {
   NodeAddress,
   ReachReport,
@@ -24,8 +17,8 @@ import type {
   StopReport,
   TimeMessage,
   TokenLogTerms,
-} from './messages.js';
-import { taiNs } from '../time/types.js';
+} from '../messages.js';
+import { taiNs } from '../../time/types.js';
 
 const nonce = field.bytes(8, 32);
 const probeNonce = field.bytes(16);
