@@ -106,7 +106,8 @@ test('the index lists every page, and every guide has a translation', (t) => {
     [],
   );
   const namesIn = (folder: string) => readdirSync(join(root, 'docs', folder), { recursive: true }).sort();
-  t.deepEqual(namesIn('ja'), namesIn('guides'));
+  // That reference has steps for operators, which are translated like a guide.
+  t.deepEqual(namesIn('ja'), [...namesIn('guides'), 'earlier-versions.md'].sort());
 });
 
 test('every section about formats that the interfaces refer to exists', (t) => {

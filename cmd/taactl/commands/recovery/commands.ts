@@ -146,7 +146,9 @@ export const releaseCommand = command(
       .option('receipts', receipts)
       .option(
         'waive-uncompared',
-        flag('release although the review could not compare some files for lack of old records'),
+        flag(
+          'release although the review could not compare some files for lack of old records; this adds about 30 bytes to the reason',
+        ),
       )
       .option('reason', publicReason),
   (flags, session) => {
