@@ -1,6 +1,6 @@
 /** One TAA follows another, as docs/guides/ending.md describes it. `npm run test:years` runs this; it needs libfaketime. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import ava from 'ava';
 import { answerTimeStampRequest } from '../../src/lab/rfc3161/responder.js';
 import { createUnit, type TimeStampingUnit } from '../../src/lab/rfc3161/unit.js';
@@ -123,7 +123,14 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
   const { out: diagnosis } = await first.run('taactl doctor');
   t.regex(diagnosis, /note: CLUSTER_CLOSED: /);
   t.notRegex(diagnosis, /SERVICE_LOST|ENTRY_DUE|taactl compliance status/);
+  const killer = new URL('../support/years/kill-before-rename.js', import.meta.url).href;
+  await first.run(
+    `KILL_BEFORE=.evidence NODE_OPTIONS=--import=${killer} taactl service export-final --out final`,
+  );
+  const unfinished = () => readdirSync(first.path('final/s-0001')).filter((name) => name.endsWith('.new'));
+  t.deepEqual(unfinished(), ['tsa-1.evidence.new']);
   t.regex(await first.succeed('taactl service export-final --out final'), /^tsa-1 +\d+ +final\/s-0001$/m);
+  t.deepEqual(unfinished(), []);
   t.regex((await first.run('taactl client stop tsa-1 --reason late')).err, /CLUSTER_CLOSED/);
 
   const backdated = (name: string, unit: TimeStampingUnit): void =>
