@@ -38,7 +38,12 @@ export interface KeptEvidence {
   readonly doubts: Doubt[];
   readonly keys: (KeyReport & { readonly spki: Uint8Array })[];
   /** Other lost records that may restrict somebody. People must look at them. */
-  readonly restrictions: { readonly file: string; readonly leaf: number; readonly type: string }[];
+  readonly restrictions: {
+    readonly file: string;
+    readonly leaf: number;
+    readonly type: string;
+    readonly about: string | null;
+  }[];
   readonly unused: { readonly file: string; readonly why: string }[];
   /** Files that may show a lost restriction, and that need old records to tell. They block the release. */
   readonly uncompared: { readonly file: string; readonly why: string }[];
@@ -167,10 +172,17 @@ export async function readLostRecords(
     if (type === 'doubtRoot') lastRoot = index;
     if (type === 'keyCompromised' || recordAs('credential', record)?.change === 'compromised')
       evidence.keys.push(...keyReportIn(await proven(index)));
-    else if (restrictingTypes.includes(type)) evidence.restrictions.push({ file, leaf: index, type });
+    else if (restrictingTypes.includes(type))
+      evidence.restrictions.push({ file, leaf: index, type, about: subjectOf(record) });
   }
   const root = lastRoot === null ? null : readDoubtRootRecord(await proven(lastRoot));
   if (root !== null) evidence.doubts.push(...decodeDoubtLists(await bodyOf(copy, root.lists)).doubts);
+}
+
+/** Such as `sato suspended`, or the id of a device. */
+function subjectOf(record: ReturnType<typeof recordOf>): string | null {
+  const person = recordAs('person', record);
+  return person ? `${person.name} ${person.act}` : (commonOf(record).device ?? null);
 }
 
 export function keyReportIn(leaf: Uint8Array): KeptEvidence['keys'] {

@@ -92,7 +92,10 @@ export function summaryText(findings: RecoveryFindings): string {
     ...findings.lostReports.map(({ description }) => ['LOST REPORT', description] as const),
     ...limited(
       'lost record',
-      findings.lostRestrictions.map(({ file, leaf, type }) => `${type}, leaf ${leaf} of ${file}`),
+      findings.lostRestrictions.map(
+        ({ file, leaf, type, about }) =>
+          `${type}, leaf ${leaf} of ${file}${about === null ? '' : `: ${about}`}`,
+      ),
     ),
     ...unusedFields(findings),
     ...warningsOf(findings).map((warning) => ['WARNING', warning] as const),

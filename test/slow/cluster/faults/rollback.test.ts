@@ -115,6 +115,7 @@ test.serial(
     await stop(holders.released);
     await admin('client', 'release', 'released', '--reason', 'renewed');
 
+    await admin('person', 'register', cluster.files.enrol('operator', 'leaver').files.certificate);
     times.snapshot = new Date().toISOString();
     await killNodes();
     for (const name of cluster.names)
@@ -140,6 +141,7 @@ test.serial('after a rollback the stop stays, and both sides raise an alarm', as
   await away.client.close();
   times.lost = new Date().toISOString();
   await admin('key', 'compromise', at('away.der'), '--reason', 'theft', '--out', directory);
+  await admin('person', 'suspend', 'leaver', '--reason', 'left');
   await stop(holders.stopped);
   taad('backup', '--to', at('stores', 'backup'));
 
@@ -219,7 +221,7 @@ function commandsOfGuide(): readonly string[][] {
 }
 
 test.serial(
-  'the guide brings back the stop and the key report, and puts the forgotten period in doubt',
+  'the guide brings back the stop, the suspension and the key report, and puts the forgotten period in doubt',
   async (t) => {
     t.timeout(TIMEOUT_MS);
     await killNodes();
@@ -256,6 +258,10 @@ test.serial(
       t.regex(found, finding);
     t.notRegex(found, /not used/);
     for (const order of orders) await admin(...order);
+    t.regex(found, /^lost record +person, .*: leaver suspended$/m);
+    t.regex(await admin('person', 'list'), /^leaver +operator +no /m);
+    await admin('person', 'suspend', 'leaver', '--reason', 'entered again after the rollback');
+    t.regex(await admin('person', 'list'), /^leaver +operator +yes /m);
     const [, code = ''] = /--confirm (\S+)/.exec((await run(...review)).out) ?? [];
     agent.events.length = 0;
     await admin(
