@@ -5,7 +5,12 @@ import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import { LAST_RELEASED_VERSION } from '../../cluster/released-program.js';
+import { CommandLine } from '../../command-line.js';
 import { declarations, readSeal, sealFile } from './declarations.js';
+
+const { positionals: files } = new CommandLine('usage: npm run seal -- [TEST_FILE…]').read({
+  allowPositionals: true,
+});
 
 if (SUPPORTED_VERSION <= LAST_RELEASED_VERSION) {
   console.error(
@@ -19,7 +24,7 @@ for (const { line } of await declarations()) seal[line] ??= SUPPORTED_VERSION;
 writeFileSync(sealFile, `${JSON.stringify(seal, null, 2)}\n`);
 
 const recorder = new URL('history-recorder.js', import.meta.url).href;
-for (const file of process.argv.slice(2))
+for (const file of files)
   execFileSync(
     'npx',
     ['ava', `--node-arguments=--import=${recorder}`, `dist/${file.replace(/\.ts$/, '.js')}`],
