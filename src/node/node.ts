@@ -47,6 +47,7 @@ import { Lifecycle } from './lifecycle.js';
 import { OwnEvents } from './own-events.js';
 
 export type { NodeCoreHooks, NodeCoreOptions, Observer, SessionCaller } from './node-api.js';
+import { wouldPassForFresh } from './token-audits/late-failure.js';
 
 export class NodeCore {
   readonly options: NodeCoreOptions;
@@ -119,6 +120,12 @@ export class NodeCore {
         random: env.random,
         happened: () => lastKnown.at(env.clockReading()),
         hasLeader: () => this.#lifecycle.hasLeader,
+        mustWait: (...record) =>
+          wouldPassForFresh(
+            ...record,
+            lastKnown.at(env.clockReading()),
+            components().authority.smallestRecentCheckpoint(),
+          ),
         submit: (...command) => components().signedProposals.submit(...command),
         failed: ({ message }) => env.logger.notify({ severity: 'alarm', code: 'SPOOL_FAILED', message }),
       }),

@@ -244,6 +244,8 @@ export interface Authority {
   doubts(): DoubtState;
   /** How many devices have opted in to coverage statements. */
   publicDeviceCount(): number;
+  /** The size of the smallest checkpoint to which an audit by token may still be bound. */
+  smallestRecentCheckpoint(): number;
   /** The coverage statements that nodes should derive now, if any. */
   dueCoverage(): DueCoverage | null;
   /** By node. */

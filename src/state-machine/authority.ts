@@ -388,6 +388,10 @@ class StateMachine implements Authority {
     return this.#state.coverage?.devices.length ?? 0;
   }
 
+  smallestRecentCheckpoint(): number {
+    return this.#state.minuteSizes[0];
+  }
+
   dueCoverage(): DueCoverage | null {
     return dueCoverage(this.#state);
   }

@@ -51,6 +51,8 @@ export interface SpoolDeps {
   /** Bound of this node's clock now. */
   readonly happened: () => Happened;
   readonly hasLeader: () => boolean;
+  /** Whether apply would misread this record now. Later records then pass it. */
+  readonly mustWait: (command: Command, happened: Happened) => boolean;
   readonly submit: (
     nonce: Uint8Array,
     payload: Uint8Array,
@@ -62,6 +64,8 @@ export interface SpoolDeps {
 }
 
 interface Waiting {
+  readonly command: Command;
+  readonly happened: Happened;
   readonly nonce: Uint8Array;
   /** The payload without the mark `delayed`; null for a stop order, and for a record that was read from the file. */
   readonly prompt: Uint8Array | null;
@@ -109,15 +113,18 @@ export class Spool {
 
   /** Records a restriction or a fault: at once if there is a leader, otherwise as soon as there is one. */
   record(statement: Command, answered: ((result: CommandResult) => void) | null = null): void {
-    const { node, random, mono, happened } = this.#deps;
+    const { node, random, mono } = this.#deps;
+    const happened = this.#deps.happened();
     const nonce = random(16);
     const prompt = encodeCommand(node, nonce, statement);
     const isOrder = statement.kind === 'signed';
     const waiting: Waiting = {
+      command: statement,
+      happened,
       nonce,
       // A stop that has waited is dated however short the wait, or the tokens of those seconds would get a yes.
       prompt: isOrder ? null : prompt,
-      delayed: encodeCommand(node, nonce, statement, happened()),
+      delayed: encodeCommand(node, nonce, statement, happened),
       since: mono(),
       answered,
     };
@@ -157,8 +164,8 @@ export class Spool {
 
   /** Called periodically: proposes the waiting records one after another. */
   drain(): void {
-    const next = this.#queue[0];
     if (this.#draining || !this.#loaded || !this.#deps.hasLeader()) return;
+    const next = this.#queue.find(({ command, happened }) => !this.#deps.mustWait(command, happened));
     if (next === undefined) return;
     this.#draining = true;
     const late = this.#deps.mono() - next.since >= DELAYED_AFTER;
@@ -167,7 +174,7 @@ export class Spool {
       this.#draining = false;
       // A refusal also counts as an answer, because it is recorded.
       if (!isDecided(result)) return;
-      this.#queue.shift();
+      this.#queue.splice(this.#queue.indexOf(next), 1);
       next.answered?.(result);
       if (this.#queue.length > 0) this.drain();
       else this.#emptied();
@@ -224,7 +231,8 @@ export class Spool {
   #waitingOf(delayed: Uint8Array): Waiting | null {
     const decoded = decodeCommand(delayed, SUPPORTED_VERSION);
     if (!decoded.ok || decoded.envelope.node !== this.#deps.node) return null;
-    return { nonce: decoded.envelope.nonce, prompt: null, delayed, since: this.#deps.mono(), answered: null };
+    const { nonce, command, happened = this.#deps.happened() } = decoded.envelope;
+    return { command, happened, nonce, prompt: null, delayed, since: this.#deps.mono(), answered: null };
   }
 }
 

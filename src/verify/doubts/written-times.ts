@@ -20,7 +20,7 @@ import type { MeasuredError } from './doubt.js';
 import { instantIn, listOf, mapIn, storable } from './record-fields.js';
 
 /** An audit binds a checkpoint of this or the previous minute of cluster time, so its tokens are not older than this. */
-const MAX_RECORDING_DELAY = 120n * NS_PER_S;
+export const MAX_RECORDING_DELAY = 120n * NS_PER_S;
 /** A unit that is in use is expected to be audited within this many intervals. */
 export const EXPECTED_INTERVALS = 3n;
 /** Errors that differ by more than this get a doubt each, which spares the good time between the two periods. */

@@ -4,7 +4,7 @@
  */
 
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -18,6 +18,7 @@ import { sha256 } from '../../../src/base/crypto.js';
 import { tsasPage } from '../../../src/console/routes/tsas.js';
 import { startConsole } from '../../../src/console/server.js';
 import { TOKEN_HEADER } from '../../../src/console/view/api.js';
+import { readSpool } from '../../../src/host/spool-file.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { DAY } from '../../../src/time/types.js';
 import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
@@ -144,10 +145,21 @@ step(
   'taactl check doubts the token of the stopped TSA, with the cluster and with the evidence file',
   async (t) => {
     t.timeout(TIMEOUT_MS);
-    await cluster.close();
-    rebootHosts(cluster);
     // The TSA is switched off. Otherwise it would be sampled again, and be found 40 days behind.
     server.close().closeAllConnections();
+    // A failure that still waits in a spool would propose a second doubt after the pause.
+    const spoolOf = (name: string) => join(cluster.dataDirectory(name), 'spool', 'records');
+    await until(
+      'the last failure to be on record',
+      async () =>
+        (await operator('client', 'list', '-o', 'json')).includes('TSA_UNREACHABLE') &&
+        cluster.names
+          .map(spoolOf)
+          .filter(existsSync)
+          .every((file) => readSpool(readFileSync(file)).items.length === 0),
+    );
+    await cluster.close();
+    rebootHosts(cluster);
     cluster = await LabCluster.start({ ...options, ahead: 40n * DAY });
     const site = join(base, 'site');
     await until(

@@ -36,6 +36,8 @@ class FakeCluster {
   lastWords = '';
   /** If set, each proposal waits here until the test commits or loses it. */
   inFlight: { commit: () => void; lose: () => void }[] | null = null;
+  /** The kind of record that must wait. */
+  held = '';
   mono = 0n;
   /** Committed: code and whether it was marked as delayed. Each nonce once. */
   readonly log: string[] = [];
@@ -66,6 +68,7 @@ class FakeCluster {
       },
       happened: () => ({ earliest: taiNs(1000n), latest: taiNs(2000n) }),
       hasLeader: () => this.leader,
+      mustWait: ({ kind }) => kind === this.held,
       submit: (_nonce, payload, _patience, done) => {
         if (this.inFlight !== null)
           this.inFlight.push({
@@ -114,6 +117,20 @@ test('a failed audit survives a node that is killed during its first proposal, o
     cluster.start().drain();
     t.deepEqual([cluster.log.slice(waiting), cluster.items], [['tokenFailure delayed'], []]);
   }
+});
+
+test('a failed audit that must wait holds up no other record, and survives a restart meanwhile', (t) => {
+  const cluster = Object.assign(new FakeCluster(), { leader: true, held: 'tokenFailure' });
+  const spool = cluster.start();
+  spool.record({ kind: 'tokenFailure', facts: factsOf('d-0123456789abcdef', 'tsa', 1, second) });
+  spool.record(anomaly('a'));
+  spool.drain();
+  const restarted = cluster.start();
+  restarted.drain();
+  t.deepEqual(cluster.log, ['a']);
+  cluster.held = '';
+  restarted.drain();
+  t.deepEqual([cluster.log, cluster.items], [['a', 'tokenFailure delayed'], []]);
 });
 
 test('with a leader, a record is committed at once and is not spooled', (t) => {

@@ -4,6 +4,7 @@ import test from 'ava';
 import { bytesOf } from '../../../../src/base/bytes.js';
 import { encode, type CborValue } from '../../../../src/base/cbor.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
+import { wouldPassForFresh } from '../../../../src/node/token-audits/late-failure.js';
 import { earlierWrongTimes } from '../../../../src/procedures/earlier-wrong-times.js';
 import { lostReports } from '../../../../src/procedures/recovery/lost-reports.js';
 import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
@@ -180,6 +181,32 @@ test('the proposed doubt from a late record comes into force when the next audit
   t.deepEqual(story.proposed, [[30, Infinity]]);
   t.deepEqual([story.audits(1, -60).periods, story.proposed], [[[30, Infinity]], []]);
   t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('a failed audit directly before an outage of all sites waits, so that the outage does not count as its error', (t) => {
+  const recorded = (isHeld: boolean) => {
+    const story = new WrongClockStory(11).audits(10);
+    const { cluster } = story.tsa;
+    const command = {
+      kind: 'tokenFailure',
+      facts: story.tsa.facts({ node: 'n2', offset: -60n * S }),
+    } as const;
+    const now = () => ({ earliest: taiNs(cluster.now), latest: taiNs(cluster.now) });
+    const happened = now();
+    const mustWait = () =>
+      wouldPassForFresh(command, happened, now(), cluster.authority.smallestRecentCheckpoint());
+    t.false(mustWait());
+    outage(story);
+    for (let seconds = 0; isHeld && mustWait(); seconds += 10) {
+      t.true(seconds <= 120);
+      cluster.propose('n1', { kind: 'doubtRoot' });
+      story.source.wait(10n * S);
+    }
+    cluster.propose('n2', command, happened);
+    return [story.periods, story.proposed];
+  };
+  t.deepEqual(recorded(false), [[[30 - 3_600, Infinity]], []]);
+  t.deepEqual(recorded(true), [[], [[30, Infinity]]]);
 });
 
 test('a failed audit is recorded late even if the unit has been removed meanwhile', (t) => {
