@@ -25,7 +25,9 @@ function servingWorld(more: Partial<WorldOptions> = {}): SimulatedWorld {
 function lastBounds(world: SimulatedWorld): Readonly<Record<string, number>> {
   const bounds: Record<string, number> = {};
   world.server().up = false;
+  const end = world.mono + 24n * HOUR;
   for (let reading = world.reading(); reading.state !== 'outOfTolerance'; reading = world.reading()) {
+    if (world.mono > end) throw new Error('the clock still serves after a day without its reference');
     const sides = [reading.latest - reading.best, reading.best - reading.earliest];
     bounds[reading.state] = Math.round(Math.max(...sides.map(Number)) / 1e6);
     world.run(10n * NS_PER_S);

@@ -66,6 +66,12 @@ test('a standard carries the clock only if the cluster allows it, and only if it
   t.is(plain.run(3n * HOUR).outage(3n * HOUR), 'outOfTolerance');
 });
 
+test('22 ms from NICT, a standard that was observed for two days carries the clock for five days', (t) => {
+  const node = new Node({ roundTripMs: 22, standardSlowdown: 4n }).run(2n * DAY);
+  t.is(node.outage(5n * DAY), 'holdover');
+  t.false(node.journal.includes('a wrong time'));
+});
+
 test('while the reference answers, the standard neither narrows the bound nor counts as a sample', (t) => {
   const { world } = new Node({ roundTripMs: 11 }).run(3n * HOUR);
   const [reference] = world.discipline.sourceStatus();

@@ -3,6 +3,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf } from '../../../src/base/bytes.js';
 import { saltedHash } from '../../../src/base/salted-hash.js';
+import { ReportAttachments } from '../../../src/host/delivery/report-attachments.js';
 import type { LogEvent } from '../../../src/node/environment.js';
 import { ContainedFaults } from '../../../src/node/health/contained-faults.js';
 import type { SessionPeer } from '../../../src/node/node-api.js';
@@ -228,6 +229,29 @@ test('a throw in apply ends the node, although a session proposed the command', 
   statements.check = planted;
   cluster.run(3n * S);
   t.regex(cluster.fatal.join(), /planted/);
+});
+
+test('a throw in the cosigner ends the node, although a session asked for the checkpoint', (t) => {
+  const stage = new Stage();
+  const client = stage.connect();
+  const { authority, publication } = stage.core;
+  // A session asks when its client repeats a request whose certificate is not published yet.
+  authority.auditOfRequest = () => authority.audit(honestDevice, 1);
+  Object.defineProperty(publication, 'publishedSize', { value: 0 });
+  publication.wanted = planted;
+  askForAudit(client);
+  t.regex(stage.cluster.fatal.join(), /planted/);
+  t.is(stage.findings, '');
+});
+
+test('a throw while a report is attached gives a finding and no files', async (t) => {
+  const stage = new Stage();
+  const attachments = new ReportAttachments(stage.core, 'TAA');
+  t.teardown(() => attachments.close());
+  stage.core.ledger.leaf = planted;
+  const notice = { notice: 7, topic: 'reportMade', subject: '', text: '', values: {} } as const;
+  t.is(await attachments.filesOf(notice, { name: 'other', language: 'en', contacts: [] }), null);
+  t.regex(stage.findings, /attaching a report failed \(TypeError: planted\)\. Notice 7 /);
 });
 
 test('a throw in the tick or the clock is not contained', (t) => {

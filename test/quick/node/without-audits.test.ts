@@ -3,7 +3,8 @@
 import test from 'ava';
 import type { SessionResponse } from '../../../src/wire/messages.js';
 import { CLUSTER, clientKey, makeGenesis, registrationOf } from '../../support/simulation/genesis.js';
-import { S, SmallCluster } from '../../support/node/small-cluster.js';
+import { S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
+import { tsaOf } from '../../support/node/small-tsa.js';
 
 test('a witness sends its clients elsewhere', (t) => {
   const born = makeGenesis(3, 'reference', 5);
@@ -37,4 +38,32 @@ test('a witness sends its clients elsewhere', (t) => {
   t.true(time?.kind === 'time' && time.uncertified);
   t.true(outcome?.kind === 'outcome' && outcome.reason === 'NOT_A_MEMBER');
   t.true(cluster.leader?.core?.canCertify());
+});
+
+test('two nodes of three certify, and one without a majority only serves uncertified time', (t) => {
+  const cluster = new SmallCluster(3);
+  cluster.begin();
+  const survivor = cluster.leader as SmallNode;
+  const tsa = tsaOf(cluster, survivor);
+  const [first, second] = cluster.nodes.filter((node) => node !== survivor) as [SmallNode, SmallNode];
+  cluster.kill(first);
+  tsa.start();
+  cluster.until(() => tsa.certificates > 0, 90n * S, 'a certificate');
+  const told: SessionResponse[] = [];
+  const caller = { identity: `taa://${CLUSTER}/client/honest`, spki: clientKey('honest'), address: '' };
+  const peer = survivor.core?.openSession(
+    caller,
+    (message) => told.push(message) > 0,
+    () => undefined,
+  );
+  peer?.receive({ kind: 'hello', session: new Uint8Array(16), software: '' });
+  cluster.until(() => told.length > 0, 10n * S, 'a session');
+
+  cluster.kill(second);
+  const progress = () => [tsa.certificates, survivor.core?.authority.devices()[0]?.lastSequence];
+  const before = progress();
+  cluster.run(10n * S);
+  t.deepEqual(progress(), before);
+  peer?.receive({ kind: 'timeQuery', nonce: new Uint8Array(16) });
+  t.like(told.at(-1), { kind: 'time', uncertified: true });
 });

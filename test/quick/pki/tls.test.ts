@@ -290,6 +290,15 @@ test('a gRPC server knows its caller, and the caller its server', async (t) => {
   }
 });
 
+test('a gRPC call without a certificate reaches no service', async (t) => {
+  const { server, port } = await grpcServer(new Tls13ServerCredentials(node));
+  t.teardown(() => server.forceShutdown());
+  const anonymous = grpc.credentials.createFromSecureContext(createSecureContext({ ca: ours(client).ca }), {
+    checkServerIdentity: identityCheck(expected),
+  });
+  await t.throwsAsync(call(port, anonymous), { code: grpc.status.UNAVAILABLE });
+});
+
 test('a gRPC client refuses an unexpected node, unless it accepts any', async (t) => {
   const { server, port } = await grpcServer(new Tls13ServerCredentials(cluster.material('node', 'n2')));
   try {

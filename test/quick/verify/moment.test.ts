@@ -45,6 +45,11 @@ test('two passed audits vouch for the clock between them, and the lease permits 
   t.true(soon.judged.covered);
   t.deepEqual(soon.judged.clock, { vouched: true, by: 'bracket', sameSession: true });
   t.deepEqual(soon.judged.issuing, { permitted: true, settled: false });
+  const almost = await ask(later(MINUTE), 30n * S, (tsa) => {
+    tsa.wait(2n * DAY - 5n * MINUTE);
+    tsa.audit();
+  });
+  t.deepEqual(almost.judged.issuing, { permitted: true, settled: false });
   const settled = await ask(later(MINUTE), 30n * S, (tsa) => {
     tsa.wait(2n * DAY);
     tsa.audit();

@@ -34,3 +34,22 @@ test('a signed checkpoint of lost records is a mismatch, not invalid, when other
   t.deepEqual(findings(signed, 2000, false), ['notLookedAt'], 'a missing leaf may have changed the members');
   t.deepEqual(findings(lacking, 2000), ['checkpointInvalid'], 'signed by too few of any time');
 });
+
+test('a kept checkpoint exposes a log whose records were changed or reordered', (t) => {
+  const treeOf = (...records: readonly number[]): TreeEdge => {
+    const edge = new TreeEdge();
+    for (const record of records) edge.append(new Uint8Array(32).fill(record), () => undefined);
+    return edge;
+  };
+  const head = { origin: ORIGIN, size: 3, root: treeOf(1, 2, 3).root() };
+  const note = signedNote(head, ['tokyo', 'osaka'], ['tokyo', 'osaka']);
+  const findings = (tree: TreeEdge) => {
+    const kept = new KeptCheckpoints([{ name: 'kept', note }]);
+    kept.captureRoot(tree);
+    const members = { policyAt: () => first, policies: [first] };
+    return kept.findings(3, members, ({ name }) => gap('beyondLog', name, '')).map(({ code }) => code);
+  };
+  t.deepEqual(findings(treeOf(1, 2, 3)), []);
+  t.deepEqual(findings(treeOf(1, 9, 3)), ['earlierMismatch']);
+  t.deepEqual(findings(treeOf(2, 1, 3)), ['earlierMismatch']);
+});

@@ -1,7 +1,6 @@
 /** Registrations can be taken back, and are bounded: an operator's stolen key fills nothing for good. */
 
 import test from 'ava';
-import { MAX_DEVICES } from '../../../../src/state-machine/state.js';
 import { clusterId, factsOf, registration, typesOf } from '../../../support/state-machine/cluster.js';
 import { raised } from '../../../support/state-machine/people-story.js';
 
@@ -29,10 +28,10 @@ test('a device that was measured cannot be deregistered', (t) => {
   t.is(cluster.authority.device(device)?.lastSequence, 1);
 });
 
-test('registrations are refused at the limit of devices, until some are deregistered', (t) => {
+test('registrations are refused at the limit of 4,096 devices, until some are deregistered', (t) => {
   const cluster = raised();
-  for (let i = 0; i < MAX_DEVICES; i++) cluster.order('olga', registration(`flood-${i}`));
-  t.is(cluster.authority.devices().length, MAX_DEVICES);
+  for (let i = 0; i < 4_096; i++) cluster.order('olga', registration(`flood-${i}`));
+  t.is(cluster.authority.devices().length, 4_096);
   t.is(cluster.order('ada', registration('tsa1')).reason, 'TOO_MANY_DEVICES');
   const device = cluster.authority.devices()[0]?.id ?? '';
   cluster.order('ada', { command: 'deregisterClient', device, reason: 'registered with a stolen key' });

@@ -210,6 +210,14 @@ test('an audit is voided by its deadline, a clock fault, a restart, a stop, or i
     happens(cluster, device);
     t.like(cluster.audit(device, 1).outcome, { kind: 'voided', reason }, what);
     t.is(cluster.steps.flatMap((step) => eventsOf(step, 'voided')).length, 1, what);
+    const records = cluster.steps
+      .flatMap((step) => step.records)
+      .filter((record) => record.get('type') === 'voided');
+    t.deepEqual(
+      records.map((record) => [record.get('device'), record.get('reason')]),
+      [[device, reason]],
+      what,
+    );
     t.deepEqual(cluster.authority.pending('n1'), [], what);
   }
 });

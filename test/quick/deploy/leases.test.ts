@@ -1,0 +1,15 @@
+/** The leases that the README states. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import type { CborMap } from '../../../src/base/cbor.js';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { readYaml } from '../../../src/files/yaml-text.js';
+import { LAB_POLICY } from '../../../src/lab/laboratory.js';
+
+test('a lease lasts 180 s under the supplied policy, and 3 s in the laboratory', (t) => {
+  const supplied = readFileSync(join(findPackageRoot(), 'deploy/policy.yaml'), 'utf8');
+  t.like(readYaml(supplied).value, { audit: { lease: '180s' } });
+  t.is(Number((LAB_POLICY.get('audit') as CborMap).get('lease')), 3e9);
+});
