@@ -23,7 +23,7 @@ async function failsFor(
 test.serial('control: without cosigning the scene fails: a certificate below the quorum', (t) =>
   // A node takes its own cosignature alone for a published checkpoint.
   failsFor(t, /VERIFICATION_FAILED: .*BELOW_QUORUM/, [
-    { file: 'src/audit/cosigner.js', find: '< policy.quorum)', replace: '< 0)' },
+    { file: 'src/audit/cosigner.js', find: '< policy.quorum)', replace: '< 0 || own.length === 0)' },
     {
       file: 'src/audit/checkpoint-note.js',
       find: 'return publicationFaults(',
