@@ -317,7 +317,7 @@ test.serial(
     symlinkSync('2001', join(store.directory, 'd-1', '2001'));
 
     // Registered anew, its audits are counted from 1 again.
-    cluster.sequence = 0;
+    Object.assign(cluster, { device: 'd-2', sequence: 0 });
     const second = open(t, options);
     t.is(second.lastCertificate()?.sequence, last.sequence);
     const seen: unknown[] = [];

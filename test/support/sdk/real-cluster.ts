@@ -94,6 +94,7 @@ export class RealCluster {
   readonly acknowledged: { readonly order: number; readonly signed: boolean }[] = [];
   readonly outcomes = new Map<string, OutcomeMessage>();
   stop: { order: number; reason: string } | null = null;
+  device = 'd-1';
   sequence = 0;
   /** Audits beyond this number are turned down, so that they do not run ahead of a test that waits for the disk. */
   auditsUpTo = Infinity;
@@ -160,7 +161,7 @@ export class RealCluster {
           this.#live.add(send);
           send({
             kind: 'welcome',
-            device: 'd-1',
+            device: this.device,
             node,
             site: node,
             policy,
@@ -258,7 +259,7 @@ export class RealCluster {
 
   #receipt(node: string, sequence: number, clientStatement: Uint8Array): Uint8Array {
     const { genesis, issuing, log } = this.fixture;
-    const subject = { device: 'd-1', sequence, node };
+    const subject = { device: this.device, sequence, node };
     const index = this.tree.leaves.length;
     const bound = 9n * NS_PER_MS;
     const result = differenceOf(durNs(-bound), durNs(bound));
@@ -288,7 +289,7 @@ export class RealCluster {
       sequence,
       measurementLeafHash: leafHash(measurement),
       auditor: { node, site: node },
-      audited: { device: 'd-1', subscriber: 's-1', distinguishedName: null },
+      audited: { device: this.device, subscriber: 's-1', distinguishedName: null },
       measuredAt: { earliest: now, latest: now, taiMinusUtc: 37, utc: label(now) },
       result,
       validity: {
