@@ -7,12 +7,13 @@ import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { DAY_S, durNs, MINUTE, NS_PER_MS } from '../../../../src/time/types.js';
+import { DAY, DAY_S, durNs, MINUTE, NS_PER_MS } from '../../../../src/time/types.js';
 import { encodeTimeStampRequest } from '../../../../src/verify/token/request.js';
 import { block, blocksOf, section } from '../../../sites/support/guides.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { LostSites, SURVIVOR } from '../../../support/cluster/lost-sites.js';
+import { rebootHosts } from '../../../support/cluster/moved-reference.js';
 import { EAGER_TRIMMING } from '../../../support/cluster/trimming.js';
 import { TIMEOUT_MS, until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -189,6 +190,18 @@ withRestic(
     }
     await sites.backUp('next');
     t.regex(await taactl('audit', 'verify', '--data-dir', at('next')), /verdict +intact/);
+
+    const members = [...sites.ports.keys()];
+    await sites.close();
+    rebootHosts(cluster, members);
+    cluster.reference.setOffset(3n * DAY);
+    await Promise.all(members.map(async (node) => (await sites.start(node)).ready(TIMEOUT_MS)));
+    let answers = '';
+    await until(
+      'final answers',
+      async () => !(answers = await taactl('check', at('old'), at('new'))).includes('Provisional'),
+    );
+    t.regex(answers, /2 documents: 2 Yes/);
   },
 );
 
