@@ -6,6 +6,7 @@ import { answerTimeStampRequest } from '../../src/lab/rfc3161/responder.js';
 import { createUnit, type TimeStampingUnit } from '../../src/lab/rfc3161/unit.js';
 import { encodePem } from '../../src/pki/pem.js';
 import { DAY_S, HOUR_MS, NS_PER_S } from '../../src/time/types.js';
+import { readTimeStampResponse } from '../../src/verify/token/response.js';
 import { post } from '../support/agent/setup.js';
 import { until } from '../support/cluster/until.js';
 import { answerWithMlDsa, mlDsaSample } from '../support/verify/ml-dsa.js';
@@ -41,8 +42,13 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
     writeFileSync(first.path(`${folder}/${name}.txt`), name);
     writeFileSync(first.path(`${folder}/${name}.tsr`), token);
   };
-  const stamp = async (name: string): Promise<void> =>
-    keep('documents', name, await post(front.url, queryFor(name)));
+  // A gate closes for a moment if a busy machine stalls its agent.
+  const stamp = (name: string): Promise<void> =>
+    until(`a token for ${name}`, async () => {
+      const response = await post(front.url, queryFor(name));
+      keep('documents', name, response);
+      return readTimeStampResponse(response)?.status === 'granted';
+    });
   const awaitRecord = (cluster: ProductionCluster, name: string): Promise<void> =>
     until(`the record of ${name}`, async () =>
       /Provisional.*on record since/.test(

@@ -43,5 +43,5 @@ export async function withDirectorySource<T>(
   work: (source: ExportSource) => Promise<T>,
 ): Promise<T> {
   const { withDirectoryLog } = await import('../offline/log.js');
-  return withDirectoryLog(path, async (log) => work({ ...log, newest: await log.checkpoint(log.published) }));
+  return withDirectoryLog(path, async (log) => work({ ...log, newest: await log.checkpoint() }));
 }

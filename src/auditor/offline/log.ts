@@ -110,11 +110,12 @@ async function openCopiedLog(directory: Stored): Promise<CopiedLog> {
   const { ledger, authority, bodies } = await latestOf(directory, image);
   const { size } = ledger;
   const newest = await promisifyCall<Uint8Array | null>((done) => store.newestCheckpoint(done));
+  const published = newest === null ? 0 : checkpointIn(newest).size;
   return {
     authority,
     genesis: verifyGenesis(directory.genesis, nodeVerifier).genesis,
     genesisFile: directory.genesis,
-    published: newest === null ? 0 : checkpointIn(newest).size,
+    published,
     devices: authority.devices().map(({ id, identity, tokenAudit, standing }) => ({
       device: id,
       identity,
@@ -122,8 +123,9 @@ async function openCopiedLog(directory: Stored): Promise<CopiedLog> {
       units: standing?.units ?? null,
     })),
     ...ledgerLog(ledger),
-    checkpoint: async (minSize) => {
-      const note = await promisifyCall<Uint8Array | null>((done) => store.readCheckpoint(minSize ?? 0, done));
+    // The store gives the first checkpoint of a size, and a caller that names no size wants the newest.
+    checkpoint: async (minSize = published) => {
+      const note = await promisifyCall<Uint8Array | null>((done) => store.readCheckpoint(minSize, done));
       const covered = note === null ? Infinity : checkpointIn(note).size;
       if (note === null || covered > size)
         throw new RpcError('NOT_YET_PUBLISHED', 'no checkpoint in this directory covers the record');

@@ -26,6 +26,7 @@ import { readResponse } from '../../../src/agent/core/tokens.js';
 import { readTokenState } from '../../../src/agent/tokens/files.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
+import { backUp } from '../../../src/host/backup/index.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import { DAY_MS, NS_PER_MS } from '../../../src/time/types.js';
@@ -371,4 +372,32 @@ step('a month later the right tokens have a final Yes, and the wrong ones have n
   for (const stamp of stamps.wrong)
     t.regex((await operator(...check(stamp))).out, /"answer": ?"(notShown|no|inDoubt)"/);
   await order('audit', 'verify');
+});
+
+step('an archive, a backup and a data directory give those answers too', async (t) => {
+  t.timeout(TIMEOUT_MS);
+  const { files } = cluster as LabCluster;
+  const [archive, backup] = [join(base, 'archive'), join(base, 'backup')];
+  await order('archive', 'export', archive);
+  const silent = () => undefined;
+  await backUp(
+    {
+      configFile: files.configurations.get('tokyo') ?? '',
+      to: backup,
+      keysPassphraseFile: null,
+      recordTimeoutMs: 0,
+    },
+    { say: silent, warn: silent, progress: silent },
+  );
+  await cluster?.close();
+  for (const copy of [archive, backup, (cluster as LabCluster).dataDirectory('tokyo')])
+    for (const stamp of [...stamps.right, ...stamps.wrong]) {
+      const flags = ['--data-dir', copy, '--genesis', files.genesisFile, '-o', 'json'];
+      const { out, err } = await taactl(['check', stamp.file, `${stamp.file}.tsr`, ...flags]);
+      t.regex(
+        out,
+        stamps.right.includes(stamp) ? /"answer": ?"yes"/ : /"answer": ?"(notShown|no|inDoubt)"/,
+        copy + err,
+      );
+    }
 });
