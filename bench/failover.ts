@@ -149,7 +149,9 @@ function taaTarget(cluster: LabCluster): FailoverTarget {
       streams.delete(member);
       await cluster.process(names[member] as string).kill();
     },
-    restart: async (member) => void (await cluster.startNode(names[member] as string)),
+    restart: async (member) => {
+      await cluster.startNode(names[member] as string);
+    },
     requireAllStored: async () => {
       for (const stream of streams.values()) stream.close();
       await stopAndWalk(cluster, acknowledged);
