@@ -121,6 +121,7 @@ for (const [title, seed] of keptSeeds)
 
 /** Unlike the seeds above, these need the traits that the seed draws for moving keys and long outages. */
 const keptWholeSeeds = [
+  ['a restart refutes the tokens of a host that reached no node while its clock ran ahead', 201],
   ['a gate with a lease that a recovery lost does not count as closed', 1363],
   ['leaving out a renewal does not put a failure after the lease', 917],
   ['a token that is dated after the last lease before a long outage needs no record', 1019],

@@ -195,6 +195,7 @@ export class Oracle {
     const made = { from: madeAt, to: madeAt + this.#description.signingTime };
     const recordedBy = this.#auditor.recordedBy('lists', host, made);
     if (recordedBy === null || this.#mayBeRefuted(token, recordedBy)) return false;
+    if (this.#looksPausedAtRestart(token, made)) return false;
     return this.#timeInService({ from: madeAt, to: recordedBy }) < MAX_LIST_DELAY;
   }
 
@@ -209,6 +210,25 @@ export class Oracle {
           (fault.pausedAt ?? Infinity) < comparedBy &&
           madeAt < fault.to + LONGEST_AUDIT,
       )
+    );
+  }
+
+  /** A host clock that runs ahead looks like one that was corrected after a pause. A restart before any node could tell refutes the token. */
+  #looksPausedAtRestart({ host }: Token, made: Period): boolean {
+    const { clockFaults, obstacles } = this.#facts;
+    const uncompared = { from: made.from, to: this.#auditor.recordedBy('audits', host, made) ?? made.to };
+    return obstacles.some(
+      (down) =>
+        down.kind === 'hostDown' &&
+        down.host === host &&
+        contains(uncompared, down.from) &&
+        clockFaults.some(
+          (fault) =>
+            fault.host === host &&
+            fault.scope === 'host' &&
+            overlap(fault, { from: made.from, to: down.from }) &&
+            fault.errorAt(Math.min(down.from, fault.to)) > this.#description.limit,
+        ),
     );
   }
 
