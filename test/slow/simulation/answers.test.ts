@@ -147,3 +147,10 @@ for (const [title, seed] of keptWholeSeeds)
     await checkUnaltered(describeSeed(seed, { overlaps: [] }), summary);
     t.deepEqual(failuresOf(summary), []);
   });
+
+test.serial('a wrong boot that only one site sees takes one decision (seed 1985)', async (t) => {
+  t.timeout(600_000);
+  const summary = emptySummary();
+  await checkUnaltered(describeSeed(1985), summary);
+  t.deepEqual(failuresOf(summary), []);
+});

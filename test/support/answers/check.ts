@@ -179,7 +179,13 @@ class WorldCheck {
     const mayNeedPeople =
       faults.some((fault) => !faultsWithoutPeople.includes(fault)) || changes.includes('leaving');
     if (mayNeedPeople || facts.clockFaults.some(({ to }) => to === Infinity)) return;
-    if (proposals.size > 0)
+    // A TSA admits no error on the word of one site, so people decide on each wrong clock that only one site has seen.
+    const seenByOneSite = facts.clockFaults.filter((fault) =>
+      facts.obstacles.some(
+        ({ kind, from, to }) => kind === 'oneSite' && from <= fault.from && fault.from < to,
+      ),
+    );
+    if (proposals.size > seenByOneSite.length)
       this.#violate('no person', `doubt ${[...proposals].join()} was proposed to people`);
     const open = cluster.authority.doubts().doubts.find(isOpenEnded);
     if (open !== undefined)
