@@ -258,7 +258,7 @@ async function copyBackup(
   const [first, end] = [firstBundle ?? 0, fullTiles(image.size, 0)];
   if (first > 0) {
     await write({ origin: originOfHead(state, first) });
-    // An empty member takes a snapshot only with a proof that the tree begins with the member's own bootstrap records.
+    // Up to release 0.8.0, an empty member takes a snapshot only with a proof that the tree begins with the record of the genesis.
     for (const tile of tilesAbove(0, image.size)) {
       const hashes = await pieces.tile(tile.level, tile.index);
       if (hashes !== null) await write({ tiles: [{ ...tile, hashes }] });

@@ -13,6 +13,7 @@ import { DEFAULT_LIMITS } from '../../raft/timing.js';
 import { durNs, NS_PER_S, type DurNs } from '../../time/types.js';
 import { hasFeature } from '../../verify/features.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
+import { EMPTY_ROOT } from '../../verify/log/merkle.js';
 import type { MembershipStep } from '../../verify/members/membership-chain.js';
 import type { Environment } from '../environment.js';
 import { PULL_RATE, type BulkPeers } from './bulk-request.js';
@@ -136,7 +137,8 @@ export class CatchUp {
     const { policyAfter, install, diverged } = deps;
     this.#pull = new SnapshotPull({
       ...bulk,
-      own: () => ledger.head(),
+      // Peers share the genesis, so its record needs no proof. A survivor that lacks the oldest tile could not give one.
+      own: () => (ledger.size > 1 ? ledger.head() : { size: 0, root: EMPTY_ROOT }),
       appliedIndex: deps.appliedIndex,
       policyAfter,
       verifier,

@@ -46,6 +46,17 @@ test('a snapshot that a quorum did not publish is not installed; that of the nex
   t.true(isLarge(state.installed));
 });
 
+test('a new member gets the snapshot of a survivor that lacks the oldest tile', (t) => {
+  const { catchUp, state, run } = nodeIn({
+    image: new PublishedLedger({ size: 1, state: text('genesis') }).image,
+    answer: (asked) =>
+      asked.kind === 'askSnapshot' && asked.have > 0 ? { kind: 'none', to: asked.kind } : large.answer(asked),
+  });
+  catchUp.requestSnapshot(APPLIED);
+  run(5);
+  t.true(isLarge(state.installed));
+});
+
 test('a peer cannot give an installed snapshot an earlier term', (t) => {
   const proven = new PublishedLedger({ size: 300, state: text('state'), term: 7 });
   const { catchUp, state, run } = nodeIn({
