@@ -176,7 +176,9 @@ test.serial('release 0.8.0 is silent about a forgotten mount, a new password and
   await changePassword(osaka);
   await renewIssuingKey(osaka);
   await night(osaka);
-  t.notRegex(await untilSound(), /SAFE_/);
+  // doctor rightly fails here, because the nodes run two releases.
+  await untilOutput('taactl doctor', /^backups +ok/m);
+  t.notRegex(await outputOf('taactl doctor'), /SAFE_/);
 });
 
 test.serial('after the upgrade, doctor names all three at Osaka, until they are repaired', async (t) => {
