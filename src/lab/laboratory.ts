@@ -24,7 +24,7 @@ import { LabTsa } from './lab-tsa.js';
 import { observeNode } from './observe-node.js';
 import { freePorts } from './ports.js';
 import { SAMPLE_PDF, stampedPdf } from './rfc3161/sample-pdf.js';
-import { CUT_LINK, heldClocks, STOPPED_NODE, type LabObservation } from './observation.js';
+import { CUT_LINK, releasableClocks, STOPPED_NODE, type LabObservation } from './observation.js';
 
 /** The clock error of the second TSA. */
 const WRONG_BY = 700n * NS_PER_MS;
@@ -192,18 +192,19 @@ export class Laboratory {
   }
 
   /**
-   * Releases every held clock by an administrator's order.
+   * Releases the held clocks together, by an administrator's orders.
    * @returns the names of their nodes
    */
   async releaseClocks(reason: string): Promise<readonly string[]> {
-    const held = heldClocks(await this.observe());
-    for (const clock of held)
-      await this.cluster
+    const held = releasableClocks(await this.observe());
+    const release = (clock: string): Promise<unknown> =>
+      this.cluster
         .order({ command: 'releaseClock', clock, what: 'latch', reason })
         .catch((error: unknown) => {
           // Once two clocks serve, cluster time skips past the expiry of the last order, and the third clock follows the majority.
           if (!(error instanceof RpcError && error.detail.startsWith('EXPIRED'))) throw error;
         });
+    await Promise.all(held.map(release));
     return held;
   }
 

@@ -114,6 +114,12 @@ export const recordsIn = (observation: LabObservation): number =>
 export const heldClocks = (observation: LabObservation): readonly string[] =>
   answeringNodes(observation).flatMap(({ name, clock }) => (clock === 'held' ? [name] : []));
 
+/** None while most clocks still search. They would outvote a clock that is released alone, and put its last certificates in doubt. */
+export function releasableClocks(observation: LabObservation): readonly string[] {
+  const settled = answeringNodes(observation).filter(({ clock }) => clock !== 'searching');
+  return 2 * settled.length > observation.nodes.length ? heldClocks(observation) : [];
+}
+
 /** The TSA's newest certificate, if it was measured after the observation `earlier`. */
 export const certificateSince = (
   earlier: LabObservation,

@@ -4,11 +4,12 @@ import test from 'ava';
 import { withNextLeap } from '../../../src/lab/lab-time.js';
 import { leapListOf } from '../../../src/time/leap-table.js';
 import type { LeapPassage } from '../../../src/lab/leap-second/passage.js';
-import type {
-  NodeAnswer,
-  SeenCertificate,
-  LabObservation,
-  TsaObservation,
+import {
+  releasableClocks,
+  type NodeAnswer,
+  type SeenCertificate,
+  type LabObservation,
+  type TsaObservation,
 } from '../../../src/lab/observation.js';
 import {
   extendTrail,
@@ -160,4 +161,15 @@ test('the list of a laboratory reads back, and its leap seconds end one month af
     .slice(-2)
     .map(({ posixSeconds }) => new Date(Number(posixSeconds) * 1000).toISOString());
   t.deepEqual(days, ['2031-03-01T00:00:00.000Z', '2031-04-01T00:00:00.000Z']);
+});
+
+test('a held clock is not released while the other two could still outvote it', (t) => {
+  const releasable = (...clocks: NodeAnswer['clock'][]) =>
+    releasableClocks({
+      ...sight(),
+      nodes: clocks.flatMap((clock, at) => sight({ nodes: { clock } }).nodes[at] ?? []),
+    });
+  t.deepEqual(releasable('held', 'searching', 'searching'), []);
+  t.deepEqual(releasable('held', 'held', 'searching'), ['tokyo', 'osaka']);
+  t.deepEqual(releasable('serving', 'serving', 'held'), ['fukuoka']);
 });
