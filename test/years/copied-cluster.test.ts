@@ -48,7 +48,11 @@ class Story {
     await this.#await(`taactl check genuine ${DEMAND}`, /on record by/);
     await cluster.skipDays(3);
     const dated = /Yes[ ,].*on record by 2031-03-23 .* says "ML-DSA-65 TSA"/;
-    await this.#await('taactl coverage publish --out public', /^tsa-1 +[1-9]/m);
+    // The list of an hour is due only after the TSA's first audit since the skip.
+    await this.#await(
+      'taactl coverage publish --out public; ls public',
+      /^tsa-1 +[1-9][^]*2031-03-22T03\.tokens/m,
+    );
     await this.#expect(`taactl check genuine ${DEMAND} --evidence public/tsa-1.evidence`, 0, dated);
     await this.#expect(`taactl check genuine ${DEMAND}`, 0, dated);
     await cluster.succeed('cp -r genuine held; taactl check held --save-proof');
