@@ -261,7 +261,8 @@ step('agents report the wrong clocks of six TSAs, and the gate of the slow one o
   ]);
   t.regex(await operator('notice', 'list'), /wrongTokens/);
   await cluster.close();
-  cluster = await LabCluster.start({ ...options, ahead: 40n * DAY });
+  // Also from the first of a month, this passes the 20th of the next, when the reports are due.
+  cluster = await LabCluster.start({ ...options, ahead: 52n * DAY });
   // A final answer needs a later audit.
   for (const [name, tls] of identities) {
     const { plan, genesis: trust } = cluster.files;

@@ -158,7 +158,8 @@ step(
           .every((file) => readSpool(readFileSync(file)).items.length === 0),
     );
     await cluster.close();
-    cluster = await LabCluster.start({ ...options, ahead: 40n * DAY });
+    // Also from the first of a month, this passes the 20th of the next, when the reports are due.
+    cluster = await LabCluster.start({ ...options, ahead: 52n * DAY });
     const site = join(base, 'site');
     await until(
       'the statements',
