@@ -11,13 +11,14 @@ export class Appender {
   readonly #connection: Connection;
   readonly #stream: ReturnType<Connection['nodes'][number]['lab']['Append']>;
   #nextId = 0;
+  #failure: Error | null = null;
 
   /** @param node any node: a follower forwards to the leader */
   constructor(cluster: LabCluster, node: string) {
     this.#connection = cluster.connectTo(cluster.files.administrator, [node]);
     this.#stream = (this.#connection.nodes[0] as Connection['nodes'][number]).lab.Append();
-    // Errors are handled while an answer is awaited; afterwards, when a test ends the node, they do not matter.
-    this.#stream.on('error', () => undefined);
+    // A stream that fails between two appends would never answer the next one.
+    this.#stream.on('error', (error) => (this.#failure = error));
   }
 
   /**
@@ -38,6 +39,7 @@ export class Appender {
   }
 
   #answer(records: readonly Uint8Array[]): Promise<string> {
+    if (this.#failure !== null) return Promise.reject(this.#failure);
     return new Promise((resolve, reject) => {
       const heard = ({ refused }: LabAcknowledgement): void => {
         this.#stream.off('error', reject);
