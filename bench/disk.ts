@@ -13,7 +13,7 @@ import { pathToFileURL } from 'node:url';
 import { Ledger } from '../src/audit/ledger.js';
 import type { LedgerSnapshot } from '../src/audit/storage.js';
 import { findPackageRoot } from '../src/files/package-root.js';
-import { hostClock, type LabCluster } from '../src/lab/lab-cluster.js';
+import { type LabCluster } from '../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../src/lab/laboratory.js';
 import { promisifyCall } from '../src/store/promisify.js';
 import type * as StoreModule from '../src/store/data-directory.js';
@@ -121,7 +121,7 @@ async function auditAll(cluster: LabCluster, options: Options): Promise<number> 
   const registered = [];
   for (let n = 1; n <= options.clients; n++) registered.push(await cluster.register(`tsa-${n}`));
   const tsas = registered.map((one) =>
-    cluster.connectTsa(one, { auditEveryNs: AUDIT_EVERY_NS, clock: hostClock() }),
+    cluster.connectTsa(one, { auditEveryNs: AUDIT_EVERY_NS, clock: cluster.hostClock() }),
   );
   for (const tsa of tsas) {
     tsa.on('certificate', () => (count += 1));

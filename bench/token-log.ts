@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hostClock, type LabCluster } from '../src/lab/lab-cluster.js';
+import { type LabCluster } from '../src/lab/lab-cluster.js';
 import { signAndSubmit } from '../src/operator/submit-order.js';
 import type { TsaClient } from '../src/sdk/index.js';
 import { MAX_TOKEN_QUOTA } from '../src/state-machine/audits/token-log.js';
@@ -76,7 +76,7 @@ async function recordingTsa(cluster: LabCluster): Promise<TsaClient> {
     device,
     ...MAX_TOKEN_QUOTA,
   });
-  const tsa = cluster.connectTsa(holder, { clock: hostClock(), recordsTokens: true });
+  const tsa = cluster.connectTsa(holder, { clock: cluster.hostClock(), recordsTokens: true });
   tsa.on('error', ({ message }) => console.error(message));
   return tsa;
 }

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
 import type { CertificateHolder } from '../../src/lab/cluster-files.js';
-import { hostClock, LabCluster } from '../../src/lab/lab-cluster.js';
+import { LabCluster } from '../../src/lab/lab-cluster.js';
 import type { TsaClient } from '../../src/sdk/index.js';
 import type { DiskEngine } from '../../src/store/engines/engine.js';
 import { registerMany } from '../../test/support/crowd/crowd.js';
@@ -69,7 +69,7 @@ export class AuditedCluster {
   async connect(everyMs: number, count = this.#holders.length): Promise<void> {
     const auditEveryNs = BigInt(Math.round(everyMs * 1e6));
     for (const holder of this.#holders.slice(0, count)) {
-      const client = this.lab.connectTsa(holder, { auditEveryNs, clock: hostClock() });
+      const client = this.lab.connectTsa(holder, { auditEveryNs, clock: this.lab.hostClock() });
       client.on('certificate', () => (this.certificates += 1));
       // On a busy machine some audits come to nothing, and the next one follows.
       client.on('error', () => undefined);

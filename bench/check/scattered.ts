@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256 } from '../../src/base/crypto.js';
-import { hostClock, LabCluster } from '../../src/lab/lab-cluster.js';
+import { LabCluster } from '../../src/lab/lab-cluster.js';
 import { answerTimeStampRequest } from '../../src/lab/rfc3161/responder.js';
 import { NS_PER_MS } from '../../src/time/types.js';
 import { encodeTimeStampRequest } from '../../src/verify/token/request.js';
@@ -56,7 +56,7 @@ async function stampBetweenAudits(cluster: LabCluster, folder: string, files: nu
   const unit = await registerUnit(cluster, tsa.device, { isRecording: false });
   const client = cluster.connectTsa(tsa, {
     auditEveryNs: BigInt(AUDIT_EVERY_MS) * NS_PER_MS,
-    clock: hostClock(),
+    clock: cluster.hostClock(),
   });
   let certificates = 0;
   client.on('certificate', () => (certificates += 1));

@@ -9,6 +9,7 @@ import { makeDirectorySync } from '../files/new-file.js';
 import { prepareOrder, submitSigned, type CommittedOrder, type Details } from '../operator/submit-order.js';
 import { Connection, type ClusterAccess } from '../client/connection.js';
 import { readCredentials } from '../client/credentials.js';
+import { readMono } from '../clock/monotonic.js';
 import type { AuditPolicy } from '../state-machine/model.js';
 import type { Order } from '../state-machine/orders/index.js';
 import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
@@ -67,13 +68,12 @@ export interface RegisteredClient extends CertificateHolder {
   readonly device: string;
 }
 
-/** The host clock, which the laboratory's reference also serves, shifted by `offset` ns. */
-export const hostClock = (offset = 0n): NonNullable<ConnectOptions['clock']> => ({
+type TsaClock = NonNullable<ConnectOptions['clock']>;
+
+/** The monotonic clock as TAI. @param base POSIX time minus monotonic time. Unit: ns. */
+export const steadyClock = (base: bigint, offset = 0n): TsaClock => ({
   timescale: 'tai',
-  now: () => {
-    const posixUs = Math.round((performance.timeOrigin + performance.now()) * 1000);
-    return taiNs(taiFromPosixNs(BigInt(posixUs) * 1000n, builtinLeapTable) + offset);
-  },
+  now: () => taiNs(taiFromPosixNs(readMono() + base, builtinLeapTable) + offset),
 });
 
 /** Each TSA of a laboratory has a subscriber of its own. */
@@ -146,6 +146,14 @@ export class LabCluster {
   /** To move the reference, use `skipAhead` or `jumpReference`. */
   get reference(): Omit<ReferenceServer, 'setOffset'> {
     return this.#reference;
+  }
+
+  /**
+   * A TSA's clock on the timescale of this cluster's reference. The host's wall clock leaves that timescale when the machine is suspended.
+   * @param offset clock − host clock at the reference's start. Unit: ns.
+   */
+  hostClock(offset = 0n): TsaClock {
+    return steadyClock(this.#reference.base, offset);
   }
 
   /**

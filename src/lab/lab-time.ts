@@ -7,6 +7,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesOf } from '../base/bytes.js';
+import { measureWallOffset } from '../clock/monotonic.js';
 import { makeDirectory, writeFileAtomically } from '../files/atomic-file.js';
 import {
   builtinLeapTable,
@@ -20,7 +21,7 @@ import {
 } from '../time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
 import { nextMonthPosix } from '../time/utc-label.js';
-import { hostClock, type LabCluster } from './lab-cluster.js';
+import { steadyClock, type LabCluster } from './lab-cluster.js';
 
 const SOURCE = 'the laboratory';
 
@@ -33,12 +34,11 @@ export function withNextLeap(table: LeapTable, earliest: TaiNs): LeapTable {
   return withLeap(table, midnight, last.taiMinusUtc + 1, expires, SOURCE);
 }
 
-const host = hostClock();
-
 export class LabTime {
   /** The leap-seconds.list that the nodes read, and reload when it changes. */
   readonly listFile: string;
   readonly #aheadFile: string;
+  readonly #host = steadyClock(measureWallOffset());
   #table = builtinLeapTable;
   #ahead = 0n;
   #referenceError = 0n;
@@ -72,7 +72,7 @@ export class LabTime {
   }
 
   now(): TaiNs {
-    return taiNs((host.now() as TaiNs) + this.#ahead);
+    return taiNs((this.#host.now() as TaiNs) + this.#ahead);
   }
 
   attachReferenceOf(cluster: LabCluster): void {

@@ -39,8 +39,9 @@ export interface ReferenceServerOptions {
 }
 
 export class ReferenceServer {
+  /** The timescale: POSIX time minus monotonic time, as it was at the start. */
+  readonly base = measureWallOffset();
   readonly #controls = new BigInt64Array(new SharedArrayBuffer(24));
-  readonly #base = measureWallOffset();
   readonly #key: NtpKey | null;
   #port: number;
   #worker: Worker | null = null;
@@ -78,7 +79,7 @@ export class ReferenceServer {
     if (this.#worker !== null) return;
     const workerData: ReferenceWorkerData = {
       controls: this.#controls,
-      base: this.#base,
+      base: this.base,
       host: HOST,
       port: this.#port,
       key: this.#key,

@@ -13,7 +13,7 @@ import test from 'ava';
 import { SIGNER_NOT_REGISTERED, TIME_NOT_AVAILABLE, readResponse } from '../../../src/agent/core/tokens.js';
 import { fingerprintOf, readTokenState } from '../../../src/agent/tokens/files.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
-import { LabCluster, hostClock } from '../../../src/lab/lab-cluster.js';
+import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import { startTimeStampServer, type TimeStampServer } from '../../../src/lab/rfc3161/server.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
@@ -250,7 +250,7 @@ test.serial(
   'a TSA that is 1.2 s ahead closes the gate, also for the next run, until it is corrected',
   async (t) => {
     const trustedAt = (): bigint => readTokenState(file('state'))?.probing.trustedAt ?? 0n;
-    const earlier = hostClock().now() ?? 0n;
+    const earlier = cluster.hostClock().now() ?? 0n;
     await until(
       'a good round well after the earlier tokens',
       () => trustedAt() > earlier + 5_000n * NS_PER_MS,

@@ -22,7 +22,7 @@ import { sha256 } from '../../../src/base/crypto.js';
 import { tsasPage } from '../../../src/console/routes/tsas.js';
 import { startConsole } from '../../../src/console/server.js';
 import { TOKEN_HEADER } from '../../../src/console/view/api.js';
-import { LabCluster, hostClock } from '../../../src/lab/lab-cluster.js';
+import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import { connect, type ConnectOptions } from '../../../src/sdk/index.js';
 import { DAY, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
@@ -201,7 +201,7 @@ async function slowTsa(): Promise<void> {
     false,
   );
   await tsa.stamp(`http://${listen}`, 'before.txt', 'yes');
-  const stampedAt = hostClock().now() ?? 0n;
+  const stampedAt = cluster.hostClock().now() ?? 0n;
   await until('a later round', () => (tsa.state()?.probing.trustedAt ?? 0n) > stampedAt + 8n * NS_PER_S);
   await tsa.stamp(`http://${listen}`, 'just-before.txt', 'inDoubt');
   tsa.setClock('-60');

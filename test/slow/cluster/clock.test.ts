@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import test from 'ava';
-import { hostClock, LabCluster } from '../../../src/lab/lab-cluster.js';
+import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import type { RegisteredClient } from '../../../src/lab/lab-cluster.js';
 import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { CertificateStore } from '../../../src/sdk/index.js';
@@ -88,7 +88,7 @@ const allClocksAre = (state: RegExp): Promise<unknown> =>
   });
 
 function startTsa(): TsaClient {
-  const started = cluster.connectTsa(tsa, { auditEveryNs: 150n * NS_PER_MS, clock: hostClock() });
+  const started = cluster.connectTsa(tsa, { auditEveryNs: 150n * NS_PER_MS, clock: cluster.hostClock() });
   started.on('verdict', (verdict) => verdicts.push(verdict));
   started.on('stop', (stop) => stops.push(stop));
   return started;

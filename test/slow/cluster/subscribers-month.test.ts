@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
-import { hostClock, LabCluster } from '../../../src/lab/lab-cluster.js';
+import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import type { Notice, TsaClient } from '../../../src/sdk/index.js';
@@ -282,7 +282,7 @@ async function admin(...args: string[]): Promise<Ran> {
 function switchDevicesOn(): void {
   for (const id of both)
     for (const name of subscribers[id].devices) {
-      const right = hostClock(ahead);
+      const right = cluster.hostClock(ahead);
       const clock = {
         timescale: 'tai',
         now: () => taiNs((right.now() as bigint) + (wrong.get(name) ?? 0n)),

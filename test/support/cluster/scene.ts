@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hostClock, LabCluster, LAB_SITES } from '../../../src/lab/lab-cluster.js';
+import { LabCluster, LAB_SITES } from '../../../src/lab/lab-cluster.js';
 import type { RegisteredClient } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import type { NodePorts } from '../../../src/lab/cluster-files.js';
@@ -143,7 +143,7 @@ class Scene {
   #startTsa(client: RegisteredClient, offset: bigint): TsaClient {
     const tsa = this.#cluster.connectTsa(client, {
       ...(offset === 0n && { auditEveryNs: AUDIT_EVERY }),
-      clock: hostClock(offset),
+      clock: this.#cluster.hostClock(offset),
     });
     tsa.on('error', ({ code, message }) => {
       if (code === 'VERIFICATION_FAILED') this.#problem(`${client.name}: ${message}`);

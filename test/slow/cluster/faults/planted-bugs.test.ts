@@ -5,7 +5,7 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
-import { hostClock, LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import type { TsaClient } from '../../../../src/sdk/index.js';
 import { NS_PER_MS, NS_PER_S } from '../../../../src/time/types.js';
 import { IN_APPLY, IN_SESSION, plantedBugs } from '../../../support/cluster/alterations.js';
@@ -21,8 +21,8 @@ test.after.always(() => faulty.remove());
 const taad = async (...args: string[]): Promise<string> =>
   (await promisify(execFile)(process.execPath, [faulty.taad, ...args])).stdout;
 
-function wrongTimes(offset: bigint) {
-  const at = (hostClock().now() ?? 0n) - NS_PER_S;
+function wrongTimes(cluster: LabCluster, offset: bigint) {
+  const at = (cluster.hostClock().now() ?? 0n) - NS_PER_S;
   return { at, from: at, until: at, offset };
 }
 
@@ -60,7 +60,7 @@ async function startFaulty(t: ExecutionContext) {
   const [unlucky, other] = [await connect('unlucky'), await connect('other')];
   /** Restarts the nodes as systemd would, until each has met the entry. */
   const crash = async (): Promise<void> => {
-    unlucky.tsa.reportTokenFault(wrongTimes(IN_APPLY));
+    unlucky.tsa.reportTokenFault(wrongTimes(cluster, IN_APPLY));
     await until('every node has crashed', () => {
       if (new Set(logged('FATAL').map(({ node }) => node)).size === cluster.names.length) return true;
       for (const name of cluster.names) if (!cluster.isRunning(name)) cluster.launch(name);
@@ -86,13 +86,13 @@ test.serial(
     }, 50);
     t.teardown(() => clearInterval(issuing));
 
-    unlucky.tsa.reportWrongTokens({ ...wrongTimes(NS_PER_S), count: 1 });
+    unlucky.tsa.reportWrongTokens({ ...wrongTimes(cluster, NS_PER_S), count: 1 });
     await until('the bare notice', () => unlucky.notices.includes('Notice from your TAA: wrongTokens'));
     await nextCertificate(unlucky.tsa);
     t.false(unlucky.errors.includes('INTERNAL'));
     t.regex((await admin('subscriber', 'list')).err, /INTERNAL/);
 
-    unlucky.tsa.reportTokenFault(wrongTimes(IN_SESSION));
+    unlucky.tsa.reportTokenFault(wrongTimes(cluster, IN_SESSION));
     const sessions = () =>
       logged('INTERNAL_ERROR').filter(({ message }) => message.startsWith('the session'));
     await until('the TSA has carried its report to a second node', () => sessions().length > 1);

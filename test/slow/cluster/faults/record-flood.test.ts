@@ -1,7 +1,7 @@
 /** One TSA asks for ten audits a second, where its policy has one a minute. */
 
 import test from 'ava';
-import { hostClock, LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import { durNs, NS_PER_MS, NS_PER_S } from '../../../../src/time/types.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
@@ -40,7 +40,7 @@ test('doctor names only the TSA that fills the ledger, and another TSA keeps its
     }
   }, 50);
   t.teardown(() => clearInterval(issuing));
-  await connect('wrong', { clock: hostClock(5n * NS_PER_S) });
+  await connect('wrong', { clock: cluster.hostClock(5n * NS_PER_S) });
   await connect('stopped', {});
   t.is((await admin('client', 'stop', 'stopped', '--reason', 'repair')).code, 0);
   await connect('noisy', { auditEveryNs: 100n * NS_PER_MS });

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import type { CborMap } from '../../../../src/base/cbor.js';
-import { hostClock, LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { startReferenceServer } from '../../../../src/lab/reference-server.js';
 import { NS_PER_S } from '../../../../src/time/types.js';
 import { clockOf, recordsOf } from '../../../support/cluster/one-node.js';
@@ -54,7 +54,7 @@ test('after a change of route and a jump, real nodes wait, and a TSA with the ju
   }
   await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
   const [right, wrong] = [await cluster.register('right'), await cluster.register('wrong')];
-  const rightTsa = cluster.connectTsa(right, { auditEveryNs: NS_PER_S, clock: hostClock() });
+  const rightTsa = cluster.connectTsa(right, { auditEveryNs: NS_PER_S, clock: cluster.hostClock() });
   t.teardown(() => rightTsa.close());
   await rightTsa.permitted(TIMEOUT_MS);
 
@@ -64,7 +64,7 @@ test('after a change of route and a jump, real nodes wait, and a TSA with the ju
       `${name} to wait`,
       async () => BigInt((await clockOf(cluster, name)).referenceJumpNs) > NS_PER_S,
     );
-  const wrongTsa = cluster.connectTsa(wrong, { auditEveryNs: NS_PER_S, clock: hostClock(JUMP_NS) });
+  const wrongTsa = cluster.connectTsa(wrong, { auditEveryNs: NS_PER_S, clock: cluster.hostClock(JUMP_NS) });
   t.teardown(() => wrongTsa.close());
   await t.throwsAsync(wrongTsa.permitted(5000));
 

@@ -2,7 +2,6 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'ava';
-import { hostClock } from '../../../../src/lab/lab-cluster.js';
 import { FailureStore } from '../../../../src/sdk/index.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
@@ -40,7 +39,7 @@ test.serial(
     );
     await admin('client', 'stop', 'rival', '--reason', 'drifts');
 
-    let clock = hostClock();
+    let clock = cluster.hostClock();
     const tsa = cluster.connectTsa(ours, {
       store: file('store'),
       clock: { ...clock, now: () => clock.now() },
@@ -48,7 +47,7 @@ test.serial(
     t.teardown(() => tsa.close());
     const { sequence } = await tsa.permitted(TIMEOUT_MS);
     const moment = new Date().toISOString();
-    clock = hostClock(2_000_000_000n);
+    clock = cluster.hostClock(2_000_000_000n);
     const failures = () =>
       [...new FailureStore(file('store')).list()].filter(({ verdict }) => verdict === 'fail');
     await until('a failure in the store of the TSA', () => failures().length > 0);
