@@ -4,13 +4,14 @@
  * checkpoints are compared directly or linked by a consistency proof.
  */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { checkBody } from '../audit/fill.js';
 import { TILE_WIDTH } from '../audit/tiles.js';
 import { TreeEdge } from '../audit/tree.js';
 import type { TreeHead } from '../audit/types.js';
 import { equalBytes } from '../base/bytes.js';
 import type { CheckpointPolicy } from '../verify/log/checkpoint-policy.js';
-import { verifyCheckpoint, type Checkpoint } from '../verify/log/checkpoint.js';
+import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '../verify/log/checkpoint.js';
 import { nodeVerifier } from '../base/crypto.js';
 import type { Genesis } from '../verify/genesis.js';
 import { leafHash, verifyConsistency, verifyInclusion } from '../verify/log/merkle.js';
@@ -36,6 +37,10 @@ import type { StateFile } from './state/file.js';
 import { isPrefix, StateKeeper } from './state/keeper.js';
 import { CheckPool, runAhead } from './threads/pool.js';
 
+/** Outlasts the two seconds within which a cluster publishes what it has committed. */
+const CATCH_UP_MS = 5_000;
+const PAUSE_MS = 100;
+
 /** The calls by which a node's log is read. */
 export type RemoteLog = Pick<
   LogReader,
@@ -49,6 +54,8 @@ export interface NodeAuditOptions {
   readonly others: readonly { readonly node: string; readonly reader: RemoteLog }[];
   /** Checkpoint notes kept from earlier: this log must contain their trees. */
   readonly earlier: readonly KeptCheckpoint[];
+  /** How long to wait for the primary node to reach the kept checkpoints; 0 for a log that cannot grow. */
+  readonly catchUpMs?: number;
   /** Called for every leaf. */
   readonly progress?: ProgressCallback;
   /** Continues from this file, and keeps it up to date. Its genesis must be the trusted one. */
@@ -93,7 +100,7 @@ class NodeAudit {
 
   async run(): Promise<AuditReport> {
     const { primary, others } = this.#options;
-    const { note: newestNote, members } = await primary.reader.checkpoint();
+    const { note: newestNote, members } = await this.#primaryCheckpoint();
     const newest = this.#verifyCheckpoint(`${primary.node}: newest checkpoint`, newestNote, members);
     const followed = newest === null ? null : membersOf(this.#options.genesis, members, newestNote);
     const former = followed?.ok === true ? followed.membership.former.map(({ id }) => id) : [];
@@ -138,6 +145,17 @@ class NodeAudit {
       findings: this.#findings,
       ...(this.#keeper === null ? {} : { state: this.#keeper.report }),
     };
+  }
+
+  /** Nodes publish moments apart, so a receipt that another node has just issued can be ahead of a sound primary node. */
+  async #primaryCheckpoint(): ReturnType<RemoteLog['checkpoint']> {
+    const { primary, catchUpMs = CATCH_UP_MS } = this.#options;
+    for (let waitedMs = 0; ; waitedMs += PAUSE_MS) {
+      const answer = await primary.reader.checkpoint();
+      const size = readCheckpoint(answer.note)?.checkpoint.size;
+      if (size === undefined || size >= this.#earlier.size || waitedMs >= catchUpMs) return answer;
+      await delay(PAUSE_MS);
+    }
   }
 
   /** @param heads of the other nodes, null where one did not answer */
