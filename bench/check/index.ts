@@ -192,6 +192,9 @@ async function serveMonth(
     writeFileSync(join(documents, `${i}.pdf`), (await stampedPdf(ask, invoiceFiller())) ?? '');
   }
   log.audits(1);
+  // The list of the last hour is published only after audits in a later hour.
+  log.wait(DAY);
+  log.audits(2);
   await publishedEvidence(log);
   const { auditor, genesis, used } = await log.listen({ teardown: (end) => void ends.push(end) }, folder);
   await timed(process.execPath, [TAACTL, 'coverage', 'publish', '--out', site, ...auditor]);

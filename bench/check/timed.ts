@@ -40,7 +40,7 @@ export async function timedCheck(
     path,
     ...flags,
   ]);
-  if (!new RegExp(`: ${files} (Yes|Provisional)\\.`).test(output))
+  if (!new RegExp(`: ${files} (Yes|Yes, by audits|Provisional)\\.`).test(output))
     throw new BenchError(`not every file was checked: ${output.slice(-1_000)}`);
   const [cpuMicroseconds = 0, peakKiB = 0] = output.slice(output.lastIndexOf('\n')).split(' ').map(Number);
   return { seconds, cpuSeconds: rounded(cpuMicroseconds / 1e6), peakMiB: rounded(peakKiB / 1024) };
