@@ -42,7 +42,7 @@ export interface LastRuns {
 }
 
 export interface GoodRun extends Pick<LastRuns, 'sharing'> {
-  /** The cluster time of the backup's last record. */
+  /** The cluster time of the backup's last record; 0 if the cluster had no time yet. */
   readonly until: TaiNs;
 }
 
@@ -134,7 +134,9 @@ export async function withOutcome(
   };
   try {
     const { until, sharing } = await withHeartbeat(dataDirectory, kind, run);
-    await write({ until: Math.max(0, posixOf(until)), failure: null, sharing });
+    // A new cluster has no time until a clock is synchronised. Its first backup is not of 1970, so the host's clock dates it.
+    const end = posixOf(until) > 0 ? posixOf(until) : Math.floor(Date.now() / 1000);
+    await write({ until: end, failure: null, sharing });
   } catch (error) {
     const { until } = await readOutcome(file);
     // The caller needs the first error. If this one cannot be noted, the backup's age still raises the alarm.

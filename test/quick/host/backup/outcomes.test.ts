@@ -6,6 +6,7 @@ import { resticCause } from '../../../../src/host/backup/offsite.js';
 import { BackupMonitor } from '../../../../src/host/monitors/backups.js';
 import { layoutOf } from '../../../../src/store/directory-files.js';
 import { taiFromDate } from '../../../../src/time/leap-table.js';
+import { taiNs } from '../../../../src/time/types.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
 const START_MS = Date.UTC(2026, 2, 1);
@@ -28,8 +29,8 @@ function watchedBackups(t: ExecutionContext, recordedUntil: number | null = null
   return {
     ...{ clock, logged, monitor },
     file: (name: string): string => join(dataDirectory, 'last-backups', name),
-    succeed: (kind: 'local' | 'offsite'): Promise<void> =>
-      withOutcome(dataDirectory, kind, () => Promise.resolve({ until: taiFromDate(clock.nowMs) })),
+    succeed: (kind: 'local' | 'offsite', until = taiFromDate(clock.nowMs)): Promise<void> =>
+      withOutcome(dataDirectory, kind, () => Promise.resolve({ until })),
     /** Resolves when a run has begun that never ends. */
     begin: (): Promise<void> =>
       new Promise((resolve) => void withOutcome(dataDirectory, 'local', () => new Promise(() => resolve()))),
@@ -55,6 +56,16 @@ test('a failed backup raises one alarm, keeps the age of the last good one, and 
   await succeed('local');
   t.is(await warnings(), '');
   t.deepEqual(logged, ['alarm BACKUP_FAILED', 'info BACKUP_FAILED']);
+});
+
+test('a backup from before the first cluster time is overdue only two days after it was made', async (t) => {
+  const { clock, succeed, warnings } = watchedBackups(t);
+  await succeed('local', taiNs(0n));
+  await succeed('offsite', taiNs(0n));
+  clock.nowMs = Date.now();
+  t.is(await warnings(), '');
+  clock.nowMs += 49 * HOUR_MS;
+  t.regex(await warnings(), /the last backup is 2 days old[^]*the last off-site backup is 2 days old/);
 });
 
 test('a backup that has fallen silent counts as failed until another has ended well', async (t) => {
