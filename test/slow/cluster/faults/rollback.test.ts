@@ -198,10 +198,11 @@ test.serial(
     await client.close();
     t.regex(readFileSync(join(folder, 'conflict.json'), 'utf8'), /by the proof of \w+ and of \w+/);
     t.deepEqual(new Uint8Array(readFileSync(join(folder, 'earlier.receipt'))), last?.receipt);
-    const verify = (name: string) => ['audit', 'verify', '--checkpoint', join(folder, name)];
-    // The node that taactl asks first may get the receipt's checkpoint after the node of the TSA.
-    await until('the later receipt to verify', async () => (await admin(...verify('later.receipt'))) !== '');
-    t.is((await run(...verify('earlier.receipt'))).code, exitCodes.verificationFailed);
+    const verify = (name: string) => run('audit', 'verify', '--checkpoint', join(folder, name));
+    t.deepEqual(
+      [(await verify('later.receipt')).code, (await verify('earlier.receipt')).code],
+      [0, exitCodes.verificationFailed],
+    );
   },
 );
 
