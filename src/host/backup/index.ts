@@ -210,7 +210,7 @@ function checkedText({ recheck, source }: BackupRun, unverified: string): string
 }
 
 function warnings(
-  { source: { state }, writer, node, recheck }: BackupRun,
+  { source: { state, leftOut }, writer, node, recheck }: BackupRun,
   retired: readonly string[],
   withKeys: readonly string[],
   lostBodies: number,
@@ -220,14 +220,16 @@ function warnings(
   const onRecord = [...authority.backups()].flatMap(([name, { keysCopied }]) => (keysCopied ? [name] : []));
   const tooFew = tooFewCopiesWarning(authority.membership().current, [...withKeys, ...onRecord]);
   const isStale = taiFromDate(Date.now()) - image.appliedTime > STALE_AFTER_NS;
+  const lag = isStale
+    ? 'has no published records of the last hour'
+    : leftOut > 0 && `has not published its newest ${leftOut} records, so the backup lacks them`;
   return [
     mended.length > 0 &&
       `${mended.length} files were damaged, and were written again (${mended.slice(0, 3).join(', ')}); check the volume of ${path}${recheck.isFull ? '' : ', and run this again with --full'}`,
     lostBodies > 0 &&
       `${node.identity.nodeId} lacks ${lostBodies} detached bodies that no published order has erased; the backup keeps them. Check the node with taactl audit verify`,
     sharesVolume && `${path} is on the volume of the node; copy it to another one, at another site`,
-    isStale &&
-      `${node.identity.nodeId} has no published records of the last hour; is it stopped, or cut off from the others?`,
+    lag !== false && `${node.identity.nodeId} ${lag}; is it stopped, or cut off from the others?`,
     retired.length > 0 &&
       `removed, because they may not be used any more: ${retired.join(', ')}; destroy their other copies, and copy their successors with --keys-passphrase-file FILE`,
     tooFew !== null &&

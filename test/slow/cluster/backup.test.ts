@@ -13,7 +13,6 @@ import type { TsaClient, VerifiedCertificate } from '../../../src/sdk/index.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { newNode } from '../../support/cluster/new-node.js';
-import { statusOf } from '../../support/cluster/one-node.js';
 import { releasedProgram, RELEASES } from '../../support/cluster/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { hasRestic, resticRepository } from '../../support/host/restic.js';
@@ -84,14 +83,6 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   writeFileSync(at('list.csv'), 'kind,title,files\ntraining,Training,plan.pdf\n');
   await admin('register', 'import', at('list.csv'));
   await until('a certificate', () => certificates.length > 0);
-  // A backup holds only what is published, and that certificate may be older than the import.
-  const statuses = await Promise.all(cluster.names.map((node) => statusOf(cluster, node)));
-  const imported = Math.max(...statuses.map(({ logSize }) => Number(logSize)));
-  for (const node of ['tokyo', 'osaka'])
-    await until(`the import to be published at ${node}`, async () => {
-      const { publishedSize } = await statusOf(cluster, node);
-      return Number(publishedSize) >= imported;
-    });
 
   writeFileSync(at('safe.pass'), 'a long sentence\n', { mode: 0o600 });
   const withKeys = ['--keys-passphrase-file', at('safe.pass')];
@@ -146,11 +137,6 @@ test('a backup brings the authority back when every site is lost', async (t) => 
     createUnit('Unit', { notBefore: 1_700_000_000, notAfter: 4_000_000_000 }).certificate,
   );
   await admin('client', 'add-unit', 'tsa', at('unit.der'));
-  const withUnit = Number((await cluster.status()).value.logSize);
-  await until(
-    'the published unit',
-    async () => Number((await statusOf(cluster, 'tokyo')).publishedSize) >= withUnit,
-  );
   const backedUp = Number(/holds (\d+) records/.exec(await backUp('tokyo'))?.[1]);
   for (const node of ['tokyo', 'osaka'])
     cpSync(at(`backup-${node}/keys`, node), at('safe', node), { recursive: true });

@@ -100,18 +100,7 @@ export class LostSites {
     return lines.join('\n');
   }
 
-  /** Waits until a backup would hold all that is committed now. */
-  async published(): Promise<void> {
-    await this.#cluster.operator.askNewest();
-    const size = Number((await this.#cluster.status()).value.logSize);
-    await until(
-      'its checkpoint',
-      async () => Number((await this.#cluster.statusOf(SURVIVOR)).publishedSize) >= size,
-    );
-  }
-
   async backUpOffsite(): Promise<void> {
-    await this.published();
     await this.backUp('backup');
     const { address } = await serveRepository(this.at('repository'));
     await this.type(

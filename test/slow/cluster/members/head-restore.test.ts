@@ -60,10 +60,9 @@ async function stage(t: ExecutionContext) {
     await audits();
     await tsa.close();
   };
-  const backUpTo = (name: string): Promise<string> => sites.published().then(() => sites.backUp(name));
   const addBundles = (count: number): Promise<void> =>
     append(cluster, SURVIVOR, count * ENTRIES_PER_BUNDLE, 100);
-  return { cluster, sites, stamp, backUpTo, addBundles };
+  return { cluster, sites, stamp, addBundles };
 }
 
 const withRestic = hasRestic ? test.serial : test.skip;
@@ -72,20 +71,20 @@ withRestic(
   `a TSA stamps after a restore of the head, and its tokens get their Yes when the history arrives${WITHOUT_RESTIC}`,
   async (t) => {
     t.timeout(30 * 60_000);
-    const { cluster, sites, stamp, backUpTo, addBundles } = await stage(t);
+    const { cluster, sites, stamp, addBundles } = await stage(t);
     const { at, taactl, attempt } = sites;
     await stamp('old');
     await taactl('cert', 'get', 'tsa', '--doubts-only', '--out', at('early'));
     await addBundles(4);
     await sites.keepSnapshot();
     await addBundles(1);
-    const secondCopy = /up to (\S+)/.exec(await backUpTo('second'))?.[1] ?? '';
+    const secondCopy = /up to (\S+)/.exec(await sites.backUp('second'))?.[1] ?? '';
     await addBundles(2);
     await sites.backUpOffsite();
     await stamp('lost');
     await taactl('key', 'compromise', at('stolen.der'), '--reason', 'theft', '--out', at());
     await taactl('cert', 'get', 'tsa', '--doubts-only', '--out', at('late'));
-    await backUpTo('newer');
+    await sites.backUp('newer');
     await sites.loseEverySite(at('store'));
 
     t.regex(
@@ -207,10 +206,10 @@ withRestic(
   `the history outlasts the loss of the survivor, and a backup that is too short is named${WITHOUT_RESTIC}`,
   async (t) => {
     t.timeout(30 * 60_000);
-    const { cluster, sites, stamp, backUpTo, addBundles } = await stage(t);
+    const { cluster, sites, stamp, addBundles } = await stage(t);
     const { at, taactl, attempt } = sites;
     await stamp('old');
-    await backUpTo('short');
+    await sites.backUp('short');
     await addBundles(2);
     await sites.keepSnapshot();
     await sites.backUpOffsite();

@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { decodeKeptSnapshot, encodeKeptSnapshot } from '../../../../src/audit/kept-snapshot.js';
+import { NO_WRITES } from '../../../../src/audit/storage.js';
 import { tilesWith } from '../../../../src/audit/tiles.js';
 import { auditDirectory } from '../../../../src/auditor/offline/audit.js';
 import type { BackupMade } from '../../../../src/state-machine/commands/node-commands.js';
@@ -29,7 +30,7 @@ import type { CommandResult } from '../../../../src/node/proposing/proposals.js'
 import { readLogKey } from '../../../../src/operator/recovery-file.js';
 import { openKeyDirectory, readPassphrase } from '../../../../src/pki/key-store.js';
 import { decodeHead, encodeHead, type BackupHead } from '../../../../src/store/backup/head.js';
-import { requireRecovered } from '../../../../src/store/index.js';
+import { promisifyCall, requireRecovered } from '../../../../src/store/index.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { until } from '../../../support/cluster/until.js';
 import { temporaryDirectory } from '../../../support/store/harness.js';
@@ -107,6 +108,33 @@ test.serial('a later backup writes only what is new, and never holds the node’
     readdirSync(join(stage.data, 'backup')).filter((name) => !name.startsWith('made-')),
     ['lock'],
   );
+});
+
+test.serial('a backup waits for the checkpoint of the records that the node had when it began', async (t) => {
+  const stage = await backedUp(t);
+  stage.register('before');
+  await stage.commit(false);
+  const [size, checkpoint] = [stage.ledger.size, stage.checkpoint()];
+  const running = stage.backUp();
+  const copy = join(stage.data, 'backup/ledger/tree');
+  while (!existsSync(copy)) await nextTurn();
+  while (existsSync(copy)) await nextTurn();
+  // A busy node always has further records, which the backup must not chase.
+  stage.register('meanwhile');
+  await stage.commit(false);
+  const checkpoints = [{ size, note: checkpoint }];
+  await promisifyCall((done) => stage.node.ledger.write({ ...NO_WRITES, checkpoints }, done));
+  t.notRegex((await running).warned, /published/);
+  t.is(await requireIntact(t, stage), size);
+});
+
+test.serial('a backup says how many records it lacks because the node does not publish them', async (t) => {
+  const stage = await backedUp(t);
+  const published = stage.ledger.size;
+  stage.records(7);
+  await stage.commit(false);
+  t.regex((await stage.backUp()).warned, /^tokyo has not published its newest 7 records, .*is it stopped/m);
+  t.is(await requireIntact(t, stage), published);
 });
 
 test.serial(
