@@ -15,7 +15,7 @@ jobs:
       fail-fast: false
       matrix:
         # The part "slow" runs for each change, in ci.yaml.
-        part: [proto, seeds, clocks, versions, rocksdb, years, sites, windows]
+        part: [proto, seeds, clocks, versions, rocksdb, years, sites, windows, benchmarks]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     # Like .ci/run, .ci/nightly wants Debian 12, Node 20 and root.
