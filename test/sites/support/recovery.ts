@@ -1,7 +1,7 @@
 /** The loss of every site, and the way back as troubleshooting.md and recovery.md describe it. */
 
 import { currentPackage } from './artifacts.js';
-import { install, publishedHash, untilOutput, writeYaml } from './cluster.js';
+import { CHRONY_SOURCE, install, publishedHash, untilOutput, writeYaml } from './cluster.js';
 import { block, commandsOf, inlineCommand, partsOf } from './guides.js';
 import { addNode, filled, order, readInventory } from './installation.js';
 import type { Machine } from './machine.js';
@@ -80,16 +80,17 @@ export async function recover(survivor: Machine, cosigner: Machine, flag = ''): 
   await survivor.run(apply.replace('--recovery', `${flag} --recovery`));
 }
 
-/** Follows the Ansible guide with an inventory of these two sites. */
+/** Follows the Ansible guide with an inventory of these two sites, which has a setting that is newer than the survivor's safe. */
 export async function addSecondMember(survivor: Machine, site: Machine): Promise<void> {
   const node = `${site.name}-3`;
   const { vars } = (await readInventory()).taa_sites;
   const hosts = {
-    [survivor.name]: { ansible_host: survivor.address },
+    [survivor.name]: { ansible_host: survivor.address, taad_chrony_sources: [`${CHRONY_SOURCE} iburst`] },
     [site.name]: { ansible_host: site.address, taad_node: node },
   };
   await writeYaml(office, 'inventory.yaml', { taa_sites: { vars, hosts } });
   await addNode(node, 3);
+  await survivor.run(`grep -x '${CHRONY_SOURCE} iburst' /etc/chrony/chrony.conf`);
   await untilOutput('taactl node list', new RegExp(`^${node} .*voter`, 'm'));
 }
 

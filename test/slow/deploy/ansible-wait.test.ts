@@ -18,12 +18,15 @@ const metrics = new Metrics();
 
 type State = Partial<MetricsSnapshot>;
 
+const readinessOf = ({ impairments }: MetricsSnapshot): string =>
+  impairments.length === 0 ? 'ok' : `${impairments.join('\n')}\n\nAn explanation.`;
+
 /** Each reading gets the next state, and the last one stays. */
 async function wait(states: readonly State[], ...flags: readonly string[]): Promise<Result> {
   const remaining = states.map((state) => ({ ...snapshot, impairments: [], unindexedRecords: 0, ...state }));
   const server = createServer(({ url }, response) => {
     const [state = snapshot] = remaining;
-    if (url === '/readyz') return void response.end(state.impairments[0] ?? 'ok');
+    if (url === '/readyz') return void response.end(readinessOf(state));
     if (remaining.length > 1) remaining.shift();
     void metrics.render(state).then((text) => response.end(text));
   });
@@ -58,6 +61,7 @@ scene('the role takes only a leader’s word on whether a site is critical', asy
     site: snapshot.site,
     term: snapshot.raft.term,
     is_leader: true,
+    is_alone: false,
     has_waited: false,
   });
   t.regex((await ask('follower', 'osaka')).stdout, /"is_leader": false/);
@@ -93,8 +97,26 @@ scene('the role waits beyond its limit for requests, before a stop and after the
   t.like(await wait([leader('reference')], '--seconds=0', '--refilled'), { code: 0 });
 });
 
-scene('only a node that is being replaced need not be ready', async (t) => {
+scene(
+  'the role does not wait for the survivor of a recovery, if it only lacks a second member',
+  async (t) => {
+    const ask = (role: 'leader' | 'follower', ...more: readonly string[]): Promise<Result> =>
+      wait(
+        [{ raft: { ...snapshot.raft, role }, impairments: ['SECOND_MEMBER_NEEDED', ...more] }],
+        '--seconds=0',
+      );
+    t.regex((await ask('leader')).stdout, /"is_alone": true/);
+    t.regex((await ask('leader', 'SIGNER_UNAVAILABLE')).stdout, /"is_alone": true/);
+    t.like(await ask('leader', 'DISK_STALLED'), { code: 1 });
+    t.like(await ask('follower'), { code: 1 });
+  },
+);
+
+scene('a node that is being replaced need not be ready', async (t) => {
   const stalled = [{ impairments: ['DISK_STALLED'] }];
-  t.like(await wait(stalled, '--seconds=0'), { code: 1, output: 'tokyo is not ready: DISK_STALLED\n' });
+  t.like(await wait(stalled, '--seconds=0'), {
+    code: 1,
+    output: 'tokyo is not ready: DISK_STALLED\n\nAn explanation.\n',
+  });
   t.like(await wait(stalled, '--seconds=0', '--may-be-broken'), { code: 0 });
 });

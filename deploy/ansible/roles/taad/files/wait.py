@@ -22,6 +22,10 @@ OBSTACLES = {
     "reference": "the clock of {site} gets no time from its reference. Wait until taactl clock sources shows answers",
 }
 
+# The survivor of a recovery is not ready until a member joins, and gets a lost issuing key only after that. taad up knows the same codes.
+ALONE = "SECOND_MEMBER_NEEDED"
+AFTER_RECOVERY = {ALONE, "SIGNER_UNAVAILABLE", "NO_ISSUING_KEY"}
+
 
 class Node(NamedTuple):
     readiness: str
@@ -69,6 +73,12 @@ def read_node(address: str) -> Node:
     )
 
 
+def is_alone(node: Node) -> bool:
+    # Explanations follow the codes, after an empty line. A member that joins reports the same codes, but does not lead.
+    codes = set(node.readiness.split("\n\n")[0].splitlines())
+    return node.is_leader and ALONE in codes and codes <= AFTER_RECOVERY
+
+
 def obstacles_of(node: Node, options: argparse.Namespace) -> list:
     return [
         (site, reason)
@@ -81,7 +91,7 @@ def reason_to_wait(node: Node, options: argparse.Namespace) -> Optional[str]:
     for site, reason in obstacles_of(node, options):
         obstacle = OBSTACLES.get(reason, "{site} is not safe to restart. See taactl node list").format(site=site)
         return f"leads, and says that {obstacle}, or accept the outage with -e taad_accept_outage=true"
-    if options.may_be_broken:
+    if options.may_be_broken or is_alone(node):
         return None
     if node.readiness != "ok":
         return f"is not ready: {node.readiness}"
@@ -108,7 +118,8 @@ def wait(options: argparse.Namespace) -> None:
                 left = reason if is_refilling else f"has {node.unindexed_records} records left to index"
                 print(f"{options.name} {left}", file=sys.stderr)
                 sys.exit(os.EX_TEMPFAIL)
-    print(json.dumps({"site": node.site, "term": node.term, "is_leader": node.is_leader, "has_waited": has_waited}))
+    report = {"site": node.site, "term": node.term, "is_leader": node.is_leader, "is_alone": is_alone(node)}
+    print(json.dumps({**report, "has_waited": has_waited}))
 
 
 parser = argparse.ArgumentParser(description=__doc__)

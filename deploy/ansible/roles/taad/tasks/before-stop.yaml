@@ -9,4 +9,6 @@
     taad_member_site: '{{ taad_reports[0].site or taad_site }}'
     taad_rounds: 0
 
+# The survivor of a recovery certifies nobody while it is alone, so its restart stops no service. Its replacement would lose the log.
 - ansible.builtin.include_tasks: ask-leader.yaml
+  when: not taad_reports[0].is_alone or taad_is_retiring is defined

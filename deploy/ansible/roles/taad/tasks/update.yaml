@@ -28,7 +28,7 @@
     # Releases up to 0.6 hand over few requests to NICT, and only a leader of a later release says so.
     - ansible.builtin.include_tasks: wait.yaml
       vars: { taad_awaited: '{{ groups["taa_sites"] }}', taad_refilled: true }
-      when: taad_asks_leader and inventory_hostname == ansible_play_hosts_all | last
+      when: taad_asks_leader and inventory_hostname == ansible_play_hosts_all | last and not taad_reports[0].is_alone
 
 - name: Bring up to date what needs no restart
   when: taad_state.is_running
