@@ -175,7 +175,8 @@ test.serial('release 0.8.0 is silent about a forgotten mount, a new password and
     t.regex(output, /^The site is up\.$/m);
   await changePassword(osaka);
   await renewIssuingKey(osaka);
-  await night(osaka);
+  // Tokyo needs its night too: 0.8.0 dates a first backup in 1970 if the cluster had no time yet.
+  for (const site of [tokyo, osaka]) await night(site);
   // doctor rightly fails here, because the nodes run two releases.
   await untilOutput('taactl doctor', /^backups +ok/m);
   t.notRegex(await outputOf('taactl doctor'), /SAFE_/);
