@@ -113,7 +113,13 @@ function sizeAfter({ image }: PublishedState, entries: readonly Entry[], genesis
   const commands = entries.flatMap((entry) => toApplicableEntry(entry) ?? []);
   if (commands.length === 0) return image.size;
   const authority = restoreStateMachine(image.state, genesis, stateMachineDeps);
-  return commands.reduce((size, entry) => size + authority.apply(entry, size).leaves.length, image.size);
+  let { size } = image;
+  try {
+    for (const entry of commands) size += authority.apply(entry, size).leaves.length;
+  } catch {
+    // An entry has met a bug, or needs a newer program. The node stops at that entry too, and a backup may be the only way back.
+  }
+  return size;
 }
 
 async function readSource(node: RunningNode, store: LedgerStore, genesis: Genesis): Promise<Reading> {
