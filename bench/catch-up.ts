@@ -16,7 +16,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodePorts } from '../src/lab/cluster-files.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../src/lab/laboratory.js';
-import { signAndSubmit } from '../src/operator/submit-order.js';
+import { signAndSubmit } from '../src/operations/operator/submit-order.js';
 import { newNode } from '../test/support/cluster/new-node.js';
 import { Appender } from '../test/support/cluster/appender.js';
 import { leaderOf } from '../test/support/cluster/one-node.js';

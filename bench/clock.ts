@@ -13,7 +13,7 @@ import { Worker } from 'node:worker_threads';
 import { startClock } from '../src/clock/index.js';
 import { startReferenceServer } from '../src/lab/reference-server.js';
 import type { ClockService } from '../src/clock/index.js';
-import type { ClockState } from '../src/time/types.js';
+import type { ClockState } from '../src/base/time/types.js';
 import { chronydPath, serverIn } from '../test/support/clock/chronyd-launcher.js';
 import type { ExchangesWanted } from './clock/clock-exchanges.js';
 import { faultRows } from './clock/clock-faults.js';

@@ -12,16 +12,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { Ledger } from '../src/audit/ledger.js';
 import type { LedgerSnapshot } from '../src/audit/storage.js';
-import { findPackageRoot } from '../src/files/package-root.js';
+import { findPackageRoot } from '../src/platform/files/package-root.js';
 import { type LabCluster } from '../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../src/lab/laboratory.js';
-import { promisifyCall } from '../src/store/promisify.js';
-import type * as StoreModule from '../src/store/data-directory.js';
-import { openForInspection } from '../src/store/data-directory.js';
-import { ledgerDatabases } from '../src/store/directory-files.js';
-import { chooseEngine, engineAt, type DiskEngine } from '../src/store/engines/engine.js';
-import { ALL_KEYS, openKeyValueStore } from '../src/store/engines/kv.js';
-import { LEDGER_PREFIXES, placeOf } from '../src/store/ledger/values.js';
+import { promisifyCall } from '../src/node/store/promisify.js';
+import type * as StoreModule from '../src/node/store/data-directory.js';
+import { openForInspection } from '../src/node/store/data-directory.js';
+import { ledgerDatabases } from '../src/node/store/directory-files.js';
+import { chooseEngine, engineAt, type DiskEngine } from '../src/node/store/engines/engine.js';
+import { ALL_KEYS, openKeyValueStore } from '../src/node/store/engines/kv.js';
+import { LEDGER_PREFIXES, placeOf } from '../src/node/store/ledger/values.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { workDirectory } from './support/machine.js';
 import { optionsOf, positive } from './support/options.js';
@@ -201,7 +201,7 @@ async function manyRecords(
   records: number,
   path: string,
 ): Promise<() => Promise<number>> {
-  const module = pathToFileURL(join(root, 'dist', 'src', 'store', 'data-directory.js')).href;
+  const module = pathToFileURL(join(root, 'dist', 'src', 'node', 'store', 'data-directory.js')).href;
   const { openDataDirectory } = (await import(module)) as typeof StoreModule;
   const open = () =>
     openDataDirectory({ path, clusterId: 'bench', nodeId: 'n1', engine, genesisBytes: Buffer.from('bench') });

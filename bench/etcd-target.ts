@@ -12,7 +12,7 @@ import { credentials, loadPackageDefinition, makeClientConstructor } from '@grpc
 import { loadSync } from '@grpc/proto-loader';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { freePorts } from '../src/lab/ports.js';
-import { findPackageRoot } from '../src/files/package-root.js';
+import { findPackageRoot } from '../src/platform/files/package-root.js';
 import { until } from '../test/support/cluster/until.js';
 import { Batcher } from './support/batcher.js';
 import type { Done, Target } from './support/closed-loop.js';

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { freePorts } from '../src/lab/ports.js';
-import { NS_PER_S, durNs } from '../src/time/types.js';
+import { NS_PER_S, durNs } from '../src/base/time/types.js';
 import { nginxPath } from '../test/support/agent/nginx.js';
 import { AgentProcess, writeAgentFiles } from '../test/support/agent/setup.js';
 import { commandLine } from '../test/support/cluster/command-line.js';

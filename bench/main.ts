@@ -6,7 +6,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
-import { messageGcFlags } from '../src/host/process/gc-flags.js';
+import { messageGcFlags } from '../src/node/runtime/process/gc-flags.js';
 import { aging } from './aging/index.js';
 import { audit } from './audit.js';
 import { backups } from './aging/backups.js';
@@ -59,7 +59,7 @@ const usage = `usage: npm run bench -- NAME [OPTION …]; each has the options $
 /**
  * The load generator shares the processors with what it measures. Messages are outside V8's heap but count against it: by
  * default, a third of the generator's time went into full collections of a heap in which nothing had changed. The nodes use the
- * same setting; see src/host/process/gc-flags.ts.
+ * same setting; see src/node/runtime/process/gc-flags.ts.
  */
 for (const flag of messageGcFlags(process.versions.node)) setFlagsFromString(flag);
 

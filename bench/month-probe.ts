@@ -7,14 +7,14 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { deserialize } from 'node:v8';
 import { isMainThread } from 'node:worker_threads';
-import type { ClusterFacts } from '../src/compliance/core/cluster-facts.js';
-import { schemes } from '../src/compliance/core/schemes/index.js';
-import { gatherTable } from '../src/compliance/gather.js';
-import { ReportRenderer } from '../src/host/reporting/report-renderer.js';
-import { deriveReport } from '../src/report/derive.js';
+import type { ClusterFacts } from '../src/reporting/compliance/core/cluster-facts.js';
+import { schemes } from '../src/reporting/compliance/core/schemes/index.js';
+import { gatherTable } from '../src/reporting/compliance/gather.js';
+import { ReportRenderer } from '../src/node/runtime/reporting/report-renderer.js';
+import { deriveReport } from '../src/reporting/reports/derive.js';
 import { MonthDirectory } from './logs/month-directory.js';
 import { median, rounded } from './support/statistics.js';
-import { withoutNames } from '../test/support/report/example.js';
+import { withoutNames } from '../test/support/reporting/reports/example.js';
 
 export interface MonthOrder {
   readonly directory: string;

@@ -9,7 +9,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { writeAuditLogs } from '../test/support/auditor/audit-log.js';
+import { writeAuditLogs } from '../test/support/operations/auditor/audit-log.js';
 import { BenchError } from './support/errors.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { cpuSeconds } from './support/machine.js';

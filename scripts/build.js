@@ -34,7 +34,7 @@ function makeProgramsExecutable() {
 /** Copies the font for PDF reports. A release contains only this file of the package, and its licence. */
 function copyFont() {
   const from = join(root, 'node_modules', '@expo-google-fonts', 'biz-udpgothic');
-  const to = join(root, 'dist', 'src', 'report', 'rendering');
+  const to = join(root, 'dist', 'src', 'reporting', 'reports', 'rendering');
   copyFileSync(join(from, '400Regular', 'BIZUDPGothic_400Regular.ttf'), join(to, 'BIZUDPGothic.ttf'));
   copyFileSync(join(from, 'LICENSE_FONT'), join(to, 'BIZUDPGothic-LICENSE.txt'));
 }

@@ -9,17 +9,17 @@ const root = join(import.meta.dirname, '..');
 const browserCrypto = {
   name: 'browser-crypto',
   setup(build) {
-    build.onResolve({ filter: /^((\.\.\/)+base|\.)\/crypto\.js$/ }, () => ({
-      path: join(root, 'src', 'public-pages', 'crypto.ts'),
+    build.onResolve({ filter: /^(#base|(\.\.\/)+base|\.)\/crypto\.js$/ }, () => ({
+      path: join(root, 'src', 'verifier', 'pages', 'crypto.ts'),
     }));
   },
 };
 
 /** Maps output paths below dist/src to their sources below src. */
 const entries = {
-  'public-pages/bundles/status-page': 'public-pages/status-page.js',
-  'public-pages/bundles/check-page': 'public-pages/check-page.js',
-  'public-pages/bundles/page': 'public-pages/page.css',
+  'verifier/pages/bundles/status-page': 'verifier/pages/status-page.js',
+  'verifier/pages/bundles/check-page': 'verifier/pages/check-page.js',
+  'verifier/pages/bundles/page': 'verifier/pages/page.css',
   'console/view/log/verifier': 'console/record-proof.ts',
 };
 

@@ -1,5 +1,5 @@
-// `npm run generate [-- DIR]`: generates the TypeScript types of proto/ into src/wire/gen (or DIR). They are checked in;
-// test/medium/wire/generated.test.ts fails when they are not current. Without DIR it also writes the pages of reference/pages.js into
+// `npm run generate [-- DIR]`: generates the TypeScript types of proto/ into src/platform/wire/gen (or DIR). They are checked in;
+// test/medium/platform/wire/generated.test.ts fails when they are not current. Without DIR it also writes the pages of reference/pages.js into
 // docs/, and adds what is new to test/fixtures/proto-outline.json.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { referencePages } from './reference/pages.js';
 const [directory] = readCommandLine('usage: npm run generate [-- DIR]').positionals;
 const root = join(import.meta.dirname, '..');
 const protoDir = join(root, 'proto');
-const outDir = resolve(directory ?? join(root, 'src', 'wire', 'gen'));
+const outDir = resolve(directory ?? join(root, 'src', 'platform', 'wire', 'gen'));
 const generator = join(root, 'node_modules/@grpc/proto-loader/build/bin/proto-loader-gen-types.js');
 
 const named = (folder, ending) =>
@@ -49,7 +49,7 @@ if (directory === undefined) {
   for (const [name, write] of Object.entries(referencePages))
     writeFileSync(join(root, 'docs', name), await write());
 
-  const { breakingChanges, outlineOf } = await import('../dist/test/support/wire/proto-outline.js');
+  const { breakingChanges, outlineOf } = await import('../dist/test/support/platform/wire/proto-outline.js');
   const golden = join(root, 'test', 'fixtures', 'proto-outline.json');
   const published = existsSync(golden) ? JSON.parse(readFileSync(golden, 'utf8')) : {};
   const broken = breakingChanges(published, outlineOf());

@@ -144,8 +144,8 @@ const common = {
 
 /** The process and the threads of `audit verify`. Loading their modules would be a third of a run that continues from a state file. */
 const verifiers = [
-  join('dist', 'src', 'auditor', 'offline', 'audit-process.js'),
-  join('dist', 'src', 'auditor', 'threads', 'worker.js'),
+  join('dist', 'src', 'operations', 'auditor', 'offline', 'audit-process.js'),
+  join('dist', 'src', 'operations', 'auditor', 'threads', 'worker.js'),
 ];
 const verifierFolder = join(root, 'dist', 'cmd', 'verifier-joined');
 
@@ -179,7 +179,7 @@ async function joinTaactl(outfile) {
 /** These workers are bundled too, because every node start waits for them. */
 const workers = [
   join('dist', 'src', 'clock', 'worker.js'),
-  join('dist', 'src', 'host', 'backends', 'history-worker.js'),
+  join('dist', 'src', 'node', 'runtime', 'backends', 'history-worker.js'),
 ];
 
 /** These are not minified, because people read their stack traces in the system log. */

@@ -16,7 +16,7 @@ const root = join(import.meta.dirname, '..');
 const folder = join(root, 'dist', `taa-sdk-${process.pid}`);
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 /** The parts of the package, each with the module that is its entry. */
-const modules = { sdk: 'sdk', verify: 'verify-package' };
+const modules = { sdk: 'sdk', verify: 'verifier' };
 const parts = Object.keys(modules);
 const write = (name, text) => writeFileSync(join(folder, name), text);
 

@@ -20,12 +20,12 @@ export const core = {
   'one command ends every node': ['state-machine/extreme-commands.test.ts'],
   'the agent lets a TSA issue that must not': ['agent/fail-closed.test.ts', 'agent/peers.test.ts'],
   'an answer about a token contradicts the truth': ['simulation/answers.test.ts'],
-  'a second verifier disagrees with ours': ['verify/second-verifier.test.ts'],
+  'a second verifier disagrees with ours': ['evidence/second-verifier.test.ts'],
   'consensus breaks an invariant': ['raft/simulation.test.ts', 'simulation/kept-worlds.test.ts'],
   'the interval of a clock misses the true time': ['clock/edge-worlds.test.ts'],
   // The table of the backups runs restic for minutes, so it is left to .ci/nightly.
   'a safeguard stops working without a word': ['anchors', 'archive', 'clocks', 'notices'].map(
     (name) => `safeguards/${name}.test.ts`,
   ),
-  'the page for checking fails in a browser': ['public-pages/check-page.test.ts'],
+  'the page for checking fails in a browser': ['verifier/pages/check-page.test.ts'],
 };

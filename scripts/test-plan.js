@@ -65,7 +65,7 @@ export const selections = {
 
 /** Whether a file outside the quick tier tests or packs the storage engines. Unless it was compiled, RocksDB loads only under Node 20. */
 const testsEngines = (file) =>
-  /^test\/(medium|slow\/(store|host|cluster|deploy))\//.test(file) &&
+  /^test\/(medium|slow\/(node\/store|node\/runtime|cluster|deploy))\//.test(file) &&
   /\b(diskEngines|hasRocksdb)\b/.test(textOf(file));
 
 /**
@@ -74,26 +74,27 @@ const testsEngines = (file) =>
  * than a third of a run, or it would end alone.
  */
 const sharedProcesses = {
-  'state machine': /^test\/(quick|medium)\/(state-machine|history|notices|practice|register)\//,
-  auditing: /^test\/(quick|medium)\/(auditor|compliance|documents|report|verify)\//,
-  nodes: /^test\/(quick|medium)\/(node|simulation)\//,
-  algorithms: /^test\/(quick|medium)\/(audit|base|fuzz|histories|raft|time)\//,
-  host: /^test\/(quick|medium)\/(daemon|deploy|files|host|lab|pki)\//,
-  commands: /^test\/(quick|medium)\/(client|console|operator|public-pages|taactl)\//,
-  network: /^test\/(quick|medium)\/(agent|ntp|rpc|sdk|wire)\//,
+  'state machine': /^test\/(quick|medium)\/(state-machine|reporting\/(history|notices|practice))\//,
+  auditing:
+    /^test\/(quick|medium)\/(operations\/auditor|reporting\/(compliance|reports)|verifier\/documents|evidence)\//,
+  nodes: /^test\/(quick|medium)\/(node\/core|simulation)\//,
+  algorithms: /^test\/(quick|medium)\/(audit|base|fuzz|histories|raft)\//,
+  runtime: /^test\/(quick|medium)\/(platform\/(files|pki|program)|deploy|node\/runtime|lab)\//,
+  commands: /^test\/(quick|medium)\/(operations\/(cluster-client|operator)|console|verifier\/pages|taactl)\//,
+  network: /^test\/(quick|medium)\/(agent|clock\/ntp-server|rpc|sdk|platform\/wire)\//,
   'slow shared cluster': /^test\/slow\/cluster\/shared\//,
   'slow cluster faults': /^test\/slow\/cluster\/(commands|faults)\//,
   'slow cluster members': /^test\/slow\/cluster\/members\//,
   'slow cluster releases': /^test\/slow\/cluster\/releases\//,
   'slow cluster first use': /^test\/slow\/cluster\/first-use\//,
   'slow simulation': /^test\/slow\/(raft|simulation)\//,
-  'slow auditing': /^test\/slow\/auditor\//,
+  'slow auditing': /^test\/slow\/operations\/auditor\//,
   'slow commands': /^test\/slow\/taactl\//,
-  'slow verification': /^test\/slow\/(documents|verify)\//,
-  'slow storage': /^test\/slow\/(store|host\/backup)\//,
+  'slow verification': /^test\/slow\/(verifier\/documents|evidence)\//,
+  'slow storage': /^test\/slow\/(node\/store|node\/runtime\/backup)\//,
   'slow clock': /^test\/slow\/clock\//,
-  'slow network': /^test\/slow\/(host|node|rpc|sdk)\//,
-  'slow deployment': /^test\/slow\/(deploy\/(?!npm-install|release\.)|lint\/|public-pages\/)/,
+  'slow network': /^test\/slow\/(node\/runtime|node\/core|rpc|sdk)\//,
+  'slow deployment': /^test\/slow\/(deploy\/(?!npm-install|release\.)|lint\/|verifier\/pages\/)/,
 };
 
 function processOf(file) {

@@ -12,7 +12,7 @@ import { runInPool } from './test-pool.js';
 import { watch } from './test-watch.js';
 
 const usage = `usage: npm test [-- [--all | --core | --rest] [--watch] [--shard I/N] [--rocksdb-node FILE] [--profile] [PATH …]]
-  PATH                 a source or a folder, such as test/quick/raft/core/log.test.ts or test/slow/store; no types are checked
+  PATH                 a source or a folder, such as test/quick/raft/core/log.test.ts or test/slow/node/store; no types are checked
   --all                all tiers (or the named files), and every seed of the property tests; this is npm run test:all
   --core               what .ci/run adds to npm test: test/medium, the slow files of scripts/test-core.js, and the quick files that may skip a test
   --rest               the slow files outside that core

@@ -6,9 +6,9 @@ import { parse, stringify } from 'yaml';
 import type { CertificateHolder } from '../../src/lab/cluster-files.js';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import type { TsaClient } from '../../src/sdk/index.js';
-import type { DiskEngine } from '../../src/store/engines/engine.js';
+import type { DiskEngine } from '../../src/node/store/engines/engine.js';
 import { registerMany } from '../../test/support/crowd/crowd.js';
-import { diskEngines } from '../../test/support/store/harness.js';
+import { diskEngines } from '../../test/support/node/store/harness.js';
 import { whenInterrupted } from '../support/interrupt.js';
 
 export interface ClusterOptions {

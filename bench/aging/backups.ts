@@ -6,22 +6,22 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { exportArchive } from '../../src/auditor/archive/export.js';
-import { withDirectorySource } from '../../src/auditor/archive/sources.js';
-import { readStateFile } from '../../src/auditor/state/file.js';
+import { exportArchive } from '../../src/operations/auditor/archive/export.js';
+import { withDirectorySource } from '../../src/operations/auditor/archive/sources.js';
+import { readStateFile } from '../../src/operations/auditor/state/file.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import { restoreAndVerify } from '../../src/procedures/drills/restore.js';
-import { backUp } from '../../src/host/backup/index.js';
-import { openVerifiedBackup, restoreInto } from '../../src/host/backup/restore.js';
-import type * as Restore from '../../src/host/backup/restore.js';
-import type * as Store from '../../src/store/index.js';
+import { restoreAndVerify } from '../../src/operations/procedures/drills/restore.js';
+import { backUp } from '../../src/node/runtime/backup/index.js';
+import { openVerifiedBackup, restoreInto } from '../../src/node/runtime/backup/restore.js';
+import type * as Restore from '../../src/node/runtime/backup/restore.js';
+import type * as Store from '../../src/node/store/index.js';
 import { clusterFiles } from '../../src/lab/cluster-files.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
-import type { RecheckOptions } from '../../src/store/backup/recheck.js';
-import { chooseEngine } from '../../src/store/index.js';
-import { DAY_S } from '../../src/time/types.js';
-import { verifyGenesis } from '../../src/verify/genesis.js';
-import { bytesReadBy, usageOf } from '../../test/support/store/bytes-read.js';
+import type { RecheckOptions } from '../../src/node/store/backup/recheck.js';
+import { chooseEngine } from '../../src/node/store/index.js';
+import { DAY_S } from '../../src/base/time/types.js';
+import { verifyGenesis } from '../../src/evidence/genesis.js';
+import { bytesReadBy, usageOf } from '../../test/support/node/store/bytes-read.js';
 import { buildsOf, compared, inTurns, type Build, type Figures } from '../support/builds.js';
 import { whenInterrupted } from '../support/interrupt.js';
 import { optionsOf, positive } from '../support/options.js';
@@ -64,11 +64,11 @@ export async function backups(args: readonly string[]): Promise<void> {
 }
 
 async function timeRestore(build: Build, logs: string, audits: number, path: string): Promise<Figures> {
-  const own = await build.import<typeof Restore>('src/host/backup/restore.js');
+  const own = await build.import<typeof Restore>('src/node/runtime/backup/restore.js');
   const genesisBytes = readFileSync(join(logs, 'genesis'));
   const { genesis } = verifyGenesis(genesisBytes, nodeVerifier);
   const { backup, state } = await own.openVerifiedBackup(join(logs, String(audits)), genesisBytes, genesis);
-  const { engine } = await (await build.import<typeof Store>('src/store/index.js')).chooseEngine({});
+  const { engine } = await (await build.import<typeof Store>('src/node/store/index.js')).chooseEngine({});
   rmSync(path, { recursive: true, force: true });
   const [start, cpuBefore] = [performance.now(), process.cpuUsage()];
   const place = { path, clusterId: genesis.clusterId, nodeId: 'n1', engine, awaitsRecovery: true };

@@ -1,9 +1,9 @@
 /** The files that a ledger gains: days of a node's writes and syncs are run without the waits, and extrapolated to a year. */
 
-import { engineAt } from '../../src/store/engines/engine.js';
-import { openKeyValueStore } from '../../src/store/engines/kv.js';
-import { memoryEngine } from '../../src/store/engines/memory.js';
-import { mergeSmallTables } from '../../src/store/ledger/table-merge.js';
+import { engineAt } from '../../src/node/store/engines/engine.js';
+import { openKeyValueStore } from '../../src/node/store/engines/kv.js';
+import { memoryEngine } from '../../src/node/store/engines/memory.js';
+import { mergeSmallTables } from '../../src/node/store/ledger/table-merge.js';
 import {
   addBodies,
   ageLedger,
@@ -13,8 +13,8 @@ import {
   treeOf,
   treeTablesOf,
   usageOf,
-} from '../../test/support/store/aged-ledger.js';
-import { diskEngines, openNode } from '../../test/support/store/harness.js';
+} from '../../test/support/node/store/aged-ledger.js';
+import { diskEngines, openNode } from '../../test/support/node/store/harness.js';
 import { print } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
 

@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MAX_REPLAY } from '../../src/node/replica.js';
+import { MAX_REPLAY } from '../../src/node/core/replica.js';
 import { cpuSeconds } from '../support/machine.js';
 import { print } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
 import { AuditedCluster, type ClusterOptions } from './audited-cluster.js';
-import { usageOf } from '../../test/support/store/aged-ledger.js';
+import { usageOf } from '../../test/support/node/store/aged-ledger.js';
 
 export function measureWrites(options: ClusterOptions, minutes: number): Promise<void> {
   return AuditedCluster.run(options, 60, async (cluster) => {

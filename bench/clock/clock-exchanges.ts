@@ -11,7 +11,7 @@ import { validateResponse } from '../../src/clock/core/packet-tests.js';
 import { sendNtpRequest } from '../../src/clock/exchange.js';
 import { unprotected } from '../../src/clock/protection.js';
 import { raiseThreadPriority } from '../../src/clock/thread-priority.js';
-import { builtinLeapTable } from '../../src/time/leap-table.js';
+import { builtinLeapTable } from '../../src/base/time/leap-table.js';
 
 export interface ExchangesWanted {
   readonly port: number;

@@ -5,9 +5,9 @@
 
 import { halfWidthOf } from '../../src/clock/core/reading.js';
 import { profiles } from '../../src/clock/core/profile.js';
-import { builtinLeapTable, withLeap } from '../../src/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, taiNs } from '../../src/time/types.js';
-import { formatUtc } from '../../src/time/utc-label.js';
+import { builtinLeapTable, withLeap } from '../../src/base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, taiNs } from '../../src/base/time/types.js';
+import { formatUtc } from '../../src/base/time/utc-label.js';
 import { edgeWorld, nothingYet, percentileOf } from '../../test/support/clock/edge-worlds.js';
 import { SimulatedCluster } from '../../test/support/clock/simulated-cluster.js';
 import { SimulatedWorld } from '../../test/support/clock/simulated-world.js';

@@ -6,7 +6,7 @@
 import { halfWidthOf } from '../../src/clock/core/reading.js';
 import { profiles } from '../../src/clock/core/profile.js';
 import type { ClockProfile } from '../../src/clock/core/profile.js';
-import { NS_PER_MS, NS_PER_S } from '../../src/time/types.js';
+import { NS_PER_MS, NS_PER_S } from '../../src/base/time/types.js';
 import { SimulatedWorld } from '../../test/support/clock/simulated-world.js';
 import type { SimulatedServer } from '../../test/support/clock/simulated-world.js';
 import type { ClockRow } from '../clock.js';

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { queryChronyd } from '../../src/clock/chronyd/query.js';
 import { halfWidthOf } from '../../src/clock/core/reading.js';
 import { measureWallOffsetRange, profiles, startClock, type ClockService } from '../../src/clock/index.js';
-import { NS_PER_S } from '../../src/time/types.js';
+import { NS_PER_S } from '../../src/base/time/types.js';
 import { clientIn } from '../../test/support/clock/chronyd-launcher.js';
 import { BenchError } from '../support/errors.js';
 import { percentile, rounded } from '../support/statistics.js';

@@ -3,19 +3,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledger } from '../../src/audit/ledger.js';
 import type { LedgerSnapshot } from '../../src/audit/storage.js';
-import type { FindRecords } from '../../src/compliance/gather.js';
-import { recordFinder } from '../../src/host/monitors/compliance.js';
-import { NodeHistory } from '../../src/host/backends/node-history.js';
-import { indexedLog } from '../../src/report/indexed.js';
-import type { ReportLog } from '../../src/report/derive.js';
+import type { FindRecords } from '../../src/reporting/compliance/gather.js';
+import { recordFinder } from '../../src/node/runtime/monitors/compliance.js';
+import { NodeHistory } from '../../src/node/runtime/backends/node-history.js';
+import { indexedLog } from '../../src/reporting/reports/indexed.js';
+import type { ReportLog } from '../../src/reporting/reports/derive.js';
 import {
   promisifyCall,
   chooseEngine,
   historyDirectoryOf,
   openDataDirectory,
   type DataDirectory,
-} from '../../src/store/index.js';
-import { RpcError } from '../../src/wire/rpc-error.js';
+} from '../../src/node/store/index.js';
+import { RpcError } from '../../src/platform/wire/rpc-error.js';
 
 export class MonthDirectory {
   readonly history: NodeHistory;

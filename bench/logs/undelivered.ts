@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeDetails } from '../../src/state-machine/subscribers/details.js';
 import type { LabCluster } from '../../src/lab/lab-cluster.js';
 import { freePorts } from '../../src/lab/ports.js';
-import { detailsOf, signAndSubmit } from '../../src/operator/submit-order.js';
-import { taiFromDate } from '../../src/time/leap-table.js';
+import { detailsOf, signAndSubmit } from '../../src/operations/operator/submit-order.js';
+import { taiFromDate } from '../../src/base/time/leap-table.js';
 
 const subscriber = 'unreachable';
 /** Nodes limit how many orders one person gives in a row, and how quickly. */

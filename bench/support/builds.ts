@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { findPackageRoot } from '../../src/files/package-root.js';
+import { findPackageRoot } from '../../src/platform/files/package-root.js';
 import type * as Lab from '../../src/lab/lab-cluster.js';
 import { hasPackagedRocksdb } from './engine.js';
 import { BenchError } from './errors.js';

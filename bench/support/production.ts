@@ -5,10 +5,10 @@ import { parse, stringify } from 'yaml';
 import type { LabCluster } from '../../src/lab/lab-cluster.js';
 import { freePorts } from '../../src/lab/ports.js';
 import { createUnit } from '../../src/lab/rfc3161/unit.js';
-import type * as Enrolment from '../../src/operator/enrolment/node-configuration.js';
-import { unitKeysOf } from '../../src/operator/recording-units.js';
-import { detailsOf, signAndSubmit } from '../../src/operator/submit-order.js';
-import { encodeUnits } from '../../src/verify/moment/units.js';
+import type * as Enrolment from '../../src/operations/operator/enrolment/node-configuration.js';
+import { unitKeysOf } from '../../src/operations/operator/recording-units.js';
+import { detailsOf, signAndSubmit } from '../../src/operations/operator/submit-order.js';
+import { encodeUnits } from '../../src/evidence/moment/units.js';
 import type { Build } from './builds.js';
 
 interface Configuration {
@@ -21,7 +21,7 @@ interface Configuration {
  */
 export async function configureAsInProduction(cluster: LabCluster, build: Build): Promise<void> {
   const { firstNodeConfiguration } = await build.import<typeof Enrolment>(
-    'src/operator/enrolment/node-configuration.js',
+    'src/operations/operator/enrolment/node-configuration.js',
   );
   const [unusedPort] = await freePorts(1);
   for (const [name, file] of cluster.files.configurations) {

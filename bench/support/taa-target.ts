@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import type { LabClusterOptions } from '../../src/lab/lab-cluster.js';
-import type { Connection } from '../../src/client/connection.js';
+import type { Connection } from '../../src/operations/cluster-client/connection.js';
 import { Acknowledged } from './acknowledged.js';
 import { AppendStream } from './append-stream.js';
 import type { Done, Target } from './closed-loop.js';

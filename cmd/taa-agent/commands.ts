@@ -5,7 +5,7 @@
 
 import { parseArgs } from 'node:util';
 import { readAgentConfig } from '../../src/agent/config.js';
-import { packageVersion } from '../../src/daemon/version.js';
+import { packageVersion } from '../../src/platform/program/version.js';
 
 export class UsageError extends Error {}
 

@@ -13,7 +13,7 @@ import {
   storeAnnouncedUnit,
 } from '../../src/agent/tokens/files.js';
 import { safeLines } from '../../src/base/safe-text.js';
-import { subjectOf } from '../../src/files/certificate-chain.js';
+import { subjectOf } from '../../src/platform/files/certificate-chain.js';
 import { replaceFile } from '../../src/sdk/enrolment/files.js';
 import { enrol, requestEnrolment } from '../../src/sdk/index.js';
 

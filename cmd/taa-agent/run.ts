@@ -3,7 +3,7 @@
 import { startAgent } from '../../src/agent/agent.js';
 import { checkHostFiles } from '../../src/agent/check.js';
 import type { AgentConfig } from '../../src/agent/config.js';
-import { operatorMessage, stackOf } from '../../src/daemon/failure.js';
+import { operatorMessage, stackOf } from '../../src/platform/program/failure.js';
 import { log } from './log.js';
 
 /** EX_SOFTWARE, as for `taad`. */

@@ -12,7 +12,7 @@ import type { Command } from './cli/options.js';
 import { exitCodeOf, messageOf } from '../shared/outcome.js';
 import { globalOptions, type Session, type ProcessContext } from './cli/settings.js';
 import { normaliseCommandLine, pointerFor } from './aliases.js';
-import { exitCodes, usageError } from '../../src/client/errors.js';
+import { exitCodes, usageError } from '../../src/operations/cluster-client/errors.js';
 
 export interface ProgramOptions {
   readonly arguments: readonly string[];

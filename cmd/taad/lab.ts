@@ -14,9 +14,9 @@ import { whenNpmEnds } from '../../src/lab/npm-watch.js';
 import { pullLever, waitForLaboratory } from '../../src/lab/remote/levers.js';
 import { environmentOf, removeSettings, settingsFile, writeSettings } from '../../src/lab/remote/settings.js';
 import { shellCommand } from '../../src/lab/shell-command.js';
-import { operatorMessage } from '../../src/daemon/failure.js';
+import { operatorMessage } from '../../src/platform/program/failure.js';
 import { flag } from '../shared/options.js';
-import { shellQuote } from '../../src/pki/foreign-files.js';
+import { shellQuote } from '../../src/platform/pki/foreign-files.js';
 
 const print = (line: string): void => {
   process.stdout.write(`${line}\n`);

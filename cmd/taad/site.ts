@@ -1,13 +1,13 @@
 /** `taad request`, `up`, `fill-safe` and `unpack-safe`: their options, and what they print. */
 
 import { safeText } from '../../src/base/safe-text.js';
-import type { Machine } from '../../src/site/machine.js';
-import { requestSite } from '../../src/site/request.js';
-import { checkMedium, fillSafe, type SafeOptions } from '../../src/site/safe/fill.js';
-import { unpackSafe } from '../../src/site/safe/unpack.js';
-import { onThisMachine } from '../../src/site/this-machine.js';
-import { bringUp, type UpOutcome } from '../../src/site/up.js';
-import { addressText, parseHostPort } from '../../src/wire/host-port.js';
+import type { Machine } from '../../src/operations/installer/machine.js';
+import { requestSite } from '../../src/operations/installer/request.js';
+import { checkMedium, fillSafe, type SafeOptions } from '../../src/operations/installer/safe/fill.js';
+import { unpackSafe } from '../../src/operations/installer/safe/unpack.js';
+import { onThisMachine } from '../../src/operations/installer/this-machine.js';
+import { bringUp, type UpOutcome } from '../../src/operations/installer/up.js';
+import { addressText, parseHostPort } from '../../src/platform/wire/host-port.js';
 import { parseOptions, usageError, type Action } from './options.js';
 import { DEFAULT_WAIT_SECONDS } from './site-help.js';
 

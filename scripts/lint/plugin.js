@@ -14,7 +14,7 @@ const forbidding = (messages) => ({
 });
 
 const impureSyntax = {
-  ':matches(NewExpression, CallExpression)[callee.name="Date"]': 'pure code has no Date; see src/time',
+  ':matches(NewExpression, CallExpression)[callee.name="Date"]': 'pure code has no Date; see src/base/time',
   ImportExpression: 'pure code loads nothing at run time',
 };
 

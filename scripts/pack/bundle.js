@@ -20,7 +20,7 @@ function definitions() {
 const embeddedDefinitions = {
   name: 'embedded definitions',
   setup(build) {
-    build.onLoad({ filter: /[\\/]src[\\/]wire[\\/]definitions\.js$/ }, () => ({
+    build.onLoad({ filter: /[\\/]platform[\\/]wire[\\/]definitions\.js$/ }, () => ({
       contents: `import { fromJSON } from '@grpc/proto-loader';
         export const loadDefinitions = (conversion) => fromJSON(${definitions()}, conversion);`,
       resolveDir: root,

@@ -4,7 +4,7 @@ import ts from 'typescript';
 import { checkTypes } from '../build.js';
 import { code, made, root } from './markdown.js';
 
-const modules = { sdk: 'sdk', verify: 'verify-package' };
+const modules = { sdk: 'sdk', verify: 'verifier' };
 const declarationsOf = (name) => join(root, 'dist', 'src', modules[name], 'index.d.ts');
 
 let program;

@@ -36,7 +36,7 @@ function rowOf(alike, language) {
 
 /** A table is replaced if the first cell of its head names an area, as in "| findings in `clocks` |". */
 export const troubleshootingPage = (language, name) => async () => {
-  const { catalogue } = await compiled('diagnosis/catalogue.js');
+  const { catalogue } = await compiled('reporting/diagnosis/catalogue.js');
   const guide = readFileSync(join(root, 'docs', name), 'utf8');
   const tables = /^\| (findings in `(\w+)`|`(\w+)` の検出事項) \| (.+) \|\n(?:\|.*\n)*/gm;
   return guide.replace(tables, (_table, first, area, areaInJapanese, second) => {

@@ -1,5 +1,5 @@
 // Generates the reference pages of docs/ from the program's compiled tables. `npm run generate` writes them;
-// test/medium/wire/generated.test.ts fails when one is out of date.
+// test/medium/platform/wire/generated.test.ts fails when one is out of date.
 import { sdkPage, verifyPage } from './api.js';
 import { commandsPage } from './commands.js';
 import { troubleshootingPage } from './findings.js';
@@ -9,7 +9,7 @@ import { policy } from './policy.js';
 import { configuration, exitCodes } from './settings.js';
 
 async function errorReasons() {
-  const { reasons } = await compiled('wire/reasons.js');
+  const { reasons } = await compiled('platform/wire/reasons.js');
   const rowsOf = (wanted) =>
     Object.entries(reasons)
       .filter(([, { about }]) => about === wanted)
@@ -21,7 +21,7 @@ async function errorReasons() {
       ]);
   return `# Error reasons
 
-${made('src/wire/reasons.ts')}
+${made('src/platform/wire/reasons.ts')}
 
 The message of an error begins with its reason, says what happened, and **ends with the remedy**. Programs find the reason in the
 trailer \`grpc-status-details-bin\`: a \`google.rpc.ErrorInfo\` with the domain \`taa\`, the \`reason\`, and as \`metadata\`
@@ -49,7 +49,7 @@ ${table(['Reason', 'Meaning', 'Remedy'], rowsOf('audit'))}
 }
 
 async function metrics() {
-  const { Metrics } = await compiled('host/metrics/index.js');
+  const { Metrics } = await compiled('node/runtime/metrics/index.js');
   const all = new Metrics().list();
   const rows = all.map(({ name, type, labels, help }) => {
     const inBraces = labels.length === 0 ? '' : `{${labels.join(', ')}}`;
@@ -57,7 +57,7 @@ async function metrics() {
   });
   return `# Metrics
 
-${made('src/host/metrics/index.ts')}
+${made('src/node/runtime/metrics/index.ts')}
 
 The metrics listener serves these metrics at \`/metrics\` in the Prometheus text format, together with the usual metrics of a Node.js process.
 A name ends with its unit, if there is one. Counters start at zero with the process. A value that is not known is left out. Label values come
@@ -94,7 +94,7 @@ function methodsText(paths) {
 const signatures = { atOnce: 'one', permits: '`permits`', routine: '`routine`' };
 
 async function kindsClosedByPermits() {
-  const { entryKinds } = await compiled('register/kinds.js');
+  const { entryKinds } = await compiled('state-machine/register/kinds.js');
   const names = Object.keys(entryKinds).filter((name) => entryKinds[name].closing === 'permits');
   return names.map(code).join(', ');
 }

@@ -19,7 +19,7 @@ const rowsOf = (entries, prefix = '', version = 5) =>
 
 export async function policy() {
   const { policyKeys } = await compiled('state-machine/policy-keys.js');
-  const { FIRST_LIMITS } = await compiled('operator/genesis-making.js');
+  const { FIRST_LIMITS } = await compiled('operations/operator/genesis-making.js');
   return `# Policy keys
 
 ${made('src/state-machine/policy-keys.ts')}

@@ -258,7 +258,7 @@ const configKeys = {
 
 /** The parser names the keys of each section in a call of `allow`, and refuses all others. */
 function allowedKeys() {
-  const folder = join(root, 'src', 'host', 'config');
+  const folder = join(root, 'src', 'node', 'runtime', 'config');
   return readdirSync(folder)
     .flatMap((name) => [...readFileSync(join(folder, name), 'utf8').matchAll(/\.allow\(\[([^\]]*)\]/g)])
     .flatMap(([, list]) => [...list.matchAll(/'(\w+)'/g)].map(([, key]) => key));
@@ -303,12 +303,12 @@ const exitMeanings = {
 };
 
 export async function exitCodes() {
-  const codes = (await compiled('client/errors.js')).exitCodes;
+  const codes = (await compiled('operations/cluster-client/errors.js')).exitCodes;
   requireSame('exit codes', Object.keys(codes), Object.keys(exitMeanings));
   const rows = Object.entries(codes).map(([name, value]) => [value, exitMeanings[name]]);
   return `# Exit codes
 
-${made('src/client/errors.ts` and `scripts/reference/settings.js')}
+${made('src/operations/cluster-client/errors.ts` and `scripts/reference/settings.js')}
 
 Scripts can rely on these codes: their meanings never change.
 

@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { safeJson, safeLines, safeText } from '../base/safe-text.js';
-import { makeDirectorySync, writeFileAtomicallySync } from '../files/new-file.js';
+import { makeDirectorySync, writeFileAtomicallySync } from '../platform/files/new-file.js';
 import { listDirectory } from '../sdk/store/certificate-store.js';
 import type { Notice, TsaClient } from '../sdk/index.js';
 import { errorText, type Log } from './log.js';

@@ -2,7 +2,7 @@
 
 import { Worker, parentPort, workerData } from 'node:worker_threads';
 import type { AcceptedTokens } from '../sdk/core/tokens/token-log.js';
-import type { Units } from '../verify/moment/units.js';
+import type { Units } from '../evidence/moment/units.js';
 import type { AgentConfig } from './config.js';
 import type { ProbingState } from './core/probing.js';
 import type { AgentEvent, Log } from './log.js';

@@ -21,7 +21,7 @@
 
 import { equalBytes } from '../base/bytes.js';
 import { CborError } from '../base/cbor.js';
-import { nodesOf, type CheckpointPolicy, type PolicyNode } from '../verify/log/checkpoint-policy.js';
+import { nodesOf, type CheckpointPolicy, type PolicyNode } from '../evidence/log/checkpoint-policy.js';
 import {
   type Checkpoint,
   cosignatureMessage,
@@ -31,7 +31,7 @@ import {
   readCheckpoint,
   verifyCheckpoint,
   verifyPlain,
-} from '../verify/log/checkpoint.js';
+} from '../evidence/log/checkpoint.js';
 import type { SignatureVerifier } from '../base/crypto.js';
 import { Boundaries } from './boundaries.js';
 import type {

@@ -8,7 +8,7 @@
 
 import { equalBytes } from '../base/bytes.js';
 import { saltedHash } from '../base/salted-hash.js';
-import { HASH_BYTES } from '../verify/log/merkle.js';
+import { HASH_BYTES } from '../evidence/log/merkle.js';
 import type { Ledger } from './ledger.js';
 import type { FillPosition, LedgerOrigin } from './storage.js';
 import { wrongLeaf } from './tile-reader.js';

@@ -6,9 +6,9 @@
 
 import { asBytes, decodeMap, orNull, type CborReader } from '../base/cbor-reader.js';
 import { encode, type CborObject } from '../base/cbor.js';
-import { readSteps, stepBody, type MembershipStep } from '../verify/members/membership-chain.js';
-import { HASH_BYTES } from '../verify/log/merkle.js';
-import { MAX_NOTE_BYTES } from '../verify/log/note.js';
+import { readSteps, stepBody, type MembershipStep } from '../evidence/members/membership-chain.js';
+import { HASH_BYTES } from '../evidence/log/merkle.js';
+import { MAX_NOTE_BYTES } from '../evidence/log/note.js';
 import { decodeSnapshot, encodeSnapshot, MAX_SNAPSHOT_BYTES, type SnapshotBody } from './snapshot.js';
 
 /**

@@ -7,7 +7,7 @@
  */
 
 import { concat, equalBytes } from '../base/bytes.js';
-import { EMPTY_ROOT, HASH_BYTES, leafHash } from '../verify/log/merkle.js';
+import { EMPTY_ROOT, HASH_BYTES, leafHash } from '../evidence/log/merkle.js';
 import { LedgerError } from './errors.js';
 import { assemble, consistencySteps, cover, inclusionSteps, type ProofStep } from './proofs.js';
 import type { LedgerSnapshot, LedgerWrites } from './storage.js';

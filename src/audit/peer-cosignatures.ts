@@ -4,8 +4,8 @@
  */
 
 import { equalBytes } from '../base/bytes.js';
-import { nodesOf, type CheckpointPolicy, type PolicyNode } from '../verify/log/checkpoint-policy.js';
-import { verifyCosignature, verifyPlain, type Checkpoint } from '../verify/log/checkpoint.js';
+import { nodesOf, type CheckpointPolicy, type PolicyNode } from '../evidence/log/checkpoint-policy.js';
+import { verifyCosignature, verifyPlain, type Checkpoint } from '../evidence/log/checkpoint.js';
 import type { SignatureVerifier } from '../base/crypto.js';
 import type { SignedHead } from './cosignature-messages.js';
 import type { TreeHead, TreeSize } from './types.js';

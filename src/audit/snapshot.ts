@@ -5,7 +5,7 @@
 
 import { asBytes, decodeMap } from '../base/cbor-reader.js';
 import { CborError, encode } from '../base/cbor.js';
-import { HASH_BYTES } from '../verify/log/merkle.js';
+import { HASH_BYTES } from '../evidence/log/merkle.js';
 import type { LedgerSnapshot } from './storage.js';
 
 export type SnapshotBody = Pick<LedgerSnapshot, 'size' | 'edge' | 'tail' | 'state'>;

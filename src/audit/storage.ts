@@ -1,5 +1,5 @@
 /**
- * The storage that the ledger needs, implemented by src/store and by the simulator. Writes are ordered but not synced: the ledger is a
+ * The storage that the ledger needs, implemented by src/node/store and by the simulator. Writes are ordered but not synced: the ledger is a
  * function of the Raft log and is rebuilt from it after a crash. So the log must never be compacted beyond what the ledger has synced.
  *
  * Geometry is C2SP tlog-tiles: 256 hashes per tile, 256 leaves per entry bundle. Only full tiles and bundles are written on their own; the

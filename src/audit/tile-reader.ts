@@ -5,7 +5,7 @@
  */
 
 import { equalBytes } from '../base/bytes.js';
-import { HASH_BYTES, leafHash } from '../verify/log/merkle.js';
+import { HASH_BYTES, leafHash } from '../evidence/log/merkle.js';
 import { LedgerError, type TreePiece } from './errors.js';
 import type { NodeRef } from './proofs.js';
 import { LruCache } from './lru-cache.js';

@@ -3,8 +3,8 @@
  * so the validity of a certificate is exact to one second around a leap second.
  */
 
-import { NS_PER_S, type TaiNs } from '../time/types.js';
-import { civilFromDays, daysFromCivil } from '../time/utc-label.js';
+import { NS_PER_S, type TaiNs } from './time/types.js';
+import { civilFromDays, daysFromCivil } from './time/utc-label.js';
 import { DerError, Tag, encode, type DerElement } from './der.js';
 import { bytesOf } from './bytes.js';
 

@@ -1,6 +1,6 @@
 /**
  * The only place where the pure parts use node:crypto: hashing, signature verification and the decryption of PDFs. All are deterministic
- * functions of their arguments; nothing else of node:crypto may be used here. In a browser src/public-pages/crypto.ts takes its place.
+ * functions of their arguments; nothing else of node:crypto may be used here. In a browser src/verifier/pages/crypto.ts takes its place.
  */
 
 import {

@@ -11,7 +11,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
 import { asError } from '../base/thrown.js';
-import { makeDirectory, writeFileAtomically } from '../files/atomic-file.js';
+import { makeDirectory, writeFileAtomically } from '../platform/files/atomic-file.js';
 import { bytesOf } from '../base/bytes.js';
 import { decodeMemory, encodeMemory, freshMemory, type ClockMemory } from './core/memory.js';
 import { readClocksource } from './host-probes.js';

@@ -3,9 +3,9 @@
 import { fromBase64 } from '../base/base64.js';
 import { hexOf } from '../base/bytes.js';
 import { nodeVerifier } from '../base/crypto.js';
-import { membersOf } from '../client/checkpoint-members.js';
-import { GenesisError, verifyGenesis } from '../verify/genesis.js';
-import { verifyLeaves } from '../verify/log/receipt.js';
+import { membersOf } from '../operations/cluster-client/checkpoint-members.js';
+import { GenesisError, verifyGenesis } from '../evidence/genesis.js';
+import { verifyLeaves } from '../evidence/log/receipt.js';
 import type { Proof, ProofVerdict } from './view/log/api.js';
 
 const binary = (text: string): Uint8Array => fromBase64(text) ?? new Uint8Array(0);

@@ -10,9 +10,9 @@ import { isOwnOrigin, isAuthorisedRequest, securityHeaders } from './origin-chec
 import { jsonHandler, Refusal, type ConsolePage, type Handler } from './route.js';
 import { signIfConfirmed, type Terminal } from './signing.js';
 import { session, type Failure, type FailureKind } from './view/api.js';
-import { statusCodes } from '../wire/reasons.js';
-import { RpcError } from '../wire/rpc-error.js';
-import type { ClusterAccess } from '../client/connection.js';
+import { statusCodes } from '../platform/wire/reasons.js';
+import { RpcError } from '../platform/wire/rpc-error.js';
+import type { ClusterAccess } from '../operations/cluster-client/connection.js';
 
 const unreachable = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'NOT_LEADER', 'NO_QUORUM', 'SHUTTING_DOWN'];
 const denials: readonly number[] = [statusCodes.PERMISSION_DENIED, statusCodes.UNAUTHENTICATED];

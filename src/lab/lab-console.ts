@@ -10,7 +10,7 @@ import {
   type LabNodeView,
   type LabTsaView,
 } from '../console/view/lab/api.js';
-import { formatUtc } from '../time/utc-label.js';
+import { formatUtc } from '../base/time/utc-label.js';
 import type { Laboratory } from './laboratory.js';
 import { isControl, LabControls } from './controls.js';
 import {

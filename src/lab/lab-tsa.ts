@@ -2,9 +2,9 @@
 
 import { nodeVerifier } from '../base/crypto.js';
 import type { TsaClient, VerdictEvent, VerifiedCertificate } from '../sdk/index.js';
-import type { TaiNs } from '../time/types.js';
-import { verifyCertificateBundle, type BundleTrust } from '../verify/certificate/bundle.js';
-import { midpoint } from '../verify/certificate/statement-facts.js';
+import type { TaiNs } from '../base/time/types.js';
+import { verifyCertificateBundle, type BundleTrust } from '../evidence/certificate/bundle.js';
+import { midpoint } from '../evidence/certificate/statement-facts.js';
 import type { SeenCertificate, TsaObservation } from './observation.js';
 
 const UNDATED = ' '.repeat(30);

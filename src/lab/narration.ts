@@ -2,8 +2,8 @@
 
 import { controlSlots, type LabControl, type Narration } from '../console/view/lab/api.js';
 import { siteNameOf } from '../console/view/lab/messages.js';
-import { MINUTE } from '../time/types.js';
-import { formatUtc } from '../time/utc-label.js';
+import { MINUTE } from '../base/time/types.js';
+import { formatUtc } from '../base/time/utc-label.js';
 import { faultsOf, type LeapPassage } from './leap-second/passage.js';
 import {
   allRunning,

@@ -3,9 +3,9 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { refidFromText } from '../clock/core/packets/ntp-packet.js';
 import { readMono } from '../clock/monotonic.js';
-import type { ServedTime } from '../ntp/served-time.js';
-import { startNtpServer } from '../ntp/server.js';
-import { NS_PER_S } from '../time/types.js';
+import type { ServedTime } from '../clock/ntp-server/served-time.js';
+import { startNtpServer } from '../clock/ntp-server/server.js';
+import { NS_PER_S } from '../base/time/types.js';
 import {
   CONTROLS,
   kissCodes,

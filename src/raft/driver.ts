@@ -13,7 +13,7 @@
  */
 
 import { asError } from '../base/thrown.js';
-import { durNs } from '../time/types.js';
+import { durNs } from '../base/time/types.js';
 import { equalBytes } from '../base/bytes.js';
 import { clusterTag, decodeMessage, type ClusterTag } from './codec.js';
 import { coreConfig } from './core-config.js';

@@ -1,5 +1,5 @@
 /**
- * What consensus needs from a disk. Implemented by src/store and by the simulator.
+ * What consensus needs from a disk. Implemented by src/node/store and by the simulator.
  * A storage error is final: the driver never retries a failed write or fsync, it ends the process.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The backend interfaces that the gRPC services call; src/host implements them. The services themselves only authenticate, authorise, limit
+ * The backend interfaces that the gRPC services call; src/node/runtime implements them. The services themselves only authenticate, authorise, limit
  * and convert.
  */
 
@@ -7,29 +7,32 @@ import type { LastResults } from '../state-machine/audits/device-condition.js';
 import type { StateMachine } from '../state-machine/api.js';
 import type { AuditPolicy, ClusterPolicy, Device } from '../state-machine/model.js';
 import type { SubscriberState } from '../state-machine/subscribers/subscribers.js';
-import type { ReportedStop } from '../node/recovery/reported-stops.js';
-import type { RenderedNotice } from '../node/sessions/notice-renderer.js';
-import type { Concern } from '../history/concerns/concern.js';
-import type { AuditQuery } from '../history/past-audits.js';
-import type { RecordAnswer, RecordQuery } from '../history/past-records.js';
-import type { TrendQuery, TrendStep } from '../history/trend.js';
-import type { ReplicationProgress } from '../node/catch-up/documents.js';
-import type { DocumentPiece } from '../node/environment.js';
-import type { SessionPeer, SignedCommandSubmission } from '../node/node-api.js';
-import type { People } from '../verify/members/people.js';
+import type { Concern } from '../reporting/history/concerns/concern.js';
+import type { AuditQuery } from '../reporting/history/past-audits.js';
+import type { RecordAnswer, RecordQuery } from '../reporting/history/past-records.js';
+import type { TrendQuery, TrendStep } from '../reporting/history/trend.js';
+import type { People } from '../evidence/members/people.js';
 import type { Expiry } from '../state-machine/expiry/expiry.js';
-import type { RecordedReport } from '../verify/report-receipt.js';
-import type { ClockReading } from '../time/types.js';
-import type { GetClockResponse__Output } from '../wire/gen/taa/v1/GetClockResponse.js';
-import type { SubscriberDeliveries } from '../history/deliveries.js';
-import type { TestMailResponse__Output } from '../wire/gen/taa/v1/TestMailResponse.js';
-import type { GetRecoveryStateResponse } from '../wire/gen/taa/v1/GetRecoveryStateResponse.js';
-import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
-import type { RegisterEntry__Output } from '../wire/gen/taa/v1/RegisterEntry.js';
-import type { StoredDocument__Output } from '../wire/gen/taa/v1/StoredDocument.js';
-import type { Refusal, SessionResponse } from '../wire/messages.js';
+import type { RecordedReport } from '../evidence/report-receipt.js';
+import type { ClockReading } from '../base/time/types.js';
+import type { GetClockResponse__Output } from '../platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { SubscriberDeliveries } from '../reporting/history/deliveries.js';
+import type { TestMailResponse__Output } from '../platform/wire/gen/taa/v1/TestMailResponse.js';
+import type { GetRecoveryStateResponse } from '../platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
+import type { GetStatusResponse__Output } from '../platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { RegisterEntry__Output } from '../platform/wire/gen/taa/v1/RegisterEntry.js';
+import type { StoredDocument__Output } from '../platform/wire/gen/taa/v1/StoredDocument.js';
+import type { Refusal, SessionResponse } from '../platform/wire/messages.js';
 import type { DoubtsBackend } from './doubts.js';
 import type { AuditSummary } from '../state-machine/audits/summary.js';
+import type {
+  SignedCommandSubmission,
+  SessionPeer,
+  DocumentPiece,
+  ReplicationProgress,
+  ReportedStop,
+} from '../platform/wire/node-types.js';
+import type { RenderedNotice } from '../reporting/notices/index.js';
 
 /**
  * A message type in which every field is required, so that the compiler finds senders that miss a field newly added to proto/. `Output` is

@@ -5,9 +5,9 @@
 
 import { logVerbosity, Server, setLogVerbosity, type UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { MethodDefinition } from '@grpc/proto-loader';
-import type { TlsMaterial } from '../pki/tls.js';
-import { serviceDefinition, type ServiceName } from '../wire/descriptor.js';
-import { addressText, type HostPort } from '../wire/host-port.js';
+import type { TlsMaterial } from '../platform/pki/tls.js';
+import { serviceDefinition, type ServiceName } from '../platform/wire/descriptor.js';
+import { addressText, type HostPort } from '../platform/wire/host-port.js';
 import { adminHandlers } from './services/admin-service.js';
 import { listenerNames, type ListenerName } from './access.js';
 import {
@@ -18,7 +18,7 @@ import {
   type AcceptErrorListener,
 } from './connections.js';
 import { nodeVerifier } from '../base/crypto.js';
-import { isIssuedUnder } from '../verify/roots.js';
+import { isIssuedUnder } from '../evidence/roots.js';
 import { SeenCertificates } from './seen-certificates.js';
 import type { NodeBackend } from './backend.js';
 import { AuthInterceptor, type CallObserver } from './authorize.js';
@@ -55,7 +55,7 @@ export interface ServersOptions {
   readonly peers: PeerTransport;
   readonly calls: CallObserver;
   readonly metrics: MetricsPage;
-  /** Error reasons (src/wire/reasons.ts) why the node cannot do its work; empty if it can. For health and /readyz. */
+  /** Error reasons (src/platform/wire/reasons.ts) why the node cannot do its work; empty if it can. For health and /readyz. */
   readonly unready: () => readonly string[];
   /** Explanations of those reasons, for /readyz. */
   readonly unreadyDetails?: () => readonly string[];

@@ -2,8 +2,8 @@
 
 import { nodeVerifier } from '../base/crypto.js';
 import { messageOf } from '../base/thrown.js';
-import { builtinLeapTable } from '../time/leap-table.js';
-import { formatUtc } from '../time/utc-label.js';
+import { builtinLeapTable } from '../base/time/leap-table.js';
+import { formatUtc } from '../base/time/utc-label.js';
 import type { Connections } from './connections.js';
 import type { Directory } from './core/directory.js';
 import { LogWatch, viewOf, type LogConflict, type LogView } from './core/log-watch.js';

@@ -7,14 +7,14 @@ import { constants, createPrivateKey, createPublicKey, sign, type KeyObject } fr
 import { createSecureContext, type DetailedPeerCertificate, type SecureContext } from 'node:tls';
 import { credentials, type ChannelCredentials, type ClientOptions } from '@grpc/grpc-js';
 import { messageOf } from '../base/thrown.js';
-import { chainToPresent, ownChain } from '../files/certificate-chain.js';
+import { chainToPresent, ownChain } from '../platform/files/certificate-chain.js';
 import { nodeVerifier, type SignatureAlgorithm } from '../base/crypto.js';
 import { equalBytes } from '../base/bytes.js';
 import { posixLabel } from '../base/calendar.js';
-import { renewalExportCommand, withRenewal } from '../files/renewed-certificate.js';
-import { daysLeft } from '../verify/certificate-expiry.js';
-import { peerOf, serverRefusal, tlsContextProfile } from '../verify/peer.js';
-import { isIssuedUnder } from '../verify/roots.js';
+import { renewalExportCommand, withRenewal } from '../platform/files/renewed-certificate.js';
+import { daysLeft } from '../evidence/certificate-expiry.js';
+import { peerOf, serverRefusal, tlsContextProfile } from '../evidence/peer.js';
+import { isIssuedUnder } from '../evidence/roots.js';
 import { keyAlgorithm, parseCertificate } from '../base/x509.js';
 import { SdkError } from './errors.js';
 

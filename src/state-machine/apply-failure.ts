@@ -11,7 +11,7 @@ import { asError } from '../base/thrown.js';
 import { COMMAND_LIMITS } from './commands/commands.js';
 import { decodeSignedCommand } from './commands/node-signature.js';
 import type { State } from './state.js';
-import type { SignedOrder } from '../verify/orders.js';
+import type { SignedOrder } from '../evidence/orders.js';
 
 /** The part of an entry that is being applied. */
 export interface ApplyProgress {

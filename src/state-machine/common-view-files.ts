@@ -2,7 +2,7 @@
 
 import { encode } from '../base/cbor.js';
 import { decodeMap, parse } from '../base/cbor-reader.js';
-import { hasFeature } from '../verify/features.js';
+import { hasFeature } from '../evidence/features.js';
 import { maxBodyOf } from './file-rules.js';
 
 /** Before version 6 each file had a limit of its own. */

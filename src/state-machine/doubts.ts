@@ -1,5 +1,5 @@
 /**
- * The doubts in the replicated state, from version 7 on. src/verify/doubts/causes.ts decides which record causes which doubt. This file
+ * The doubts in the replicated state, from version 7 on. src/evidence/doubts/causes.ts decides which record causes which doubt. This file
  * notifies subscribers of each change, and records the root by which a doubts file proves that it is complete: at each change, once a day,
  * and when a node asks for it.
  */
@@ -10,17 +10,17 @@ import { bytesOf, concat, equalBytes } from '../base/bytes.js';
 import type { CborMap, CborObject } from '../base/cbor.js';
 import type { CborReader } from '../base/cbor-reader.js';
 import { sha256 } from '../base/crypto.js';
-import { NS_PER_S, taiNs, type TaiNs, DAY } from '../time/types.js';
-import { hasFeature, introducesFeature } from '../verify/features.js';
-import { recordOf } from '../verify/log/audit-records.js';
-import { doubtsAfter } from '../verify/doubts/causes.js';
-import { areComplete, isSameDoubt, NO_DOUBTS, type KnownDoubts } from '../verify/doubts/known-doubts.js';
+import { NS_PER_S, taiNs, type TaiNs, DAY } from '../base/time/types.js';
+import { hasFeature, introducesFeature } from '../evidence/features.js';
+import { recordOf } from '../evidence/log/audit-records.js';
+import { doubtsAfter } from '../evidence/doubts/causes.js';
+import { areComplete, isSameDoubt, NO_DOUBTS, type KnownDoubts } from '../evidence/doubts/known-doubts.js';
 import {
   decisionFields,
   measuredErrorOf,
   type DecisionFields,
   type StatedPeriod,
-} from '../verify/doubts/decisions.js';
+} from '../evidence/doubts/decisions.js';
 import {
   doubtBody,
   endOfPeriod,
@@ -29,14 +29,14 @@ import {
   sourceOf,
   type Doubt,
   type MeasuredError,
-} from '../verify/doubts/doubt.js';
-import { changedFailingKeys, keyHolderBody, readKeyHolder } from '../verify/doubts/key-holders.js';
-import { readMeasuredError } from '../verify/doubts/measured-error.js';
-import type { UnitClock, WrittenTimes } from '../verify/doubts/written-times.js';
-import { DoubtTree, encodeDoubtLists, MAX_DOUBTS } from '../verify/doubts/lists.js';
-import { isOfSameClock, MAX_PROPOSED_EACH } from '../verify/doubts/caps.js';
-import { runsAfter } from '../verify/doubts/failure-runs.js';
-import { contentsOfLists, listedProposals, proposalKinds } from '../verify/doubts/proposals.js';
+} from '../evidence/doubts/doubt.js';
+import { changedFailingKeys, keyHolderBody, readKeyHolder } from '../evidence/doubts/key-holders.js';
+import { readMeasuredError } from '../evidence/doubts/measured-error.js';
+import type { UnitClock, WrittenTimes } from '../evidence/doubts/written-times.js';
+import { DoubtTree, encodeDoubtLists, MAX_DOUBTS } from '../evidence/doubts/lists.js';
+import { isOfSameClock, MAX_PROPOSED_EACH } from '../evidence/doubts/caps.js';
+import { runsAfter } from '../evidence/doubts/failure-runs.js';
+import { contentsOfLists, listedProposals, proposalKinds } from '../evidence/doubts/proposals.js';
 import { openIncident } from './entries/register.js';
 import type { Device } from './model.js';
 import type { DeviceState, State } from './state.js';

@@ -2,7 +2,7 @@
 
 import { CborError } from '../base/cbor.js';
 import type { CborReader } from '../base/cbor-reader.js';
-import { DAY, NS_PER_S, type DurNs, type TaiNs } from '../time/types.js';
+import { DAY, NS_PER_S, type DurNs, type TaiNs } from '../base/time/types.js';
 import type { ApplyContext } from './apply-context.js';
 import { readDevice, readInstant, readLength } from './commands/values.js';
 import { noteNtpKey } from './expiry/key-life.js';

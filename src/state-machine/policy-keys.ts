@@ -6,10 +6,10 @@
 
 import { isOid } from '../base/der.js';
 import { taaOids } from '../base/oids.js';
-import { DRILL_DAYS, type DrillName } from '../register/drills.js';
-import { DAY, durNs, MINUTE, NS_PER_MS, NS_PER_S, type DurNs } from '../time/types.js';
-import { firstVersionWith } from '../verify/features.js';
-import { personRoles } from '../verify/members/person-orders.js';
+import { DRILL_DAYS, type DrillName } from './register/drills.js';
+import { DAY, durNs, MINUTE, NS_PER_MS, NS_PER_S, type DurNs } from '../base/time/types.js';
+import { firstVersionWith } from '../evidence/features.js';
+import { personRoles } from '../evidence/members/person-orders.js';
 import { array, checked, duration, map, oneOf, text, uint, type RecordField } from './records/fields.js';
 import { isTsaUrl, MAX_TOKENS } from './token-audits/policy.js';
 

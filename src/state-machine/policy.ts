@@ -3,7 +3,7 @@
 import type { CborMap } from '../base/cbor.js';
 import { parse, readMap, type CborReader } from '../base/cbor-reader.js';
 import { taaOids } from '../base/oids.js';
-import { DAY } from '../time/types.js';
+import { DAY } from '../base/time/types.js';
 import { StateMachineError } from './errors.js';
 import { MIN_KEY_LIFE, policyKeys, type KeyGroup, type PlainKey, type PolicyKey } from './policy-keys.js';
 import { map, optional, parseFields, uint, type FieldTable, type RecordField } from './records/fields.js';

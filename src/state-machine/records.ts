@@ -7,8 +7,8 @@
  * criteria O7, O7.1).
  */
 
-import type { TaiNs } from '../time/types.js';
-import { RECORD_VERSION } from '../verify/log/audit-records.js';
+import type { TaiNs } from '../base/time/types.js';
+import { RECORD_VERSION } from '../evidence/log/audit-records.js';
 import { concat } from '../base/bytes.js';
 import { encode } from '../base/cbor.js';
 import { sha256 } from '../base/crypto.js';

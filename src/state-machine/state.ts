@@ -5,11 +5,11 @@
  * Invariant: no result depends on the iteration order of a map. Where apply visits several entries, it sorts them.
  */
 
-import { durNs, type TaiNs } from '../time/types.js';
+import { durNs, type TaiNs } from '../base/time/types.js';
 import { concat, equalBytes, hexOf } from '../base/bytes.js';
-import type { Closing } from '../verify/doubts/closing.js';
-import type { SignedOrder } from '../verify/orders.js';
-import type { Certifying } from '../verify/token-lists.js';
+import type { Closing } from '../evidence/doubts/closing.js';
+import type { SignedOrder } from '../evidence/orders.js';
+import type { Certifying } from '../evidence/token-lists.js';
 import type { Backups } from './members/backups.js';
 import type { CoverageState } from './subscribers/coverage.js';
 import type { DoubtState } from './doubts.js';
@@ -34,7 +34,7 @@ import type { AuditSummary } from './audits/summary.js';
 import type { UnitKeys } from './unit-keys.js';
 import { tokenPolicyOf } from './policy.js';
 
-/** The state machine versions that this program can apply. src/verify/features.ts says what each brings. */
+/** The state machine versions that this program can apply. src/evidence/features.ts says what each brings. */
 export const OLDEST_VERSION = 5;
 export const SUPPORTED_VERSION = 11;
 

@@ -5,8 +5,8 @@
 
 import { concat } from '../base/bytes.js';
 import type { CborReader } from '../base/cbor-reader.js';
-import { HASH_BYTES } from '../verify/log/merkle.js';
-import { includesHash } from '../verify/token-lists.js';
+import { HASH_BYTES } from '../evidence/log/merkle.js';
+import { includesHash } from '../evidence/token-lists.js';
 
 /** The hashes are concatenated, in the order of their registration, so that a snapshot only copies them. */
 export type UnitKeys = Readonly<{ recording: Uint8Array; ordinary: Uint8Array }>;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import test from 'ava';
 import { stampedPdf } from '../../src/lab/rfc3161/sample-pdf.js';
 import { taactl } from '../support/taactl/run.js';
-import { coveredTsa } from '../support/verify/covered-tsa.js';
-import { replaced, requestFor } from '../support/documents/documents.js';
+import { coveredTsa } from '../support/evidence/covered-tsa.js';
+import { replaced, requestFor } from '../support/verifier/documents/documents.js';
 import { asPowerShellWrites, Desktop, isWindows, TAACTL, typed } from './support/desktop.js';
 
 test.serial('the programs run on the system that the tests mean', async (t) => {

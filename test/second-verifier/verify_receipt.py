@@ -5,7 +5,7 @@
 Prints one line of JSON. Exit status: 0 verified, 4 refused. Needs Python 3.11 and nothing else.
 
 This is a second implementation, written from docs/reference/formats.md alone, without a look at the first one
-(src/verify). Whatever one of them accepts and the other refuses is a mistake in one, or in the document.
+(src/evidence). Whatever one of them accepts and the other refuses is a mistake in one, or in the document.
 """
 
 import json

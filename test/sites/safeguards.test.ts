@@ -5,7 +5,7 @@
 
 import test from 'ava';
 import { LAST_RELEASE } from '../support/cluster/released-program.js';
-import { ENVIRONMENT_LINES } from '../support/site/environment-lines.js';
+import { ENVIRONMENT_LINES } from '../support/operations/installer/environment-lines.js';
 import { currentPackage, releasedPackage, rootFileSystem } from './support/artifacts.js';
 import {
   CHRONY_SOURCE,

@@ -2,11 +2,11 @@
 
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import ava, { type ExecutionContext } from 'ava';
-import { readGenesisFile } from '../../src/operator/trust.js';
-import { encodePem } from '../../src/pki/pem.js';
-import { DAY_S, HOUR_MS, NS_PER_S } from '../../src/time/types.js';
+import { readGenesisFile } from '../../src/operations/operator/trust.js';
+import { encodePem } from '../../src/platform/pki/pem.js';
+import { DAY_S, HOUR_MS, NS_PER_S } from '../../src/base/time/types.js';
 import { until } from '../support/cluster/until.js';
-import { answerWithMlDsa, mlDsaSample } from '../support/verify/ml-dsa.js';
+import { answerWithMlDsa, mlDsaSample } from '../support/evidence/ml-dsa.js';
 import { serveTokens } from '../support/years/http-fronts.js';
 import { Operator } from '../support/years/operator.js';
 import { libfaketime, NODES, ProductionCluster } from '../support/years/production-cluster.js';

@@ -2,8 +2,8 @@
 
 import ava, { type ExecutionContext } from 'ava';
 import { dateOf } from '../../src/state-machine/expiry/texts.js';
-import { builtinLeapTable } from '../../src/time/leap-table.js';
-import { DAY_S, HOUR_MS } from '../../src/time/types.js';
+import { builtinLeapTable } from '../../src/base/time/leap-table.js';
+import { DAY_S, HOUR_MS } from '../../src/base/time/types.js';
 import { until } from '../support/cluster/until.js';
 import { Operator } from '../support/years/operator.js';
 import {

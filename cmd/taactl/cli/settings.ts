@@ -6,12 +6,16 @@
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import type { Argv } from 'yargs';
-import { fileKinds, NamedFileError, readNamedText } from '../../../src/files/named-file.js';
-import { readYaml, YamlError } from '../../../src/files/yaml-text.js';
-import type { Connection, Endpoint, ClusterAccess } from '../../../src/client/connection.js';
-import type { Credentials } from '../../../src/client/credentials.js';
-import { hostPortFault, parseHostPort } from '../../../src/wire/host-port.js';
-import { HOUR_MS } from '../../../src/time/types.js';
+import { fileKinds, NamedFileError, readNamedText } from '../../../src/platform/files/named-file.js';
+import { readYaml, YamlError } from '../../../src/platform/files/yaml-text.js';
+import type {
+  Connection,
+  Endpoint,
+  ClusterAccess,
+} from '../../../src/operations/cluster-client/connection.js';
+import type { Credentials } from '../../../src/operations/cluster-client/credentials.js';
+import { hostPortFault, parseHostPort } from '../../../src/platform/wire/host-port.js';
+import { HOUR_MS } from '../../../src/base/time/types.js';
 import { ANY_NODE, discoverEndpoints, followMembers, RememberedEndpoints } from './endpoints.js';
 import {
   outputFormats,
@@ -23,7 +27,7 @@ import {
 } from '../../shared/output/output.js';
 import { requireForSubscribers } from './subscriber-role.js';
 import { renderFields, withMaxWidth } from '../../shared/output/table.js';
-import { CliError, exitCodes, usageError } from '../../../src/client/errors.js';
+import { CliError, exitCodes, usageError } from '../../../src/operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../shared/options.js';
 
 /** Positional argument of every command about one device. */
@@ -272,7 +276,7 @@ export async function connectsAsSubscriber(
 ): Promise<boolean> {
   const cert = flags.dataDir === undefined ? resolveFlags(flags, session).cert : undefined;
   if (cert === undefined) return false;
-  const { certificatesIn } = await import('../../../src/client/credentials.js');
+  const { certificatesIn } = await import('../../../src/operations/cluster-client/credentials.js');
   const { parseCertificate } = await import('../../../src/base/x509.js');
   return certificatesIn(cert).some((der) =>
     parseCertificate(der).uris.some((uri) => /^taa:\/\/[^/]+\/subscriber\//.test(uri)),
@@ -294,9 +298,10 @@ export async function withConnection<T>(
     passphraseFile: flags.passphraseFile ?? null,
     signingKey: flags.signingKey,
   };
-  const { notEncrypted, readCredentials } = await import('../../../src/client/credentials.js');
-  const { Connection: Connecting } = await import('../../../src/client/connection.js');
-  const { OwnCertificate } = await import('../../../src/operator/renewal/own-certificate.js');
+  const { notEncrypted, readCredentials } =
+    await import('../../../src/operations/cluster-client/credentials.js');
+  const { Connection: Connecting } = await import('../../../src/operations/cluster-client/connection.js');
+  const { OwnCertificate } = await import('../../../src/operations/operator/renewal/own-certificate.js');
   const { watching } = session;
   const configured = watching?.credentials ?? readCredentials(files);
   if (watching !== undefined) watching.credentials = configured;

@@ -2,11 +2,15 @@
 
 import { isUnconfirmed } from '../../../src/state-machine/approval/approvals.js';
 import type { Approvals } from '../../../src/state-machine/model.js';
-import type { Connection } from '../../../src/client/connection.js';
-import type { People } from '../../../src/verify/members/people.js';
-import type { PersonOrder } from '../../../src/verify/members/person-orders.js';
+import type { Connection } from '../../../src/operations/cluster-client/connection.js';
+import type { People } from '../../../src/evidence/members/people.js';
+import type { PersonOrder } from '../../../src/evidence/members/person-orders.js';
 import type { Session } from '../cli/settings.js';
-import { fetchPeople, fetchApprovals, hasSpareApprover } from '../../../src/operator/orders/approvers.js';
+import {
+  fetchPeople,
+  fetchApprovals,
+  hasSpareApprover,
+} from '../../../src/operations/operator/orders/approvers.js';
 
 export function warnWithoutSpare(session: Session, people: People, approvals: Approvals | undefined): void {
   if (approvals === undefined || hasSpareApprover(people, approvals)) return;

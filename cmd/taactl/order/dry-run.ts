@@ -7,16 +7,16 @@ import {
   statementOf,
   type Order,
 } from '../../../src/state-machine/orders/index.js';
-import type { Details } from '../../../src/operator/submit-order.js';
-import { taiNs } from '../../../src/time/types.js';
-import { changesOf } from '../../../src/operator/orders/changes.js';
-import { fileFields, statementFields, type Fields } from '../../../src/operator/orders/text.js';
+import type { Details } from '../../../src/operations/operator/submit-order.js';
+import { taiNs } from '../../../src/base/time/types.js';
+import { changesOf } from '../../../src/operations/operator/orders/changes.js';
+import { fileFields, statementFields, type Fields } from '../../../src/operations/operator/orders/text.js';
 import { print, type GlobalFlags, type Session } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
-import type { ClusterAccess } from '../../../src/client/connection.js';
-import { CliError, exitCodes } from '../../../src/client/errors.js';
-import { fetchApprovals, fetchPeople } from '../../../src/operator/orders/approvers.js';
-import { requireAccepted, checkOrder } from '../../../src/operator/orders/acceptance.js';
+import type { ClusterAccess } from '../../../src/operations/cluster-client/connection.js';
+import { CliError, exitCodes } from '../../../src/operations/cluster-client/errors.js';
+import { fetchApprovals, fetchPeople } from '../../../src/operations/operator/orders/approvers.js';
+import { requireAccepted, checkOrder } from '../../../src/operations/operator/orders/acceptance.js';
 
 export interface PlannedOrder {
   readonly order: Order;

@@ -10,8 +10,8 @@ import type { Connection } from '../../sdk/core/events.js';
 import type { ClosedCode, InterlockStatus, Permission } from '../../sdk/core/interlock.js';
 import { DEFAULT_RATE_ERROR_PPB } from '../../sdk/core/time-bound.js';
 import type { TokenLogStatus } from '../../sdk/core/tokens/token-log.js';
-import { builtinLeapTable, nextLeap, taiMinusUtcAt } from '../../time/leap-table.js';
-import { DAY, NS_PER_MS, NS_PER_S, monoNs, taiNs, type DurNs, type MonoNs } from '../../time/types.js';
+import { builtinLeapTable, nextLeap, taiMinusUtcAt } from '../../base/time/leap-table.js';
+import { DAY, NS_PER_MS, NS_PER_S, monoNs, taiNs, type DurNs, type MonoNs } from '../../base/time/types.js';
 
 /** Leaves one of the promised three seconds for the closing command. */
 export const SNAPSHOT_LIFE = 2n * NS_PER_S;

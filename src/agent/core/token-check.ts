@@ -2,8 +2,8 @@
 
 import { equalBytes } from '../../base/bytes.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
-import type { TokenFault, WrongTokens } from '../../verify/device-reports.js';
-import type { TimeStampRequest } from '../../verify/token/request.js';
+import type { TokenFault, WrongTokens } from '../../evidence/device-reports.js';
+import type { TimeStampRequest } from '../../evidence/token/request.js';
 import type { ProbedClock } from './accuracy.js';
 import { max, min, sumOfWrongTokens, toInt64 } from './faults.js';
 import {

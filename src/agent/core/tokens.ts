@@ -16,9 +16,9 @@ import {
 } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
 import type { TokenEntry } from '../../sdk/core/tokens/token-entry.js';
-import { NS_PER_MS, NS_PER_S } from '../../time/types.js';
-import { openEnvelope, type TokenEnvelope } from '../../verify/token/envelope.js';
-import { nonceOf, readTstInfo, unlessMalformed } from '../../verify/token/tst-info.js';
+import { NS_PER_MS, NS_PER_S } from '../../base/time/types.js';
+import { openEnvelope, type TokenEnvelope } from '../../evidence/token/envelope.js';
+import { nonceOf, readTstInfo, unlessMalformed } from '../../evidence/token/tst-info.js';
 import type { Open } from './status.js';
 
 /** The first PKIStatus that grants no token. */

@@ -1,6 +1,12 @@
 /** The agent's metrics in the text format of Prometheus. deploy/agent/taa-agent.rules.yml has the alerts on them. */
 
-import { flag, seconds, type Labels, type PulledMetrics, type Sample } from '../../daemon/pulled-metric.js';
+import {
+  flag,
+  seconds,
+  type Labels,
+  type PulledMetrics,
+  type Sample,
+} from '../../platform/program/pulled-metric.js';
 import { timeAt } from '../core/status.js';
 import { gateOutcomes, type Observation, type SharedState } from '../shared-state.js';
 import type { Output } from './output.js';

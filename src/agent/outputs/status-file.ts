@@ -5,7 +5,7 @@
 
 import { chmod, rename, rm, writeFile } from 'node:fs/promises';
 import { safeJson } from '../../base/safe-text.js';
-import { TEMPORARY_SUFFIX } from '../../files/atomic-file.js';
+import { TEMPORARY_SUFFIX } from '../../platform/files/atomic-file.js';
 import type { AgentStatus, HostClocks } from '../core/status.js';
 import { errorText, type Log } from '../log.js';
 import { OutputHealth, statusDocument, type Output } from './output.js';

@@ -2,7 +2,7 @@
 
 import { createServer, type Server } from 'node:http';
 import { safeJson } from '../../base/safe-text.js';
-import { formatUtcOf } from '../../time/utc-label.js';
+import { formatUtcOf } from '../../base/time/utc-label.js';
 import { outageFindings } from '../core/findings.js';
 import { healthStatus, isStale, serviceStatus, timeAt } from '../core/status.js';
 import { REPLY_TYPE, TIME_NOT_AVAILABLE } from '../core/tokens.js';

@@ -5,9 +5,9 @@
 
 import { includesUnit } from '../../sdk/core/device-reports.js';
 import { builtinLeapTable, formatUtc, taiNs } from '../../sdk/index.js';
-import type { TokenFault } from '../../verify/device-reports.js';
-import type { InterlockReport } from '../../verify/interlock-report.js';
-import type { DeviceStateMessage } from '../../wire/messages.js';
+import type { TokenFault } from '../../evidence/device-reports.js';
+import type { InterlockReport } from '../../evidence/interlock-report.js';
+import type { DeviceStateMessage } from '../../platform/wire/messages.js';
 import { accuracyFindings, probedOffsetField } from '../core/accuracy.js';
 import { ClockWatch } from '../core/clock-watch.js';
 import { sumOfWrongTokens, withFault } from '../core/faults.js';

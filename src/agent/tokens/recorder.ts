@@ -7,7 +7,7 @@
 
 import type { TokenEntry } from '../../sdk/core/tokens/token-entry.js';
 import type { AcceptedTokens, TokenRefusal } from '../../sdk/core/tokens/token-log.js';
-import { HASH_BYTES } from '../../verify/log/merkle.js';
+import { HASH_BYTES } from '../../evidence/log/merkle.js';
 
 /** Gets null if the token may leave. */
 type Callback = (refusal: TokenRefusal | null) => void;

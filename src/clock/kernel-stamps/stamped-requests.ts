@@ -4,7 +4,7 @@
  */
 
 import { messageOf } from '../../base/thrown.js';
-import { NS_PER_MS } from '../../time/types.js';
+import { NS_PER_MS } from '../../base/time/types.js';
 import { readMono } from '../monotonic.js';
 import {
   sendThroughNode,

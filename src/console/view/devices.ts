@@ -5,7 +5,7 @@ import {
   type DeviceCondition,
   type EvidenceGap,
 } from '../../state-machine/audits/conditions.js';
-import type { Device } from '../../client/device-summary.js';
+import type { Device } from '../../operations/cluster-client/device-summary.js';
 import { length, signed } from './format.js';
 import type { Child, Tag } from './html.js';
 import { bilingual, type Language } from './language.js';

@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
-import { coverageChoices } from '../../auditor/coverage/records.js';
+import { coverageChoices } from '../../operations/auditor/coverage/records.js';
 import { versionFor } from '../../state-machine/orders/index.js';
 import { nodeVerifier } from '../../base/crypto.js';
-import { selectDevice } from '../../client/device-lookup.js';
-import { LogReader } from '../../client/log-reader.js';
-import { publishCoverage, type PublishedCoverage } from '../../procedures/coverage-publication.js';
-import { verifyGenesis } from '../../verify/genesis.js';
+import { selectDevice } from '../../operations/cluster-client/device-lookup.js';
+import { LogReader } from '../../operations/cluster-client/log-reader.js';
+import { publishCoverage, type PublishedCoverage } from '../../operations/procedures/coverage-publication.js';
+import { verifyGenesis } from '../../evidence/genesis.js';
 import type { LabCluster } from '../lab-cluster.js';
 import { SAMPLE_PDF } from '../rfc3161/sample-pdf.js';
 

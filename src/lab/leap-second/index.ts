@@ -3,11 +3,11 @@
  * reference announces the second and inserts it. No node is told anything else. Only the days until the end of the month are skipped.
  */
 
-import { LogReader } from '../../client/log-reader.js';
-import type { LeapEntry, LeapTable } from '../../time/leap-table.js';
-import { NS_PER_S, taiNs } from '../../time/types.js';
-import { formatUtc } from '../../time/utc-label.js';
-import { recordOf } from '../../verify/log/audit-records.js';
+import { LogReader } from '../../operations/cluster-client/log-reader.js';
+import type { LeapEntry, LeapTable } from '../../base/time/leap-table.js';
+import { NS_PER_S, taiNs } from '../../base/time/types.js';
+import { formatUtc } from '../../base/time/utc-label.js';
+import { recordOf } from '../../evidence/log/audit-records.js';
 import { withNextLeap } from '../lab-time.js';
 import type { Laboratory } from '../laboratory.js';
 import { isInserted, type LeapPassage } from './passage.js';

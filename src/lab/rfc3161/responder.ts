@@ -17,7 +17,7 @@ import {
   utf8String,
 } from '../../base/der.js';
 import { oids, taaOids } from '../../base/oids.js';
-import { readUnitCertificate } from '../../verify/time-stamp-token.js';
+import { readUnitCertificate } from '../../evidence/time-stamp-token.js';
 import { encodeGenTime, signToken } from './token.js';
 import type { TimeStampingUnit } from './unit.js';
 

@@ -2,8 +2,8 @@
 
 import { bytesOf, hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
-import { encodeTimeStampRequest } from '../../verify/token/request.js';
-import { readTimeStampResponse } from '../../verify/token/response.js';
+import { encodeTimeStampRequest } from '../../evidence/token/request.js';
+import { readTimeStampResponse } from '../../evidence/token/response.js';
 
 /** Its name in the laboratory's directory. */
 export const SAMPLE_PDF = 'sample-invoice.pdf';

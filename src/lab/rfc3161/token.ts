@@ -15,7 +15,7 @@ import {
   setOf,
 } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
-import { NS_PER_MS, NS_PER_S } from '../../time/types.js';
+import { NS_PER_MS, NS_PER_S } from '../../base/time/types.js';
 
 export interface TokenSigning {
   readonly hash: { readonly name: string; readonly oid: string };

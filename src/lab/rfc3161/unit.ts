@@ -2,10 +2,14 @@
 
 import type { KeyObject } from 'node:crypto';
 import { oids } from '../../base/oids.js';
-import { createRoot, type Validity } from '../../pki/ca.js';
-import { assembleSigned, certificateToBeSigned, encodeName } from '../../pki/certificate-encoding.js';
-import { generateKey, softwareSigner, spkiOf } from '../../pki/signer.js';
-import { DAY_S } from '../../time/types.js';
+import { createRoot, type Validity } from '../../platform/pki/ca.js';
+import {
+  assembleSigned,
+  certificateToBeSigned,
+  encodeName,
+} from '../../platform/pki/certificate-encoding.js';
+import { generateKey, softwareSigner, spkiOf } from '../../platform/pki/signer.js';
+import { DAY_S } from '../../base/time/types.js';
 
 export interface TimeStampingUnit {
   /** DER certificate of the root: the `-CAfile` of `openssl ts -verify`. */

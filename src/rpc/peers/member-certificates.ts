@@ -14,7 +14,7 @@ import { equalBytes } from '../../base/bytes.js';
 import { posixLabel } from '../../base/calendar.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { asError } from '../../base/thrown.js';
-import { peerOf, PeerRefusedError, type Peer } from '../../verify/peer.js';
+import { peerOf, PeerRefusedError, type Peer } from '../../evidence/peer.js';
 import {
   CertificateError,
   checkChain,

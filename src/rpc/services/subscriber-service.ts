@@ -4,16 +4,16 @@
  */
 
 import { noticeTime } from '../../state-machine/subscribers/outbox.js';
-import { EVERYBODY } from '../../register/entry.js';
+import { EVERYBODY } from '../../state-machine/register/entry.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
-import type { Concern } from '../../history/concerns/concern.js';
-import { NS_PER_S } from '../../time/types.js';
-import { recordOf } from '../../verify/log/audit-records.js';
-import { bytesOf, countOf, textOf } from '../../wire/fields.js';
-import type { Concern as ConcernMessage } from '../../wire/gen/taa/v1/Concern.js';
-import type { GetClockResponse } from '../../wire/gen/taa/v1/GetClockResponse.js';
-import type { StoredDocument } from '../../wire/gen/taa/v1/StoredDocument.js';
-import type { SubscriberServiceDefinition } from '../../wire/gen/taa/v1/SubscriberService.js';
+import type { Concern } from '../../reporting/history/concerns/concern.js';
+import { NS_PER_S } from '../../base/time/types.js';
+import { recordOf } from '../../evidence/log/audit-records.js';
+import { bytesOf, countOf, textOf } from '../../platform/wire/fields.js';
+import type { Concern as ConcernMessage } from '../../platform/wire/gen/taa/v1/Concern.js';
+import type { GetClockResponse } from '../../platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { StoredDocument } from '../../platform/wire/gen/taa/v1/StoredDocument.js';
+import type { SubscriberServiceDefinition } from '../../platform/wire/gen/taa/v1/SubscriberService.js';
 import { clientToProto, subscriberToProto } from './admin-service.js';
 import { CallerScope, notInScope } from './caller-scope.js';
 import type { Caller, ClockMessage, NodeBackend } from '../backend.js';

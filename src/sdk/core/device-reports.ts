@@ -5,11 +5,11 @@
 
 import { equalBytes } from '../../base/bytes.js';
 import { saltedHash } from '../../base/salted-hash.js';
-import { HOUR, MINUTE, NS_PER_S, clamp, type MonoNs, type TaiNs } from '../../time/types.js';
-import { MAX_ANNOUNCED_UNITS, encodeDeviceReport } from '../../verify/device-reports.js';
-import type { DeviceReport, SignerProblem, TokenFault, WrongTokens } from '../../verify/device-reports.js';
-import { encodeUnits, type Units } from '../../verify/moment/units.js';
-import type { DeviceStateMessage } from '../../wire/messages.js';
+import { HOUR, MINUTE, NS_PER_S, clamp, type MonoNs, type TaiNs } from '../../base/time/types.js';
+import { MAX_ANNOUNCED_UNITS, encodeDeviceReport } from '../../evidence/device-reports.js';
+import type { DeviceReport, SignerProblem, TokenFault, WrongTokens } from '../../evidence/device-reports.js';
+import { encodeUnits, type Units } from '../../evidence/moment/units.js';
+import type { DeviceStateMessage } from '../../platform/wire/messages.js';
 import type { Effects } from './effects.js';
 import type { ClientPorts } from './events.js';
 import type { LiveSession, NodeLink } from './node-link.js';

@@ -13,11 +13,11 @@
  */
 
 import { equalBytes } from '../../base/bytes.js';
-import { HOUR, type MonoNs } from '../../time/types.js';
-import { readCheckpoint } from '../../verify/log/checkpoint.js';
-import { verifyConsistency } from '../../verify/log/merkle.js';
-import { decodeReceipt } from '../../verify/log/receipt.js';
-import { decodeRecoveryOrder } from '../../verify/members/recovery.js';
+import { HOUR, type MonoNs } from '../../base/time/types.js';
+import { readCheckpoint } from '../../evidence/log/checkpoint.js';
+import { verifyConsistency } from '../../evidence/log/merkle.js';
+import { decodeReceipt } from '../../evidence/log/receipt.js';
+import { decodeRecoveryOrder } from '../../evidence/members/recovery.js';
 import type { Arrival, VerifiedCertificate } from './events.js';
 
 /** Bounds the calls after a time without proofs. The base and the newest receipts are kept. */

@@ -4,8 +4,8 @@
  */
 
 import { messageOf } from '../../base/thrown.js';
-import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '../../time/types.js';
-import type { OutcomeMessage } from '../../wire/messages.js';
+import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '../../base/time/types.js';
+import type { OutcomeMessage } from '../../platform/wire/messages.js';
 import type { RequestedAudit } from './audit-schedule.js';
 import { CertificateQueue } from './certificate-queue.js';
 import type { Effects } from './effects.js';

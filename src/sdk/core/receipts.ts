@@ -5,16 +5,16 @@
  */
 
 import { equalBytes } from '../../base/bytes.js';
-import { taiNs } from '../../time/types.js';
+import { taiNs } from '../../base/time/types.js';
 import {
   verifyCertificateBundle,
   type BundleTrust,
   type VerifiedBundle,
-} from '../../verify/certificate/bundle.js';
+} from '../../evidence/certificate/bundle.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
-import type { TimeAuditStatement } from '../../verify/certificate/statement.js';
-import { certificateIn, clientStatementOf, recordOf } from '../../verify/log/audit-records.js';
-import { recordingKeysIn } from '../../verify/token-lists.js';
+import type { TimeAuditStatement } from '../../evidence/certificate/statement.js';
+import { certificateIn, clientStatementOf, recordOf } from '../../evidence/log/audit-records.js';
+import { recordingKeysIn } from '../../evidence/token-lists.js';
 import type { ReceiptClaim, VerifiedCertificate } from './events.js';
 
 type AuditNumber = Pick<ReceiptClaim, 'device' | 'sequence'>;

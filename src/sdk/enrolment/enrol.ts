@@ -5,14 +5,14 @@ import { equalBytes, hexOf } from '../../base/bytes.js';
 import { posixLabel } from '../../base/calendar.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { CertificateError, checkChain, parseCertificate, type Certificate } from '../../base/x509.js';
-import { ownChain } from '../../files/certificate-chain.js';
+import { ownChain } from '../../platform/files/certificate-chain.js';
 import {
   EnrolmentFileError,
   formatEnrolment,
   parseEnrolment,
   type EnrolmentFile,
-} from '../../files/enrolment-file.js';
-import type { Genesis } from '../../verify/genesis.js';
+} from '../../platform/files/enrolment-file.js';
+import type { Genesis } from '../../evidence/genesis.js';
 import { SdkError, type SdkErrorCode } from '../errors.js';
 import { checkOptions, openGenesis, type ConnectOptions, type Endpoint } from '../options.js';
 import { parseCertificates, parsePrivateKey, spkiOf } from '../tls.js';

@@ -2,8 +2,8 @@
 
 import { dirname, join } from 'node:path';
 import { messageOf } from '../../base/thrown.js';
-import { NamedFileError, fileKinds, readNamedText } from '../../files/named-file.js';
-import { makeDirectorySync, writeNewFile, writeFileAtomicallySync } from '../../files/new-file.js';
+import { NamedFileError, fileKinds, readNamedText } from '../../platform/files/named-file.js';
+import { makeDirectorySync, writeNewFile, writeFileAtomicallySync } from '../../platform/files/new-file.js';
 import { SdkError, type SdkErrorCode } from '../errors.js';
 
 export const filesIn = (directory: string) => ({

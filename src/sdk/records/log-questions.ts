@@ -2,10 +2,10 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { equalBytes, hexOf } from '../../base/bytes.js';
-import { recordOf } from '../../verify/log/audit-records.js';
-import { HASH_BYTES, leafHash, verifyConsistency, verifyInclusion } from '../../verify/log/merkle.js';
-import type { ProvenLeaf } from '../../verify/log/receipt.js';
-import { countsFor, tokenListIn } from '../../verify/token-lists.js';
+import { recordOf } from '../../evidence/log/audit-records.js';
+import { HASH_BYTES, leafHash, verifyConsistency, verifyInclusion } from '../../evidence/log/merkle.js';
+import type { ProvenLeaf } from '../../evidence/log/receipt.js';
+import { countsFor, tokenListIn } from '../../evidence/token-lists.js';
 import type { LogView } from '../core/log-watch.js';
 import type { TokenEntry } from '../core/tokens/token-entry.js';
 import type { ProvenList, Tree } from '../store/proven-lists.js';

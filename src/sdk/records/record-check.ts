@@ -14,11 +14,11 @@
 
 import { decode, type CborMap } from '../../base/cbor.js';
 import { messageOf } from '../../base/thrown.js';
-import { builtinLeapTable } from '../../time/leap-table.js';
-import { taiNs } from '../../time/types.js';
-import { formatUtc } from '../../time/utc-label.js';
-import { readCheckpoint } from '../../verify/log/checkpoint.js';
-import { readProvenLeaf } from '../../verify/log/receipt.js';
+import { builtinLeapTable } from '../../base/time/leap-table.js';
+import { taiNs } from '../../base/time/types.js';
+import { formatUtc } from '../../base/time/utc-label.js';
+import { readCheckpoint } from '../../evidence/log/checkpoint.js';
+import { readProvenLeaf } from '../../evidence/log/receipt.js';
 import type { Arrival } from '../core/events.js';
 import { EXPIRED_FILE, UNCHECKED_FOLDER, type TokenEntry } from '../core/tokens/token-entry.js';
 import type { TokenLogStatus } from '../core/tokens/token-log.js';

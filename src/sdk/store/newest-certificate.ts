@@ -1,6 +1,6 @@
 /** Tracks a TSA's newest certificate: from this run or, before the first one arrives, from its store. */
 
-import type { BundleTrust } from '../../verify/certificate/bundle.js';
+import type { BundleTrust } from '../../evidence/certificate/bundle.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import type { CertificateStore } from './certificate-store.js';
 import type { VerifiedCertificate } from '../core/events.js';

@@ -10,11 +10,11 @@ import { dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { hexOf } from '../../base/bytes.js';
 import { messageOf } from '../../base/thrown.js';
-import { makeDirectory, syncDirectory } from '../../files/atomic-file.js';
-import { builtinLeapTable } from '../../time/leap-table.js';
-import { taiNs } from '../../time/types.js';
-import { formatUtc } from '../../time/utc-label.js';
-import { HASH_BYTES } from '../../verify/log/merkle.js';
+import { makeDirectory, syncDirectory } from '../../platform/files/atomic-file.js';
+import { builtinLeapTable } from '../../base/time/leap-table.js';
+import { taiNs } from '../../base/time/types.js';
+import { formatUtc } from '../../base/time/utc-label.js';
+import { HASH_BYTES } from '../../evidence/log/merkle.js';
 import { EXPIRED_FILE, type TokenEntry } from '../core/tokens/token-entry.js';
 import { isMissing, nullIfMissing } from './durable-file.js';
 

@@ -1,13 +1,13 @@
 /**
  * The state of a device, which every measurement records from version 6 on: its last failed audit, how often its permission to issue was
  * restricted, and its time-stamping units. Two passed audits with the same state prove, without any other record, that nothing changed
- * between them (src/verify/moment/index.ts). From version 8 on, a `standing` record says the same without an audit.
+ * between them (src/evidence/moment/index.ts). From version 8 on, a `standing` record says the same without an audit.
  */
 
-import { DAY, MINUTE } from '../../time/types.js';
-import { hasFeature } from '../../verify/features.js';
-import type { RecordedDeviceHistory } from '../../verify/log/audit-records.js';
-import { STOPS_SETTLE_AFTER } from '../../verify/moment/restriction.js';
+import { DAY, MINUTE } from '../../base/time/types.js';
+import { hasFeature } from '../../evidence/features.js';
+import type { RecordedDeviceHistory } from '../../evidence/log/audit-records.js';
+import { STOPS_SETTLE_AFTER } from '../../evidence/moment/restriction.js';
 import type { ApplyContext } from '../apply-context.js';
 import type { Audit, Device } from '../model.js';
 import type { RecordFields } from '../records.js';

@@ -4,8 +4,8 @@
  */
 
 import type { CborReader } from '../../base/cbor-reader.js';
-import { NS_PER_S } from '../../time/types.js';
-import { hasFeature, introducesFeature } from '../../verify/features.js';
+import { NS_PER_S } from '../../base/time/types.js';
+import { hasFeature, introducesFeature } from '../../evidence/features.js';
 import type { ApplyContext } from '../apply-context.js';
 import type { Audit, Device } from '../model.js';
 import type { RecordFields } from '../records.js';

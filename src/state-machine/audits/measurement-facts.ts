@@ -2,7 +2,7 @@
 
 import { CborError } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
-import type { ClockReading, TaiNs } from '../../time/types.js';
+import type { ClockReading, TaiNs } from '../../base/time/types.js';
 import { isInstant, MAX_LENGTH } from '../commands/values.js';
 import type { AuditSample, MeasurementFacts } from '../model.js';
 import { factFields } from '../records/audits.js';

@@ -1,14 +1,14 @@
 /**
- * A device's account of token lists (src/verify/token-lists.ts). Lists stay in the ledger for ever, so each device has a quota, which is
+ * A device's account of token lists (src/evidence/token-lists.ts). Lists stay in the ledger for ever, so each device has a quota, which is
  * enforced by the generic cell rate algorithm. The device enforces the same quota before a token leaves. The cluster is a little more
  * generous, so that it has room for every token that did leave.
  */
 
 import type { CborReader } from '../../base/cbor-reader.js';
-import { MINUTE, NS_PER_S } from '../../time/types.js';
-import type { TokenList } from '../../verify/device-reports.js';
-import { hasFeature } from '../../verify/features.js';
-import { certifyingAfter, hashCount, type Certifying, type TokenQuota } from '../../verify/token-lists.js';
+import { MINUTE, NS_PER_S } from '../../base/time/types.js';
+import type { TokenList } from '../../evidence/device-reports.js';
+import { hasFeature } from '../../evidence/features.js';
+import { certifyingAfter, hashCount, type Certifying, type TokenQuota } from '../../evidence/token-lists.js';
 import type { ApplyContext } from '../apply-context.js';
 import type { TokenLog } from '../model.js';
 

@@ -5,13 +5,13 @@
 
 import type { CborInput, CborObject } from '../../base/cbor.js';
 import { asBytes, type CborReader } from '../../base/cbor-reader.js';
-import { formatMonth, type Month } from '../../time/month.js';
-import type { TaiNs } from '../../time/types.js';
-import { readStatements } from '../../verify/coverage/tree.js';
-import { hasFeature } from '../../verify/features.js';
-import { MAX_NOTE_BYTES } from '../../verify/log/note.js';
-import { MAX_RECOVERY_BYTES } from '../../verify/members/recovery.js';
-import { MAX_UNITS_BYTES } from '../../verify/moment/units.js';
+import { formatMonth, type Month } from '../../base/time/month.js';
+import type { TaiNs } from '../../base/time/types.js';
+import { readStatements } from '../../evidence/coverage/tree.js';
+import { hasFeature } from '../../evidence/features.js';
+import { MAX_NOTE_BYTES } from '../../evidence/log/note.js';
+import { MAX_RECOVERY_BYTES } from '../../evidence/members/recovery.js';
+import { MAX_UNITS_BYTES } from '../../evidence/moment/units.js';
 import { readAnchorAttempt } from '../anchors.js';
 import { factsBody, readFacts } from '../audits/measurement-facts.js';
 import { MAX_TLS_CERTIFICATE } from '../expiry/commands.js';
@@ -160,7 +160,7 @@ export const nodeCommands = {
   noticesSent: command(6, (reader): { results: readonly ReturnType<typeof readNoticeSent>[] } => ({
     results: reader.maps('results', readNoticeSent, MAX_NOTICES_SENT),
   })),
-  /** The report of a subscriber on one month, derived from the log (src/report). Its `number` increases with each correction. */
+  /** The report of a subscriber on one month, derived from the log (src/reporting/reports). Its `number` increases with each correction. */
   report: command(
     6,
     (reader) => ({
@@ -181,7 +181,7 @@ export const nodeCommands = {
     version: reader.uint('version'),
     note: reader.bytes('note', { max: MAX_NOTE_BYTES }),
   })),
-  /** The file of `taad recover`, see src/verify/members/recovery.ts. From version 7 on, `at` says when it was carried out. */
+  /** The file of `taad recover`, see src/evidence/members/recovery.ts. From version 7 on, `at` says when it was carried out. */
   recovery: command(5, (reader, version): { file: Uint8Array; at?: TaiNs | undefined } => ({
     file: reader.bytes('file', { max: MAX_RECOVERY_BYTES }),
     ...(hasFeature(version, 'recoveryHolds') && reader.has('at') && { at: readInstant(reader, 'at') }),

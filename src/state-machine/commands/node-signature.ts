@@ -12,8 +12,8 @@
  */
 
 import { bytesOf, concat } from '../../base/bytes.js';
-import { hasFeature } from '../../verify/features.js';
-import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
+import { hasFeature } from '../../evidence/features.js';
+import { ed25519Spki } from '../../evidence/log/checkpoint-policy.js';
 import { sha256, type SignatureVerifier } from '../../base/crypto.js';
 import type { Command } from './commands.js';
 

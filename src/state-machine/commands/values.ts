@@ -2,8 +2,8 @@
 
 import { CborError, type CborValue } from '../../base/cbor.js';
 import { type CborReader, asInt64 } from '../../base/cbor-reader.js';
-import { parseMonth, type Month } from '../../time/month.js';
-import { durNs, taiNs, type DurNs, type TaiNs } from '../../time/types.js';
+import { parseMonth, type Month } from '../../base/time/month.js';
+import { durNs, taiNs, type DurNs, type TaiNs } from '../../base/time/types.js';
 
 const MAX_INSTANT = 1n << 62n;
 export const MAX_LENGTH = 1n << 60n;

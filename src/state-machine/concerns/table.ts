@@ -1,9 +1,9 @@
 /**
  * The table of concerns: every restriction, compromise and incident that affects a subscriber. Each kind reaches the subscriber as notices,
- * on its console and in its monthly report. The last two show what src/history/concerns reads from the records listed here.
+ * on its console and in its monthly report. The last two show what src/reporting/history/concerns reads from the records listed here.
  *
  * No kind can be left out of one of the three: the compiler requires a line here for every record type, and a reader for every kind of
- * concern. test/quick/history/concerns.test.ts requires a scenario for each, which must reach all three.
+ * concern. test/quick/reporting/history/concerns.test.ts requires a scenario for each, which must reach all three.
  */
 
 import type { RecordType } from '../records.js';

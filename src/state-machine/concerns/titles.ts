@@ -2,8 +2,8 @@
 
 import { concerns } from './table.js';
 import type { Language } from '../../base/language.js';
-import { incidentCauses } from '../../register/kinds.js';
-import type { Doubt } from '../../verify/doubts/doubt.js';
+import { incidentCauses } from '../register/kinds.js';
+import type { Doubt } from '../../evidence/doubts/doubt.js';
 
 type Translations = Readonly<Record<Language, string>>;
 

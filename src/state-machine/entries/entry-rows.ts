@@ -12,8 +12,8 @@ import {
   readers,
   type Entry,
   type Outcome,
-} from '../../register/entry.js';
-import { entryKindNames } from '../../register/kinds.js';
+} from '../register/entry.js';
+import { entryKindNames } from '../register/kinds.js';
 import { malformedState } from '../errors.js';
 
 /** The most entries that the state keeps. */

@@ -4,7 +4,7 @@ import type { LeafIndex } from '../../audit/types.js';
 import { hexOf } from '../../base/bytes.js';
 import type { CborObject } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
-import type { Entry } from '../../register/entry.js';
+import type { Entry } from '../register/entry.js';
 import { packEntries, unpackEntries } from './entry-rows.js';
 import { malformedState } from '../errors.js';
 import {

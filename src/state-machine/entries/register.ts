@@ -11,11 +11,11 @@ import {
   MAX_SUBSCRIBERS,
   type Entry,
   type EntryFields,
-} from '../../register/entry.js';
-import { type IncidentCause, entryKinds, firstStage, type EntryKind } from '../../register/kinds.js';
-import { NS_PER_S, type TaiNs } from '../../time/types.js';
-import { hasFeature } from '../../verify/features.js';
-import { personNamed } from '../../verify/members/people.js';
+} from '../register/entry.js';
+import { type IncidentCause, entryKinds, firstStage, type EntryKind } from '../register/kinds.js';
+import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
+import { hasFeature } from '../../evidence/features.js';
+import { personNamed } from '../../evidence/members/people.js';
 import { MAX_ENTRIES } from './entry-rows.js';
 import { refuse, type CommandRefusal } from '../refusals.js';
 import { MAX_DOCUMENTS, MAX_ERASED, type NamedDocument, type RegisterState } from './register-state.js';
@@ -182,7 +182,7 @@ export function openIncident(context: ApplyContext, incident: Incident): number 
 
 /**
  * Adds a document to those that every node keeps and that a new node fetches from the others. The proposer has made sure that a majority
- * has it on disk (src/node/catch-up/documents.ts). An erased document may be added again.
+ * has it on disk (src/node/core/catch-up/documents.ts). An erased document may be added again.
  * @returns false if the list is full
  */
 export function registerDocument({ state }: ApplyContext, document: NamedDocument): boolean {

@@ -8,9 +8,9 @@
 import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import type { Certificate } from '../../base/x509.js';
-import { isIssuedLater } from '../../verify/certificate-expiry.js';
-import { peerOf, PeerRefusedError, type Peer } from '../../verify/peer.js';
-import { isIssuedUnder, trustedRoots } from '../../verify/roots.js';
+import { isIssuedLater } from '../../evidence/certificate-expiry.js';
+import { peerOf, PeerRefusedError, type Peer } from '../../evidence/peer.js';
+import { isIssuedUnder, trustedRoots } from '../../evidence/roots.js';
 import type { ApplyContext } from '../apply-context.js';
 import { memberInForce } from '../members/members.js';
 import { isKeyRetired } from '../members/retired-keys.js';

@@ -2,9 +2,9 @@
 
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
-import { formatIdentity, type Identity } from '../../verify/identity.js';
-import type { Member } from '../../verify/members/membership.js';
-import { personNamed, type Person } from '../../verify/members/people.js';
+import { formatIdentity, type Identity } from '../../evidence/identity.js';
+import type { Member } from '../../evidence/members/membership.js';
+import { personNamed, type Person } from '../../evidence/members/people.js';
 import { currentMembership, memberInForce } from '../members/members.js';
 import { tlsKeyInForce } from '../members/tls-keys.js';
 import type { Device } from '../model.js';

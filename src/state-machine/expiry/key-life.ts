@@ -4,8 +4,8 @@
  */
 
 import { posixSeconds, type PosixSeconds } from '../../base/calendar.js';
-import { NS_PER_S } from '../../time/types.js';
-import { hasFeature } from '../../verify/features.js';
+import { NS_PER_S } from '../../base/time/types.js';
+import { hasFeature } from '../../evidence/features.js';
 import type { ApplyContext } from '../apply-context.js';
 import { memberInForce } from '../members/members.js';
 import type { Device } from '../model.js';

@@ -3,10 +3,10 @@
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { posixSeconds, type PosixSeconds } from '../../base/calendar.js';
 import { sha256 } from '../../base/crypto.js';
-import { leapCoverageEnd } from '../../time/leap-renewal.js';
-import { isFinalList } from '../../time/leap-table.js';
-import { DAY_S } from '../../time/types.js';
-import { readUnitCertificate } from '../../verify/time-stamp-token.js';
+import { leapCoverageEnd } from '../../base/time/leap-renewal.js';
+import { isFinalList } from '../../base/time/leap-table.js';
+import { DAY_S } from '../../base/time/types.js';
+import { readUnitCertificate } from '../../evidence/time-stamp-token.js';
 import { currentMembership } from '../members/members.js';
 import { unitsToEnter } from '../units.js';
 import type { Device } from '../model.js';

@@ -3,7 +3,7 @@
 import type { PosixSeconds } from '../../base/calendar.js';
 import type { EncodedCbor } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
-import { hasFeature } from '../../verify/features.js';
+import { hasFeature } from '../../evidence/features.js';
 import { encodedOnce } from '../audits/snapshot.js';
 import { readMapOf } from '../snapshot-readers.js';
 

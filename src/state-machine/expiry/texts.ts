@@ -2,7 +2,7 @@
 
 import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
 import type { Language } from '../../base/language.js';
-import { daysLeft, WARNING_DAYS } from '../../verify/certificate-expiry.js';
+import { daysLeft, WARNING_DAYS } from '../../evidence/certificate-expiry.js';
 import { urgencies, urgencyOf, type Expiry, type Urgency } from './expiry.js';
 
 type Text = Readonly<Record<Language, string>>;

@@ -3,7 +3,7 @@
 import { equalBytes } from '../../base/bytes.js';
 import type { PosixSeconds } from '../../base/calendar.js';
 import { sha256 } from '../../base/crypto.js';
-import type { Identity } from '../../verify/identity.js';
+import type { Identity } from '../../evidence/identity.js';
 import { viewOf } from '../members/members.js';
 import { isKeyRetired } from '../members/retired-keys.js';
 import {

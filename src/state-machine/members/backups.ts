@@ -3,8 +3,8 @@
 import type { LeafIndex } from '../../audit/types.js';
 import type { CborObject, CborValue } from '../../base/cbor.js';
 import { readMap, type CborReader } from '../../base/cbor-reader.js';
-import type { TaiNs } from '../../time/types.js';
-import { firstVersionWith, hasFeature } from '../../verify/features.js';
+import type { TaiNs } from '../../base/time/types.js';
+import { firstVersionWith, hasFeature } from '../../evidence/features.js';
 import { asMap } from '../snapshot-readers.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { readInstant } from '../commands/values.js';

@@ -5,17 +5,17 @@
  */
 
 import { equalBytes } from '../../base/bytes.js';
-import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
-import { membershipAfter, recoveryOf, type MembershipStep } from '../../verify/members/membership-chain.js';
+import type { CheckpointPolicy } from '../../evidence/log/checkpoint-policy.js';
+import { membershipAfter, recoveryOf, type MembershipStep } from '../../evidence/members/membership-chain.js';
 import {
   memberOf,
   policyOfMembership,
   type FormerMember,
   type Member,
   type Membership,
-} from '../../verify/members/membership.js';
-import type { SignedOrder } from '../../verify/orders.js';
-import type { MemberSignature } from '../../verify/members/recovery.js';
+} from '../../evidence/members/membership.js';
+import type { SignedOrder } from '../../evidence/orders.js';
+import type { MemberSignature } from '../../evidence/members/recovery.js';
 import type { MembershipView } from '../api.js';
 import type { State } from '../state.js';
 

@@ -1,8 +1,8 @@
 /** Applies the commands in which nodes report on themselves and their clocks. */
 
 import { sha256 } from '../../base/crypto.js';
-import { hasFeature } from '../../verify/features.js';
-import { personNamed } from '../../verify/members/people.js';
+import { hasFeature } from '../../evidence/features.js';
+import { personNamed } from '../../evidence/members/people.js';
 import { voidForClock, voidForRun } from '../audits/apply.js';
 import { updateDoubts } from '../doubts.js';
 import { nodeReportBody } from './node-report.js';
@@ -113,7 +113,7 @@ export function labAppend(context: ApplyContext, { items }: Of<'labAppend'>): Co
   return accept(items.length === 0 ? null : context.recordLabItems(items));
 }
 
-/** Records a node's leap-second check, and whether the node uses the approved list. A node with another list does not issue (src/node). */
+/** Records a node's leap-second check, and whether the node uses the approved list. A node with another list does not issue (src/node/core). */
 export function leapCheck(context: ApplyContext, check: Of<'leapCheck'>): CommandOutcome {
   const approved = context.state.leap.table;
   // Null before the first approval, while every node uses its built-in table.

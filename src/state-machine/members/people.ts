@@ -1,20 +1,20 @@
 /**
- * The people of the cluster as replicated state. `changePeople` (src/verify/members/people.ts) decides what an order does, for
+ * The people of the cluster as replicated state. `changePeople` (src/evidence/members/people.ts) decides what an order does, for
  * apply and for verifiers alike. This file keeps the result, and the orders that appointed administrators: a verifier
  * needs them to accept orders of administrators whom the genesis does not name.
  */
 
-import type { Genesis } from '../../verify/genesis.js';
-import { MAX_STEP_PEOPLE } from '../../verify/members/membership-chain.js';
-import type { SignedOrder } from '../../verify/orders.js';
+import type { Genesis } from '../../evidence/genesis.js';
+import { MAX_STEP_PEOPLE } from '../../evidence/members/membership-chain.js';
+import type { SignedOrder } from '../../evidence/orders.js';
 import {
   changePeople,
   peopleOfGenesis,
   personNamed,
   unconfirmed,
   type People,
-} from '../../verify/members/people.js';
-import type { PersonOrder } from '../../verify/members/person-orders.js';
+} from '../../evidence/members/people.js';
+import type { PersonOrder } from '../../evidence/members/person-orders.js';
 import { isUnconfirmed } from '../approval/approvals.js';
 import type { GivenFor } from '../orders/kind.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';

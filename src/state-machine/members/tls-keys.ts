@@ -10,8 +10,8 @@ import { equalBytes } from '../../base/bytes.js';
 import type { CborObject } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
-import { hasFeature } from '../../verify/features.js';
-import type { Person } from '../../verify/members/people.js';
+import { hasFeature } from '../../evidence/features.js';
+import type { Person } from '../../evidence/members/people.js';
 
 export interface PersonTlsKey {
   readonly name: string;

@@ -1,6 +1,6 @@
-import { oneOf, orderFormat, orNull, text, uint, type Field } from '../../verify/order-fields.js';
-import { readFields, writeFields, type EntryFields } from '../../register/entry.js';
-import { entryKindNames, entryKinds, firstStage, stagesOf, versionOfKind } from '../../register/kinds.js';
+import { oneOf, orderFormat, orNull, text, uint, type Field } from '../../evidence/order-fields.js';
+import { readFields, writeFields, type EntryFields } from '../register/entry.js';
+import { entryKindNames, entryKinds, firstStage, stagesOf, versionOfKind } from '../register/kinds.js';
 import { checkAudienceKept, notifyEntryChange } from '../subscribers/entry-notices.js';
 import { accept, refuse } from '../refusals.js';
 import {

@@ -1,6 +1,6 @@
-import { oneOf, orderFormat, reason, uint } from '../../verify/order-fields.js';
-import { outcomes } from '../../register/entry.js';
-import { entryKindNames, entryKinds, versionOfKind } from '../../register/kinds.js';
+import { oneOf, orderFormat, reason, uint } from '../../evidence/order-fields.js';
+import { outcomes } from '../register/entry.js';
+import { entryKindNames, entryKinds, versionOfKind } from '../register/kinds.js';
 import { notifyEntryChange } from '../subscribers/entry-notices.js';
 import { accept } from '../refusals.js';
 import { findOpenEntry } from '../entries/register.js';

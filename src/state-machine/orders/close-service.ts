@@ -1,11 +1,11 @@
-import { bytes, optional, orderFormat, reason } from '../../verify/order-fields.js';
+import { bytes, optional, orderFormat, reason } from '../../evidence/order-fields.js';
 import { recordRoot } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { obstaclesToClosing } from '../subscribers/closing.js';
 import { notify } from '../subscribers/outbox.js';
 import { orderKind } from './kind.js';
 
-/** Closes the cluster for good, and writes the final root of the doubts (src/verify/doubts/closing.ts). */
+/** Closes the cluster for good, and writes the final root of the doubts (src/evidence/doubts/closing.ts). */
 export const closeService = orderKind(
   orderFormat<'closeService', { readonly successor?: Uint8Array | undefined; readonly reason: string }>(
     'closeService',

@@ -1,7 +1,7 @@
-import type { StatedPeriod } from '../../verify/doubts/decisions.js';
-import { statesNewBeginning, statesNewEnd } from '../../verify/doubts/measured-error.js';
-import { firstVersionWith } from '../../verify/features.js';
-import { optional, orderFormat, orNull, reason, uint } from '../../verify/order-fields.js';
+import type { StatedPeriod } from '../../evidence/doubts/decisions.js';
+import { statesNewBeginning, statesNewEnd } from '../../evidence/doubts/measured-error.js';
+import { firstVersionWith } from '../../evidence/features.js';
+import { optional, orderFormat, orNull, reason, uint } from '../../evidence/order-fields.js';
 import { decideDoubt, doubtsNumbered, fieldsOfDecision } from '../doubts.js';
 import { refuse } from '../refusals.js';
 import { instant } from './fields.js';
@@ -14,7 +14,7 @@ export interface DoubtCorrection extends StatedPeriod {
 
 /**
  * Replaces the period of a doubt, and puts a withdrawn or proposed one in force. Verifiers still show the period that was first reported.
- * From version 10 on, the times of a measured wrong clock are true times, and apply adds the error (src/verify/doubts/measured-error.ts).
+ * From version 10 on, the times of a measured wrong clock are true times, and apply adds the error (src/evidence/doubts/measured-error.ts).
  */
 export const correctDoubt = orderKind(
   orderFormat<'correctDoubt', DoubtCorrection>('correctDoubt', {

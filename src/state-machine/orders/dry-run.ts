@@ -6,13 +6,13 @@
 import { hexOf } from '../../base/bytes.js';
 import { parse } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
-import type { Genesis } from '../../verify/genesis.js';
-import { personNamed } from '../../verify/members/people.js';
+import type { Genesis } from '../../evidence/genesis.js';
+import { personNamed } from '../../evidence/members/people.js';
 import { refuse, type CommandOutcome, type CommandRefusal } from '../refusals.js';
 import type { State } from '../state.js';
 import { ApplyContext, type StateMachineDeps } from '../apply-context.js';
 import { propose, signaturesFor, voteOn } from '../approval/waiting-orders.js';
-import type { TaiNs } from '../../time/types.js';
+import type { TaiNs } from '../../base/time/types.js';
 import { mayOrder, applyOrder, decodeOrderStatement, type SubmittedOrder } from './index.js';
 
 export interface UnsignedOrder {

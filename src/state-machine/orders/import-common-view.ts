@@ -1,11 +1,11 @@
 import { sha256 } from '../../base/crypto.js';
-import { parseCggtts, type CggttsFile } from '../../time/cggtts.js';
-import { commonView } from '../../time/common-view.js';
-import { hasFeature } from '../../verify/features.js';
-import { orderFormat } from '../../verify/order-fields.js';
-import { NS_PER_S } from '../../time/types.js';
-import { storable } from '../../verify/doubts/record-fields.js';
-import { wrongPeriods, type WrongPeriod } from '../../verify/doubts/wrong-reference.js';
+import { parseCggtts, type CggttsFile } from '../../base/time/cggtts.js';
+import { commonView } from '../../base/time/common-view.js';
+import { hasFeature } from '../../evidence/features.js';
+import { orderFormat } from '../../evidence/order-fields.js';
+import { NS_PER_S } from '../../base/time/types.js';
+import { storable } from '../../evidence/doubts/record-fields.js';
+import { wrongPeriods, type WrongPeriod } from '../../evidence/doubts/wrong-reference.js';
 import type { ApplyContext } from '../apply-context.js';
 import { CommonViewFiles } from '../common-view-files.js';
 import { fileRulesOf, latin1, refuseUnreadable } from '../file-rules.js';

@@ -1,17 +1,17 @@
 /**
  * The list of all orders. Each order is defined once, in its own file. The type `Order`, the encoding, the permitted roles, the effects and
- * the auditors' checks all derive from this list. The fields of orders about members and people are declared in src/verify, which follows
- * them offline (see src/verify/members/membership-orders.ts for the reason).
+ * the auditors' checks all derive from this list. The fields of orders about members and people are declared in src/evidence, which follows
+ * them offline (see src/evidence/members/membership-orders.ts for the reason).
  */
 
 import type { LeafIndex } from '../../audit/types.js';
 import { CborError, type CborObject } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
 import { equalBytes } from '../../base/bytes.js';
-import type { Role } from '../../verify/identity.js';
-import { decodeOrder, encodeOrder, type OrderHead, type SignedOrder } from '../../verify/orders.js';
-import type { People, Person } from '../../verify/members/people.js';
-import { personOrders } from '../../verify/members/person-orders.js';
+import type { Role } from '../../evidence/identity.js';
+import { decodeOrder, encodeOrder, type OrderHead, type SignedOrder } from '../../evidence/orders.js';
+import type { People, Person } from '../../evidence/members/people.js';
+import { personOrders } from '../../evidence/members/person-orders.js';
 import { SINGLE_SIGNATURE, type ApprovalRequirement, type OrderAboutPerson } from '../approval/approvals.js';
 import type { Approvals } from '../model.js';
 import type { RecordType } from '../records.js';

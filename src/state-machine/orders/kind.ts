@@ -1,10 +1,10 @@
 /** The interface that defines one kind of order. Each kind has a file in this folder, and ./index.ts lists them. */
 
 import type { LeafIndex } from '../../audit/types.js';
-import type { OrderFormat } from '../../verify/order-fields.js';
-import type { SignedOrder } from '../../verify/orders.js';
-import type { People, Person } from '../../verify/members/people.js';
-import type { PersonRole } from '../../verify/members/person-orders.js';
+import type { OrderFormat } from '../../evidence/order-fields.js';
+import type { SignedOrder } from '../../evidence/orders.js';
+import type { People, Person } from '../../evidence/members/people.js';
+import type { PersonRole } from '../../evidence/members/person-orders.js';
 import type { Approvals } from '../model.js';
 import type { RecordFields, RecordType } from '../records.js';
 import type { CommandOutcome } from '../refusals.js';

@@ -1,6 +1,6 @@
-import { orderFormat, type Field } from '../../verify/order-fields.js';
-import { readFields, writeFields } from '../../register/entry.js';
-import { entryKindNames, entryKinds, firstStage, strictest, versionOfKind } from '../../register/kinds.js';
+import { orderFormat, type Field } from '../../evidence/order-fields.js';
+import { readFields, writeFields } from '../register/entry.js';
+import { entryKindNames, entryKinds, firstStage, strictest, versionOfKind } from '../register/kinds.js';
 import { notifyEntryChange } from '../subscribers/entry-notices.js';
 import { accept, refuse } from '../refusals.js';
 import { addEntry, documentsOf, checkNewEntries, type NewEntry } from '../entries/register.js';

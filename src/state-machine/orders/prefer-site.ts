@@ -1,9 +1,9 @@
-import { orderFormat, orNull, text } from '../../verify/order-fields.js';
+import { orderFormat, orNull, text } from '../../evidence/order-fields.js';
 import { viewOf } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';
 
-/** Sets the preferred site of the leader (null: none). The leader then transfers leadership there (src/node/membership/raft-target.ts). */
+/** Sets the preferred site of the leader (null: none). The leader then transfers leadership there (src/node/core/membership/raft-target.ts). */
 export const preferSite = orderKind(orderFormat('preferSite', { site: orNull(text({ min: 1, max: 64 })) }), {
   notes: { site: 'where the leader should be; `null`: anywhere' },
   roles: ['admin'],

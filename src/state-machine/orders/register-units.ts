@@ -1,13 +1,13 @@
 import { equalBytes } from '../../base/bytes.js';
-import { orderFormat, orNull, optional } from '../../verify/order-fields.js';
-import { decodeUnits, unitCertificatesIn } from '../../verify/moment/units.js';
+import { orderFormat, orNull, optional } from '../../evidence/order-fields.js';
+import { decodeUnits, unitCertificatesIn } from '../../evidence/moment/units.js';
 import { recordFailingUnits, recordHeldKeys } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { recordedHistoryOf } from '../audits/device-state.js';
 import { changeUnits, refusalOfUnits, readKeyHashes, refusalOfRecording, unitsAtVersion } from '../units.js';
 import { details, device } from './fields.js';
 import { orderKind } from './kind.js';
-import { firstVersionWith } from '../../verify/features.js';
+import { firstVersionWith } from '../../evidence/features.js';
 
 export interface UnitsChange {
   readonly device: string;
@@ -21,7 +21,7 @@ export interface UnitsChange {
 
 /**
  * Replaces the certificates of the device's time-stamping units. They name the TSA, so they are kept as a detached body, and the state
- * holds only the salted hash of the list (src/verify/moment/units.ts), the keys if the device is audited by token, and what ../units.ts needs.
+ * holds only the salted hash of the list (src/evidence/moment/units.ts), the keys if the device is audited by token, and what ../units.ts needs.
  */
 export const registerUnits = orderKind(
   orderFormat<'registerUnits', UnitsChange>('registerUnits', {

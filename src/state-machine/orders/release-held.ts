@@ -1,6 +1,6 @@
 import { asText } from '../../base/cbor-reader.js';
-import { orderFormat, reason, type Field } from '../../verify/order-fields.js';
-import { MAX_PEOPLE, type People } from '../../verify/members/people.js';
+import { orderFormat, reason, type Field } from '../../evidence/order-fields.js';
+import { MAX_PEOPLE, type People } from '../../evidence/members/people.js';
 import { updateDoubts } from '../doubts.js';
 import { endHold } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';

@@ -1,4 +1,4 @@
-import { orderFormat, uint, type Field } from '../../verify/order-fields.js';
+import { orderFormat, uint, type Field } from '../../evidence/order-fields.js';
 import { canApprove } from '../approval/approvals.js';
 import { changePolicy, newestKeyOf, policyFault, readChange, type PolicyChange } from '../policy.js';
 import { accept, refuse } from '../refusals.js';
@@ -24,7 +24,7 @@ export const setClusterPolicy = orderKind(
     approval: 'permits',
     record: 'clusterPolicy',
     // The record holds the whole new policy instead; auditors check it by applying the change to the previous one
-    // (src/auditor/checks/orders.ts).
+    // (src/operations/auditor/checks/orders.ts).
     recordFields: () => ({}),
     apply: (context, order, { record }) => {
       const { state, genesis } = context;

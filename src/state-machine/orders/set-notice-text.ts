@@ -1,4 +1,4 @@
-import { oneOf, orderFormat, orNull } from '../../verify/order-fields.js';
+import { oneOf, orderFormat, orNull } from '../../evidence/order-fields.js';
 import { noticeKinds, versionOfNotice } from '../subscribers/notice-kinds.js';
 import { textKey } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
@@ -9,7 +9,7 @@ import { orderKind } from './kind.js';
 export const MAX_TEXT_BYTES = 16_384;
 
 /**
- * Replaces the template of one kind of notice. Its variables are checked before the order is given (src/notices/template.ts), not here:
+ * Replaces the template of one kind of notice. Its variables are checked before the order is given (src/reporting/notices/template.ts), not here:
  * later programs know more variables, and all nodes must reach the same result.
  */
 export const setNoticeText = orderKind(

@@ -16,7 +16,7 @@ import {
   type CborReader,
   type LengthBounds,
 } from '../../base/cbor-reader.js';
-import { type DurNs, type TaiNs } from '../../time/types.js';
+import { type DurNs, type TaiNs } from '../../base/time/types.js';
 import { asInstant, asLength } from '../commands/values.js';
 import { CborError, type CborMap, type CborValue } from '../../base/cbor.js';
 

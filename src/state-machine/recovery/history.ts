@@ -3,9 +3,9 @@
 import type { LeafIndex } from '../../audit/types.js';
 import type { CborObject } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
-import { taiNs, type TaiNs } from '../../time/types.js';
-import { MAX_MEMBERSHIP_VERSION } from '../../verify/members/membership.js';
-import { decodeRecoveryOrder, orderedAt } from '../../verify/members/recovery.js';
+import { taiNs, type TaiNs } from '../../base/time/types.js';
+import { MAX_MEMBERSHIP_VERSION } from '../../evidence/members/membership.js';
+import { decodeRecoveryOrder, orderedAt } from '../../evidence/members/recovery.js';
 import { leafOrNull } from '../snapshot-readers.js';
 import type { State } from '../state.js';
 
@@ -37,7 +37,7 @@ export interface RecoveryView {
   readonly firstAudit: number | null;
   readonly isConfirmed: boolean | null;
   readonly incident: number | null;
-  /** False before version 7: then each node holds the devices and refuses the waiting orders itself (src/node/recovery). */
+  /** False before version 7: then each node holds the devices and refuses the waiting orders itself (src/node/core/recovery). */
   readonly isEnforcedByApply: boolean;
 }
 

@@ -5,10 +5,10 @@
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { NS_PER_S } from '../../time/types.js';
+import { NS_PER_S } from '../../base/time/types.js';
 import type { Recovery } from './history.js';
 
-/** A node audits a device at most ten times a second (src/node/sessions/audit-session.ts). */
+/** A node audits a device at most ten times a second (src/node/core/sessions/audit-session.ts). */
 const AUDITS_PER_SECOND = 10n;
 /** Covers clocks that differ by up to a day, at that rate. */
 const AUDIT_MARGIN = 1_000_000n;

@@ -9,11 +9,11 @@
 
 import type { CborReader } from '../../base/cbor-reader.js';
 import { posixLabel } from '../../base/calendar.js';
-import { builtinLeapTable, posixNsFromTai } from '../../time/leap-table.js';
-import { formatMonth } from '../../time/month.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
-import { dayOf, formatDay } from '../../verify/coverage/statement.js';
-import { CLOSING_WAIT, type Closing } from '../../verify/doubts/closing.js';
+import { builtinLeapTable, posixNsFromTai } from '../../base/time/leap-table.js';
+import { formatMonth } from '../../base/time/month.js';
+import { NS_PER_S, taiNs, type TaiNs } from '../../base/time/types.js';
+import { dayOf, formatDay } from '../../evidence/coverage/statement.js';
+import { CLOSING_WAIT, type Closing } from '../../evidence/doubts/closing.js';
 import type { Command } from '../commands/commands.js';
 import type { State } from '../state.js';
 import { monthOfTai } from './reports.js';

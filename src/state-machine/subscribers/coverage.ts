@@ -1,5 +1,5 @@
 /**
- * Which devices have opted in to coverage statements, and the day whose statements come next (src/verify/coverage). A day is recorded once
+ * Which devices have opted in to coverage statements, and the day whose statements come next (src/evidence/coverage). A day is recorded once
  * two nodes have derived the same bytes, so a single node can neither forge it nor hold it up.
  */
 
@@ -7,21 +7,21 @@ import { bytesOf, concat, equalBytes } from '../../base/bytes.js';
 import type { CborObject } from '../../base/cbor.js';
 import { orNull, type CborReader } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
-import { SALT_BYTES } from '../../verify/coverage/file.js';
+import { SALT_BYTES } from '../../evidence/coverage/file.js';
 import {
   dayOf,
   decodeCoverageStatement,
   dueAt,
   hasRecordingUnit,
   type CoverageTask,
-} from '../../verify/coverage/statement.js';
-import { hasFeature, introducesFeature } from '../../verify/features.js';
+} from '../../evidence/coverage/statement.js';
+import { hasFeature, introducesFeature } from '../../evidence/features.js';
 import {
   digestOfStatements,
   encodeDayStatements,
   MAX_COVERED_DEVICES,
   treeOf,
-} from '../../verify/coverage/tree.js';
+} from '../../evidence/coverage/tree.js';
 import type { ApplyContext } from '../apply-context.js';
 import { recordDeviceState } from '../audits/device-state.js';
 import { leasesOf } from '../audits/leases.js';

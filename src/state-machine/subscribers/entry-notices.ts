@@ -5,9 +5,9 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
-import { EVERYBODY, type Entry } from '../../register/entry.js';
-import { taiNs } from '../../time/types.js';
-import { hasFeature } from '../../verify/features.js';
+import { EVERYBODY, type Entry } from '../register/entry.js';
+import { taiNs } from '../../base/time/types.js';
+import { hasFeature } from '../../evidence/features.js';
 import { notify } from './outbox.js';
 import { refuse, type CommandRefusal } from '../refusals.js';
 import { markReportsAffectedSince } from './reports.js';

@@ -1,13 +1,13 @@
 /**
  * Interruptions of the service for everybody, a site, a subscriber or a device. They are ordered, announced in advance unless they are
  * emergencies, and begin and end by cluster time. Affected devices are stopped as by a stop order, so that the evidence about their
- * time-stamps shows it (src/verify/moment/restriction.ts).
+ * time-stamps shows it (src/evidence/moment/restriction.ts).
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import type { TaiNs } from '../../time/types.js';
-import { hasFeature } from '../../verify/features.js';
-import type { Member } from '../../verify/members/membership.js';
+import type { TaiNs } from '../../base/time/types.js';
+import { hasFeature } from '../../evidence/features.js';
+import type { Member } from '../../evidence/members/membership.js';
 import { voidForStop } from '../audits/apply.js';
 import { viewOf } from '../members/members.js';
 import type { Device } from '../model.js';

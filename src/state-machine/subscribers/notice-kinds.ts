@@ -1,9 +1,9 @@
 /**
  * The kinds of notices and their facts. A notice states in plain values what happened; its text is rendered when it is sent, in the
- * recipient's language (src/notices). All values are stored in the log, so none of them may name a person or a client.
+ * recipient's language (src/reporting/notices). All values are stored in the log, so none of them may name a person or a client.
  */
 
-import type { TaiNs } from '../../time/types.js';
+import type { TaiNs } from '../../base/time/types.js';
 import type { AuditPolicy, Device } from '../model.js';
 
 /** The scope of a suspension, an interruption or a termination. An absent field means all sites or all devices. */

@@ -4,7 +4,7 @@
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
+import { NS_PER_S, taiNs, type TaiNs } from '../../base/time/types.js';
 import { versionOfNotice, type NoticeFacts, type NoticeKind } from './notice-kinds.js';
 import { recordExpiredNotices } from './expired-notices.js';
 import type { SubscriberState } from './subscribers.js';

@@ -1,13 +1,13 @@
 /**
- * The recorded monthly reports (src/report). Nodes derive them from the log and submit only their hashes. Apply checks each report's
+ * The recorded monthly reports (src/reporting/reports). Nodes derive them from the log and submit only their hashes. Apply checks each report's
  * number, so that a month never has two reports with the same number, whichever node makes them or leads.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
-import { beginningOf, formatMonth, monthAt, type Month } from '../../time/month.js';
-import { NS_PER_S, type TaiNs } from '../../time/types.js';
-import { hasFeature } from '../../verify/features.js';
+import { beginningOf, formatMonth, monthAt, type Month } from '../../base/time/month.js';
+import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
+import { hasFeature } from '../../evidence/features.js';
 import { currentMembership, knownMember } from '../members/members.js';
 import { notify } from './outbox.js';
 import { MAX_DOCUMENTS } from '../entries/register-state.js';

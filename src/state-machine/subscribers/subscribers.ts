@@ -2,7 +2,7 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
-import { isNoticeSigned } from '../../verify/device-statements.js';
+import { isNoticeSigned } from '../../evidence/device-statements.js';
 import { noticesTo, type Notice, type Outbox } from './outbox.js';
 import { noticeLeaf } from '../recovery/numbers.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';

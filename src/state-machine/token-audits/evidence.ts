@@ -2,9 +2,9 @@
 
 import { equalBytes } from '../../base/bytes.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
-import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
-import { readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
-import { tokenFault, type TokenFacts } from '../../verify/token/audit.js';
+import type { CheckpointPolicy } from '../../evidence/log/checkpoint-policy.js';
+import { readCheckpoint, verifyCheckpoint } from '../../evidence/log/checkpoint.js';
+import { tokenFault, type TokenFacts } from '../../evidence/token/audit.js';
 import type { ApplyContext } from '../apply-context.js';
 import { bestSample, measuredAt } from '../audits/verdict.js';
 import { policyAt } from '../members/members.js';

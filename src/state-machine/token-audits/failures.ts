@@ -2,7 +2,7 @@
 
 import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
-import { tokenFault } from '../../verify/token/audit.js';
+import { tokenFault } from '../../evidence/token/audit.js';
 import type { ApplyContext } from '../apply-context.js';
 import { applyMeasure, judgeFor } from '../audits/apply.js';
 import { factsBody } from '../audits/measurement-facts.js';

@@ -2,8 +2,8 @@
 
 import type { CborObject } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
-import type { UnitClock } from '../../verify/doubts/written-times.js';
-import { MAX_UNITS } from '../../verify/moment/units.js';
+import type { UnitClock } from '../../evidence/doubts/written-times.js';
+import { MAX_UNITS } from '../../evidence/moment/units.js';
 
 export const unitClocksBody = (clocks: readonly UnitClock[] | undefined): readonly CborObject[] | undefined =>
   clocks?.map((clock) => ({

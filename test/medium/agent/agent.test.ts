@@ -9,7 +9,7 @@ import { TIME_NOT_AVAILABLE, readResponse } from '../../../src/agent/core/tokens
 import { connectOptionsOf } from '../../../src/agent/identity.js';
 import { errorText, type AgentEvent } from '../../../src/agent/log.js';
 import { freePorts } from '../../../src/lab/ports.js';
-import { NS_PER_MS, taiNs } from '../../../src/time/types.js';
+import { NS_PER_MS, taiNs } from '../../../src/base/time/types.js';
 import { post, writeAgentFiles } from '../../support/agent/setup.js';
 import { startScriptedTsa } from '../../support/agent/snapshots.js';
 import { until } from '../../support/cluster/until.js';

@@ -13,9 +13,9 @@ import {
   plainMessage,
   readCheckpoint,
   verifyCheckpoint,
-} from '../../../src/verify/log/checkpoint.js';
-import { parseNote } from '../../../src/verify/log/note.js';
-import { Random, text } from '../../support/verify/random.js';
+} from '../../../src/evidence/log/checkpoint.js';
+import { parseNote } from '../../../src/evidence/log/note.js';
+import { Random, text } from '../../support/evidence/random.js';
 import {
   World,
   cheapPolicy,

@@ -5,8 +5,8 @@ import { Ledger } from '../../../src/audit/ledger.js';
 import { MemoryLedgerStore } from '../../support/audit/memory-ledger-store.js';
 import type { LedgerSnapshot } from '../../../src/audit/storage.js';
 import type { Done, LedgerReader } from '../../../src/audit/tile-reader.js';
-import { EMPTY_ROOT, leafHash, verifyInclusion } from '../../../src/verify/log/merkle.js';
-import { Random } from '../../support/verify/random.js';
+import { EMPTY_ROOT, leafHash, verifyInclusion } from '../../../src/evidence/log/merkle.js';
+import { Random } from '../../support/evidence/random.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { runs } from '../../support/runs.js';
 

@@ -9,7 +9,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { mock } from 'node:test';
 import test from 'ava';
 import { nodeVerifier, sha256, type SignatureAlgorithm } from '../../../src/base/crypto.js';
-import { Random, hex } from '../../support/verify/random.js';
+import { Random, hex } from '../../support/evidence/random.js';
 
 const spkiOf = (key: KeyObject): Uint8Array => new Uint8Array(key.export({ format: 'der', type: 'spki' }));
 const message = new Uint8Array(100).fill(7);

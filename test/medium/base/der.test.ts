@@ -1,9 +1,9 @@
 import test from 'ava';
-import { generateKey, softwareSigner } from '../../../src/pki/signer.js';
-import { createRoot } from '../../../src/pki/ca.js';
-import { taiNs } from '../../../src/time/types.js';
+import { generateKey, softwareSigner } from '../../../src/platform/pki/signer.js';
+import { createRoot } from '../../../src/platform/pki/ca.js';
+import { taiNs } from '../../../src/base/time/types.js';
 import { decodeTime, encodeTime, posixLabel, posixSeconds } from '../../../src/base/calendar.js';
-import { readSignedData, CmsError } from '../../../src/verify/certificate/cms.js';
+import { readSignedData, CmsError } from '../../../src/evidence/certificate/cms.js';
 import {
   DerError,
   DerReader,
@@ -19,9 +19,9 @@ import {
   utf8String,
 } from '../../../src/base/der.js';
 import { taaOids } from '../../../src/base/oids.js';
-import { StatementError, decodeStatement } from '../../../src/verify/certificate/statement.js';
+import { StatementError, decodeStatement } from '../../../src/evidence/certificate/statement.js';
 import { CertificateError, keyAlgorithm, parseCertificate } from '../../../src/base/x509.js';
-import { Random, hex, unhex } from '../../support/verify/random.js';
+import { Random, hex, unhex } from '../../support/evidence/random.js';
 import { runs } from '../../support/runs.js';
 
 const content = (der: Uint8Array): Uint8Array => new DerReader(der).any().content;

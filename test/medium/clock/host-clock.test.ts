@@ -29,8 +29,8 @@ import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
 import { profiles } from '../../../src/clock/core/profile.js';
 import { queryChronyd, type ChronydView } from '../../../src/clock/chronyd/query.js';
 import { checkHostSync, type HostSyncTest } from '../../../src/clock/core/host-clock/host-sync.js';
-import { builtinLeapTable } from '../../../src/time/leap-table.js';
-import { monoNs } from '../../../src/time/types.js';
+import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
+import { monoNs } from '../../../src/base/time/types.js';
 import { startReferenceServer } from '../../../src/lab/reference-server.js';
 import { chronydPath } from '../../support/clock/chronyd-launcher.js';
 import {

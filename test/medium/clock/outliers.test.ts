@@ -3,7 +3,7 @@
 import test from 'ava';
 import type { TransitionEvent } from '../../../src/clock/core/events.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { NS_PER_MS } from '../../../src/time/types.js';
+import { NS_PER_MS } from '../../../src/base/time/types.js';
 import { SimulatedWorld, symmetricPath } from '../../support/clock/simulated-world.js';
 import { runs } from '../../support/runs.js';
 

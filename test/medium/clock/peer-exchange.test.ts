@@ -24,8 +24,8 @@ import { PeerKeyAgreement, decodeOffer, encodeOffer } from '../../../src/clock/p
 import type { PeerKey } from '../../../src/clock/peer-keys.js';
 import { PeerSocket } from '../../../src/clock/peer-socket.js';
 import type { PeerSocketOptions } from '../../../src/clock/peer-socket.js';
-import { monoNs, taiNs } from '../../../src/time/types.js';
-import { findPackageRoot } from '../../../src/files/package-root.js';
+import { monoNs, taiNs } from '../../../src/base/time/types.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
 import { Random } from '../../support/clock/random.js';
 
 const fixture = (name: string): Uint8Array =>

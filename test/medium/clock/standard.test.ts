@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
-import { ClockAlarms } from '../../../src/host/timekeeping/alarms.js';
-import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
+import { ClockAlarms } from '../../../src/node/runtime/timekeeping/alarms.js';
+import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
 import { distantSite, type Site } from '../../support/clock/distant-site.js';
 import { symmetricPath, type SimulatedWorld } from '../../support/clock/simulated-world.js';
 import { SimulatedStandard } from '../../support/clock/sites-with-standards.js';

@@ -23,9 +23,9 @@ import { freshMemory } from '../../../src/clock/core/memory.js';
 import { isServing } from '../../../src/clock/core/peer-relation.js';
 import { SourcePolling } from '../../../src/clock/core/sources/polling.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { builtinLeapTable } from '../../../src/time/leap-table.js';
-import { clockStates, monoNs, NS_PER_S } from '../../../src/time/types.js';
-import type { ClockReading, ClockState } from '../../../src/time/types.js';
+import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
+import { clockStates, monoNs, NS_PER_S } from '../../../src/base/time/types.js';
+import type { ClockReading, ClockState } from '../../../src/base/time/types.js';
 import { runs } from '../../support/runs.js';
 
 const HOUR = 3600n * 1_000_000_000n;

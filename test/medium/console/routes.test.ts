@@ -9,13 +9,13 @@ import { DAY, HOUR, SECOND, YEAR } from '../../../src/console/view/window.js';
 import { anchorRequest } from '../../../src/state-machine/anchors.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { readAnchorsFile } from '../../../src/verify-package/index.js';
-import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
-import { durNs } from '../../../src/time/types.js';
+import { readAnchorsFile } from '../../../src/verifier/index.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { durNs } from '../../../src/base/time/types.js';
 import { MS, S } from '../../support/state-machine/cluster.js';
 import { comparison } from '../../support/state-machine/confirmation-story.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
-import { fixture } from '../../support/verify/fixtures.js';
+import { fixture } from '../../support/evidence/fixtures.js';
 import { consoleOf, nodeOf, refusalOf } from '../../support/console/world.js';
 
 const world = new TwoSubscribers();

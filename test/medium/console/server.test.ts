@@ -11,7 +11,7 @@ import { openInBrowser } from '../../../src/console/opener.js';
 import { session, TOKEN_HEADER } from '../../../src/console/view/api.js';
 import { overview } from '../../../src/console/view/overview/api.js';
 import { release, stop } from '../../../src/console/view/tsas/api.js';
-import type { Role } from '../../../src/verify/identity.js';
+import type { Role } from '../../../src/evidence/identity.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { consoleOf, nodeOf, refusalOf, send } from '../../support/console/world.js';

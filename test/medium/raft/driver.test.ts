@@ -9,7 +9,7 @@ import { incarnationBytes } from '../../../src/raft/membership.js';
 import { MemoryLogStore } from '../../support/raft/memory-log-store.js';
 import { DEFAULT_LIMITS, LAN_TIMING } from '../../../src/raft/timing.js';
 import { logIndex, nodeId, term, type Entry, type NodeId } from '../../../src/raft/types.js';
-import { monoNs } from '../../../src/time/types.js';
+import { monoNs } from '../../../src/base/time/types.js';
 import { incarnationNamed, votersNamed } from '../../support/raft/members.js';
 import { EventQueue } from '../../support/raft/events.js';
 import { MS, nobodyWatches, payload, payloadNumber, World, type SimNode } from '../../support/raft/world.js';

@@ -6,13 +6,13 @@ import { TLSSocket } from 'node:tls';
 import { Client, type ClientDuplexStream } from '@grpc/grpc-js';
 import test, { type ExecutionContext } from 'ava';
 import { parseCertificate } from '../../../src/base/x509.js';
-import { admissionRefusal } from '../../../src/node/sessions/admission.js';
-import { generateKey, spkiOf } from '../../../src/pki/signer.js';
-import { channelOptions, clientCredentials } from '../../../src/pki/tls.js';
+import { admissionRefusal } from '../../../src/node/core/sessions/admission.js';
+import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
+import { channelOptions, clientCredentials } from '../../../src/platform/pki/tls.js';
 import { access, listenerNames, type ListenerName } from '../../../src/rpc/access.js';
 import type { Order } from '../../../src/state-machine/orders/index.js';
-import { roles, type Role } from '../../../src/verify/identity.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
+import { roles, type Role } from '../../../src/evidence/identity.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
 import { cluster as pki, endOf, serverIdentity, startFake, until } from '../../support/rpc/fake-node.js';
 import { Cluster, registration } from '../../support/state-machine/cluster.js';
 

@@ -2,16 +2,16 @@
 
 import test, { type ExecutionContext } from 'ava';
 import { freePorts } from '../../../src/lab/ports.js';
-import { generateKey, spkiOf } from '../../../src/pki/signer.js';
-import { encodePem } from '../../../src/pki/pem.js';
-import { channelOptions, clientCredentials, type TlsMaterial } from '../../../src/pki/tls.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
+import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
+import { encodePem } from '../../../src/platform/pki/pem.js';
+import { channelOptions, clientCredentials, type TlsMaterial } from '../../../src/platform/pki/tls.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
 import { inMemoryCertificates, type KnownCertificates } from '../../../src/rpc/peers/member-certificates.js';
 import { createPeerNetwork, type PeerEvent } from '../../../src/rpc/peers/peers.js';
 import { startServers } from '../../../src/rpc/server.js';
 import { parseCertificate } from '../../../src/base/x509.js';
-import { openClient } from '../../../src/wire/clients.js';
-import { nowSeconds, testCluster } from '../../support/pki/material.js';
+import { openClient } from '../../../src/platform/wire/clients.js';
+import { nowSeconds, testCluster } from '../../support/platform/pki/material.js';
 import { answerOf, cluster, clusterId, fakeNode, unobserved, until } from '../../support/rpc/fake-node.js';
 
 const now = nowSeconds();

@@ -5,31 +5,31 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf, hexOf } from '../../../src/base/bytes.js';
 import { nodeVerifier, sha256 } from '../../../src/base/crypto.js';
-import { encodePem } from '../../../src/pki/pem.js';
-import { generateKey, spkiOf } from '../../../src/pki/signer.js';
-import type { TlsMaterial } from '../../../src/pki/tls.js';
+import { encodePem } from '../../../src/platform/pki/pem.js';
+import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
+import type { TlsMaterial } from '../../../src/platform/pki/tls.js';
 import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
 import { startServers } from '../../../src/rpc/server.js';
 import { connect } from '../../../src/sdk/index.js';
-import { recordOf } from '../../../src/verify/log/audit-records.js';
+import { recordOf } from '../../../src/evidence/log/audit-records.js';
 import {
   decodeReportReceipt,
   encodeReportReceipt,
   verifyReport,
-} from '../../../src/verify/report-receipt.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
+} from '../../../src/evidence/report-receipt.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { exampleReport } from '../../support/report/example.js';
+import { exampleReport } from '../../support/reporting/reports/example.js';
 import { fakeNode, unobserved } from '../../support/rpc/fake-node.js';
 import { MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { taactl } from '../../support/taactl/run.js';
-import { DAY } from '../../support/verify/audited-device.js';
-import { born, clusterId } from '../../support/verify/genesis-fixture.js';
-import { findPackageRoot } from '../../../src/files/package-root.js';
-import { trustOfGenesis } from '../../../src/verify/certificate/bundle.js';
-import { verifyGenesis } from '../../../src/verify/genesis.js';
+import { DAY } from '../../support/evidence/audited-device.js';
+import { born, clusterId } from '../../support/evidence/genesis-fixture.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { trustOfGenesis } from '../../../src/evidence/certificate/bundle.js';
+import { verifyGenesis } from '../../../src/evidence/genesis.js';
 import { pemOf } from '../../support/sdk/real-cluster.js';
-import { nowSeconds } from '../../support/pki/material.js';
+import { nowSeconds } from '../../support/platform/pki/material.js';
 
 function december(): TwoSubscribers {
   const world = new TwoSubscribers();

@@ -5,12 +5,12 @@ import type { Happened } from '../../../src/state-machine/commands/commands.js';
 import type { Order } from '../../../src/state-machine/orders/index.js';
 import type { CborMap } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { taiNs, type ClockState } from '../../../src/time/types.js';
-import { recordOf } from '../../../src/verify/log/audit-records.js';
-import { MAX_CLOCK_DOUBTS_EACH } from '../../../src/verify/doubts/caps.js';
-import type { KeyUses } from '../../../src/verify/doubts/causes.js';
-import type { Doubt } from '../../../src/verify/doubts/doubt.js';
-import { DoubtsInLog } from '../../../src/verify/doubts/doubts-in-log.js';
+import { taiNs, type ClockState } from '../../../src/base/time/types.js';
+import { recordOf } from '../../../src/evidence/log/audit-records.js';
+import { MAX_CLOCK_DOUBTS_EACH } from '../../../src/evidence/doubts/caps.js';
+import type { KeyUses } from '../../../src/evidence/doubts/causes.js';
+import type { Doubt } from '../../../src/evidence/doubts/doubt.js';
+import { DoubtsInLog } from '../../../src/evidence/doubts/doubts-in-log.js';
 import {
   Cluster,
   bornAt,

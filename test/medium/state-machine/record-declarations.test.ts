@@ -23,7 +23,7 @@ import {
   type CborMap,
   type CborValue,
 } from '../../../src/base/cbor.js';
-import { orderFormat, uint } from '../../../src/verify/order-fields.js';
+import { orderFormat, uint } from '../../../src/evidence/order-fields.js';
 import { goldenStories } from '../../support/state-machine/recorded-story.js';
 import { runSeed } from '../../support/simulation/world.js';
 import { releasedVersions } from '../../support/cluster/released-program.js';

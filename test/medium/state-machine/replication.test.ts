@@ -11,9 +11,9 @@ import type { Applied } from '../../../src/state-machine/api.js';
 import type { Audit } from '../../../src/state-machine/model.js';
 import { SNAPSHOT_VERSION } from '../../../src/state-machine/snapshot.js';
 import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { taiNs } from '../../../src/time/types.js';
+import { taiNs } from '../../../src/base/time/types.js';
 import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
-import { Random, hex, text } from '../../support/verify/random.js';
+import { Random, hex, text } from '../../support/evidence/random.js';
 import {
   everyVersion,
   bornAt,

@@ -9,7 +9,7 @@ import { checkHostFiles } from '../../../src/agent/check.js';
 import { configKeys, parseAgentConfig } from '../../../src/agent/config.js';
 import { agentMetrics } from '../../../src/agent/outputs/metrics.js';
 import { gateOutcomes } from '../../../src/agent/shared-state.js';
-import { findPackageRoot } from '../../../src/files/package-root.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { needs } from '../../support/needs.js';
 

@@ -20,12 +20,12 @@ import { integer, octetString, oid, sequence } from '../../../src/base/der.js';
 import { oids } from '../../../src/base/oids.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { readToken } from '../../../src/verify/time-stamp-token.js';
-import { openEnvelope, type TokenEnvelope } from '../../../src/verify/token/envelope.js';
+import { readToken } from '../../../src/evidence/time-stamp-token.js';
+import { openEnvelope, type TokenEnvelope } from '../../../src/evidence/token/envelope.js';
 import { until } from '../../support/cluster/until.js';
 import { QUERY_HEADERS, post } from '../../support/agent/setup.js';
 import { NOON_MS, clocksAt, granted, snapshotOf, stopped, timeOf } from '../../support/agent/snapshots.js';
-import { inBer } from '../../support/verify/token-maker.js';
+import { inBer } from '../../support/evidence/token-maker.js';
 
 const QUERY = Buffer.from('a request');
 const TOKEN = granted('20261124120000Z');

@@ -18,7 +18,7 @@ import { oid } from '../../../src/base/der.js';
 import { oids, taaOids } from '../../../src/base/oids.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { NS_PER_MS } from '../../../src/time/types.js';
+import { NS_PER_MS } from '../../../src/base/time/types.js';
 import { NOON_MS, clocksAt, snapshotOf } from '../../support/agent/snapshots.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';

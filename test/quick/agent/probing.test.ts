@@ -4,8 +4,8 @@ import test from 'ava';
 import { TsaProbing, type ProbingState } from '../../../src/agent/core/probing.js';
 import { statusAt, type Open } from '../../../src/agent/core/status.js';
 import { contradiction, type TokenTime } from '../../../src/agent/core/tokens.js';
-import { NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
-import type { TokenFault } from '../../../src/verify/device-reports.js';
+import { NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import type { TokenFault } from '../../../src/evidence/device-reports.js';
 import { NOON_MS, clocksAt, snapshotOf, timeOf } from '../../support/agent/snapshots.js';
 
 const openAt = (ms: number): Open => statusAt(snapshotOf(clocksAt(ms)), clocksAt(ms)) as Open;

@@ -7,7 +7,7 @@ import {
   type Snapshot,
 } from '../../../src/agent/core/status.js';
 import { SharedState } from '../../../src/agent/shared-state.js';
-import { NS_PER_MS, monoNs } from '../../../src/time/types.js';
+import { NS_PER_MS, monoNs } from '../../../src/base/time/types.js';
 import { NOON_MS, clocksAt, snapshotOf, stopped, timeOf } from '../../support/agent/snapshots.js';
 
 function codeAt(snapshot: Snapshot, clocks: HostClocks): string {

@@ -7,8 +7,8 @@ import { Inbox } from '../../../src/agent/inbox.js';
 import type { AgentEvent } from '../../../src/agent/log.js';
 import { pruneReceipts } from '../../../src/agent/pruning.js';
 import { HostClock, type Notice, type Report } from '../../../src/sdk/index.js';
-import { taiFromDate } from '../../../src/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
+import { taiFromDate } from '../../../src/base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
 import { timeOf } from '../../support/agent/snapshots.js';
 import { directoryFor } from '../../support/directory-for.js';
 

@@ -18,14 +18,14 @@ import { nodeVerifier } from '../../../src/base/crypto.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit, type TimeStampingUnit } from '../../../src/lab/rfc3161/unit.js';
 import { pemOf } from '../../../src/sdk/tls.js';
-import { DAY_S, NS_PER_MS, taiNs } from '../../../src/time/types.js';
-import type { TokenFault } from '../../../src/verify/device-reports.js';
-import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
-import type { DeviceStateMessage } from '../../../src/wire/messages.js';
+import { DAY_S, NS_PER_MS, taiNs } from '../../../src/base/time/types.js';
+import type { TokenFault } from '../../../src/evidence/device-reports.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import type { DeviceStateMessage } from '../../../src/platform/wire/messages.js';
 import { idleClient } from '../../support/agent/simulated-agent.js';
 import { NOON_MS, clocksAt, snapshotOf } from '../../support/agent/snapshots.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { inBer, makeToken, unitCertificate } from '../../support/verify/token-maker.js';
+import { inBer, makeToken, unitCertificate } from '../../support/evidence/token-maker.js';
 
 const NOON_S = NOON_MS / 1000;
 const unitFor = (seconds: number): TimeStampingUnit =>

@@ -7,8 +7,8 @@ import { MemoryLedgerStore } from '../../support/audit/memory-ledger-store.js';
 import { encodeBundle, TILE_WIDTH } from '../../../src/audit/tiles.js';
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { HASH_BYTES, leafHash } from '../../../src/verify/log/merkle.js';
-import { Random } from '../../support/verify/random.js';
+import { HASH_BYTES, leafHash } from '../../../src/evidence/log/merkle.js';
+import { Random } from '../../support/evidence/random.js';
 
 const random = new Random(8);
 const leaves = Array.from({ length: 3 * TILE_WIDTH }, () => random.bytes(20));

@@ -7,13 +7,13 @@ import { decodeMessage, encodeMessage } from '../../../src/audit/cosignature-mes
 import { MemoryLedgerStore } from '../../support/audit/memory-ledger-store.js';
 import { decodeBundle, encodeBundle } from '../../../src/audit/tiles.js';
 import { decode, encode } from '../../../src/base/cbor.js';
-import { checkpointPolicy } from '../../../src/verify/log/checkpoint-policy.js';
-import { verifyCheckpoint } from '../../../src/verify/log/checkpoint.js';
+import { checkpointPolicy } from '../../../src/evidence/log/checkpoint-policy.js';
+import { verifyCheckpoint } from '../../../src/evidence/log/checkpoint.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { leafHash } from '../../../src/verify/log/merkle.js';
-import { formatNote, parseNote, parseVerifierKey } from '../../../src/verify/log/note.js';
-import { encodeReceipt, verifyReceipt } from '../../../src/verify/log/receipt.js';
-import { formatTlogProof, parseTlogProof } from '../../../src/verify/log/tlog-proof.js';
+import { leafHash } from '../../../src/evidence/log/merkle.js';
+import { formatNote, parseNote, parseVerifierKey } from '../../../src/evidence/log/note.js';
+import { encodeReceipt, verifyReceipt } from '../../../src/evidence/log/receipt.js';
+import { formatTlogProof, parseTlogProof } from '../../../src/evidence/log/tlog-proof.js';
 import { golden } from '../../support/audit/golden.js';
 
 const file = (name: string): Uint8Array =>

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { CborKeyPicker, RepetitionDetector } from '../../../src/base/cbor-pick.js';
 import { CborError, decode, encode, type CborInput, type CborMap } from '../../../src/base/cbor.js';
-import { Random } from '../../support/verify/random.js';
+import { Random } from '../../support/evidence/random.js';
 
 /** Anything that a record may hold. */
 function valueOf(random: Random, depth: number): CborInput {

@@ -10,7 +10,7 @@ import {
   type CborValue,
 } from '../../../src/base/cbor.js';
 import { decodeMap, parse, type CborReader } from '../../../src/base/cbor-reader.js';
-import { Random, hex, unhex } from '../../support/verify/random.js';
+import { Random, hex, unhex } from '../../support/evidence/random.js';
 import { runs } from '../../support/runs.js';
 
 /** RFC 8949 appendix A, the rows within the profile. */

@@ -20,7 +20,7 @@ import {
 } from '../../../src/clock/core/regression.js';
 import type { Point } from '../../../src/clock/core/regression.js';
 import type { Sample } from '../../../src/clock/core/sample.js';
-import { monoNs, taiNs } from '../../../src/time/types.js';
+import { monoNs, taiNs } from '../../../src/base/time/types.js';
 import { Random } from '../../support/clock/random.js';
 
 function sampleAt(mid: bigint, theta: bigint, delay = 100_000n, error = 1_000n): Sample {

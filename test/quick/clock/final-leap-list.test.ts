@@ -5,9 +5,9 @@ import { indicatorVote, listVote } from '../../../src/clock/core/leap/leap-polic
 import { LeapTracker } from '../../../src/clock/core/leap/leap-tracker.js';
 import { freshMemory } from '../../../src/clock/core/memory.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { builtinLeapTable, taiFromDate, withLeap } from '../../../src/time/leap-table.js';
-import { decideLeap } from '../../../src/time/leap-votes.js';
-import { DAY, HOUR, MINUTE, NS_PER_S, taiNs, type TaiNs } from '../../../src/time/types.js';
+import { builtinLeapTable, taiFromDate, withLeap } from '../../../src/base/time/leap-table.js';
+import { decideLeap } from '../../../src/base/time/leap-votes.js';
+import { DAY, HOUR, MINUTE, NS_PER_S, taiNs, type TaiNs } from '../../../src/base/time/types.js';
 import { SimulatedWorld, type WorldOptions } from '../../support/clock/simulated-world.js';
 
 const posix = (date: string): bigint => BigInt(Date.parse(date)) / 1000n;

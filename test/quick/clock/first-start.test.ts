@@ -3,7 +3,7 @@
 import test from 'ava';
 import type { HostView } from '../../../src/clock/core/host-clock/host-sync.js';
 import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
-import { HOUR, MINUTE, NS_PER_S } from '../../../src/time/types.js';
+import { HOUR, MINUTE, NS_PER_S } from '../../../src/base/time/types.js';
 import { followingView } from '../../support/clock/chronyd-view.js';
 import { distantSite, type Site } from '../../support/clock/distant-site.js';
 import type { SimulatedWorld } from '../../support/clock/simulated-world.js';

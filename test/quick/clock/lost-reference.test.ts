@@ -13,8 +13,8 @@ import type { HostView } from '../../../src/clock/core/host-clock/host-sync.js';
 import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
 import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
 import { hostProfile, profiles } from '../../../src/clock/core/profile.js';
-import { builtinLeapTable } from '../../../src/time/leap-table.js';
-import { HOUR, MINUTE, monoNs, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
+import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
+import { HOUR, MINUTE, monoNs, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
 import { followingView } from '../../support/clock/chronyd-view.js';
 import { NOVEMBER_2026, SimulatedWorld } from '../../support/clock/simulated-world.js';
 

@@ -10,9 +10,9 @@ import type { HostReport } from '../../../src/clock/core/host-clock/host-report.
 import { freshMemory } from '../../../src/clock/core/memory.js';
 import { hostProfile, profiles } from '../../../src/clock/core/profile.js';
 import { readingAt } from '../../../src/clock/core/reading.js';
-import { builtinLeapTable } from '../../../src/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, monoNs, taiNs } from '../../../src/time/types.js';
-import type { ClockReading, TaiNs } from '../../../src/time/types.js';
+import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, monoNs, taiNs } from '../../../src/base/time/types.js';
+import type { ClockReading, TaiNs } from '../../../src/base/time/types.js';
 import { followingView } from '../../support/clock/chronyd-view.js';
 import { SimulatedCluster } from '../../support/clock/simulated-cluster.js';
 

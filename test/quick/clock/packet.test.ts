@@ -16,7 +16,7 @@ import { profiles } from '../../../src/clock/core/profile.js';
 import { validateResponse, packetTests } from '../../../src/clock/core/packet-tests.js';
 import type { Exchange, ResponseLimits, PacketTest } from '../../../src/clock/core/packet-tests.js';
 import { aesCmac, macIsGood, makeMac } from '../../../src/clock/mac.js';
-import { monoNs } from '../../../src/time/types.js';
+import { monoNs } from '../../../src/base/time/types.js';
 import { Random } from '../../support/clock/random.js';
 import { runs } from '../../support/runs.js';
 

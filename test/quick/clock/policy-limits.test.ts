@@ -4,8 +4,8 @@ import test from 'ava';
 import type { PolicyLimits } from '../../../src/clock/core/machine.js';
 import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { followPolicy } from '../../../src/host/timekeeping/policy-limits.js';
-import { durNs, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
+import { followPolicy } from '../../../src/node/runtime/timekeeping/policy-limits.js';
+import { durNs, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
 import { SimulatedWorld, type WorldOptions } from '../../support/clock/simulated-world.js';
 
 const limitsOf = (policyVersion: number, alarmMs: bigint, stopMs: bigint): PolicyLimits => ({

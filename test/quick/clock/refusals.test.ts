@@ -4,7 +4,7 @@ import type { RejectionTest } from '../../../src/clock/core/events.js';
 import { refusalReasons, refusalText } from '../../../src/clock/core/sources/refusal-reasons.js';
 import { RefusalMonitor } from '../../../src/clock/core/sources/refusal-monitor.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { NS_PER_S, monoNs } from '../../../src/time/types.js';
+import { NS_PER_S, monoNs } from '../../../src/base/time/types.js';
 import { SimulatedWorld } from '../../support/clock/simulated-world.js';
 
 const MINUTE = 60n * NS_PER_S;

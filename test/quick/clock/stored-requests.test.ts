@@ -8,7 +8,7 @@ import test, { type ExecutionContext } from 'ava';
 import { profiles } from '../../../src/clock/core/profile.js';
 import { startClock } from '../../../src/clock/index.js';
 import { StoredRequests } from '../../../src/clock/stored-requests.js';
-import { NS_PER_S } from '../../../src/time/types.js';
+import { NS_PER_S } from '../../../src/base/time/types.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import test from 'ava';
-import { auditDirectory } from '../../../src/auditor/offline/audit.js';
+import { auditDirectory } from '../../../src/operations/auditor/offline/audit.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { leaderOf, timeOf, wholeLog } from '../../support/cluster/one-node.js';

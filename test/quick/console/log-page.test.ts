@@ -11,7 +11,7 @@ import type { LogRecord, Proof } from '../../../src/console/view/log/api.js';
 import { describeProvenance, describeRecord } from '../../../src/console/view/log/sentences.js';
 import { inJapanese } from '../../../src/console/view/log/types.js';
 import { verifyRecord } from '../../../src/console/view/log/verifier.js';
-import { AuditedDevice } from '../../support/verify/audited-device.js';
+import { AuditedDevice } from '../../support/evidence/audited-device.js';
 
 const tsa = new AuditedDevice();
 tsa.audit();

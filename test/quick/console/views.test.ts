@@ -1,13 +1,18 @@
 import test from 'ava';
 import { findingLines } from '../../../cmd/taactl/commands/doctor/lines.js';
-import { clockFindings } from '../../../src/operator/doctor/clocks.js';
-import type { Device } from '../../../src/client/device-summary.js';
+import { clockFindings } from '../../../src/operations/operator/doctor/clocks.js';
+import type { Device } from '../../../src/operations/cluster-client/device-summary.js';
 import type { HostClockCode } from '../../../src/clock/chronyd/host-check.js';
 import type { AnomalyCode } from '../../../src/clock/core/events.js';
 import type { TransitionReason } from '../../../src/clock/core/machine.js';
 import { assess, type StaffOverviewFacts } from '../../../src/console/routes/assessment.js';
-import { deviceOf } from '../../../src/client/devices.js';
-import { surveyOf, type Clock, type SurveyedNode, type Status } from '../../../src/client/survey.js';
+import { deviceOf } from '../../../src/operations/cluster-client/devices.js';
+import {
+  surveyOf,
+  type Clock,
+  type SurveyedNode,
+  type Status,
+} from '../../../src/operations/cluster-client/survey.js';
 import { anomalies, transitionReasons } from '../../../src/console/view/clocks/events.js';
 import { clockNowOf } from '../../../src/console/routes/clock-state.js';
 import { clockPlot, clocksView, eventTable } from '../../../src/console/view/clocks/page.js';
@@ -20,12 +25,12 @@ import { overviewView } from '../../../src/console/view/overview/page.js';
 import { withGaps } from '../../../src/console/view/history-panel.js';
 import { listView } from '../../../src/console/view/tsas/list.js';
 import { moveWindow, SECOND, parseWindow, YEAR, zoomWindow } from '../../../src/console/view/window.js';
-import { serviceDefinition } from '../../../src/wire/descriptor.js';
-import type { Client } from '../../../src/wire/gen/taa/v1/Client.js';
-import type { GetClockResponse } from '../../../src/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse } from '../../../src/wire/gen/taa/v1/GetStatusResponse.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
-import { catalogue } from '../../../src/diagnosis/catalogue.js';
+import { serviceDefinition } from '../../../src/platform/wire/descriptor.js';
+import type { Client } from '../../../src/platform/wire/gen/taa/v1/Client.js';
+import type { GetClockResponse } from '../../../src/platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse } from '../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { catalogue } from '../../../src/reporting/diagnosis/catalogue.js';
 import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import type { Overview } from '../../../src/console/view/overview/api.js';
 import { contradiction } from '../../support/console/world.js';

@@ -4,11 +4,11 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/files/package-root.js';
-import { probeReadiness } from '../../../src/host/monitors/readiness-probe.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { probeReadiness } from '../../../src/node/runtime/monitors/readiness-probe.js';
 import { container } from '../../support/cluster/pod.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { httpServer, type Answer } from '../../support/host/delivery/http-servers.js';
+import { httpServer, type Answer } from '../../support/node/runtime/delivery/http-servers.js';
 
 test('the probe asks the address in taad.yaml, and says why a node is not ready', async (t) => {
   let answer: Answer = [200, {}, 'ok\n'];

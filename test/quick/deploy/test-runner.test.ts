@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/files/package-root.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 interface Job {
@@ -78,7 +78,7 @@ test('four shards run every file once, and none gets a third of the work', async
 test('a slow file that starts a cluster counts as one, in whatever folder it lies', async (t) => {
   const { jobsFor } = await plan();
   const hasCluster = (path: string) => jobsFor([`test/slow/${path}.test.ts`])[0]?.hasCluster;
-  t.deepEqual(['ntp/chrony', 'cluster/first-use/readme', 'raft/simulation'].map(hasCluster), [
+  t.deepEqual(['clock/ntp-server/chrony', 'cluster/first-use/readme', 'raft/simulation'].map(hasCluster), [
     true,
     true,
     false,

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { withNextLeap } from '../../../src/lab/lab-time.js';
-import { leapListOf } from '../../../src/time/leap-table.js';
+import { leapListOf } from '../../../src/base/time/leap-table.js';
 import type { LeapPassage } from '../../../src/lab/leap-second/passage.js';
 import {
   releasableClocks,
@@ -24,8 +24,8 @@ import {
   parseLeapTable,
   taiFromDate,
   type LeapEntry,
-} from '../../../src/time/leap-table.js';
-import { NS_PER_MS, taiNs } from '../../../src/time/types.js';
+} from '../../../src/base/time/leap-table.js';
+import { NS_PER_MS, taiNs } from '../../../src/base/time/types.js';
 
 const NODES = ['tokyo', 'osaka', 'fukuoka'];
 const table = withNextLeap(builtinLeapTable, taiFromDate(Date.UTC(2031, 1, 10)));

@@ -10,8 +10,8 @@ import { oids } from '../../../src/base/oids.js';
 import { answerTimeStampRequest, rejection } from '../../../src/lab/rfc3161/responder.js';
 import { startTimeStampServer } from '../../../src/lab/rfc3161/server.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { encodePem } from '../../../src/pki/pem.js';
-import { checkSignature, readTimeStampToken } from '../../../src/verify/time-stamp-token.js';
+import { encodePem } from '../../../src/platform/pki/pem.js';
+import { checkSignature, readTimeStampToken } from '../../../src/evidence/time-stamp-token.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { opensslTest } from '../../support/openssl.js';
 

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { retry } from '../../../src/lab/retry.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
 import { until } from '../../support/cluster/until.js';
 
 /** A call that runs each of the failures once, and then succeeds. */

@@ -6,14 +6,14 @@ import { makeClientConstructor } from '@grpc/grpc-js';
 import type { Client } from '@grpc/grpc-js';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { channelOptions, clientCredentials, secureContextOptions } from '../../../src/pki/tls.js';
+import { channelOptions, clientCredentials, secureContextOptions } from '../../../src/platform/pki/tls.js';
 import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
 import { startServers } from '../../../src/rpc/server.js';
 import type { ListenerName } from '../../../src/rpc/access.js';
 import type { LabBackend } from '../../../src/rpc/backend.js';
-import type { Role } from '../../../src/verify/identity.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
-import { Random } from '../../support/verify/random.js';
+import type { Role } from '../../../src/evidence/identity.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { Random } from '../../support/evidence/random.js';
 import {
   answerOf,
   cluster,

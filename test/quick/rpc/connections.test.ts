@@ -6,9 +6,9 @@ import type { AddressInfo, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Server } from '@grpc/grpc-js';
 import test from 'ava';
-import { secureContextOptions } from '../../../src/pki/tls.js';
+import { secureContextOptions } from '../../../src/platform/pki/tls.js';
 import { limitConnections } from '../../../src/rpc/connections.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
 import { HandshakePacer } from '../../../src/rpc/handshake-pace.js';
 import { cluster, endOf, startFake, until } from '../../support/rpc/fake-node.js';
 

@@ -3,16 +3,16 @@
 import test, { type ExecutionContext } from 'ava';
 import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { NodeDoubtsBackend } from '../../../src/host/backends/doubts.js';
-import { Connection } from '../../../src/client/connection.js';
-import { fetchDoubtsFile, listDoubts } from '../../../src/client/doubts.js';
-import { fetchDoubtListing } from '../../../src/procedures/doubts.js';
-import { verifyDoubts } from '../../../src/verify/doubts/file.js';
-import { LACKS_CLOCK_HISTORY } from '../../../src/wire/doubts.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
+import { NodeDoubtsBackend } from '../../../src/node/runtime/backends/doubts.js';
+import { Connection } from '../../../src/operations/cluster-client/connection.js';
+import { fetchDoubtsFile, listDoubts } from '../../../src/operations/cluster-client/doubts.js';
+import { fetchDoubtListing } from '../../../src/operations/procedures/doubts.js';
+import { verifyDoubts } from '../../../src/evidence/doubts/file.js';
+import { LACKS_CLOCK_HISTORY } from '../../../src/platform/wire/doubts.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
 import { MS, registration, runOf, S, START } from '../../support/state-machine/cluster.js';
 import { clockChange } from '../../support/state-machine/doubt-stories.js';
-import { text } from '../../support/verify/random.js';
+import { text } from '../../support/evidence/random.js';
 import { answerOf, cluster as pki, clusterId } from '../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 

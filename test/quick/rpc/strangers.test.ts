@@ -8,10 +8,10 @@ import {
   clientCredentials,
   identityCheck,
   secureContextOptions,
-} from '../../../src/pki/tls.js';
-import { openClient } from '../../../src/wire/clients.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
-import { testCluster } from '../../support/pki/material.js';
+} from '../../../src/platform/pki/tls.js';
+import { openClient } from '../../../src/platform/wire/clients.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { testCluster } from '../../support/platform/pki/material.js';
 import { answerOf, cluster, serverIdentity, startFake } from '../../support/rpc/fake-node.js';
 
 const callers = {

@@ -8,7 +8,7 @@ import type { TsaClient } from '../../../src/sdk/index.js';
 import { checkOwnFiles } from '../../../src/agent/check.js';
 import { readAgentConfig } from '../../../src/agent/config.js';
 import { writeAgentFiles } from '../../support/agent/setup.js';
-import { nowSeconds } from '../../support/pki/material.js';
+import { nowSeconds } from '../../support/platform/pki/material.js';
 import { until } from '../../support/rpc/fake-node.js';
 import { RealCluster, clientOptions, pemOf } from '../../support/sdk/real-cluster.js';
 

@@ -3,11 +3,11 @@
 import test from 'ava';
 import { DisciplinedClock, HOLDOVER_AFTER } from '../../../src/sdk/core/disciplined-clock.js';
 import { TimeBound } from '../../../src/sdk/core/time-bound.js';
-import { NS_PER_MS, NS_PER_S, monoNs, taiNs } from '../../../src/time/types.js';
-import type { ClockState, LeapState, MonoNs, TaiNs } from '../../../src/time/types.js';
-import { builtinLeapTable, withLeap } from '../../../src/time/leap-table.js';
-import type { LeapTable } from '../../../src/time/leap-table.js';
-import type { InstantMessage, TimeMessage } from '../../../src/wire/messages.js';
+import { NS_PER_MS, NS_PER_S, monoNs, taiNs } from '../../../src/base/time/types.js';
+import type { ClockState, LeapState, MonoNs, TaiNs } from '../../../src/base/time/types.js';
+import { builtinLeapTable, withLeap } from '../../../src/base/time/leap-table.js';
+import type { LeapTable } from '../../../src/base/time/leap-table.js';
+import type { InstantMessage, TimeMessage } from '../../../src/platform/wire/messages.js';
 import { Prng } from '../../support/simulation/prng.js';
 import { runs } from '../../support/runs.js';
 

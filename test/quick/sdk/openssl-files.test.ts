@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
-import { encodePem } from '../../../src/pki/pem.js';
+import { encodePem } from '../../../src/platform/pki/pem.js';
 import { CertificateStore, connect } from '../../../src/sdk/index.js';
 import { needs } from '../../support/needs.js';
 import { until } from '../../support/rpc/fake-node.js';

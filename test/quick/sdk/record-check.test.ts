@@ -20,8 +20,8 @@ import { KEEPING_LIMITS } from '../../../src/sdk/records/kept-lists.js';
 import type { CurrentLog, ListPage, ListSearch } from '../../../src/sdk/records/log-questions.js';
 import { RecordCheck } from '../../../src/sdk/records/record-check.js';
 import { ProvenLists } from '../../../src/sdk/store/proven-lists.js';
-import { DAY, NS_PER_S, taiNs } from '../../../src/time/types.js';
-import { encodeDeviceReport } from '../../../src/verify/device-reports.js';
+import { DAY, NS_PER_S, taiNs } from '../../../src/base/time/types.js';
+import { encodeDeviceReport } from '../../../src/evidence/device-reports.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { directoryFor } from '../../support/directory-for.js';
 

@@ -7,9 +7,9 @@ import { CertificateStore } from '../../../src/sdk/store/certificate-store.js';
 import type { VerifiedCertificate } from '../../../src/sdk/core/events.js';
 import { SdkError } from '../../../src/sdk/errors.js';
 import { StopStore } from '../../../src/sdk/store/stop-store.js';
-import { builtinLeapTable } from '../../../src/time/leap-table.js';
-import { durNs, taiNs } from '../../../src/time/types.js';
-import { parseUtc } from '../../../src/time/utc-label.js';
+import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
+import { durNs, taiNs } from '../../../src/base/time/types.js';
+import { parseUtc } from '../../../src/base/time/utc-label.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const stop = { order: 4711, reason: '契約停止' };

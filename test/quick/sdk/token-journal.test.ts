@@ -8,8 +8,8 @@ import { createUnit } from '../../../src/lab/rfc3161/unit.js';
 import { entryOfFreshToken } from '../../../src/sdk/core/tokens/token-entry.js';
 import { FaultStore } from '../../../src/sdk/store/fault-store.js';
 import { TokenJournal } from '../../../src/sdk/store/token-journal.js';
-import { NS_PER_MS, NS_PER_S, durNs, taiNs } from '../../../src/time/types.js';
-import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
+import { NS_PER_MS, NS_PER_S, durNs, taiNs } from '../../../src/base/time/types.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const entry = (number: number) => ({ hash: new Uint8Array(32).fill(number), time: BigInt(number) });

@@ -3,7 +3,7 @@
 import { orderNames, mayOrder } from '../../../src/state-machine/orders/index.js';
 import { deviceIdOf } from '../../../src/state-machine/orders/register-client.js';
 import test from 'ava';
-import type { Role } from '../../../src/verify/identity.js';
+import type { Role } from '../../../src/evidence/identity.js';
 import { restoreStateMachine } from '../../../src/state-machine/state-machine.js';
 import { encodeCommand, type Happened } from '../../../src/state-machine/commands/commands.js';
 import { MAX_STATEMENTS, OLDEST_VERSION } from '../../../src/state-machine/state.js';
@@ -11,8 +11,8 @@ import { stopStatement } from '../../../src/sdk/core/statements.js';
 import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { durNs, taiNs } from '../../../src/time/types.js';
-import { text } from '../../support/verify/random.js';
+import { durNs, taiNs } from '../../../src/base/time/types.js';
+import { text } from '../../support/evidence/random.js';
 import {
   everyVersion,
   bornAt,

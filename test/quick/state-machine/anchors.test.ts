@@ -2,20 +2,20 @@
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { readAnchorRecord, surveyAnchors } from '../../../src/auditor/anchors.js';
-import type { ProofSource } from '../../../src/auditor/evidence/leaf-proof.js';
+import { readAnchorRecord, surveyAnchors } from '../../../src/operations/auditor/anchors.js';
+import type { ProofSource } from '../../../src/operations/auditor/evidence/leaf-proof.js';
 import { anchorRequest } from '../../../src/state-machine/anchors.js';
 import { bytesOf, concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { DAY, MINUTE, NS_PER_S } from '../../../src/time/types.js';
-import { recordOf } from '../../../src/verify/log/audit-records.js';
-import { leafHash } from '../../../src/verify/log/merkle.js';
-import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
+import { DAY, MINUTE, NS_PER_S } from '../../../src/base/time/types.js';
+import { recordOf } from '../../../src/evidence/log/audit-records.js';
+import { leafHash } from '../../../src/evidence/log/merkle.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
 import { keyedCluster } from '../../support/state-machine/keyed-cluster.js';
 import { TokenAuditedDevice } from '../../support/state-machine/token-device.js';
-import { Story } from '../../support/compliance/story.js';
+import { Story } from '../../support/reporting/compliance/story.js';
 
 const service = 'https://outside.example/';
 const outside = createUnit('Outside', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });

@@ -1,7 +1,7 @@
 /** What a bug in apply tells the operator. */
 
 import test, { type ExecutionContext } from 'ava';
-import { operatorMessage, stackOf } from '../../../src/daemon/failure.js';
+import { operatorMessage, stackOf } from '../../../src/platform/program/failure.js';
 import { ApplyContext } from '../../../src/state-machine/apply-context.js';
 import { encodeCommand } from '../../../src/state-machine/commands/commands.js';
 import {
@@ -10,8 +10,8 @@ import {
   joinPayloads,
 } from '../../../src/state-machine/commands/node-signature.js';
 import type { RecordType } from '../../../src/state-machine/records.js';
-import { ed25519Spki } from '../../../src/verify/log/checkpoint-policy.js';
-import { planted } from '../../support/node/contained-faults.js';
+import { ed25519Spki } from '../../../src/evidence/log/checkpoint-policy.js';
+import { planted } from '../../support/node/core/contained-faults.js';
 import { Cluster, factsOf, keysOf, S, signLine } from '../../support/state-machine/cluster.js';
 import { appoint, personKey } from '../../support/state-machine/people-story.js';
 

@@ -13,7 +13,7 @@ import {
   logKeyInput,
 } from '../../../src/state-machine/commands/node-signature.js';
 import { hexOf } from '../../../src/base/bytes.js';
-import { ed25519Spki } from '../../../src/verify/log/checkpoint-policy.js';
+import { ed25519Spki } from '../../../src/evidence/log/checkpoint-policy.js';
 import {
   Cluster,
   bornAt,

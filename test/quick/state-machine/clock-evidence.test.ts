@@ -3,15 +3,15 @@
 import test from 'ava';
 import { CommonViewFiles } from '../../../src/state-machine/common-view-files.js';
 import { restoreStateMachine } from '../../../src/state-machine/state-machine.js';
-import { builtinLeapTable } from '../../../src/time/leap-table.js';
+import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import {
   circularT,
   circularTRows,
   commonViewPair,
   leapSecondsList,
-} from '../../support/time/transfer-files.js';
-import { hex, text } from '../../support/verify/random.js';
+} from '../../support/base/time/transfer-files.js';
+import { hex, text } from '../../support/evidence/random.js';
 import {
   JULY_2027,
   approve,

@@ -76,7 +76,7 @@ test('the seal of the code names the npm packages that are reached, and nothing 
 
 test('the seal covers the verifier, the codec of statements, and ML-DSA with its dependencies', (t) => {
   const sealed = Object.keys(readCodeSeal());
-  const wanted = ['src/base/crypto.ts', 'src/verify/certificate/signed-statement.ts'];
+  const wanted = ['src/base/crypto.ts', 'src/evidence/certificate/signed-statement.ts'];
   for (const name of [...wanted, '@noble/post-quantum', '@noble/hashes']) t.true(sealed.includes(name), name);
 });
 
@@ -106,7 +106,7 @@ test('a new seal keeps each reason beside its hash', (t) => {
 
 test('the advice after a change names the file, and the three ways on', (t) => {
   t.regex(
-    adviceOn(['src/time/cggtts.ts']),
-    /open a state machine version.*callers tolerant.*--reseal 'src\/time\/cggtts\.ts=REASON'/s,
+    adviceOn(['src/base/time/cggtts.ts']),
+    /open a state machine version.*callers tolerant.*--reseal 'src\/base\/time\/cggtts\.ts=REASON'/s,
   );
 });

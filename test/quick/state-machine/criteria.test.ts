@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { recordTypes } from '../../../src/state-machine/records.js';
-import { findPackageRoot } from '../../../src/files/package-root.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
 
 test('the guides for auditors name the records that may go before ten years', (t) => {
   const sooner = Object.entries(recordTypes)

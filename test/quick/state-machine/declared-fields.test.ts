@@ -7,10 +7,10 @@ import { stringify } from 'yaml';
 import { readPolicyChange } from '../../../cmd/taactl/commands/policy/file.js';
 import { decode, encode, type CborInput, type CborMap } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { auditTermFields, factIn } from '../../../src/history/audit-row.js';
-import { SegmentBuilder } from '../../../src/history/segment.js';
-import { readSegmentOutline, StoredSegment } from '../../../src/history/stored-segment.js';
-import { policyChanges, policyRows } from '../../../src/operator/orders/policy-text.js';
+import { auditTermFields, factIn } from '../../../src/reporting/history/audit-row.js';
+import { SegmentBuilder } from '../../../src/reporting/history/segment.js';
+import { readSegmentOutline, StoredSegment } from '../../../src/reporting/history/stored-segment.js';
+import { policyChanges, policyRows } from '../../../src/operations/operator/orders/policy-text.js';
 import { policyToProto } from '../../../src/rpc/services/policy-mapping.js';
 import {
   nodeCommands,
@@ -24,7 +24,7 @@ import { factFields } from '../../../src/state-machine/records/audits.js';
 import { recordTypes } from '../../../src/state-machine/records/index.js';
 import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import { stopStatement } from '../../../src/sdk/core/statements.js';
-import { serviceDefinition } from '../../../src/wire/descriptor.js';
+import { serviceDefinition } from '../../../src/platform/wire/descriptor.js';
 import { directoryFor } from '../../support/directory-for.js';
 import {
   bornAt,
@@ -37,7 +37,7 @@ import {
   sign,
 } from '../../support/state-machine/cluster.js';
 import { filled } from '../../support/state-machine/filled-fields.js';
-import { DAY } from '../../../src/time/types.js';
+import { DAY } from '../../../src/base/time/types.js';
 
 const asStored = (value: unknown) => decode(encode(value as CborInput)) as CborMap;
 const only = (map: CborMap | undefined, like: CborMap) =>

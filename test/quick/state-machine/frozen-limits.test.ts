@@ -8,8 +8,8 @@ import { CommonViewFiles } from '../../../src/state-machine/common-view-files.js
 import { releasedVersions } from '../../support/cluster/released-program.js';
 import { orderWith } from '../../support/state-machine/clock-evidence-story.js';
 import { bornAt, detailOf, type Step } from '../../support/state-machine/cluster.js';
-import { circularT, circularTRows, commonViewPair } from '../../support/time/transfer-files.js';
-import { text } from '../../support/verify/random.js';
+import { circularT, circularTRows, commonViewPair } from '../../support/base/time/transfer-files.js';
+import { text } from '../../support/evidence/random.js';
 
 const { own, nict } = commonViewPair();
 const circular = circularT('present', 456, 61_037, circularTRows);

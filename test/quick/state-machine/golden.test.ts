@@ -13,9 +13,13 @@ import { decodeSignedCommand } from '../../../src/state-machine/commands/node-si
 import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import { nodeCommandKinds, nodeCommands } from '../../../src/state-machine/commands/node-commands.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
-import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../../src/verify/members/recovery.js';
-import { fixture } from '../../support/verify/fixtures.js';
-import { hex } from '../../support/verify/random.js';
+import {
+  decodeRecovery,
+  decodeRecoveryOrder,
+  encodeRecovery,
+} from '../../../src/evidence/members/recovery.js';
+import { fixture } from '../../support/evidence/fixtures.js';
+import { hex } from '../../support/evidence/random.js';
 import { directoryOf } from '../../support/state-machine/cluster.js';
 import { goldenStories, newbornOf, replay } from '../../support/state-machine/recorded-story.js';
 import { releasedVersions } from '../../support/cluster/released-program.js';

@@ -1,15 +1,15 @@
 /** Version 11 accepts ML-DSA, and version 10 records what programs without ML-DSA record. */
 
 import test from 'ava';
-import { spkiOf } from '../../../src/pki/signer.js';
+import { spkiOf } from '../../../src/platform/pki/signer.js';
 import { anchorRequest } from '../../../src/state-machine/anchors.js';
 import { versionFor } from '../../../src/state-machine/orders/index.js';
-import { recordOf } from '../../../src/verify/log/audit-records.js';
-import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
+import { recordOf } from '../../../src/evidence/log/audit-records.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
 import { S, type Step } from '../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../support/state-machine/keyed-cluster.js';
 import { TokenAuditedDevice } from '../../support/state-machine/token-device.js';
-import { answerWithMlDsa, mlDsaSets, mlDsaUnit, type MlDsaSet } from '../../support/verify/ml-dsa.js';
+import { answerWithMlDsa, mlDsaSets, mlDsaUnit, type MlDsaSet } from '../../support/evidence/ml-dsa.js';
 
 const outcomeOf = (step: Step): string => (step.accepted ? 'accepted' : step.reason);
 

@@ -7,13 +7,13 @@ import {
   leafRandom,
   recordCatalogue,
 } from '../../../src/state-machine/records.js';
-import { taiNs } from '../../../src/time/types.js';
-import { hex, Random, text } from '../../support/verify/random.js';
+import { taiNs } from '../../../src/base/time/types.js';
+import { hex, Random, text } from '../../support/evidence/random.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
-import { genesisDocument, genesisHash } from '../../../src/verify/genesis.js';
+import { genesisDocument, genesisHash } from '../../../src/evidence/genesis.js';
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { circularT, circularTRows } from '../../support/time/transfer-files.js';
+import { circularT, circularTRows } from '../../support/base/time/transfer-files.js';
 import { bornAt, Cluster, START, detailOf, genesisOf, typesOf } from '../../support/state-machine/cluster.js';
 import { RandomCommands } from '../../support/state-machine/random-commands.js';
 

@@ -1,6 +1,6 @@
 /** The record that proves a snapshot: the digest of the state before the entry that makes it, the same on every node. */
 import test from 'ava';
-import { readStateDigestRecord } from '../../../src/verify/log/audit-records.js';
+import { readStateDigestRecord } from '../../../src/evidence/log/audit-records.js';
 import { encode } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { bornAt, Cluster, TERM } from '../../support/state-machine/cluster.js';

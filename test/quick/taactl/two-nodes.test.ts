@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { encode } from '../../../src/base/cbor.js';
-import { genesisFixture, signGenesis } from '../../support/verify/genesis-fixture.js';
+import { genesisFixture, signGenesis } from '../../support/evidence/genesis-fixture.js';
 import { twoNodes } from '../../support/taactl/two-nodes.js';
 
 test('a log is verified from another node while the first is still fetching old records', async (t) => {

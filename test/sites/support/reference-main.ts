@@ -7,7 +7,7 @@ import { createSocket } from 'node:dgram';
 import { appendFileSync } from 'node:fs';
 import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
 import { measureWallOffset, readMono } from '../../../src/clock/monotonic.js';
-import { answerNtp, startNtpServer, type NtpResponder } from '../../../src/ntp/server.js';
+import { answerNtp, startNtpServer, type NtpResponder } from '../../../src/clock/ntp-server/server.js';
 import { NICT_ADDRESSES, judgeRequest, type JudgedRequest } from './nict.js';
 import { REFERENCE_KEY } from './reference-key.js';
 

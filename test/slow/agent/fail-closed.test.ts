@@ -16,7 +16,7 @@ import test, { type ExecutionContext } from 'ava';
 import { readResponse } from '../../../src/agent/core/tokens.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import type { SessionHost } from '../../../src/rpc/backend.js';
-import type { LeapState } from '../../../src/time/types.js';
+import type { LeapState } from '../../../src/base/time/types.js';
 import {
   AgentProcess,
   agentEnvironment,

@@ -13,7 +13,7 @@ import type { Sample } from '../../../src/clock/core/sample.js';
 import { validateResponse } from '../../../src/clock/core/packet-tests.js';
 import { sendNtpRequest } from '../../../src/clock/exchange.js';
 import { unprotected } from '../../../src/clock/protection.js';
-import { builtinLeapTable } from '../../../src/time/leap-table.js';
+import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
 import {
   KEY,
   chronyTest,

@@ -13,7 +13,7 @@ import type { ClockEvent, ClockOptions, ClockService } from '../../../src/clock/
 import { startReferenceServer } from '../../../src/lab/reference-server.js';
 import { BLOCKING_ROUNDS, blockedWorker, briefSuspend } from '../../support/cluster/alterations.js';
 import { alteredBuild } from '../../support/cluster/altered-build.js';
-import { fixture } from '../../support/verify/fixtures.js';
+import { fixture } from '../../support/evidence/fixtures.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { until } from '../../support/clock/waiting.js';
 

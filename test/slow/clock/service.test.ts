@@ -17,7 +17,7 @@ import test from 'ava';
 import type { ExecutionContext } from 'ava';
 import { ClockError, startClock } from '../../../src/clock/index.js';
 import type { ClockEvent, ClockOptions, ClockService } from '../../../src/clock/index.js';
-import { builtinLeapTable } from '../../../src/time/leap-table.js';
+import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
 import { startReferenceServer, type ReferenceServer } from '../../../src/lab/reference-server.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { inState, until } from '../../support/clock/waiting.js';

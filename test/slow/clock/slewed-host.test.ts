@@ -5,7 +5,7 @@
  */
 import test from 'ava';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { NS_PER_S } from '../../../src/time/types.js';
+import { NS_PER_S } from '../../../src/base/time/types.js';
 import { SimulatedWorld, symmetricPath } from '../../support/clock/simulated-world.js';
 
 const PPM = 1_000n;

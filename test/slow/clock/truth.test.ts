@@ -2,7 +2,7 @@
 import test from 'ava';
 import { profiles } from '../../../src/clock/core/profile.js';
 import { halfWidthOf } from '../../../src/clock/core/reading.js';
-import { NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
+import { NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
 import { edgeWorld, nothingYet, percentileOf } from '../../support/clock/edge-worlds.js';
 import { SimulatedWorld } from '../../support/clock/simulated-world.js';
 

@@ -17,12 +17,12 @@ import test from 'ava';
 import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { readCertificateFile } from '../../../src/client/credentials.js';
+import { readCertificateFile } from '../../../src/operations/cluster-client/credentials.js';
 import { taactl } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { statusOf } from '../../support/cluster/one-node.js';
 import { until } from '../../support/cluster/until.js';
-import { fingerprintOf } from '../../../src/client/answers.js';
+import { fingerprintOf } from '../../../src/operations/cluster-client/answers.js';
 import { withShortTimers } from '../../support/cluster/short-timers.js';
 
 let directory: string;

@@ -15,8 +15,8 @@ import { commandLine } from '../../support/cluster/command-line.js';
 import { newNode } from '../../support/cluster/new-node.js';
 import { releasedProgram, RELEASES } from '../../support/cluster/released-program.js';
 import { until } from '../../support/cluster/until.js';
-import { hasRestic, resticRepository } from '../../support/host/restic.js';
-import '../../support/pki/decryption-cache.js';
+import { hasRestic, resticRepository } from '../../support/node/runtime/restic.js';
+import '../../support/platform/pki/decryption-cache.js';
 import { withShortTimers } from '../../support/cluster/short-timers.js';
 
 const program = join(import.meta.dirname, '../../../cmd/taad.js');

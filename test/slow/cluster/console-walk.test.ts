@@ -16,7 +16,7 @@ import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
 import { startLabConsole } from '../../../src/lab/lab-console.js';
 import { Laboratory } from '../../../src/lab/laboratory.js';
 import { heldClocks } from '../../../src/lab/observation.js';
-import { readTimeStampToken } from '../../../src/verify/time-stamp-token.js';
+import { readTimeStampToken } from '../../../src/evidence/time-stamp-token.js';
 import { barriersOf, startBrowser } from '../../support/browser.js';
 import { taactl, type Ran } from '../../support/taactl/run.js';
 import { commandLine, connection } from '../../support/cluster/command-line.js';

@@ -6,10 +6,10 @@ import test from 'ava';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { httpServer, proxyServer } from '../../support/host/delivery/http-servers.js';
-import { privateCa } from '../../support/host/delivery/private-ca.js';
-import { SmtpServer } from '../../support/host/delivery/smtp-server.js';
-import { readMail } from '../../support/host/read-mail.js';
+import { httpServer, proxyServer } from '../../support/node/runtime/delivery/http-servers.js';
+import { privateCa } from '../../support/node/runtime/delivery/private-ca.js';
+import { SmtpServer } from '../../support/node/runtime/delivery/smtp-server.js';
+import { readMail } from '../../support/node/runtime/read-mail.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { cggtts, circularT, nictRow, type Track } from '../../support/time/transfer-files.js';
+import { cggtts, circularT, nictRow, type Track } from '../../support/base/time/transfer-files.js';
 import { taactl } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';

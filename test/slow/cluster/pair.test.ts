@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import test from 'ava';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { generateKey } from '../../../src/pki/signer.js';
+import { generateKey } from '../../../src/platform/pki/signer.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { makeToken, unitCertificate } from '../../support/verify/token-maker.js';
+import { makeToken, unitCertificate } from '../../support/evidence/token-maker.js';
 
 test('hosts that share a unit become a group at version 8, and a stop of one costs the other nothing', async (t) => {
   t.timeout(600_000);

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import test from 'ava';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { generateKey } from '../../../src/pki/signer.js';
+import { generateKey } from '../../../src/platform/pki/signer.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { makeToken, unitCertificate } from '../../support/verify/token-maker.js';
-import { durNs, MINUTE } from '../../../src/time/types.js';
+import { makeToken, unitCertificate } from '../../support/evidence/token-maker.js';
+import { durNs, MINUTE } from '../../../src/base/time/types.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 

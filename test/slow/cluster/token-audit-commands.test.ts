@@ -17,7 +17,7 @@ import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { startTimeStampServer, timeStampListener } from '../../../src/lab/rfc3161/server.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { LogReader } from '../../../src/client/log-reader.js';
+import { LogReader } from '../../../src/operations/cluster-client/log-reader.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { wholeLog } from '../../support/cluster/one-node.js';
 import { until } from '../../support/cluster/until.js';

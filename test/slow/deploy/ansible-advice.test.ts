@@ -3,11 +3,11 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { findPackageRoot } from '../../../src/files/package-root.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
 import { attempt } from '../../sites/support/shell.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { needs } from '../../support/needs.js';
-import { put } from '../../support/site/machine.js';
+import { put } from '../../support/operations/installer/machine.js';
 
 const hasAnsible = spawnSync('sh', ['-c', 'command -v ansible-playbook']).status === 0;
 const withAnsible = hasAnsible ? test : needs('ansible-core', test.skip);

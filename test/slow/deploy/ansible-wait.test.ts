@@ -5,12 +5,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/files/package-root.js';
-import { Metrics, type MetricsSnapshot } from '../../../src/host/metrics/index.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { Metrics, type MetricsSnapshot } from '../../../src/node/runtime/metrics/index.js';
 import { attempt, type Result } from '../../sites/support/shell.js';
 import { snapshot } from '../../support/rpc/metrics-snapshot.js';
 import { needs } from '../../support/needs.js';
-import { hasPython } from '../../support/verify/second-verifier.js';
+import { hasPython } from '../../support/evidence/second-verifier.js';
 
 const program = join(findPackageRoot(), 'deploy/ansible/roles/taad/files/wait.py');
 const scene = hasPython ? test : needs('python3', test.skip);

@@ -11,7 +11,7 @@ import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/files/package-root.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
 import { npmEnvironment } from '../../support/cluster/npm-environment.js';
 
 const root = findPackageRoot();
@@ -109,7 +109,11 @@ test.serial('a tarball installs without compiling RocksDB, and brings the labora
 
   const koffi = join(dist, '..', 'node_modules', 'koffi');
   t.notRegex(readFileSync(join(koffi, 'package.json'), 'utf8'), /"scripts"/);
-  await run(folder, process.execPath, join(dist, 'src', 'pki', 'signers', 'pkcs11', 'cryptoki.js'));
+  await run(
+    folder,
+    process.execPath,
+    join(dist, 'src', 'platform', 'pki', 'signers', 'pkcs11', 'cryptoki.js'),
+  );
 
   const taad = join(prefix, 'bin', 'taad');
   const script = join(dist, '..', 'scripts', 'build-rocksdb.js');

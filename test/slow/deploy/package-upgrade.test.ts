@@ -7,13 +7,13 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/files/package-root.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
 import { folderOfNode } from '../../support/cluster/node-binary.js';
 import { OwnRoot } from '../../support/cluster/own-root.js';
 import { RELEASES, type Release } from '../../support/cluster/released-program.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { needs } from '../../support/needs.js';
-import { rocksdbPackOptions } from '../../support/store/harness.js';
+import { rocksdbPackOptions } from '../../support/node/store/harness.js';
 
 interface Product {
   readonly name: string;

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import test from 'ava';
 import { folderOfNode, nodeBinary } from '../../support/cluster/node-binary.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { hasRocksdb, noRocksdb, rocksdbPackOptions } from '../../support/store/harness.js';
+import { hasRocksdb, noRocksdb, rocksdbPackOptions } from '../../support/node/store/harness.js';
 
 const env = { ...process.env, DPKG_DEB_COMPRESSOR_TYPE: 'none' };
 const run = async (cwd: string, program: string, ...args: string[]) =>

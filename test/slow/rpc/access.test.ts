@@ -1,14 +1,14 @@
 import { Client, credentials as grpcCredentials } from '@grpc/grpc-js';
 import test, { type ExecutionContext } from 'ava';
-import { channelOptions, clientCredentials } from '../../../src/pki/tls.js';
+import { channelOptions, clientCredentials } from '../../../src/platform/pki/tls.js';
 import { access, listenerNames } from '../../../src/rpc/access.js';
 import type { ListenerName } from '../../../src/rpc/access.js';
-import { roles } from '../../../src/verify/identity.js';
-import type { Role } from '../../../src/verify/identity.js';
-import { packageDefinition } from '../../../src/wire/descriptor.js';
-import { openClient } from '../../../src/wire/clients.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
-import { nowSeconds, testCluster } from '../../support/pki/material.js';
+import { roles } from '../../../src/evidence/identity.js';
+import type { Role } from '../../../src/evidence/identity.js';
+import { packageDefinition } from '../../../src/platform/wire/descriptor.js';
+import { openClient } from '../../../src/platform/wire/clients.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { nowSeconds, testCluster } from '../../support/platform/pki/material.js';
 import { answerOf, cluster, clusterId, serverIdentity, startFake } from '../../support/rpc/fake-node.js';
 import type { TestServers } from '../../support/rpc/fake-node.js';
 

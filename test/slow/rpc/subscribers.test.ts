@@ -2,19 +2,19 @@
 
 import type { MethodDefinition } from '@grpc/proto-loader';
 import test from 'ava';
-import { bracketFromLog } from '../../../src/auditor/evidence/bracket.js';
-import { receiptFromLog } from '../../../src/auditor/evidence/receipt.js';
+import { bracketFromLog } from '../../../src/operations/auditor/evidence/bracket.js';
+import { receiptFromLog } from '../../../src/operations/auditor/evidence/receipt.js';
 import { bytesOf, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { SubscriberLogReader } from '../../../src/client/subscriber-log-reader.js';
-import type { TlsMaterial } from '../../../src/pki/tls.js';
+import { SubscriberLogReader } from '../../../src/operations/cluster-client/subscriber-log-reader.js';
+import type { TlsMaterial } from '../../../src/platform/pki/tls.js';
 import { listenerNames, type ListenerName } from '../../../src/rpc/access.js';
 import { MAX_SEARCH_LEAVES } from '../../../src/rpc/services/own-evidence.js';
-import { recordOf } from '../../../src/verify/log/audit-records.js';
-import { packageDefinition } from '../../../src/wire/descriptor.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
+import { recordOf } from '../../../src/evidence/log/audit-records.js';
+import { packageDefinition } from '../../../src/platform/wire/descriptor.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
 import { MS, S, START } from '../../support/state-machine/cluster.js';
-import { DAY, instant } from '../../support/verify/audited-device.js';
+import { DAY, instant } from '../../support/evidence/audited-device.js';
 import { answerOf, cluster as pki, type TestServers } from '../../support/rpc/fake-node.js';
 import { keyIn, MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 

@@ -1,9 +1,9 @@
 /** The ordinary ways in which a cluster stops getting anchors, while its audits go on. */
 
 import test from 'ava';
-import { HOUR, NS_PER_S } from '../../../src/time/types.js';
-import { ANCHOR_LATE_AFTER_S } from '../../../src/verify/moment/anchors.js';
-import { AnchoredCluster, OTHER } from '../../support/node/anchored-cluster.js';
+import { HOUR, NS_PER_S } from '../../../src/base/time/types.js';
+import { ANCHOR_LATE_AFTER_S } from '../../../src/evidence/moment/anchors.js';
+import { AnchoredCluster, OTHER } from '../../support/node/core/anchored-cluster.js';
 import { checkSafeguard } from '../../support/safeguards.js';
 
 const RECORDED = /ANCHOR_OVERDUE: https:\/\/other.example\/ .* 30 hours.* anchorFailed say why/;

@@ -4,15 +4,15 @@ import { generateKeyPairSync } from 'node:crypto';
 import { appendFileSync, readdirSync, renameSync, rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import anyTest, { type ExecutionContext } from 'ava';
-import { FindingBoard } from '../../../src/host/findings/board.js';
-import { protectKey } from '../../../src/pki/key-protection.js';
-import { reportSafe } from '../../../src/site/safe/fill.js';
-import { guardedSite, type GuardedSite } from '../../support/host/guarded-site.js';
-import { hasRestic, resticRepository, WITHOUT_RESTIC } from '../../support/host/restic.js';
+import { FindingBoard } from '../../../src/node/runtime/findings/board.js';
+import { protectKey } from '../../../src/platform/pki/key-protection.js';
+import { reportSafe } from '../../../src/operations/installer/safe/fill.js';
+import { guardedSite, type GuardedSite } from '../../support/node/runtime/guarded-site.js';
+import { hasRestic, resticRepository, WITHOUT_RESTIC } from '../../support/node/runtime/restic.js';
 import { needs } from '../../support/needs.js';
-import '../../support/pki/decryption-cache.js';
+import '../../support/platform/pki/decryption-cache.js';
 import { checkSafeguard } from '../../support/safeguards.js';
-import { put, textAt } from '../../support/site/machine.js';
+import { put, textAt } from '../../support/operations/installer/machine.js';
 
 const test = hasRestic ? anyTest.serial : needs('restic', anyTest.serial.skip);
 

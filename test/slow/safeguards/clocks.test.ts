@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { ClockAlarms } from '../../../src/host/timekeeping/alarms.js';
-import { MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
+import { ClockAlarms } from '../../../src/node/runtime/timekeeping/alarms.js';
+import { MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
 import { SimulatedWorld, type SimulatedServer } from '../../support/clock/simulated-world.js';
 import { checkSafeguard } from '../../support/safeguards.js';
 

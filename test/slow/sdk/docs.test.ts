@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import ts from 'typescript';
-import { findPackageRoot } from '../../../src/files/package-root.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
 import { CertificateStore, HostClock, connect } from '../../../src/sdk/index.js';
 import type { ClosedCode, SdkErrorCode, ServedTime, TsaClock } from '../../../src/sdk/index.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';

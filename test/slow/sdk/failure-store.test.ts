@@ -7,8 +7,8 @@ import {
   MAX_DAY_BYTES,
   type StoredFailure,
 } from '../../../src/sdk/store/failure-store.js';
-import { durNs } from '../../../src/time/types.js';
-import type { OutcomeMessage } from '../../../src/wire/messages.js';
+import { durNs } from '../../../src/base/time/types.js';
+import type { OutcomeMessage } from '../../../src/platform/wire/messages.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const told = (change: Partial<OutcomeMessage>, utc = '2026-12-31T23:59:60.000Z'): StoredFailure | null => {

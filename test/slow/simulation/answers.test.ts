@@ -9,7 +9,7 @@ import { emptySummary, failuresOf } from '../../support/answers/summary.js';
 import { needs } from '../../support/needs.js';
 import { runs } from '../../support/runs.js';
 import { S } from '../../support/simulation/units.js';
-import { hasPython, withoutPython } from '../../support/verify/second-verifier.js';
+import { hasPython, withoutPython } from '../../support/evidence/second-verifier.js';
 
 /** The hunt ends at the first world that finds the bug, which is usually one of the first few. */
 const MOST_SEEDS = 100;

@@ -4,8 +4,8 @@ import type { LedgerOrigin } from '../../../src/audit/storage.js';
 import type { StateMachineEvent } from '../../../src/state-machine/api.js';
 import type { Entry, HardState } from '../../../src/raft/types.js';
 import { logIndex, nodeId, term } from '../../../src/raft/types.js';
-import { durNs } from '../../../src/time/types.js';
-import type { OutcomeMessage } from '../../../src/wire/messages.js';
+import { durNs } from '../../../src/base/time/types.js';
+import type { OutcomeMessage } from '../../../src/platform/wire/messages.js';
 import { Invariants } from '../../support/simulation/checks/invariants.js';
 import { Violation } from '../../support/simulation/violation.js';
 

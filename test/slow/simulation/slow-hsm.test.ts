@@ -6,14 +6,14 @@ import { DisciplinedClock } from '../../../src/sdk/core/disciplined-clock.js';
 import type { ClientEffect, ClientEvent, ClientPorts } from '../../../src/sdk/core/events.js';
 import { ClientSession } from '../../../src/sdk/core/session.js';
 import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import type { SessionPeer } from '../../../src/node/node-api.js';
-import { durNs, monoNs, taiNs } from '../../../src/time/types.js';
-import { MS, S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
+import { durNs, monoNs, taiNs } from '../../../src/base/time/types.js';
+import { MS, S, SmallCluster, type SmallNode } from '../../support/node/core/small-cluster.js';
 import { simulatedSign } from '../../support/simulation/environment/signatures.js';
 import { onHsm } from '../../support/simulation/environment/hsm.js';
 import { CLUSTER, clientKey, makeGenesis, registrationOf } from '../../support/simulation/genesis.js';
 import { Prng } from '../../support/simulation/prng.js';
 import { WORLD_START_TAI } from '../../support/simulation/units.js';
+import type { SessionPeer } from '../../../src/platform/wire/node-types.js';
 
 const LEASE = 180n * S;
 const CADENCE = 100n * MS;

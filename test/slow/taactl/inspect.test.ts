@@ -3,9 +3,9 @@
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import test from 'ava';
-import { journalEngine } from '../../../src/store/journal/journal.js';
-import { openKeyValueStore } from '../../../src/store/engines/kv.js';
-import { blockKey } from '../../../src/store/raft-log/outline.js';
+import { journalEngine } from '../../../src/node/store/journal/journal.js';
+import { openKeyValueStore } from '../../../src/node/store/engines/kv.js';
+import { blockKey } from '../../../src/node/store/raft-log/outline.js';
 import {
   asked,
   diskEngines,
@@ -14,7 +14,7 @@ import {
   openNode,
   persist,
   temporaryDirectory,
-} from '../../support/store/harness.js';
+} from '../../support/node/store/harness.js';
 import { logIndex } from '../../../src/raft/types.js';
 import { asOrdinary, giveAway, ordinaryTest } from '../../support/taactl/ordinary-account.js';
 import { taactl } from '../../support/taactl/run.js';

@@ -16,10 +16,10 @@ import { Prober, type ProberSettings } from '../../../src/agent/tokens/prober.js
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { answerTimeStampRequest, type TokenProfile } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { NS_PER_MS, taiNs } from '../../../src/time/types.js';
-import type { TokenFault, WrongTokens } from '../../../src/verify/device-reports.js';
-import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
-import type { DeviceStateMessage } from '../../../src/wire/messages.js';
+import { NS_PER_MS, taiNs } from '../../../src/base/time/types.js';
+import type { TokenFault, WrongTokens } from '../../../src/evidence/device-reports.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import type { DeviceStateMessage } from '../../../src/platform/wire/messages.js';
 import { NOON_MS, clocksAt, snapshotOf, stopped, timeOf } from './snapshots.js';
 
 export const idleClient: MonitorClient = {

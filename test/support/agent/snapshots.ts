@@ -7,10 +7,10 @@ import type { ExecutionContext } from 'ava';
 import type { HostClocks, KnownTime, SdkState, Snapshot } from '../../../src/agent/core/status.js';
 import { nextSnapshot } from '../../../src/agent/core/status.js';
 import { integer, sequence } from '../../../src/base/der.js';
-import { generateKey } from '../../../src/pki/signer.js';
-import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../src/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, durNs, monoNs, taiNs } from '../../../src/time/types.js';
-import { makeToken } from '../verify/token-maker.js';
+import { generateKey } from '../../../src/platform/pki/signer.js';
+import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../src/base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, durNs, monoNs, taiNs } from '../../../src/base/time/types.js';
+import { makeToken } from '../evidence/token-maker.js';
 
 /** Distributed time that is right to ±1 ms. */
 export function timeOf(posixMs: number): KnownTime {

@@ -5,7 +5,7 @@
 
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readWall } from '../../../src/files/wall-clock.js';
+import { readWall } from '../../../src/platform/files/wall-clock.js';
 import { timeStampListener } from '../../../src/lab/rfc3161/server.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
 

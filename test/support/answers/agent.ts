@@ -15,7 +15,7 @@ import { TokenMonitor } from '../../../src/agent/tokens/monitor.js';
 import type { MonitorPorts, ProberPorts, Timers } from '../../../src/agent/tokens/ports.js';
 import { Prober } from '../../../src/agent/tokens/prober.js';
 import { checkFault, parseUnits } from '../../../src/sdk/units.js';
-import type { InterlockReport } from '../../../src/verify/interlock-report.js';
+import type { InterlockReport } from '../../../src/evidence/interlock-report.js';
 import type { Prng } from '../simulation/prng.js';
 import { MS } from '../simulation/units.js';
 import type { Description } from './description.js';

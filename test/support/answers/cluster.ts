@@ -12,36 +12,36 @@ import { statementOf, type Order } from '../../../src/state-machine/orders/index
 import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 
 import { inLeapGuard } from '../../../src/clock/core/leap/leap-policy.js';
-import { recoveryEntries } from '../../../src/node/membership/recovery-entries.js';
-import type { SignedCommandSubmission } from '../../../src/node/node-api.js';
-import { NodeCore } from '../../../src/node/node.js';
-import type { CommandResult } from '../../../src/node/proposing/proposals.js';
-import type { TsaTransport } from '../../../src/node/token-audits/transport.js';
-import type { SynchronousSigner } from '../../../src/pki/signer.js';
+import { recoveryEntries } from '../../../src/node/core/membership/recovery-entries.js';
+import { NodeCore } from '../../../src/node/core/node.js';
+import type { CommandResult } from '../../../src/node/core/proposing/proposals.js';
+import type { TsaTransport } from '../../../src/node/core/token-audits/transport.js';
+import type { SynchronousSigner } from '../../../src/platform/pki/signer.js';
 import { toApplicableEntry } from '../../../src/raft/configuration.js';
 import { incarnationOf } from '../../../src/raft/membership.js';
 import type { Entry } from '../../../src/raft/types.js';
-import { nextLeap, taiMinusUtcAt } from '../../../src/time/leap-table.js';
-import { durNs, NS_PER_MS, taiNs, type ClockReading } from '../../../src/time/types.js';
-import { trustOfGenesis } from '../../../src/verify/certificate/bundle.js';
-import type { Genesis } from '../../../src/verify/genesis.js';
+import { nextLeap, taiMinusUtcAt } from '../../../src/base/time/leap-table.js';
+import { durNs, NS_PER_MS, taiNs, type ClockReading } from '../../../src/base/time/types.js';
+import { trustOfGenesis } from '../../../src/evidence/certificate/bundle.js';
+import type { Genesis } from '../../../src/evidence/genesis.js';
 import {
   encodeRecovery,
   encodeRecoveryOrder,
   RECOVERY_VALID_FOR,
   recoveryToBeSigned,
-} from '../../../src/verify/members/recovery.js';
+} from '../../../src/evidence/members/recovery.js';
 import { directoryOf } from '../state-machine/cluster.js';
 import { SimulatedDisk } from '../simulation/environment/disk.js';
 import { SimulatedNetwork } from '../simulation/environment/network.js';
 import type { Prng } from '../simulation/prng.js';
 import { newLife, type Life } from '../simulation/scheduler.js';
 import { MS, S } from '../simulation/units.js';
-import { clusterId, signGenesis } from '../verify/genesis-fixture.js';
-import { MembersFixture } from '../verify/membership-fixture.js';
+import { clusterId, signGenesis } from '../evidence/genesis-fixture.js';
+import { MembersFixture } from '../evidence/membership-fixture.js';
 import { copyOfLog, type LogCopy } from './log-copy.js';
 import { remembering, verifier } from './signatures.js';
 import type { Story, Timeline } from './timeline.js';
+import type { SignedCommandSubmission } from '../../../src/platform/wire/node-types.js';
 
 const keys = new MembersFixture();
 function found(sites: number) {

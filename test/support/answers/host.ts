@@ -1,9 +1,9 @@
 /** One machine of a TSA: its clocks, its unit, and the SDK or agent that runs on it. */
 
 import type { OwnReading } from '../../../src/sdk/core/events.js';
-import { NS_PER_MS } from '../../../src/time/types.js';
+import { NS_PER_MS } from '../../../src/base/time/types.js';
 import { MS, S, US } from '../simulation/units.js';
-import { clusterId } from '../verify/genesis-fixture.js';
+import { clusterId } from '../evidence/genesis-fixture.js';
 import { Agent, type AgentHost } from './agent.js';
 import {
   contains,

@@ -1,7 +1,7 @@
 /** `npm run answers`: checks the answer about every token of many worlds, or replays one world. Exit status 1 means a violation. */
 
 import { CommandLine } from '../command-line.js';
-import { hasPython } from '../verify/second-verifier.js';
+import { hasPython } from '../evidence/second-verifier.js';
 import { loadBuild } from './builds.js';
 import type { Sample } from './check.js';
 import { describeSeed, type Traits } from './description.js';

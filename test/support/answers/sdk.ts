@@ -2,8 +2,7 @@
 
 import type { TokenState } from '../../../src/agent/tokens/ports.js';
 import { concat, hexOf } from '../../../src/base/bytes.js';
-import type { SessionPeer } from '../../../src/node/node-api.js';
-import type { SynchronousSigner } from '../../../src/pki/signer.js';
+import type { SynchronousSigner } from '../../../src/platform/pki/signer.js';
 import { DisciplinedClock, type ServedTime } from '../../../src/sdk/core/disciplined-clock.js';
 import type {
   ClientEffect,
@@ -22,20 +21,21 @@ import { verifyClaim } from '../../../src/sdk/core/receipts.js';
 import { ClientSession } from '../../../src/sdk/core/session.js';
 import { entryOfFreshToken, type TokenEntry } from '../../../src/sdk/core/tokens/token-entry.js';
 import { TICK_MS } from '../../../src/sdk/ticks.js';
-import { durNs } from '../../../src/time/types.js';
-import { encodeDeviceReport, type TokenFault } from '../../../src/verify/device-reports.js';
-import type { InterlockReport } from '../../../src/verify/interlock-report.js';
-import { CONFIRMED_MARK, verifyTokenListProof } from '../../../src/verify/token-lists.js';
-import type { DeviceStateMessage, SessionRequest } from '../../../src/wire/messages.js';
+import { durNs } from '../../../src/base/time/types.js';
+import { encodeDeviceReport, type TokenFault } from '../../../src/evidence/device-reports.js';
+import type { InterlockReport } from '../../../src/evidence/interlock-report.js';
+import { CONFIRMED_MARK, verifyTokenListProof } from '../../../src/evidence/token-lists.js';
+import type { DeviceStateMessage, SessionRequest } from '../../../src/platform/wire/messages.js';
 import { newLife } from '../simulation/scheduler.js';
 import { MS, S } from '../simulation/units.js';
-import { clusterId } from '../verify/genesis-fixture.js';
+import { clusterId } from '../evidence/genesis-fixture.js';
 import { verifier } from './signatures.js';
 import { readClock, type Cluster, type Node } from './cluster.js';
 import type { MachineClock } from './machine-clock.js';
 import type { Token } from './oracle/facts.js';
 import type { Story, Timeline } from './timeline.js';
 import type { Prng } from '../simulation/prng.js';
+import type { SessionPeer } from '../../../src/platform/wire/node-types.js';
 
 const EMPTY = new Uint8Array(0);
 

@@ -8,7 +8,7 @@ import {
   softwareSigner,
   synchronousSigner,
   type SynchronousSigner,
-} from '../../../src/pki/signer.js';
+} from '../../../src/platform/pki/signer.js';
 
 const MAX_REMEMBERED = 20_000;
 const made = new Map<string, { readonly signer: SynchronousSigner; readonly message: Uint8Array }>();

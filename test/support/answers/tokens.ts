@@ -6,10 +6,14 @@ import * as der from '../../../src/base/der.js';
 import { DerReader, integer, oid, sequence, Tag } from '../../../src/base/der.js';
 import { oids } from '../../../src/base/oids.js';
 import { encodeGenTime, signToken } from '../../../src/lab/rfc3161/token.js';
-import { assembleSigned, certificateToBeSigned, encodeName } from '../../../src/pki/certificate-encoding.js';
-import type { SynchronousSigner } from '../../../src/pki/signer.js';
-import { NS_PER_S } from '../../../src/time/types.js';
-import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
+import {
+  assembleSigned,
+  certificateToBeSigned,
+  encodeName,
+} from '../../../src/platform/pki/certificate-encoding.js';
+import type { SynchronousSigner } from '../../../src/platform/pki/signer.js';
+import { NS_PER_S } from '../../../src/base/time/types.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
 import { MS, S } from '../simulation/units.js';
 import type { Token } from './oracle/facts.js';
 import type { Timeline } from './timeline.js';

@@ -5,9 +5,13 @@ import { bestSample } from '../../../src/state-machine/audits/verdict.js';
 import type { MeasurementFacts } from '../../../src/state-machine/model.js';
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import type { TsaConnection, TsaProblem, TsaTransport } from '../../../src/node/token-audits/transport.js';
-import { durNs } from '../../../src/time/types.js';
-import { encodeUnits } from '../../../src/verify/moment/units.js';
+import type {
+  TsaConnection,
+  TsaProblem,
+  TsaTransport,
+} from '../../../src/node/core/token-audits/transport.js';
+import { durNs } from '../../../src/base/time/types.js';
+import { encodeUnits } from '../../../src/evidence/moment/units.js';
 import { Prng } from '../simulation/prng.js';
 import type { Life } from '../simulation/scheduler.js';
 import { MS, S } from '../simulation/units.js';

@@ -4,8 +4,8 @@ import { cpSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, wr
 import { join, relative } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { Ledger } from '../../../src/audit/ledger.js';
-import { exportArchive, type ExportSource } from '../../../src/auditor/archive/export.js';
-import { ledgerLog } from '../../../src/auditor/offline/ledger-log.js';
+import { exportArchive, type ExportSource } from '../../../src/operations/auditor/archive/export.js';
+import { ledgerLog } from '../../../src/operations/auditor/offline/ledger-log.js';
 import { encodeDetails } from '../../../src/state-machine/subscribers/details.js';
 import { concat } from '../../../src/base/bytes.js';
 import { encode } from '../../../src/base/cbor.js';
@@ -14,7 +14,7 @@ import { MemoryLedgerStore } from '../audit/memory-ledger-store.js';
 import { S } from '../state-machine/cluster.js';
 import { directoryFor } from '../directory-for.js';
 import { taactl } from '../taactl/run.js';
-import { AuditedDevice } from '../verify/audited-device.js';
+import { AuditedDevice } from '../evidence/audited-device.js';
 
 export class ArchivedLog {
   readonly tsa: AuditedDevice;

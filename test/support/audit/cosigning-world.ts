@@ -8,10 +8,10 @@ import { Cosigner } from '../../../src/audit/cosigner.js';
 import type { WitnessState } from '../../../src/audit/storage.js';
 import type { TreeHead } from '../../../src/audit/types.js';
 import { concat } from '../../../src/base/bytes.js';
-import { checkpointPolicy, type CheckpointPolicy } from '../../../src/verify/log/checkpoint-policy.js';
-import { readCheckpoint, verifyCheckpoint } from '../../../src/verify/log/checkpoint.js';
+import { checkpointPolicy, type CheckpointPolicy } from '../../../src/evidence/log/checkpoint-policy.js';
+import { readCheckpoint, verifyCheckpoint } from '../../../src/evidence/log/checkpoint.js';
 import { sha256, type SignatureVerifier } from '../../../src/base/crypto.js';
-import { Random, hex, text } from '../verify/random.js';
+import { Random, hex, text } from '../evidence/random.js';
 
 /** A signature scheme for simulations: whoever knows the key's name can sign. */
 export const cheapSign = (spki: Uint8Array, message: Uint8Array): Uint8Array => {

@@ -6,12 +6,12 @@ import { encodeMessage, type SignedHead } from '../../../src/audit/cosignature-m
 import { MemoryLedgerStore } from './memory-ledger-store.js';
 import { encodeBundle } from '../../../src/audit/tiles.js';
 import { encode } from '../../../src/base/cbor.js';
-import { verifierKeys } from '../../../src/verify/log/checkpoint-policy.js';
-import { cosignatureMessage, plainMessage } from '../../../src/verify/log/checkpoint.js';
-import { encodeReceipt, type ProvenLeaf } from '../../../src/verify/log/receipt.js';
-import { formatTlogProof } from '../../../src/verify/log/tlog-proof.js';
-import { NODES, ORIGIN, SECONDS, keys, signedNote, testPolicy } from '../verify/log-keys.js';
-import { text } from '../verify/random.js';
+import { verifierKeys } from '../../../src/evidence/log/checkpoint-policy.js';
+import { cosignatureMessage, plainMessage } from '../../../src/evidence/log/checkpoint.js';
+import { encodeReceipt, type ProvenLeaf } from '../../../src/evidence/log/receipt.js';
+import { formatTlogProof } from '../../../src/evidence/log/tlog-proof.js';
+import { NODES, ORIGIN, SECONDS, keys, signedNote, testPolicy } from '../evidence/log-keys.js';
+import { text } from '../evidence/random.js';
 
 export function golden(): ReadonlyMap<string, Uint8Array> {
   const leaves = Array.from({ length: 256 }, (_, i) => goldenLeaf(i));

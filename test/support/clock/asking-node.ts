@@ -2,7 +2,7 @@
 
 import { decodeMemory, encodeMemory, type ClockMemory } from '../../../src/clock/core/memory.js';
 import { isServing } from '../../../src/clock/core/peer-relation.js';
-import { DAY, monoNs, NS_PER_S, taiNs } from '../../../src/time/types.js';
+import { DAY, monoNs, NS_PER_S, taiNs } from '../../../src/base/time/types.js';
 import { distantSite, type Site } from './distant-site.js';
 import type { SimulatedWorld } from './simulated-world.js';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import type { BoundLimits } from '../../../src/clock/core/machine.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { MINUTE, NS_PER_MS } from '../../../src/time/types.js';
+import { MINUTE, NS_PER_MS } from '../../../src/base/time/types.js';
 import type { Random } from './random.js';
 import { SimulatedWorld, type WorldOptions } from './simulated-world.js';
 

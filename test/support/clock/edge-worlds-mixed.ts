@@ -5,9 +5,9 @@
  */
 
 import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
-import { builtinLeapTable, posixNsFromTai, withLeap } from '../../../src/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, taiNs } from '../../../src/time/types.js';
-import type { ClockReading } from '../../../src/time/types.js';
+import { builtinLeapTable, posixNsFromTai, withLeap } from '../../../src/base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, taiNs } from '../../../src/base/time/types.js';
+import type { ClockReading } from '../../../src/base/time/types.js';
 import { Random } from './random.js';
 import { NOVEMBER_2026, SimulatedWorld, admitted } from './simulated-world.js';
 import type { SimulatedServer } from './simulated-world.js';

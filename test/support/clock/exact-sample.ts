@@ -2,8 +2,8 @@
 
 import { decodeNtp, encodeRequest, type NtpPacket } from '../../../src/clock/core/packets/ntp-packet.js';
 import { makeSample, type Sample } from '../../../src/clock/core/sample.js';
-import { builtinLeapTable, posixNsFromTai } from '../../../src/time/leap-table.js';
-import { monoNs, taiNs } from '../../../src/time/types.js';
+import { builtinLeapTable, posixNsFromTai } from '../../../src/base/time/leap-table.js';
+import { monoNs, taiNs } from '../../../src/base/time/types.js';
 
 /**
  * The answer of a server that is reached at once, and whose error is a microsecond unless `stated` says more.

@@ -4,8 +4,8 @@
  */
 
 import type { PeerExchange } from '../../../src/clock/core/peer-relation.js';
-import type { ClockState, TaiNs } from '../../../src/time/types.js';
-import { taiNs } from '../../../src/time/types.js';
+import type { ClockState, TaiNs } from '../../../src/base/time/types.js';
+import { taiNs } from '../../../src/base/time/types.js';
 import { Random } from './random.js';
 import { SimulatedWorld } from './simulated-world.js';
 import type { WorldOptions } from './simulated-world.js';

@@ -28,10 +28,10 @@ import { monitorProfile, profiles, standardProfile } from '../../../src/clock/co
 import type { ClockProfile } from '../../../src/clock/core/profile.js';
 import { readingAt } from '../../../src/clock/core/reading.js';
 import { scaleDown } from '../../../src/clock/core/bound.js';
-import { builtinLeapTable, posixNsFromTai } from '../../../src/time/leap-table.js';
-import type { LeapTable } from '../../../src/time/leap-table.js';
-import { monoNs, taiNs } from '../../../src/time/types.js';
-import type { ClockReading, MonoNs, TaiNs } from '../../../src/time/types.js';
+import { builtinLeapTable, posixNsFromTai } from '../../../src/base/time/leap-table.js';
+import type { LeapTable } from '../../../src/base/time/leap-table.js';
+import { monoNs, taiNs } from '../../../src/base/time/types.js';
+import type { ClockReading, MonoNs, TaiNs } from '../../../src/base/time/types.js';
 import { Random } from './random.js';
 
 export interface SimulatedServer {

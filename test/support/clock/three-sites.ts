@@ -2,7 +2,7 @@
 
 import { decodeMemory, encodeMemory } from '../../../src/clock/core/memory.js';
 import type { ClockEvent } from '../../../src/clock/core/events.js';
-import { monoNs, NS_PER_MS, NS_PER_S, taiNs, type TaiNs } from '../../../src/time/types.js';
+import { monoNs, NS_PER_MS, NS_PER_S, taiNs, type TaiNs } from '../../../src/base/time/types.js';
 import { distantSite, type Site } from './distant-site.js';
 import type { Random } from './random.js';
 import type { SimulatedWorld, WorldOptions } from './simulated-world.js';

@@ -8,7 +8,7 @@ import type { Alteration } from './altered-build.js';
  */
 export const killAtStep: readonly Alteration[] = [
   {
-    file: 'src/host/environment.js',
+    file: 'src/node/runtime/environment.js',
     find: 'hooks: {',
     replace: `hooks: {
       event: (event) => testStep(event.kind),
@@ -16,7 +16,7 @@ export const killAtStep: readonly Alteration[] = [
       published: () => testStep('published'),`,
   },
   {
-    file: 'src/host/environment.js',
+    file: 'src/node/runtime/environment.js',
     find: 'export async function openHostEnvironment(',
     replace: `import { readFileSync as testRead, renameSync as testRename } from 'node:fs';
 function testStep(step) {
@@ -47,7 +47,7 @@ export const pipelineSteps = [
 ] as const;
 
 const shorten = (file: string, name: string, real: string, ms: number): Alteration => ({
-  file: `src/host/${file}.js`,
+  file: `src/node/runtime/${file}.js`,
   find: `${name} ${real}`,
   replace: `${name} ${ms}`,
 });
@@ -66,13 +66,13 @@ export const shortTimers: readonly Alteration[] = [
 export const promptRenewal: Alteration = { file: 'src/sdk/renewal.js', find: '1_800_000', replace: '1_000' };
 
 export const unsyncedJournal: Alteration = {
-  file: 'src/store/journal/file.js',
+  file: 'src/node/store/journal/file.js',
   find: 'const WRITING = O_RDWR | O_DSYNC;',
   replace: 'const WRITING = O_RDWR;',
 };
 
 export const unsyncedSlotFiles: Alteration = {
-  file: 'src/store/slot-file.js',
+  file: 'src/node/store/slot-file.js',
   find: 'await this.#file.datasync();',
   replace: '',
 };
@@ -96,7 +96,7 @@ export const withoutFailures: Alteration = {
 
 /** A node presents a statement that somebody else has signed as the administrator's. */
 export const forgedSigner: Alteration = {
-  file: 'src/node/proposing/node-commands.js',
+  file: 'src/node/core/proposing/node-commands.js',
   find: 'const { statement, signature, signer, algorithm, body, bodySalt } = command;',
   replace: `const { statement, signature, algorithm, body, bodySalt } = command;
         const signer = 'administrator';`,
@@ -140,13 +140,13 @@ export const plantedBugs: readonly Alteration[] = [
     `report.offset === ${IN_APPLY}n`,
   ),
   plant(
-    'node/sessions/session-reports',
+    'node/core/sessions/session-reports',
     "if (report?.report === 'tokenList')",
     `report?.offset === ${IN_SESSION}n`,
   ),
-  plant('notices/index', 'const text = own ??', "kind === 'wrongTokens'"),
-  plant('host/backends/notices', 'const known = authority.subscribers()'),
-  plant('host/reporting/monthly-reports', 'const task = this.#next()'),
-  plant('host/reporting/daily-coverage', 'const due = this.#isBusy'),
-  plant('host/delivery/dispatcher', 'void this.#record()'),
+  plant('reporting/notices/index', 'const text = own ??', "kind === 'wrongTokens'"),
+  plant('node/runtime/backends/notices', 'const known = authority.subscribers()'),
+  plant('node/runtime/reporting/monthly-reports', 'const task = this.#next()'),
+  plant('node/runtime/reporting/daily-coverage', 'const due = this.#isBusy'),
+  plant('node/runtime/delivery/dispatcher', 'void this.#record()'),
 ];

@@ -2,8 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import type { Connection } from '../../../src/client/connection.js';
-import type { LabAcknowledgement } from '../../../src/wire/lab-messages.js';
+import type { Connection } from '../../../src/operations/cluster-client/connection.js';
+import type { LabAcknowledgement } from '../../../src/platform/wire/lab-messages.js';
 
 const RECORDS_AN_ENTRY = 8;
 

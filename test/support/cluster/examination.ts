@@ -6,11 +6,11 @@ import type { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { decode } from '../../../src/base/cbor.js';
 import type { CborMap } from '../../../src/base/cbor.js';
 import { isMap } from '../../../src/base/cbor-reader.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../../src/verify/certificate/bundle.js';
+import { trustOfGenesis, verifyCertificateBundle } from '../../../src/evidence/certificate/bundle.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { verifyGenesis } from '../../../src/verify/genesis.js';
-import { leafHash, nodeHash } from '../../../src/verify/log/merkle.js';
-import { decodeReceipt } from '../../../src/verify/log/receipt.js';
+import { verifyGenesis } from '../../../src/evidence/genesis.js';
+import { leafHash, nodeHash } from '../../../src/evidence/log/merkle.js';
+import { decodeReceipt } from '../../../src/evidence/log/receipt.js';
 import { statusOf, wholeLog } from './one-node.js';
 import { until } from './until.js';
 

@@ -7,9 +7,9 @@ import type { NodePorts } from '../../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import { TaadProcess, type TaadOptions } from '../../../src/lab/taad-process.js';
-import { readMemberFile } from '../../../src/operator/genesis-making.js';
-import { issueNode, openAuthorityDirectory } from '../../../src/operator/issuing.js';
-import type { Member, MemberRole } from '../../../src/verify/members/membership.js';
+import { readMemberFile } from '../../../src/operations/operator/genesis-making.js';
+import { issueNode, openAuthorityDirectory } from '../../../src/operations/operator/issuing.js';
+import type { Member, MemberRole } from '../../../src/evidence/members/membership.js';
 
 export interface NewNode {
   readonly member: Member;

@@ -5,12 +5,12 @@ import type { LabCluster, RegisteredClient } from '../../../src/lab/lab-cluster.
 import { decode } from '../../../src/base/cbor.js';
 import type { CborMap } from '../../../src/base/cbor.js';
 import { isMap } from '../../../src/base/cbor-reader.js';
-import type { GetClockResponse__Output } from '../../../src/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse__Output } from '../../../src/wire/gen/taa/v1/GetStatusResponse.js';
-import { channelOptions, clientCredentials } from '../../../src/pki/tls.js';
-import { openClient } from '../../../src/wire/clients.js';
-import type { GetTimeResponse__Output } from '../../../src/wire/gen/taa/v1/GetTimeResponse.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
+import type { GetClockResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { channelOptions, clientCredentials } from '../../../src/platform/pki/tls.js';
+import { openClient } from '../../../src/platform/wire/clients.js';
+import type { GetTimeResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetTimeResponse.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
 import { until } from './until.js';
 
 /** A running node answers in milliseconds, unless the machine is busy. */

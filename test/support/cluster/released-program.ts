@@ -20,7 +20,7 @@ import type * as LabModule from '../../../src/lab/lab-cluster.js';
 import type * as LaboratoryModule from '../../../src/lab/laboratory.js';
 import type * as TaactlModule from '../../../cmd/taactl/program.js';
 import type * as SdkModule from '../../../src/sdk/index.js';
-import type * as VerifyModule from '../../../src/verify-package/index.js';
+import type * as VerifyModule from '../../../src/verifier/index.js';
 
 /** The released commits, by the state machine version that each brought. */
 export const RELEASES = {
@@ -40,7 +40,7 @@ export const releasedVersions = Object.keys(RELEASES).map(Number) as readonly Re
 export const LAST_RELEASED_VERSION = Math.max(...releasedVersions) as ReleasedVersion;
 
 const root = process.cwd();
-const FONT = join('dist', 'src', 'report', 'rendering', 'BIZUDPGothic.ttf');
+const FONT = join('dist', 'src', 'reporting', 'reports', 'rendering', 'BIZUDPGothic.ttf');
 /** Below node_modules, where the released program finds its packages, and where nobody looks for sources. */
 const cache = join(root, 'node_modules', '.cache');
 
@@ -107,7 +107,7 @@ function build(release: Release, directory: string): void {
     const bundler = join(scratch, 'scripts', 'join-programs.js');
     if (existsSync(bundler)) {
       execFileSync(process.execPath, [bundler], { stdio: 'inherit' });
-      cpSync(join(root, FONT), join(scratch, FONT));
+      cpSync(join(root, FONT), join(scratch, 'dist/src/report/rendering/BIZUDPGothic.ttf'));
     }
     renameSync(scratch, directory);
   } catch (error) {

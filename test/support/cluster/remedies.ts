@@ -14,13 +14,13 @@ import { runTaactl } from '../../../cmd/taactl/program.js';
 import type { CertificateHolder, NodePorts } from '../../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { TaadProcess } from '../../../src/lab/taad-process.js';
-import { protectKey } from '../../../src/pki/key-protection.js';
-import { readKeyFile, readPassphrase } from '../../../src/pki/key-store.js';
-import { filledIn } from '../practice/samples.js';
+import { protectKey } from '../../../src/platform/pki/key-protection.js';
+import { readKeyFile, readPassphrase } from '../../../src/platform/pki/key-store.js';
+import { filledIn } from '../reporting/practice/samples.js';
 import { taactl, type Ran } from '../taactl/run.js';
 import { commandLine, connection } from './command-line.js';
 import { until } from './until.js';
-import { exitCodes } from '../../../src/client/errors.js';
+import { exitCodes } from '../../../src/operations/cluster-client/errors.js';
 
 const execute = promisify(execFile);
 
@@ -270,7 +270,7 @@ export class Newcomer {
     else if (!/^sudoedit |urandom/.test(printed)) throw new Error(`nobody knows how to type ${printed}`);
   }
 
-  /** The three lines that encrypt keys, without OpenSSL. test/medium/compliance/host-remedies.test.ts runs them in a shell. */
+  /** The three lines that encrypt keys, without OpenSSL. test/medium/reporting/compliance/host-remedies.test.ts runs them in a shell. */
   encryptKeys(node: string, configuration: string): void {
     const passphraseFile = this.#newPassphrase(join(this.#places.elsewhere, `${node}.pass`));
     for (const name of ['tls', 'issuing', 'log']) {

@@ -10,7 +10,7 @@ import type { RegisteredClient } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import type { NodePorts } from '../../../src/lab/cluster-files.js';
 import type { TsaClient, VerifiedCertificate } from '../../../src/sdk/index.js';
-import { durNs, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
+import { durNs, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
 import { examine } from './examination.js';
 import type { Examination } from './examination.js';
 import { handLeadershipTo, leaderOf, statusOf } from './one-node.js';

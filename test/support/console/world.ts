@@ -17,11 +17,11 @@ import {
   type Route,
 } from '../../../src/console/view/api.js';
 import { lastResultsOf } from '../../../src/state-machine/audits/device-condition.js';
-import { NodeRegisterBackend } from '../../../src/host/backends/register.js';
-import type { NodeCore } from '../../../src/node/node.js';
-import { Connection } from '../../../src/client/connection.js';
-import { softwareSigner } from '../../../src/pki/signer.js';
-import type { Role } from '../../../src/verify/identity.js';
+import { NodeRegisterBackend } from '../../../src/node/runtime/backends/register.js';
+import type { NodeCore } from '../../../src/node/core/node.js';
+import { Connection } from '../../../src/operations/cluster-client/connection.js';
+import { softwareSigner } from '../../../src/platform/pki/signer.js';
+import type { Role } from '../../../src/evidence/identity.js';
 import { cluster as pki, clusterId, startFake, type TestServers } from '../rpc/fake-node.js';
 import type { TwoSubscribers } from '../rpc/two-subscribers.js';
 import { overviewPage } from '../../../src/console/routes/overview.js';

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { signAndSubmit } from '../../../src/operator/submit-order.js';
+import { signAndSubmit } from '../../../src/operations/operator/submit-order.js';
 import { epochMs, NO_WORK } from './messages.js';
 import type { CrowdChange, CrowdErrors, CrowdWork, FromClients, ToClients } from './messages.js';
 

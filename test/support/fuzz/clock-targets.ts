@@ -46,9 +46,9 @@ import { seal } from '../../../src/clock/nts/aead.js';
 import { PeerKeyAgreement, decodeOffer, encodeOffer, type PeerKey } from '../../../src/clock/peer-keys.js';
 import { NtsSession } from '../../../src/clock/nts/session.js';
 import { withKey, type ProtectedRequest } from '../../../src/clock/protection.js';
-import { LeapTableError, builtinLeapTable, parseLeapTable } from '../../../src/time/leap-table.js';
-import { monoNs } from '../../../src/time/types.js';
-import { findPackageRoot } from '../../../src/files/package-root.js';
+import { LeapTableError, builtinLeapTable, parseLeapTable } from '../../../src/base/time/leap-table.js';
+import { monoNs } from '../../../src/base/time/types.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
 import { type FuzzTarget, must } from './target.js';
 import { toChronyFloat } from '../clock/chrony-float.js';
 

@@ -2,23 +2,26 @@
 
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { decodeBracket, encodeBracket } from '../../../src/verify/moment/bracket.js';
-import { decodeSupplement, encodeSupplement } from '../../../src/verify/moment/supplement.js';
+import { decodeBracket, encodeBracket } from '../../../src/evidence/moment/bracket.js';
+import { decodeSupplement, encodeSupplement } from '../../../src/evidence/moment/supplement.js';
 import { orNull } from '../../../src/base/cbor-reader.js';
 import { bytesOf, concat, equalBytes } from '../../../src/base/bytes.js';
 import { CborError } from '../../../src/base/cbor.js';
 import { bitString, DerReader, integer, sequence, Tag, utf8String } from '../../../src/base/der.js';
-import { decodeEvidenceFile, encodeEvidenceFile, SALT_BYTES } from '../../../src/verify/coverage/file.js';
-import { decodeCoverageStatement, encodeCoverageStatement } from '../../../src/verify/coverage/statement.js';
-import { looksLikeToken } from '../../../src/verify/file-kinds.js';
+import { decodeEvidenceFile, encodeEvidenceFile, SALT_BYTES } from '../../../src/evidence/coverage/file.js';
+import {
+  decodeCoverageStatement,
+  encodeCoverageStatement,
+} from '../../../src/evidence/coverage/statement.js';
+import { looksLikeToken } from '../../../src/evidence/file-kinds.js';
 import {
   checkSignature,
   isTokenOf,
   readTimeStampToken,
   readToken,
   readUnitCertificate,
-} from '../../../src/verify/time-stamp-token.js';
-import { decodeUnits } from '../../../src/verify/moment/units.js';
+} from '../../../src/evidence/time-stamp-token.js';
+import { decodeUnits } from '../../../src/evidence/moment/units.js';
 import { cachingVerifier } from '../../../src/base/signature-cache.js';
 import {
   EvidencePool,
@@ -26,9 +29,9 @@ import {
   trustOfGenesis,
   verifyGenesis,
   type TimeStampToken,
-} from '../../../src/verify-package/index.js';
-import { fixture } from '../verify/fixtures.js';
-import { inBer } from '../verify/token-maker.js';
+} from '../../../src/verifier/index.js';
+import { fixture } from '../evidence/fixtures.js';
+import { inBer } from '../evidence/token-maker.js';
 import { must, type FuzzTarget } from './target.js';
 
 const file = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(name)));

@@ -2,10 +2,10 @@
 
 import { inflateRawSync, deflateRawSync } from 'node:zlib';
 import { inflate } from '../../../src/base/inflate.js';
-import { bytesSource } from '../../../src/documents/source.js';
-import { findHiddenStamps } from '../../../src/documents/pdf/hidden-stamps.js';
-import { compared, contract, Draft, edits } from '../documents/pdf-edits.js';
-import { appendRevision, newPdf, pdfBytes, pdfText, xrefFormats } from '../documents/pdf-updates.js';
+import { bytesSource } from '../../../src/verifier/documents/source.js';
+import { findHiddenStamps } from '../../../src/verifier/documents/pdf/hidden-stamps.js';
+import { compared, contract, Draft, edits } from '../verifier/documents/pdf-edits.js';
+import { appendRevision, newPdf, pdfBytes, pdfText, xrefFormats } from '../verifier/documents/pdf-updates.js';
 import { must, type FuzzTarget } from './target.js';
 
 const stamped = newPdf(contract);

@@ -1,13 +1,13 @@
 /** Parsers of what time laboratories publish: CGGTTS files and BIPM Circular T. */
 
 import { CommonViewFiles } from '../../../src/state-machine/common-view-files.js';
-import { parseCggtts } from '../../../src/time/cggtts.js';
-import { parseCircularT } from '../../../src/time/circular-t.js';
-import { commonView } from '../../../src/time/common-view.js';
-import { TimeTransferError } from '../../../src/time/transfer-text.js';
+import { parseCggtts } from '../../../src/base/time/cggtts.js';
+import { parseCircularT } from '../../../src/base/time/circular-t.js';
+import { commonView } from '../../../src/base/time/common-view.js';
+import { TimeTransferError } from '../../../src/base/time/transfer-text.js';
 import type { Random } from '../clock/random.js';
-import { cggtts, circularT, nictRow } from '../time/transfer-files.js';
-import type { Track } from '../time/transfer-files.js';
+import { cggtts, circularT, nictRow } from '../base/time/transfer-files.js';
+import type { Track } from '../base/time/transfer-files.js';
 import type { FuzzTarget } from './target.js';
 import { must } from './target.js';
 

@@ -10,7 +10,7 @@ import { PeerMonitor } from '../../../src/clock/core/peers.js';
 import type { Voter } from '../../../src/raft/membership.js';
 import type { Lane } from '../../../src/raft/transport.js';
 import { nodeId, type NodeId } from '../../../src/raft/types.js';
-import { monoNs, taiNs, type MonoNs } from '../../../src/time/types.js';
+import { monoNs, taiNs, type MonoNs } from '../../../src/base/time/types.js';
 import { votersNamed } from './members.js';
 import { MS, nobodyWatches, payload, World, type SimNode } from './world.js';
 

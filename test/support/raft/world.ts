@@ -22,7 +22,7 @@ import type { LogBase } from '../../../src/raft/storage.js';
 import { LAN_TIMING, WAN_TIMING } from '../../../src/raft/timing.js';
 import type { Lane, PeerTransport } from '../../../src/raft/transport.js';
 import { logIndex, nodeId, type Entry, type Incarnation, type NodeId } from '../../../src/raft/types.js';
-import { durNs, monoNs } from '../../../src/time/types.js';
+import { durNs, monoNs } from '../../../src/base/time/types.js';
 import { incarnationNamed, votersNamed } from './members.js';
 import { isQuorum } from './naive-members.js';
 import type { Company } from './conduct.js';

@@ -2,12 +2,12 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findPackageRoot } from '../../../src/files/package-root.js';
-import { recordOf } from '../../../src/verify/log/audit-records.js';
-import { encodeReportReceipt } from '../../../src/verify/report-receipt.js';
-import { exampleReport } from '../report/example.js';
+import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { recordOf } from '../../../src/evidence/log/audit-records.js';
+import { encodeReportReceipt } from '../../../src/evidence/report-receipt.js';
+import { exampleReport } from '../reporting/reports/example.js';
 import { TwoSubscribers } from '../rpc/two-subscribers.js';
-import { DAY } from '../verify/audited-device.js';
+import { DAY } from '../evidence/audited-device.js';
 
 const world = new TwoSubscribers();
 const { file } = (await exampleReport(6)).derived;

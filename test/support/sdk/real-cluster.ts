@@ -4,12 +4,11 @@
  */
 
 import type { ExecutionContext } from 'ava';
-import type { IssueRequest } from '../../../src/pki/ca.js';
-import { encodePem } from '../../../src/pki/pem.js';
-import { generateKey, spkiOf } from '../../../src/pki/signer.js';
-import type { TlsMaterial } from '../../../src/pki/tls.js';
+import type { IssueRequest } from '../../../src/platform/pki/ca.js';
+import { encodePem } from '../../../src/platform/pki/pem.js';
+import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
+import type { TlsMaterial } from '../../../src/platform/pki/tls.js';
 import type { Caller, SessionHost } from '../../../src/rpc/backend.js';
-import type { SessionPeer } from '../../../src/node/node-api.js';
 import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
 import { startServers, type RunningServers } from '../../../src/rpc/server.js';
 import type { ConnectOptions } from '../../../src/sdk/index.js';
@@ -21,8 +20,8 @@ import {
   taiNs,
   type ClockReading,
   type TaiNs,
-} from '../../../src/time/types.js';
-import { trustOfGenesis } from '../../../src/verify/certificate/bundle.js';
+} from '../../../src/base/time/types.js';
+import { trustOfGenesis } from '../../../src/evidence/certificate/bundle.js';
 import { decode, encode } from '../../../src/base/cbor.js';
 import { isMap } from '../../../src/base/cbor-reader.js';
 import {
@@ -31,24 +30,28 @@ import {
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../../src/verify/log/checkpoint.js';
+} from '../../../src/evidence/log/checkpoint.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { leafHash } from '../../../src/verify/log/merkle.js';
-import { formatNote } from '../../../src/verify/log/note.js';
-import { encodeReceipt } from '../../../src/verify/log/receipt.js';
-import { assembleStatement, statementToBeSigned } from '../../../src/verify/certificate/signed-statement.js';
-import { differenceOf, encodeStatement } from '../../../src/verify/certificate/statement.js';
+import { leafHash } from '../../../src/evidence/log/merkle.js';
+import { formatNote } from '../../../src/evidence/log/note.js';
+import { encodeReceipt } from '../../../src/evidence/log/receipt.js';
+import {
+  assembleStatement,
+  statementToBeSigned,
+} from '../../../src/evidence/certificate/signed-statement.js';
+import { differenceOf, encodeStatement } from '../../../src/evidence/certificate/statement.js';
 import { keyAlgorithm } from '../../../src/base/x509.js';
-import type { OutcomeMessage, SessionRequest, SessionResponse } from '../../../src/wire/messages.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
+import type { OutcomeMessage, SessionRequest, SessionResponse } from '../../../src/platform/wire/messages.js';
+import { RpcError } from '../../../src/platform/wire/rpc-error.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { fakeNode, unobserved } from '../rpc/fake-node.js';
-import { born, clusterId, genesisFixture, signGenesis } from '../verify/genesis-fixture.js';
-import { statement as template } from '../verify/statement-fixture.js';
+import { born, clusterId, genesisFixture, signGenesis } from '../evidence/genesis-fixture.js';
+import { statement as template } from '../evidence/statement-fixture.js';
 import { directoryFor } from '../directory-for.js';
-import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../src/time/leap-table.js';
-import { formatUtc } from '../../../src/time/utc-label.js';
-import { nowSeconds } from '../pki/material.js';
+import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../src/base/time/leap-table.js';
+import { formatUtc } from '../../../src/base/time/utc-label.js';
+import { nowSeconds } from '../platform/pki/material.js';
+import type { SessionPeer } from '../../../src/platform/wire/node-types.js';
 
 const policy = {
   limit: durNs(500n * NS_PER_MS),

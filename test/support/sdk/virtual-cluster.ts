@@ -15,8 +15,16 @@ import type {
 } from '../../../src/sdk/core/events.js';
 import type { LocalClocks, Stop, StoredStop } from '../../../src/sdk/core/interlock.js';
 import { ClientSession } from '../../../src/sdk/core/session.js';
-import { NS_PER_MS, NS_PER_S, clamp, clockReason, durNs, monoNs, taiNs } from '../../../src/time/types.js';
-import type { ClockState, DurNs } from '../../../src/time/types.js';
+import {
+  NS_PER_MS,
+  NS_PER_S,
+  clamp,
+  clockReason,
+  durNs,
+  monoNs,
+  taiNs,
+} from '../../../src/base/time/types.js';
+import type { ClockState, DurNs } from '../../../src/base/time/types.js';
 import { decodeMap, asBytes } from '../../../src/base/cbor-reader.js';
 import { equalBytes, hexOf } from '../../../src/base/bytes.js';
 import type {
@@ -26,17 +34,17 @@ import type {
   OutcomeMessage,
   SessionRequest,
   SessionResponse,
-} from '../../../src/wire/messages.js';
+} from '../../../src/platform/wire/messages.js';
 import type { TokenEntry } from '../../../src/sdk/core/tokens/token-entry.js';
 import {
   decodeDeviceReport,
   type DeviceReport,
   type TokenFault,
   type TokenList,
-} from '../../../src/verify/device-reports.js';
-import { tokenCount, type TokenListRecord } from '../../../src/verify/token-lists.js';
-import { readHostReport } from '../../../src/verify/host-report.js';
-import { readInterlockReport } from '../../../src/verify/interlock-report.js';
+} from '../../../src/evidence/device-reports.js';
+import { tokenCount, type TokenListRecord } from '../../../src/evidence/token-lists.js';
+import { readHostReport } from '../../../src/evidence/host-report.js';
+import { readInterlockReport } from '../../../src/evidence/interlock-report.js';
 import { Prng } from '../simulation/prng.js';
 import { Scheduler } from '../simulation/scheduler.js';
 

@@ -7,7 +7,7 @@ import type { Order } from '../../../src/state-machine/orders/index.js';
 import { encodeDetails } from '../../../src/state-machine/subscribers/details.js';
 import { concat, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { NS_PER_MS, taiNs } from '../../../src/time/types.js';
+import { NS_PER_MS, taiNs } from '../../../src/base/time/types.js';
 import { orderCommand } from './genesis.js';
 import type { Prng } from './prng.js';
 import type { Scheduler } from './scheduler.js';

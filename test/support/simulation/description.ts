@@ -4,7 +4,7 @@
  */
 import type { ConfirmBy } from '../../../src/state-machine/model.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import type { MemberRole } from '../../../src/verify/members/membership.js';
+import type { MemberRole } from '../../../src/evidence/members/membership.js';
 import type { DiskFile } from './environment/disk.js';
 import { diskFiles } from './environment/disk.js';
 import { drawHsm, type HsmDescription } from './environment/hsm.js';

@@ -2,17 +2,17 @@
 import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
 import { deviceIdOf } from '../../../src/state-machine/orders/register-client.js';
-import { orderToBeSigned, type SignedOrder } from '../../../src/verify/orders.js';
+import { orderToBeSigned, type SignedOrder } from '../../../src/evidence/orders.js';
 import type { AuditPolicy, ConfirmBy } from '../../../src/state-machine/model.js';
-import type { SignedCommandSubmission } from '../../../src/node/node-api.js';
-import { NS_PER_S, taiNs } from '../../../src/time/types.js';
+import { NS_PER_S, taiNs } from '../../../src/base/time/types.js';
 import { bytesOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import type { CborValue } from '../../../src/base/cbor.js';
-import type { Member, MemberRole } from '../../../src/verify/members/membership.js';
-import type { Genesis } from '../../../src/verify/genesis.js';
+import type { Member, MemberRole } from '../../../src/evidence/members/membership.js';
+import type { Genesis } from '../../../src/evidence/genesis.js';
 import { simulatedSign } from './environment/signatures.js';
 import { WORLD_START_TAI } from './units.js';
+import type { SignedCommandSubmission } from '../../../src/platform/wire/node-types.js';
 
 export const CLUSTER = 'simulated.taa.example';
 /** The second one is asked only where two must sign. */

@@ -209,7 +209,7 @@ export const mutants: readonly Mutant[] = [
     replace: '',
   }),
   nodes('L15', 'the stored applied index is not that of the stored state', {
-    file: 'src/node/replica.js',
+    file: 'src/node/core/replica.js',
     find: 'this.#ledger.image(this.#appliedIndex, this.#appliedTime',
     replace: 'this.#ledger.image(this.#appliedIndex - 1, this.#appliedTime',
   }),
@@ -234,7 +234,7 @@ export const mutants: readonly Mutant[] = [
     replace: 'Math.min(applied,',
   }),
   nodes('L11', 'a log that lost its end counts as whole before it is', {
-    file: 'src/node/catch-up/log-repair.js',
+    file: 'src/node/core/catch-up/log-repair.js',
     find: 'this.#last >= this.#deps.until',
     replace: 'true',
   }),
@@ -326,7 +326,7 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (true)',
   }),
   nodes('O2', 'the state machine depends on what only this process knows', {
-    file: 'src/node/replica.js',
+    file: 'src/node/core/replica.js',
     find: 'const given = toApplicableEntry(entry);',
     replace: 'const given = toApplicableEntry({ ...entry, time: entry.time + (this.#mono() % 7n) });',
   }),

@@ -11,7 +11,7 @@ import {
   memberOf as memberIn,
   type Member,
   type MemberRole,
-} from '../../../src/verify/members/membership.js';
+} from '../../../src/evidence/members/membership.js';
 import type { Intention } from './description.js';
 import { memberNamed, orderCommand } from './genesis.js';
 import type { Prng } from './prng.js';

@@ -119,7 +119,7 @@ export const pitfalls: readonly Pitfall[] = [
   {
     id: 'M2',
     bug: 'installing a snapshot keeps, or drops, the wrong part of the log or the wrong members',
-    tests: [['raft/restart'], ['node/catch-up/catch-up']],
+    tests: [['raft/restart'], ['node/core/catch-up/catch-up']],
     simulated: ['InstallOnlyForward', 'LogMatching', 'EqualAtTheEnd'],
   },
   {

@@ -3,13 +3,13 @@
  * Everything that a process touches belongs to one life; after its death nothing of it has an effect.
  */
 import type { TransitionEvent } from '../../../src/clock/core/events.js';
-import { NodeCore, type NodeCoreHooks } from '../../../src/node/node.js';
-import { MemberEmptiedError } from '../../../src/node/membership/reconciler.js';
-import type { Environment, NodeSigner, SuspectLog } from '../../../src/node/environment.js';
+import { NodeCore, type NodeCoreHooks } from '../../../src/node/core/node.js';
+import { MemberEmptiedError } from '../../../src/node/core/membership/reconciler.js';
+import type { Environment, NodeSigner, SuspectLog } from '../../../src/node/core/environment.js';
 import type { Raft, RaftLimits, TimingProfile } from '../../../src/raft/driver-api.js';
-import { durNs, type DurNs } from '../../../src/time/types.js';
+import { durNs, type DurNs } from '../../../src/base/time/types.js';
 import type { NodeId } from '../../../src/raft/types.js';
-import type { Genesis } from '../../../src/verify/genesis.js';
+import type { Genesis } from '../../../src/evidence/genesis.js';
 import { type Host, SimulatedClock } from './environment/clock.js';
 import type { CrashPoint } from './description.js';
 import { DiskFault, SimulatedDisk } from './environment/disk.js';

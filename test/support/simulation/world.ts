@@ -3,13 +3,13 @@
  * append, and a plan of faults, all from one description. A safety phase with faults, then a healed phase in which the
  * cluster must serve and all nodes must become equal.
  */
-import { checkpointPolicy, logOrigin } from '../../../src/verify/log/checkpoint-policy.js';
+import { checkpointPolicy, logOrigin } from '../../../src/evidence/log/checkpoint-policy.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { RETRY_MAX } from '../../../src/node/proposing/proposals.js';
-import { RECOVERY_TIMEOUT, SIGN_TIMEOUT } from '../../../src/node/signing/supervised-signer.js';
-import { durNs } from '../../../src/time/types.js';
-import { initialMembership } from '../../../src/node/membership/initial.js';
-import type { Genesis } from '../../../src/verify/genesis.js';
+import { RETRY_MAX } from '../../../src/node/core/proposing/proposals.js';
+import { RECOVERY_TIMEOUT, SIGN_TIMEOUT } from '../../../src/node/core/signing/supervised-signer.js';
+import { durNs } from '../../../src/base/time/types.js';
+import { initialMembership } from '../../../src/node/core/membership/initial.js';
+import type { Genesis } from '../../../src/evidence/genesis.js';
 import { WAN_TIMING } from '../../../src/raft/timing.js';
 import { nodeId } from '../../../src/raft/types.js';
 import { EXCHANGE_TIMEOUT, Host, Reference } from './environment/clock.js';
@@ -165,7 +165,7 @@ export class World {
       // An order that takes somebody out, once it is given, is carried out whoever is lost meanwhile: then two would be missing.
       bears: (victim) =>
         this.description.beyond
-          ? // Where every disk is emptied nobody knows better: such a start is refused by the host (src/host/config/genesis-file.ts).
+          ? // Where every disk is emptied nobody knows better: such a start is refused by the host (src/node/runtime/config/genesis-file.ts).
             this.#nodes.some((node) => node !== victim && !node.isWiped)
           : !this.#operator.takesOut && this.#quorums.bears(victim),
       lost: (victim) => this.#operator.lost(victim),

@@ -2,12 +2,12 @@
 
 import type { Order } from '../../../src/state-machine/orders/index.js';
 import { CommonViewFiles } from '../../../src/state-machine/common-view-files.js';
-import { builtinLeapTable, withLeap } from '../../../src/time/leap-table.js';
-import { taiNs } from '../../../src/time/types.js';
+import { builtinLeapTable, withLeap } from '../../../src/base/time/leap-table.js';
+import { taiNs } from '../../../src/base/time/types.js';
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { circularT, circularTRows, commonViewPair, leapSecondsList } from '../time/transfer-files.js';
-import { text } from '../verify/random.js';
+import { circularT, circularTRows, commonViewPair, leapSecondsList } from '../base/time/transfer-files.js';
+import { text } from '../evidence/random.js';
 import { Cluster, MS, S, START, type Step } from './cluster.js';
 
 export const JULY_2027 = 1_814_400_000n;

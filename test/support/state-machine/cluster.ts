@@ -19,35 +19,35 @@ import { encodeCommand, type Command, type Happened } from '../../../src/state-m
 import type { Audit, MeasurementFacts } from '../../../src/state-machine/model.js';
 import type { StatementCodec } from '../../../src/state-machine/audits/statements.js';
 import { readingsStatement } from '../../../src/sdk/core/statements.js';
-import { durNs, taiNs } from '../../../src/time/types.js';
+import { durNs, taiNs } from '../../../src/base/time/types.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import {
   needsNodeSignature,
   encodeSignedCommand as seal,
   commandToBeSigned,
 } from '../../../src/state-machine/commands/node-signature.js';
-import { ed25519Spki } from '../../../src/verify/log/checkpoint-policy.js';
-import { probeNonce } from '../../../src/verify/device-statements.js';
+import { ed25519Spki } from '../../../src/evidence/log/checkpoint-policy.js';
+import { probeNonce } from '../../../src/evidence/device-statements.js';
 import { concat, equalBytes } from '../../../src/base/bytes.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
 import { sha256, type SignatureVerifier } from '../../../src/base/crypto.js';
-import { nodesOf } from '../../../src/verify/log/checkpoint-policy.js';
+import { nodesOf } from '../../../src/evidence/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../../src/verify/log/checkpoint.js';
-import type { Genesis } from '../../../src/verify/genesis.js';
-import { orderToBeSigned } from '../../../src/verify/orders.js';
-import type { Member } from '../../../src/verify/members/membership.js';
-import { formatNote } from '../../../src/verify/log/note.js';
-import { encodeStatement } from '../../../src/verify/certificate/statement.js';
+} from '../../../src/evidence/log/checkpoint.js';
+import type { Genesis } from '../../../src/evidence/genesis.js';
+import { orderToBeSigned } from '../../../src/evidence/orders.js';
+import type { Member } from '../../../src/evidence/members/membership.js';
+import { formatNote } from '../../../src/evidence/log/note.js';
+import { encodeStatement } from '../../../src/evidence/certificate/statement.js';
 import { describeConfiguration } from '../../../src/raft/configuration.js';
 import { encodeMembership, incarnationOf, type Learner, type Voter } from '../../../src/raft/membership.js';
 import { logIndex, nodeId, term, type Entry } from '../../../src/raft/types.js';
-import { Random, text } from '../verify/random.js';
+import { Random, text } from '../evidence/random.js';
 import { isWhole } from '../../../src/state-machine/audits/summary.js';
 
 export const MS = 1_000_000n;

@@ -2,13 +2,13 @@
 
 import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
 import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
-import { orderToBeSigned } from '../../../src/verify/orders.js';
+import { orderToBeSigned } from '../../../src/evidence/orders.js';
 import { statementCodec } from '../../../src/state-machine/audits/statements.js';
-import { generateKey, softwareSigner } from '../../../src/pki/signer.js';
+import { generateKey, softwareSigner } from '../../../src/platform/pki/signer.js';
 import type { Command } from '../../../src/state-machine/commands/commands.js';
-import { taiNs } from '../../../src/time/types.js';
+import { taiNs } from '../../../src/base/time/types.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { MembersFixture } from '../verify/membership-fixture.js';
+import { MembersFixture } from '../evidence/membership-fixture.js';
 import { Cluster, S, clusterId } from './cluster.js';
 
 export interface Detached {

@@ -1,19 +1,19 @@
 /** Clusters whose people change, whose state machine is raised, and whose majority is lost. */
 
 import type { Order } from '../../../src/state-machine/orders/index.js';
-import { orderToBeSigned } from '../../../src/verify/orders.js';
+import { orderToBeSigned } from '../../../src/evidence/orders.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { taiNs } from '../../../src/time/types.js';
+import { taiNs } from '../../../src/base/time/types.js';
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { nodesOf } from '../../../src/verify/log/checkpoint-policy.js';
+import { nodesOf } from '../../../src/evidence/log/checkpoint-policy.js';
 import {
   encodeRecovery,
   encodeRecoveryOrder,
   recoveryToBeSigned,
-} from '../../../src/verify/members/recovery.js';
+} from '../../../src/evidence/members/recovery.js';
 import { bornAt, type Cluster, clusterId, directoryOf, runOf, sign, S } from './cluster.js';
-import { text } from '../verify/random.js';
+import { text } from '../evidence/random.js';
 
 /** DER SubjectPublicKeyInfo of a P-256 key that nobody has: people's keys are looked at before they are accepted. */
 export const personKey = (name: string): Uint8Array =>

@@ -10,8 +10,8 @@ import { encode } from '../../../src/base/cbor.js';
 import { asBytes, decodeMap } from '../../../src/base/cbor-reader.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { statementCodec } from '../../../src/state-machine/audits/statements.js';
-import { decodeGenesis, encodeGenesis } from '../../../src/verify/genesis.js';
-import { fixture } from '../verify/fixtures.js';
+import { decodeGenesis, encodeGenesis } from '../../../src/evidence/genesis.js';
+import { fixture } from '../evidence/fixtures.js';
 import { bornAt, Cluster } from './cluster.js';
 
 const LIMITS = { maxBytes: 1 << 24, maxDepth: 4 };

@@ -5,17 +5,17 @@ import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { saltedHash } from '../../../src/base/salted-hash.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { taiNs } from '../../../src/time/types.js';
+import { taiNs } from '../../../src/base/time/types.js';
 import {
   encodeDeviceReport,
   type DeviceReport,
   type SignedDeviceReport,
   type TokenList,
-} from '../../../src/verify/device-reports.js';
-import type { InterlockReport } from '../../../src/verify/interlock-report.js';
-import { encodeUnits } from '../../../src/verify/moment/units.js';
-import { readUnitCertificate } from '../../../src/verify/time-stamp-token.js';
-import { text } from '../verify/random.js';
+} from '../../../src/evidence/device-reports.js';
+import type { InterlockReport } from '../../../src/evidence/interlock-report.js';
+import { encodeUnits } from '../../../src/evidence/moment/units.js';
+import { readUnitCertificate } from '../../../src/evidence/time-stamp-token.js';
+import { text } from '../evidence/random.js';
 import { Cluster, MS, clusterId, eventsOf, factsOf, keyOf, sign, signedFacts, type Step } from './cluster.js';
 
 const EMPTY = new Uint8Array(0);

@@ -6,18 +6,18 @@ import { concat } from '../../../src/base/bytes.js';
 import { sha256, type TokenHash } from '../../../src/base/crypto.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit, type TimeStampingUnit } from '../../../src/lab/rfc3161/unit.js';
-import { spkiOf } from '../../../src/pki/signer.js';
-import { taiNs } from '../../../src/time/types.js';
-import { encodeUnits } from '../../../src/verify/moment/units.js';
+import { spkiOf } from '../../../src/platform/pki/signer.js';
+import { taiNs } from '../../../src/base/time/types.js';
+import { encodeUnits } from '../../../src/evidence/moment/units.js';
 import {
   readingsOfStamp,
   requestOf,
   type TokenBinding,
   type TokenFacts,
   type TsaFailure,
-} from '../../../src/verify/token/audit.js';
-import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
-import { readStamp, readTimeStampResponse } from '../../../src/verify/token/response.js';
+} from '../../../src/evidence/token/audit.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { readStamp, readTimeStampResponse } from '../../../src/evidence/token/response.js';
 import { clusterId, factsOf, MS, runOf, S, type Cluster, type Step } from './cluster.js';
 import { keyedCluster } from './keyed-cluster.js';
 

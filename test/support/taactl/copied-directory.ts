@@ -8,16 +8,16 @@ import { encodeCommand } from '../../../src/state-machine/commands/commands.js';
 import { statementCodec } from '../../../src/state-machine/audits/statements.js';
 import type { LogBatch } from '../../../src/raft/storage.js';
 import { logIndex, term } from '../../../src/raft/types.js';
-import { openDataDirectory } from '../../../src/store/data-directory.js';
-import { NS_PER_S } from '../../../src/time/types.js';
+import { openDataDirectory } from '../../../src/node/store/data-directory.js';
+import { NS_PER_S } from '../../../src/base/time/types.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { verifyGenesis, type Genesis } from '../../../src/verify/genesis.js';
-import { policyOfMembership } from '../../../src/verify/members/membership.js';
+import { verifyGenesis, type Genesis } from '../../../src/evidence/genesis.js';
+import { policyOfMembership } from '../../../src/evidence/members/membership.js';
 import { NaiveTree } from '../audit/naive-tree.js';
-import { asked, diskEngines, hardState, persist, temporaryDirectory } from '../store/harness.js';
-import { clusterId, signGenesis } from '../verify/genesis-fixture.js';
-import { MembersFixture } from '../verify/membership-fixture.js';
+import { asked, diskEngines, hardState, persist, temporaryDirectory } from '../node/store/harness.js';
+import { clusterId, signGenesis } from '../evidence/genesis-fixture.js';
+import { MembersFixture } from '../evidence/membership-fixture.js';
 import { taactl, type Ran } from './run.js';
 
 /** Behind the birth, what nobody signed: one record, so many seconds later. */

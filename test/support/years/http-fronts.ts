@@ -7,8 +7,8 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import { sha256 } from '../../../src/base/crypto.js';
-import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
-import { readTimeStampResponse } from '../../../src/verify/token/response.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { readTimeStampResponse } from '../../../src/evidence/token/response.js';
 import { post } from '../agent/setup.js';
 
 /** @returns its URL */

@@ -3,7 +3,7 @@
  * started again at a later date. The only altered code is the agent's interval for fetching its certificate.
  */
 
-import '../pki/decryption-cache.js';
+import '../platform/pki/decryption-cache.js';
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -23,9 +23,9 @@ import { freePorts } from '../../../src/lab/ports.js';
 import { startReferenceServer, type ReferenceServer } from '../../../src/lab/reference-server.js';
 import { startTimeStampServer, type TimeStampServer } from '../../../src/lab/rfc3161/server.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { encodePem } from '../../../src/pki/pem.js';
-import { DAY_S, NS_PER_S } from '../../../src/time/types.js';
-import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
+import { encodePem } from '../../../src/platform/pki/pem.js';
+import { DAY_S, NS_PER_S } from '../../../src/base/time/types.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
 import { post } from '../agent/setup.js';
 import { promptRenewal } from '../cluster/alterations.js';
 import { alteredBuild } from '../cluster/altered-build.js';

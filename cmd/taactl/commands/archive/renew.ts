@@ -7,15 +7,15 @@ import {
   type ProtectedData,
   type RenewalOptions,
   type RenewedRecord,
-} from '../../../../src/auditor/archive/evidence.js';
-import { renewArchive, type ArchiveRenewal } from '../../../../src/auditor/archive/renew.js';
-import { readSingleFile, renewSingleFile } from '../../../../src/auditor/archive/single-file.js';
+} from '../../../../src/operations/auditor/archive/evidence.js';
+import { renewArchive, type ArchiveRenewal } from '../../../../src/operations/auditor/archive/renew.js';
+import { readSingleFile, renewSingleFile } from '../../../../src/operations/auditor/archive/single-file.js';
 import { isTsaUrl } from '../../../../src/state-machine/token-audits/policy.js';
-import { TsaClient } from '../../../../src/host/tsa/client.js';
-import { usageError } from '../../../../src/client/errors.js';
-import { fetchRenewalEntry, orderNextRenewal } from '../../../../src/operator/register/renewal.js';
-import { NS_PER_S } from '../../../../src/time/types.js';
-import { encodeEvidenceRecord, recordHashes } from '../../../../src/verify/renewal/evidence-record.js';
+import { TsaClient } from '../../../../src/node/runtime/tsa/client.js';
+import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { fetchRenewalEntry, orderNextRenewal } from '../../../../src/operations/operator/register/renewal.js';
+import { NS_PER_S } from '../../../../src/base/time/types.js';
+import { encodeEvidenceRecord, recordHashes } from '../../../../src/evidence/renewal/evidence-record.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';

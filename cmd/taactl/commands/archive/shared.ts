@@ -1,15 +1,19 @@
 /** The options and output that the commands of `taactl archive` have in common. */
 
-import { dayLabel } from '../../../../src/auditor/archive/evidence.js';
-import type { Target } from '../../../../src/auditor/archive/single-file.js';
-import { progressText, throttleProgress, type ProgressCallback } from '../../../../src/auditor/progress.js';
+import { dayLabel } from '../../../../src/operations/auditor/archive/evidence.js';
+import type { Target } from '../../../../src/operations/auditor/archive/single-file.js';
+import {
+  progressText,
+  throttleProgress,
+  type ProgressCallback,
+} from '../../../../src/operations/auditor/progress.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
-import { fileKinds } from '../../../../src/files/named-file.js';
-import { usageError } from '../../../../src/client/errors.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
-import { certificatesOf, explainWrongFile } from '../../../../src/pki/foreign-files.js';
-import type { VerifiedGenesis } from '../../../../src/verify/genesis.js';
-import type { VerifiedRecord } from '../../../../src/verify/renewal/verify-record.js';
+import { fileKinds } from '../../../../src/platform/files/named-file.js';
+import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
+import { certificatesOf, explainWrongFile } from '../../../../src/platform/pki/foreign-files.js';
+import type { VerifiedGenesis } from '../../../../src/evidence/genesis.js';
+import type { VerifiedRecord } from '../../../../src/evidence/renewal/verify-record.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 

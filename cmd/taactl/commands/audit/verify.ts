@@ -1,14 +1,18 @@
 /** `taactl audit verify`: verifies the whole log of the running nodes or of a copied data directory, and prints the findings. */
 
 import { resolve } from 'node:path';
-import { PROGRAM_TOO_OLD, type AuditReport } from '../../../../src/auditor/audit-report.js';
-import type { DirectoryReport } from '../../../../src/auditor/offline/report.js';
-import { readSavedCheckpoints } from '../../../../src/auditor/saved-checkpoints.js';
-import { progressText, throttleProgress, type Progress } from '../../../../src/auditor/progress.js';
-import type { StateFile } from '../../../../src/auditor/state/file.js';
-import type { NotResumed, StateReport } from '../../../../src/auditor/state/keeper.js';
+import { PROGRAM_TOO_OLD, type AuditReport } from '../../../../src/operations/auditor/audit-report.js';
+import type { DirectoryReport } from '../../../../src/operations/auditor/offline/report.js';
+import { readSavedCheckpoints } from '../../../../src/operations/auditor/saved-checkpoints.js';
+import {
+  progressText,
+  throttleProgress,
+  type Progress,
+} from '../../../../src/operations/auditor/progress.js';
+import type { StateFile } from '../../../../src/operations/auditor/state/file.js';
+import type { NotResumed, StateReport } from '../../../../src/operations/auditor/state/keeper.js';
 import { hexOf } from '../../../../src/base/bytes.js';
-import type { VerifiedGenesis } from '../../../../src/verify/genesis.js';
+import type { VerifiedGenesis } from '../../../../src/evidence/genesis.js';
 import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
 import {
@@ -20,14 +24,14 @@ import {
   type Session,
 } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { readGenesisFile } from '../../../../src/operator/trust.js';
+import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
 import { command } from '../../cli/options.js';
-import { exitCodes, usageError } from '../../../../src/client/errors.js';
-import { utc } from '../../../../src/operator/time-text.js';
+import { exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { utc } from '../../../../src/operations/operator/time-text.js';
 import { optionalString } from '../../../shared/options.js';
 import { describeAnchors, tsaRootsOption } from './anchors.js';
 import { readRoots } from '../archive/shared.js';
-import { closingFields, closingJson } from '../../../../src/operator/closing-text.js';
+import { closingFields, closingJson } from '../../../../src/operations/operator/closing-text.js';
 
 export const verifyCommand = command(
   'verify',
@@ -87,7 +91,7 @@ async function runOptions(
     throw usageError('--state needs --genesis, because a state belongs to the genesis that you trust');
   if (saveCheckpoint !== undefined && resolve(saveCheckpoint) === resolve(state))
     throw usageError('--state and --save-checkpoint name the same file; use two different files');
-  const { readStateFile } = await import('../../../../src/auditor/state/file.js');
+  const { readStateFile } = await import('../../../../src/operations/auditor/state/file.js');
   return { ...given, state: readStateFile(state, trusted.hash) };
 }
 
@@ -98,7 +102,7 @@ export const progressReporter =
 
 async function verifyDirectory(flags: VerifyFlags, path: string, session: Session): Promise<void> {
   const { genesis } = resolveFlags(flags, session);
-  const { DirectoryAuditor } = await import('../../../../src/auditor/offline/auditor.js');
+  const { DirectoryAuditor } = await import('../../../../src/operations/auditor/offline/auditor.js');
   const trusted = genesis === undefined ? null : readGenesisFile(genesis);
   const earlier = readSavedCheckpoints(flags, trusted?.genesis ?? null);
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
@@ -112,9 +116,9 @@ async function verifyDirectory(flags: VerifyFlags, path: string, session: Sessio
   const audited = await auditor
     .audit({ path, genesis: trusted, earlier, ...options })
     .finally(() => auditor.close());
-  const { judgeAnchoredLog } = await import('../../../../src/auditor/anchors.js');
+  const { judgeAnchoredLog } = await import('../../../../src/operations/auditor/anchors.js');
   const { report, found } = await judgeAnchoredLog(audited, roots, async (work) =>
-    (await import('../../../../src/auditor/offline/log.js')).withDirectoryLog(path, work),
+    (await import('../../../../src/operations/auditor/offline/log.js')).withDirectoryLog(path, work),
   );
   const anchors = describeAnchors(report, found, roots);
   const { directory, log } = report;
@@ -169,8 +173,8 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
         `the genesis is of ${trusted.genesis.clusterId}, but your certificate is of ${credentials.identity.clusterId}`,
       );
     }
-    const { chooseNodes } = await import('../../../../src/auditor/node-choice.js');
-    const { auditNode } = await import('../../../../src/auditor/node-audit.js');
+    const { chooseNodes } = await import('../../../../src/operations/auditor/node-choice.js');
+    const { auditNode } = await import('../../../../src/operations/auditor/node-audit.js');
     const { primary, others } = await chooseNodes(connection, only);
     const progress = throttleProgress(progressReporter(session));
     const audited = await auditNode({
@@ -181,7 +185,7 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
       progress,
       ...options,
     });
-    const { judgeAnchoredLog } = await import('../../../../src/auditor/anchors.js');
+    const { judgeAnchoredLog } = await import('../../../../src/operations/auditor/anchors.js');
     const { report, found } = await judgeAnchoredLog(audited, roots, (work) => work(primary.reader));
     const anchors = describeAnchors(report, found, roots);
     const document = {

@@ -2,14 +2,17 @@
 
 import { join } from 'node:path';
 import { hexOf } from '../../../../src/base/bytes.js';
-import type { Answers, Signing } from '../../../../src/operator/enrolment/answer-requests.js';
-import { requestFingerprint, type JoinRequest } from '../../../../src/operator/enrolment/join-request.js';
-import { usageError, wholeNumber } from '../../../../src/client/errors.js';
-import { checkedClusterId } from '../../../../src/operator/keys/holder-names.js';
-import { readFileOf } from '../../../../src/operator/trust.js';
-import { shellQuote } from '../../../../src/pki/foreign-files.js';
-import { decodeGenesis, genesisHash } from '../../../../src/verify/genesis.js';
-import { describeSiteLoss, membershipOfGenesis } from '../../../../src/verify/members/membership.js';
+import type { Answers, Signing } from '../../../../src/operations/operator/enrolment/answer-requests.js';
+import {
+  requestFingerprint,
+  type JoinRequest,
+} from '../../../../src/operations/operator/enrolment/join-request.js';
+import { usageError, wholeNumber } from '../../../../src/operations/cluster-client/errors.js';
+import { checkedClusterId } from '../../../../src/operations/operator/keys/holder-names.js';
+import { readFileOf } from '../../../../src/operations/operator/trust.js';
+import { shellQuote } from '../../../../src/platform/pki/foreign-files.js';
+import { decodeGenesis, genesisHash } from '../../../../src/evidence/genesis.js';
+import { describeSiteLoss, membershipOfGenesis } from '../../../../src/evidence/members/membership.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
@@ -58,7 +61,8 @@ export const enrolCommand = command(
       })
       .option('out', optionalString('directory for the enrolment files')),
   async (flags, session) => {
-    const { readRequestFolder } = await import('../../../../src/operator/enrolment/request-folder.js');
+    const { readRequestFolder } =
+      await import('../../../../src/operations/operator/enrolment/request-folder.js');
     const { requests, ignored } = readRequestFolder(flags.requests);
     for (const file of ignored) warnerOf(session)(`${JSON.stringify(file)} is no request, and is ignored`);
     const listed = requests.map(describeRequest);
@@ -73,8 +77,9 @@ export const enrolCommand = command(
     const { authority, out } = flags;
     if (authority === undefined || out === undefined)
       throw usageError('give --authority and --out, or --list');
-    const { openAuthorityDirectory } = await import('../../../../src/operator/issuing.js');
-    const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
+    const { openAuthorityDirectory } = await import('../../../../src/operations/operator/issuing.js');
+    const { refuseExisting, writeTogether } =
+      await import('../../../../src/operations/operator/new-files.js');
     const passphrase = await readAuthorityPassphrase({ ...flags, authority, lab: false });
     const signing = {
       authority: openAuthorityDirectory(authority, passphrase, flags.authorityKey),
@@ -134,7 +139,7 @@ async function answer(
   session: Session,
 ): Promise<Answers> {
   const { answerFounders, answerNewcomers } =
-    await import('../../../../src/operator/enrolment/answer-requests.js');
+    await import('../../../../src/operations/operator/enrolment/answer-requests.js');
   if (genesis !== undefined) {
     if ((cluster ?? spareRoot ?? policy) !== undefined)
       throw usageError(

@@ -1,39 +1,39 @@
 /** Lists the contents of a bracket, a supplement, or a doubts, anchors, list or proof file, for `taactl cert show`. Nothing is verified here. */
 
 import { CborError } from '../../../../src/base/cbor.js';
-import { builtinLeapTable, type LeapTable } from '../../../../src/time/leap-table.js';
-import { taiNs } from '../../../../src/time/types.js';
-import { formatUtc } from '../../../../src/time/utc-label.js';
-import { doubtSentences } from '../../../../src/verify/answer/findings-messages.js';
-import { leapTableOf } from '../../../../src/verify/answer/leap-seconds.js';
-import { readMeasurementRecord, recordOf } from '../../../../src/verify/log/audit-records.js';
+import { builtinLeapTable, type LeapTable } from '../../../../src/base/time/leap-table.js';
+import { taiNs } from '../../../../src/base/time/types.js';
+import { formatUtc } from '../../../../src/base/time/utc-label.js';
+import { doubtSentences } from '../../../../src/evidence/answer/findings-messages.js';
+import { leapTableOf } from '../../../../src/evidence/answer/leap-seconds.js';
+import { readMeasurementRecord, recordOf } from '../../../../src/evidence/log/audit-records.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
-import { readAnchorsFile, type ProvingAnchor } from '../../../../src/verify/moment/anchors.js';
-import { readTimeStampToken } from '../../../../src/verify/time-stamp-token.js';
+import { readAnchorsFile, type ProvingAnchor } from '../../../../src/evidence/moment/anchors.js';
+import { readTimeStampToken } from '../../../../src/evidence/time-stamp-token.js';
 import {
   readLapse,
   readDeviceState,
   readStopAcknowledgement,
-} from '../../../../src/verify/moment/device-state.js';
-import type { Supplement } from '../../../../src/verify/moment/supplement.js';
-import { readCheckpoint } from '../../../../src/verify/log/checkpoint.js';
-import { decodeDoubtsFile, type VerifiedDoubts } from '../../../../src/verify/doubts/file.js';
-import { decodeDoubtList, readDoubtRootRecord } from '../../../../src/verify/doubts/lists.js';
-import { isDoubtsFile, openMomentFile } from '../../../../src/verify/moment/files.js';
-import { decodeReceipt, type ProvenLeaf } from '../../../../src/verify/log/receipt.js';
-import { readRestriction } from '../../../../src/verify/moment/restriction.js';
-import { decodeUnits } from '../../../../src/verify/moment/units.js';
-import { kindOfEvidence } from '../../../../src/verify/file-kinds.js';
-import type { TokenListsFile } from '../../../../src/verify/moment/list-file.js';
-import { decodeProofFile } from '../../../../src/verify/proof/file.js';
-import { tokenListIn } from '../../../../src/verify/token-lists.js';
+} from '../../../../src/evidence/moment/device-state.js';
+import type { Supplement } from '../../../../src/evidence/moment/supplement.js';
+import { readCheckpoint } from '../../../../src/evidence/log/checkpoint.js';
+import { decodeDoubtsFile, type VerifiedDoubts } from '../../../../src/evidence/doubts/file.js';
+import { decodeDoubtList, readDoubtRootRecord } from '../../../../src/evidence/doubts/lists.js';
+import { isDoubtsFile, openMomentFile } from '../../../../src/evidence/moment/files.js';
+import { decodeReceipt, type ProvenLeaf } from '../../../../src/evidence/log/receipt.js';
+import { readRestriction } from '../../../../src/evidence/moment/restriction.js';
+import { decodeUnits } from '../../../../src/evidence/moment/units.js';
+import { kindOfEvidence } from '../../../../src/evidence/file-kinds.js';
+import type { TokenListsFile } from '../../../../src/evidence/moment/list-file.js';
+import { decodeProofFile } from '../../../../src/evidence/proof/file.js';
+import { tokenListIn } from '../../../../src/evidence/token-lists.js';
 import { jsonOf } from '../../cli/answers.js';
 import { isBracket, withFormatErrors, readEvidenceFile, decodeAuditCertificate } from './files.js';
 import { auditText, doubtJson, type Fields } from './moment-text.js';
 import type { Json } from '../../../shared/output/output.js';
 import { commonOf } from '../../../../src/state-machine/records/index.js';
-import { subjectOf } from '../../../../src/files/certificate-chain.js';
-import { closingFields, closingJson } from '../../../../src/operator/closing-text.js';
+import { subjectOf } from '../../../../src/platform/files/certificate-chain.js';
+import { closingFields, closingJson } from '../../../../src/operations/operator/closing-text.js';
 
 interface Contents {
   readonly document: Readonly<Record<string, Json>>;

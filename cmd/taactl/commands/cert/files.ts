@@ -9,21 +9,21 @@ import { withoutArmour } from '../../../../src/base/base64.js';
 import { CborError } from '../../../../src/base/cbor.js';
 import { DerError } from '../../../../src/base/der.js';
 import { CertificateError, type Certificate } from '../../../../src/base/x509.js';
-import { CmsError, readSignedData } from '../../../../src/verify/certificate/cms.js';
+import { CmsError, readSignedData } from '../../../../src/evidence/certificate/cms.js';
 import {
   decodeStatement,
   StatementError,
   type TimeAuditStatement,
-} from '../../../../src/verify/certificate/statement.js';
-import { isSignedData, isSupplement } from '../../../../src/verify/file-kinds.js';
-import { readAnchorsFile, type ProvingAnchor } from '../../../../src/verify/moment/anchors.js';
-import { isDoubtsFile, openMomentFile } from '../../../../src/verify/moment/files.js';
-import { isDeviceId } from '../../../../src/client/device-lookup.js';
-import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
-import { readFileOf } from '../../../../src/operator/trust.js';
-import { usageError } from '../../../../src/client/errors.js';
+} from '../../../../src/evidence/certificate/statement.js';
+import { isSignedData, isSupplement } from '../../../../src/evidence/file-kinds.js';
+import { readAnchorsFile, type ProvingAnchor } from '../../../../src/evidence/moment/anchors.js';
+import { isDoubtsFile, openMomentFile } from '../../../../src/evidence/moment/files.js';
+import { isDeviceId } from '../../../../src/operations/cluster-client/device-lookup.js';
+import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
+import { readFileOf } from '../../../../src/operations/operator/trust.js';
+import { usageError } from '../../../../src/operations/cluster-client/errors.js';
 
-export { isBracket, isSignedData, isSupplement } from '../../../../src/verify/file-kinds.js';
+export { isBracket, isSignedData, isSupplement } from '../../../../src/evidence/file-kinds.js';
 
 /** A file holds a certificate (DER), or a receipt bundle, which holds one. */
 export interface CertificateInput {

@@ -2,8 +2,8 @@
 
 import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { fileKinds } from '../../../../src/files/named-file.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
+import { fileKinds } from '../../../../src/platform/files/named-file.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
 import { command } from '../../cli/options.js';
 import { printFields } from '../../cli/settings.js';
 import { optionalString, optionalStrings } from '../../../shared/options.js';
@@ -23,8 +23,9 @@ export const pageCommand = command(
       nargs: 1,
     }),
   async (flags, session) => {
-    const { checkPage } = await import('../../../../src/public-pages/pages.js');
-    const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
+    const { checkPage } = await import('../../../../src/verifier/pages/pages.js');
+    const { refuseExisting, writeTogether } =
+      await import('../../../../src/operations/operator/new-files.js');
     // The genesis of a context is not taken, or its owner could no longer write the page that serves every TAA.
     const paths = flags.genesis ?? [];
     const [first, ...further] = paths.map((path) => hexOf(readGenesisFile(path).hash));

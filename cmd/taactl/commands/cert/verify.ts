@@ -6,40 +6,40 @@
 import { hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { languages } from '../../../../src/base/language.js';
-import { fileKinds } from '../../../../src/files/named-file.js';
-import { answerOfRefusal, type Judged } from '../../../../src/verify/answer/answer.js';
-import { judgeCertificate } from '../../../../src/verify/answer/certificate.js';
-import { parseTypedMoment } from '../../../../src/verify/answer/leap-seconds.js';
-import type { Refusal } from '../../../../src/verify/answer/refusal-messages.js';
+import { fileKinds } from '../../../../src/platform/files/named-file.js';
+import { answerOfRefusal, type Judged } from '../../../../src/evidence/answer/answer.js';
+import { judgeCertificate } from '../../../../src/evidence/answer/certificate.js';
+import { parseTypedMoment } from '../../../../src/evidence/answer/leap-seconds.js';
+import type { Refusal } from '../../../../src/evidence/answer/refusal-messages.js';
 import {
   describeCertificate,
   describeMoment,
   describeRefusal,
-} from '../../../../src/verify/answer/messages.js';
+} from '../../../../src/evidence/answer/messages.js';
 import {
   trustOfGenesis,
   verifyCertificateBundle,
   type VerifiedBundle,
-} from '../../../../src/verify/certificate/bundle.js';
-import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
-import { verifyDoubts } from '../../../../src/verify/doubts/file.js';
-import type { Genesis } from '../../../../src/verify/genesis.js';
+} from '../../../../src/evidence/certificate/bundle.js';
+import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
+import { verifyDoubts } from '../../../../src/evidence/doubts/file.js';
+import type { Genesis } from '../../../../src/evidence/genesis.js';
 import {
   isDoubtsFile,
   judgeMoment,
   type Asked,
   type JudgedMoment,
   type MomentRefusal,
-} from '../../../../src/verify/moment/index.js';
-import { kindOfEvidence } from '../../../../src/verify/file-kinds.js';
-import { EvidencePool } from '../../../../src/verify/proof/pool.js';
-import { laboratoryCaveat } from '../../../../src/verify/answer/text.js';
-import { taiFromDate } from '../../../../src/time/leap-table.js';
+} from '../../../../src/evidence/moment/index.js';
+import { kindOfEvidence } from '../../../../src/evidence/file-kinds.js';
+import { EvidencePool } from '../../../../src/evidence/proof/pool.js';
+import { laboratoryCaveat } from '../../../../src/evidence/answer/text.js';
+import { taiFromDate } from '../../../../src/base/time/leap-table.js';
 import {
   describeOutsideEvidence,
   type OutsideEvidence,
-} from '../../../../src/verify/answer/anchor-messages.js';
-import { readAnchorsFile } from '../../../../src/verify/moment/anchors.js';
+} from '../../../../src/evidence/answer/anchor-messages.js';
+import { readAnchorsFile } from '../../../../src/evidence/moment/anchors.js';
 import { readRoots } from '../archive/shared.js';
 import { tsaRootsOption } from '../audit/anchors.js';
 import { jsonOf } from '../../cli/answers.js';
@@ -74,9 +74,9 @@ import type { Json } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
 import { print, requireSetting, resolveFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
-import { CliError, exitCodes, usageError } from '../../../../src/client/errors.js';
-import { formatNs } from '../../../../src/time/duration-text.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
+import { CliError, exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { formatNs } from '../../../../src/base/time/duration-text.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 export const finalFlag = flag(

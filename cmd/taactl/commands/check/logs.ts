@@ -1,15 +1,19 @@
 /** The logs that `taactl check` reads: that of a running cluster, and those in archives, backups and copied data directories. */
 
-import { doubtsFileFromLog } from '../../../../src/auditor/evidence/doubts-from-log.js';
-import { clusterSource, directorySource } from '../../../../src/auditor/evidence/source.js';
-import { logJudge, type LogJudge } from '../../../../src/auditor/evidence/token-judge.js';
-import { unitsInCluster, unitsInCopy } from '../../../../src/auditor/evidence/token-signer.js';
+import { doubtsFileFromLog } from '../../../../src/operations/auditor/evidence/doubts-from-log.js';
+import { clusterSource, directorySource } from '../../../../src/operations/auditor/evidence/source.js';
+import { logJudge, type LogJudge } from '../../../../src/operations/auditor/evidence/token-judge.js';
+import { unitsInCluster, unitsInCopy } from '../../../../src/operations/auditor/evidence/token-signer.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { fetchDoubtsFile, listDoubts, type FetchedDoubts } from '../../../../src/client/doubts.js';
-import type { OutsideDateDemand } from '../../../../src/verify/answer/outside-date.js';
-import { trustOfGenesis } from '../../../../src/verify/certificate/bundle.js';
-import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
-import { verifyGenesis, type VerifiedGenesis } from '../../../../src/verify/genesis.js';
+import {
+  fetchDoubtsFile,
+  listDoubts,
+  type FetchedDoubts,
+} from '../../../../src/operations/cluster-client/doubts.js';
+import type { OutsideDateDemand } from '../../../../src/evidence/answer/outside-date.js';
+import { trustOfGenesis } from '../../../../src/evidence/certificate/bundle.js';
+import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
+import { verifyGenesis, type VerifiedGenesis } from '../../../../src/evidence/genesis.js';
 import { withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 
 export interface OpenLog {
@@ -53,7 +57,7 @@ export async function withCopies(
   work: (logs: readonly OpenLog[]) => Promise<void>,
 ): Promise<void> {
   if (path === undefined) return work([]);
-  const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
+  const { withDirectoryLog } = await import('../../../../src/operations/auditor/offline/log.js');
   return withDirectoryLog(path, async (log) => {
     const genesis = verifyGenesis(log.genesisFile, nodeVerifier);
     const units = await unitsInCopy(log);

@@ -7,13 +7,13 @@
 import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { JUDGED_KEYS, unjudgedKey } from '../../../../src/verify/token/algorithms.js';
-import type { Units } from '../../../../src/verify/moment/units.js';
+import { JUDGED_KEYS, unjudgedKey } from '../../../../src/evidence/token/algorithms.js';
+import type { Units } from '../../../../src/evidence/moment/units.js';
 import { submitOrder } from '../../order/submit.js';
 import { deviceId, type GlobalFlags, type Session, warnerOf } from '../../cli/settings.js';
 import { type Command, withDryRun, command } from '../../cli/options.js';
-import type { ClusterAccess } from '../../../../src/client/connection.js';
-import { usageError } from '../../../../src/client/errors.js';
+import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
+import { usageError } from '../../../../src/operations/cluster-client/errors.js';
 import {
   fetchAnnouncedUnit,
   describeUnit,
@@ -22,18 +22,18 @@ import {
   type PreparedUnitsChange,
   prepareUnitsChange,
   withUnits,
-} from '../../../../src/operator/units.js';
+} from '../../../../src/operations/operator/units.js';
 import { requiredString, requiredStrings, flag } from '../../../shared/options.js';
-import { lookUpDevice } from '../../../../src/client/device-lookup.js';
+import { lookUpDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
 import {
   isRecordingKey,
   notRecordingWarning,
   recordingWarning,
   requireNewKeys,
   unitKeysOf,
-} from '../../../../src/operator/recording-units.js';
-import { fetchClients } from '../../../../src/client/answers.js';
-import { expandWildcards } from '../../../../src/files/wildcards.js';
+} from '../../../../src/operations/operator/recording-units.js';
+import { fetchClients } from '../../../../src/operations/cluster-client/answers.js';
+import { expandWildcards } from '../../../../src/platform/files/wildcards.js';
 
 export const recordTokens = flag(
   'tokens of this new key get a Yes only if the TSA has recorded them; with or without this flag, the choice is for ever',

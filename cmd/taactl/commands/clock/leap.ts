@@ -1,27 +1,31 @@
 /** `taactl clock leap`: what is known of the next possible leap second; approving a list, entering an announcement. */
 
-import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
+import { fileKinds, readNamedFile } from '../../../../src/platform/files/named-file.js';
 import { MAX_ENTERED_MONTHS } from '../../../../src/state-machine/orders/enter-leap.js';
-import { monthEndsBetween } from '../../../../src/time/leap-renewal.js';
-import { FINAL_LIST_DAYS, isFinalList, parseLeapTable } from '../../../../src/time/leap-table.js';
-import type { FileRules } from '../../../../src/time/transfer-text.js';
-import { daysFromCivil } from '../../../../src/time/utc-label.js';
+import { monthEndsBetween } from '../../../../src/base/time/leap-renewal.js';
+import { FINAL_LIST_DAYS, isFinalList, parseLeapTable } from '../../../../src/base/time/leap-table.js';
+import type { FileRules } from '../../../../src/base/time/transfer-text.js';
+import { daysFromCivil } from '../../../../src/base/time/utc-label.js';
 import { jsonOf } from '../../cli/answers.js';
 import { fetchClocks } from './answers.js';
-import { readByRulesInForce } from '../../../../src/operator/orders/imported-files.js';
+import { readByRulesInForce } from '../../../../src/operations/operator/orders/imported-files.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { answerJson, answerCell } from '../status/index.js';
 import { submitOrder } from '../../order/submit.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command, type Command, withDryRun } from '../../cli/options.js';
-import { usageError } from '../../../../src/client/errors.js';
-import { fetchLeapStatus, type ClockAnswer, type NodeLeap } from '../../../../src/client/clocks.js';
+import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import {
+  fetchLeapStatus,
+  type ClockAnswer,
+  type NodeLeap,
+} from '../../../../src/operations/cluster-client/clocks.js';
 import {
   day,
   checkLeapListApproval,
   changes,
   checkLeapEntry,
-} from '../../../../src/operator/orders/leap-checks.js';
+} from '../../../../src/operations/operator/orders/leap-checks.js';
 import { flag, requiredString } from '../../../shared/options.js';
 
 const show = command(
@@ -149,7 +153,7 @@ const approve = command(
       parseLeapTable(Buffer.from(bytes).toString('latin1'), flags.source, rules);
     // Parse locally first, so that no list is signed that no node would accept.
     const table = read('practice');
-    const { detailsOf } = await import('../../../../src/operator/submit-order.js');
+    const { detailsOf } = await import('../../../../src/operations/operator/submit-order.js');
     const details = detailsOf(bytes);
     await submitOrder(
       flags,

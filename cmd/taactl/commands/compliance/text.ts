@@ -1,7 +1,12 @@
 /** Renders the compliance table for a terminal. */
 
 import { posixLabel } from '../../../../src/base/calendar.js';
-import { bases, basisMessages, type Colour, type Finding } from '../../../../src/compliance/core/finding.js';
+import {
+  bases,
+  basisMessages,
+  type Colour,
+  type Finding,
+} from '../../../../src/reporting/compliance/core/finding.js';
 import {
   colourAt,
   countOf,
@@ -11,7 +16,7 @@ import {
   type JudgedRow,
   type Table,
   type Task,
-} from '../../../../src/compliance/core/table.js';
+} from '../../../../src/reporting/compliance/core/table.js';
 import { messages as registerMessages } from '../../../../src/console/view/register/messages.js';
 import { printable, renderTable } from '../../../shared/output/table.js';
 import type { Language } from '../../../../src/base/language.js';

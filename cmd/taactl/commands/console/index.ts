@@ -2,7 +2,7 @@
 
 import { command } from '../../cli/options.js';
 import { print, resolveFlags, withConnection, type Session } from '../../cli/settings.js';
-import { wholeNumber } from '../../../../src/client/errors.js';
+import { wholeNumber } from '../../../../src/operations/cluster-client/errors.js';
 import { readRoots } from '../archive/shared.js';
 import { tsaRootsOption } from '../audit/anchors.js';
 

@@ -11,8 +11,8 @@ import {
   sendDocuments,
   listDocuments,
   lookUpDocument,
-} from '../../../../src/operator/register/entry-documents.js';
-import { expandWildcards } from '../../../../src/files/wildcards.js';
+} from '../../../../src/operations/operator/register/entry-documents.js';
+import { expandWildcards } from '../../../../src/platform/files/wildcards.js';
 import { requiredString, optionalString, requiredStrings } from '../../../shared/options.js';
 
 const hash = requiredString('hash of the document, or its beginning (taactl document list)');
@@ -90,8 +90,9 @@ const get = command(
       .option('out', optionalString("new file to write; default: the document's name, in this directory")),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { fetchDocument } = await import('../../../../src/client/documents.js');
-      const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
+      const { fetchDocument } = await import('../../../../src/operations/cluster-client/documents.js');
+      const { refuseExisting, writeTogether } =
+        await import('../../../../src/operations/operator/new-files.js');
       const found = await lookUpDocument(connected, flags.hash);
       const contents = await fetchDocument(connected.connection, new Uint8Array(found.hash));
       // The file name comes from another person, so it is sanitised.

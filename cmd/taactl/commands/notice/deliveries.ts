@@ -1,11 +1,11 @@
 /** Prints whether notices arrive: the delivery status in `taactl subscriber show`, and the result of `taactl notice test`. */
 
-import { shellQuote } from '../../../../src/compliance/core/finding.js';
+import { shellQuote } from '../../../../src/reporting/compliance/core/finding.js';
 import type {
   ContactState,
   Undelivered,
   MailTestRow,
-} from '../../../../src/operator/subscribers/deliveries.js';
+} from '../../../../src/operations/operator/subscribers/deliveries.js';
 import { renderTable } from '../../../shared/output/table.js';
 
 export const waitingText = (notices: readonly string[]): string =>

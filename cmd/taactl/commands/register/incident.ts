@@ -1,17 +1,17 @@
 /** `taactl register incident`: reads from the log an incident's timeline, and the certificates that it puts in doubt. */
 
-import { approvedLeapTable } from '../../../../src/client/approved-leap-table.js';
-import { taiNs } from '../../../../src/time/types.js';
-import { formatUtc } from '../../../../src/time/utc-label.js';
+import { approvedLeapTable } from '../../../../src/operations/cluster-client/approved-leap-table.js';
+import { taiNs } from '../../../../src/base/time/types.js';
+import { formatUtc } from '../../../../src/base/time/utc-label.js';
 import { searchResultTable, recordJson, warnOfLogScan, decodeLeaf } from '../audit/index.js';
 import { certificatesJson, scopeFields, certificatesTable, doubtJson } from '../doubt/text.js';
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { exitCodes } from '../../../../src/client/errors.js';
-import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
-import { isStolenUnitRecording } from '../../../../src/operator/recording-units.js';
-import { incidentCauses } from '../../../../src/register/kinds.js';
+import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
+import { doubtSentence } from '../../../../src/operations/operator/orders/doubt-changes.js';
+import { isStolenUnitRecording } from '../../../../src/operations/operator/recording-units.js';
+import { incidentCauses } from '../../../../src/state-machine/register/kinds.js';
 import { requiredNumber } from '../../../shared/options.js';
 
 export const incidentCommand = command(
@@ -23,7 +23,8 @@ export const incidentCommand = command(
   (sub) => sub.positional('number', requiredNumber('number of its entry')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { investigateIncident, MAX_PER_TYPE } = await import('../../../../src/procedures/incident.js');
+      const { investigateIncident, MAX_PER_TYPE } =
+        await import('../../../../src/operations/procedures/incident.js');
       const {
         entry,
         cause,

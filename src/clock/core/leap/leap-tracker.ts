@@ -6,9 +6,14 @@
  * that the table was right, or when a new table, an operator's entry or a release settles the doubt.
  */
 
-import { nextLeap, taiMinusUtcAt, taiMinusUtcAtPosix, type LeapTable } from '../../../time/leap-table.js';
-import { NS_PER_S, taiNs, type LeapState, type TaiNs, DAY, HOUR } from '../../../time/types.js';
-import { daysFromCivil, utcParts } from '../../../time/utc-label.js';
+import {
+  nextLeap,
+  taiMinusUtcAt,
+  taiMinusUtcAtPosix,
+  type LeapTable,
+} from '../../../base/time/leap-table.js';
+import { NS_PER_S, taiNs, type LeapState, type TaiNs, DAY, HOUR } from '../../../base/time/types.js';
+import { daysFromCivil, utcParts } from '../../../base/time/utc-label.js';
 import type { EventTime, LeapEvent, LeapPhase } from '../events.js';
 import {
   coveredDaysLeft,
@@ -29,7 +34,7 @@ import {
   type LeapDoubtReason,
   type LeapVotes,
   type OperatorVote,
-} from '../../../time/leap-votes.js';
+} from '../../../base/time/leap-votes.js';
 import { tuning } from '../profile.js';
 
 /** A result of `collectFindings`, which becomes a record. */

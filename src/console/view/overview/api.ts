@@ -1,5 +1,5 @@
 import type { EvidenceGap } from '../../../state-machine/audits/conditions.js';
-import type { Severity } from '../../../diagnosis/declaration.js';
+import type { Severity } from '../../../reporting/diagnosis/declaration.js';
 import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
 import type { AlertState, DeviceKinds } from '../devices.js';

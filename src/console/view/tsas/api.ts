@@ -1,4 +1,4 @@
-import type { Device } from '../../../client/device-summary.js';
+import type { Device } from '../../../operations/cluster-client/device-summary.js';
 import { orderRoute, route, type EmptyQuery } from '../api.js';
 import type { Bilingual } from '../language.js';
 import type { Matter } from '../matters.js';

@@ -1,6 +1,6 @@
-/** The API of the evidence page. The server supplies the wording of an answer, from src/verify/answer. */
+/** The API of the evidence page. The server supplies the wording of an answer, from src/evidence/answer. */
 
-import type { Device } from '../../../client/device-summary.js';
+import type { Device } from '../../../operations/cluster-client/device-summary.js';
 import { fileRoute, route } from '../api.js';
 import type { Bilingual } from '../language.js';
 import type { Tone } from '../components.js';

@@ -1,6 +1,6 @@
 /** The searchable list of TSAs, with those that need attention first. */
 
-import type { Device } from '../../../client/device-summary.js';
+import type { Device } from '../../../operations/cluster-client/device-summary.js';
 import { deviceBadge, gapBadge, deviceStates, deviceMessages, foundText } from '../devices.js';
 import { count, span } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';

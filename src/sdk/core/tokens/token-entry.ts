@@ -2,10 +2,10 @@
 
 import { sha256 } from '../../../base/crypto.js';
 import { DerError } from '../../../base/der.js';
-import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, clamp, taiNs, type DurNs } from '../../../time/types.js';
-import { openEnvelope } from '../../../verify/token/envelope.js';
-import { readTstInfo, type TstInfo } from '../../../verify/token/tst-info.js';
+import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, clamp, taiNs, type DurNs } from '../../../base/time/types.js';
+import { openEnvelope } from '../../../evidence/token/envelope.js';
+import { readTstInfo, type TstInfo } from '../../../evidence/token/tst-info.js';
 import type { ServedTime } from '../disciplined-clock.js';
 import { gapBetween } from '../time-bound.js';
 

@@ -1,5 +1,5 @@
 /**
- * The TSA's side of the token log (src/verify/token-lists.ts):
+ * The TSA's side of the token log (src/evidence/token-lists.ts):
  *
  *   quota ──► journal, synced ──► the token may leave
  *                    └──► ./confirmation.ts ──► list ──► node ──► proof under a checkpoint ──► released from the journal
@@ -14,17 +14,25 @@
  */
 
 import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { builtinLeapTable } from '../../../time/leap-table.js';
-import { MINUTE, NS_PER_S, clamp, taiNs, type DurNs, type MonoNs, type TaiNs } from '../../../time/types.js';
-import { formatUtc } from '../../../time/utc-label.js';
-import type { DeviceReport } from '../../../verify/device-reports.js';
+import { builtinLeapTable } from '../../../base/time/leap-table.js';
+import {
+  MINUTE,
+  NS_PER_S,
+  clamp,
+  taiNs,
+  type DurNs,
+  type MonoNs,
+  type TaiNs,
+} from '../../../base/time/types.js';
+import { formatUtc } from '../../../base/time/utc-label.js';
+import type { DeviceReport } from '../../../evidence/device-reports.js';
 import {
   countsFor,
   LIST_LOOKBACK,
   type TokenListRecord,
   type TokenQuota,
-} from '../../../verify/token-lists.js';
-import type { TokenListOutcome, TokenLogTerms } from '../../../wire/messages.js';
+} from '../../../evidence/token-lists.js';
+import type { TokenListOutcome, TokenLogTerms } from '../../../platform/wire/messages.js';
 import type { Effects } from '../effects.js';
 import type { ClientPorts, VerifiedCertificate } from '../events.js';
 import { WaitingTokens, type Comparison, type Decided } from './confirmation.js';

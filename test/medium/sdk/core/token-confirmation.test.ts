@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { TimeCheck } from '../../../../src/sdk/core/tokens/token-entry.js';
-import { isConfirmedList } from '../../../../src/verify/token-lists.js';
+import { isConfirmedList } from '../../../../src/evidence/token-lists.js';
 import { runs } from '../../../support/runs.js';
 import { rarelyAudited } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';

@@ -8,7 +8,7 @@ import type { RefusalReason } from '../../../../src/state-machine/refusals.js';
 import { MAX_ATTACHED_EACH } from '../../../../src/state-machine/approval/waiting-orders.js';
 import { concat } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { Random, hex } from '../../../support/verify/random.js';
+import { Random, hex } from '../../../support/evidence/random.js';
 import {
   Cluster,
   S,

@@ -6,8 +6,8 @@ import { encodeDetails, type SubscriberDetails } from '../../../../src/state-mac
 import { concat } from '../../../../src/base/bytes.js';
 import { encode, type CborMap } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { durNs, taiNs } from '../../../../src/time/types.js';
-import { text } from '../../../support/verify/random.js';
+import { durNs, taiNs } from '../../../../src/base/time/types.js';
+import { text } from '../../../support/evidence/random.js';
 import {
   Cluster,
   MS,

@@ -7,20 +7,20 @@ import test, { type ExecutionContext } from 'ava';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
 import { parseCertificate } from '../../../../src/base/x509.js';
-import { NodeDoubtsBackend } from '../../../../src/host/backends/doubts.js';
-import { encodePem } from '../../../../src/pki/pem.js';
+import { NodeDoubtsBackend } from '../../../../src/node/runtime/backends/doubts.js';
+import { encodePem } from '../../../../src/platform/pki/pem.js';
 import type { NodeBackend } from '../../../../src/rpc/backend.js';
-import { DAY } from '../../../../src/time/types.js';
-import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { DAY } from '../../../../src/base/time/types.js';
+import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { cluster as pki, startFake } from '../../../support/rpc/fake-node.js';
 import { runs } from '../../../support/runs.js';
 import { S, type Cluster } from '../../../support/state-machine/cluster.js';
 import { newUnit } from '../../../support/state-machine/recording.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';
-import { AuditedDevice, LEASE } from '../../../support/verify/audited-device.js';
-import { measure } from '../../../support/verify/leased-device.js';
-import { faultsOfLog, reportWrongProbe } from '../../../support/verify/wrong-clock-story.js';
+import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
+import { measure } from '../../../support/evidence/leased-device.js';
+import { faultsOfLog, reportWrongProbe } from '../../../support/evidence/wrong-clock-story.js';
 
 function serve({ admin, log, doubts }: NodeBackend, cluster: Cluster): void {
   const { authority } = cluster;

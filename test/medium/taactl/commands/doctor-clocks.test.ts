@@ -3,11 +3,15 @@
 import test from 'ava';
 import type { ApprovedLeap } from '../../../../src/state-machine/model.js';
 import { profiles } from '../../../../src/clock/core/profile.js';
-import { clockStatus } from '../../../../src/host/timekeeping/status.js';
-import { clockFindings, HOLDOVER_DELAY, standardsNotes } from '../../../../src/operator/doctor/clocks.js';
-import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '../../../../src/time/types.js';
-import type { GetClockResponse__Output } from '../../../../src/wire/gen/taa/v1/GetClockResponse.js';
-import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
+import { clockStatus } from '../../../../src/node/runtime/timekeeping/status.js';
+import {
+  clockFindings,
+  HOLDOVER_DELAY,
+  standardsNotes,
+} from '../../../../src/operations/operator/doctor/clocks.js';
+import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '../../../../src/base/time/types.js';
+import type { GetClockResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { NodeStatus__Output } from '../../../../src/platform/wire/gen/taa/v1/NodeStatus.js';
 import { alertDelay, distantSite } from '../../../support/clock/distant-site.js';
 import { SimulatedWorld, symmetricPath } from '../../../support/clock/simulated-world.js';
 

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
 import { expiryKinds, newExpiry } from '../../../../src/state-machine/expiry/expiry.js';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { areas, type Area } from '../../../../src/diagnosis/declaration.js';
-import type { Finding } from '../../../../src/operator/doctor/finding.js';
-import { diagnose } from '../../../../src/operator/doctor/findings.js';
+import { areas, type Area } from '../../../../src/reporting/diagnosis/declaration.js';
+import type { Finding } from '../../../../src/operations/operator/doctor/finding.js';
+import { diagnose } from '../../../../src/operations/operator/doctor/findings.js';
 import type { ClockMessage, StatusMessage } from '../../../../src/rpc/backend.js';
-import type { StatusAnswer } from '../../../../src/client/answers.js';
-import { RpcError } from '../../../../src/wire/rpc-error.js';
+import type { StatusAnswer } from '../../../../src/operations/cluster-client/answers.js';
+import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
 import { twoNodes } from '../../../support/taactl/two-nodes.js';
 
 const OK = 'LINK_CHECK_OK';

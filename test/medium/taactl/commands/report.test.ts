@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import test from 'ava';
 import { encodeRecord, type RecordType } from '../../../../src/state-machine/records.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { deriveReport } from '../../../../src/report/derive.js';
-import { scannedLog } from '../../../../src/report/scan.js';
-import { parseMonth } from '../../../../src/time/month.js';
-import { MonthLog, at } from '../../../support/report/month-log.js';
+import { deriveReport } from '../../../../src/reporting/reports/derive.js';
+import { scannedLog } from '../../../../src/reporting/reports/scan.js';
+import { parseMonth } from '../../../../src/base/time/month.js';
+import { MonthLog, at } from '../../../support/reporting/reports/month-log.js';
 import { copiedDirectory } from '../../../support/taactl/copied-directory.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 

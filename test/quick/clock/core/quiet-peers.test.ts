@@ -3,7 +3,7 @@
 import test from 'ava';
 import type { NodeView, PeerExchange } from '../../../../src/clock/core/peer-relation.js';
 import { PeerMonitor } from '../../../../src/clock/core/peers.js';
-import { monoNs, NS_PER_MS, taiNs } from '../../../../src/time/types.js';
+import { monoNs, NS_PER_MS, taiNs } from '../../../../src/base/time/types.js';
 
 const EXACT = { lo: 0n, hi: 0n };
 const CLOCK = { epoch: 1, ratePpb: 0n, rhoPpb: 15_000n };

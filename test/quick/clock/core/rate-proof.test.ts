@@ -2,7 +2,7 @@
 import test from 'ava';
 import { RateProof } from '../../../../src/clock/core/rate-proof.js';
 import type { Sample } from '../../../../src/clock/core/sample.js';
-import { monoNs, NS_PER_MS, NS_PER_S } from '../../../../src/time/types.js';
+import { monoNs, NS_PER_MS, NS_PER_S } from '../../../../src/base/time/types.js';
 import { Random } from '../../../support/clock/random.js';
 
 const MINUTE = 60n * NS_PER_S;

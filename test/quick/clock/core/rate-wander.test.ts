@@ -3,7 +3,7 @@
 import test from 'ava';
 import { tuning } from '../../../../src/clock/core/profile.js';
 import { RateProof } from '../../../../src/clock/core/rate-proof.js';
-import { HOUR, MINUTE } from '../../../../src/time/types.js';
+import { HOUR, MINUTE } from '../../../../src/base/time/types.js';
 import { exactSample } from '../../../support/clock/exact-sample.js';
 import { NOVEMBER_2026 } from '../../../support/clock/simulated-world.js';
 

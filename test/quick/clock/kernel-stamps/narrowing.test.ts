@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { narrowed } from '../../../../src/clock/kernel-stamps/narrowing.js';
-import { monoNs } from '../../../../src/time/types.js';
+import { monoNs } from '../../../../src/base/time/types.js';
 import { Random } from '../../../support/clock/random.js';
 
 const WALL_NS = 1_800_000_000_000_000_000n;

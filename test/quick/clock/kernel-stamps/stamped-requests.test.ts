@@ -9,7 +9,7 @@ import { openKernel, type Kernel } from '../../../../src/clock/kernel-stamps/lin
 import { StampedRequests } from '../../../../src/clock/kernel-stamps/stamped-requests.js';
 import { readMono } from '../../../../src/clock/monotonic.js';
 import { unprotected } from '../../../../src/clock/protection.js';
-import { NS_PER_S } from '../../../../src/time/types.js';
+import { NS_PER_S } from '../../../../src/base/time/types.js';
 import { echoOf } from '../../../support/clock/kernel-stamps/echo.js';
 import { stampsTest } from '../../../support/clock/kernel-stamps/stamps-test.js';
 

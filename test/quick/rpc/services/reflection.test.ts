@@ -9,7 +9,7 @@ import {
   fileDescriptorCodec,
   type FileDescriptor,
 } from '../../../../src/rpc/services/reflection-descriptors.js';
-import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
 import { cluster, serverIdentity, startFake, type TestServers } from '../../../support/rpc/fake-node.js';
 import { reflect, versions, type Question, type Reflect } from '../../../support/rpc/reflection-client.js';
 

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { SdkError } from '../../../../src/sdk/errors.js';
-import { durNs } from '../../../../src/time/types.js';
+import { durNs } from '../../../../src/base/time/types.js';
 import { gaps, rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, policy, run } from '../../../support/sdk/virtual-cluster.js';
 

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { AuditSchedule } from '../../../../src/sdk/core/audit-schedule.js';
-import { durNs, monoNs } from '../../../../src/time/types.js';
+import { durNs, monoNs } from '../../../../src/base/time/types.js';
 import { S, policy as usual } from '../../../support/sdk/virtual-cluster.js';
 
 const at = (seconds: number) => monoNs(BigInt(seconds) * S);

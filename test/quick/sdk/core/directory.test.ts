@@ -3,14 +3,14 @@
 import test from 'ava';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { Directory, type DirectoryOptions } from '../../../../src/sdk/core/directory.js';
-import { historyOf } from '../../../../src/verify/members/member-history.js';
+import { historyOf } from '../../../../src/evidence/members/member-history.js';
 import { encode } from '../../../../src/base/cbor.js';
-import { leafHash } from '../../../../src/verify/log/merkle.js';
-import { policyOfMembership } from '../../../../src/verify/members/membership.js';
-import { encodeRecordProof } from '../../../../src/verify/log/record-proof.js';
-import { rootKeyHash } from '../../../../src/verify/roots.js';
-import { genesisFixture } from '../../../support/verify/genesis-fixture.js';
-import { MembersFixture } from '../../../support/verify/membership-fixture.js';
+import { leafHash } from '../../../../src/evidence/log/merkle.js';
+import { policyOfMembership } from '../../../../src/evidence/members/membership.js';
+import { encodeRecordProof } from '../../../../src/evidence/log/record-proof.js';
+import { rootKeyHash } from '../../../../src/evidence/roots.js';
+import { genesisFixture } from '../../../support/evidence/genesis-fixture.js';
+import { MembersFixture } from '../../../support/evidence/membership-fixture.js';
 
 const fixture = new MembersFixture();
 const replaced = historyOf([fixture.step()]);

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { Interlock, InterlockClosedError } from '../../../../src/sdk/core/interlock.js';
 import type { ClosedCode, LocalClocks, StoredStop } from '../../../../src/sdk/core/interlock.js';
-import { NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../../../src/time/types.js';
+import { NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../../../src/base/time/types.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { runs } from '../../../support/runs.js';
 

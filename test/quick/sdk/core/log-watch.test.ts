@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { LogWatch, type LogView } from '../../../../src/sdk/core/log-watch.js';
-import { HOUR, monoNs, taiNs } from '../../../../src/time/types.js';
+import { HOUR, monoNs, taiNs } from '../../../../src/base/time/types.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
 
 /** Two histories that share their first 15 records. */

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { Endpoints } from '../../../../src/sdk/core/endpoints.js';
-import { durNs, monoNs } from '../../../../src/time/types.js';
+import { durNs, monoNs } from '../../../../src/base/time/types.js';
 import { gaps, rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, policy, run } from '../../../support/sdk/virtual-cluster.js';
 

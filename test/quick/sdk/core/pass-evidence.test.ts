@@ -3,7 +3,7 @@
 import test from 'ava';
 import { CertificateQueue, MAX_QUEUED_CERTIFICATES } from '../../../../src/sdk/core/certificate-queue.js';
 import type { PendingPass } from '../../../../src/sdk/core/certificate-queue.js';
-import { durNs, monoNs } from '../../../../src/time/types.js';
+import { durNs, monoNs } from '../../../../src/base/time/types.js';
 import { rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, policy, run } from '../../../support/sdk/virtual-cluster.js';
 

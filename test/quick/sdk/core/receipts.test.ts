@@ -1,9 +1,9 @@
 import test from 'ava';
-import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
+import { receiptFromLog } from '../../../../src/operations/auditor/evidence/receipt.js';
 import { readReceipt } from '../../../../src/sdk/core/receipts.js';
-import { nodeVerifier } from '../../../../src/verify-package/index.js';
+import { nodeVerifier } from '../../../../src/verifier/index.js';
 import { S } from '../../../support/state-machine/cluster.js';
-import { AuditedDevice } from '../../../support/verify/audited-device.js';
+import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 
 test('a verified certificate is dated by its own record, which may come seconds after the measurement', async (t) => {
   const tsa = new AuditedDevice();

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { ClientEvent } from '../../../../src/sdk/core/events.js';
-import { durNs, taiNs } from '../../../../src/time/types.js';
+import { durNs, taiNs } from '../../../../src/base/time/types.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { gaps, rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { TokenEntry } from '../../../../src/sdk/core/tokens/token-entry.js';
-import { durNs } from '../../../../src/time/types.js';
+import { durNs } from '../../../../src/base/time/types.js';
 import { runs } from '../../../support/runs.js';
 import { rarelyAudited } from '../../../support/sdk/scene.js';
 import {

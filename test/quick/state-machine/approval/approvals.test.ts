@@ -8,7 +8,7 @@ import { APPROVAL_TIMEOUT } from '../../../../src/state-machine/approval/waiting
 import { concat } from '../../../../src/base/bytes.js';
 import { decode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { Random, hex, text } from '../../../support/verify/random.js';
+import { Random, hex, text } from '../../../support/evidence/random.js';
 import {
   bornAt,
   Cluster,

@@ -2,19 +2,19 @@
 
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import { statementOf, type Order } from '../../../../src/state-machine/orders/index.js';
-import { orderToBeSigned } from '../../../../src/verify/orders.js';
+import { orderToBeSigned } from '../../../../src/evidence/orders.js';
 import test from 'ava';
 import type { Command } from '../../../../src/state-machine/commands/commands.js';
 import { policyOfGenesis } from '../../../../src/state-machine/policy.js';
 import { StateMachineError } from '../../../../src/state-machine/errors.js';
 import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
 import type { Audit, MeasurementFacts } from '../../../../src/state-machine/model.js';
-import { durNs, taiNs } from '../../../../src/time/types.js';
+import { durNs, taiNs } from '../../../../src/base/time/types.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { taaOids } from '../../../../src/base/oids.js';
-import { verifyStatement } from '../../../../src/verify/certificate/signed-statement.js';
-import { born, genesisFixture, clusterId } from '../../../support/verify/genesis-fixture.js';
-import { MembersFixture } from '../../../support/verify/membership-fixture.js';
+import { verifyStatement } from '../../../../src/evidence/certificate/signed-statement.js';
+import { born, genesisFixture, clusterId } from '../../../support/evidence/genesis-fixture.js';
+import { MembersFixture } from '../../../support/evidence/membership-fixture.js';
 import { Cluster, MS, S, factsOf, sessionId, signedFacts } from '../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 

@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import type { Audit } from '../../../../src/state-machine/model.js';
-import { durNs } from '../../../../src/time/types.js';
-import { decodeStatement } from '../../../../src/verify/certificate/statement.js';
+import { durNs } from '../../../../src/base/time/types.js';
+import { decodeStatement } from '../../../../src/evidence/certificate/statement.js';
 import type { Cluster } from '../../../support/state-machine/cluster.js';
 import { MS, factsOf, keyOf } from '../../../support/state-machine/cluster.js';
 import { comparison, confirmByPeers } from '../../../support/state-machine/confirmation-story.js';

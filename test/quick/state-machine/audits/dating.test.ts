@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { MeasurementFacts } from '../../../../src/state-machine/model.js';
-import { taiNs } from '../../../../src/time/types.js';
+import { taiNs } from '../../../../src/base/time/types.js';
 import { Cluster, S, factsOf, keyOf, sign, signedFacts } from '../../../support/state-machine/cluster.js';
 import { TokenAuditedDevice } from '../../../support/state-machine/token-device.js';
 

@@ -5,10 +5,10 @@ import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import { concat } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { encodeDeviceReport, type DeviceReport } from '../../../../src/verify/device-reports.js';
-import { encodeUnits } from '../../../../src/verify/moment/units.js';
+import { encodeDeviceReport, type DeviceReport } from '../../../../src/evidence/device-reports.js';
+import { encodeUnits } from '../../../../src/evidence/moment/units.js';
 import { S, bornAt, clusterId, keyOf, sign, typesOf } from '../../../support/state-machine/cluster.js';
-import { mlDsaUnit } from '../../../support/verify/ml-dsa.js';
+import { mlDsaUnit } from '../../../support/evidence/ml-dsa.js';
 
 const { certificate } = createUnit('TSU');
 const salt = new Uint8Array(16);

@@ -8,7 +8,7 @@ import {
   encodeSignedCommand,
 } from '../../../../src/state-machine/commands/node-signature.js';
 import { readingsStatement, stopStatement } from '../../../../src/sdk/core/statements.js';
-import { taiNs } from '../../../../src/time/types.js';
+import { taiNs } from '../../../../src/base/time/types.js';
 import {
   everyVersion,
   bornAt,

@@ -3,12 +3,12 @@
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import type { Order } from '../../../../src/state-machine/orders/index.js';
 import test from 'ava';
-import { taiNs } from '../../../../src/time/types.js';
+import { taiNs } from '../../../../src/base/time/types.js';
 import { concat } from '../../../../src/base/bytes.js';
 import type { CborMap } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { decodeUnits, encodeUnits, unitsOf } from '../../../../src/verify/moment/units.js';
-import { text } from '../../../support/verify/random.js';
+import { decodeUnits, encodeUnits, unitsOf } from '../../../../src/evidence/moment/units.js';
+import { text } from '../../../support/evidence/random.js';
 import {
   MS,
   S,

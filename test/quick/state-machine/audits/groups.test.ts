@@ -2,15 +2,15 @@
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { DeviceHistoriesInLog } from '../../../../src/auditor/checks/device-histories.js';
+import { DeviceHistoriesInLog } from '../../../../src/operations/auditor/checks/device-histories.js';
 import { commonOf } from '../../../../src/state-machine/records/index.js';
 import { equalBytes } from '../../../../src/base/bytes.js';
 import type { CborMap, CborValue } from '../../../../src/base/cbor.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { recordOf } from '../../../../src/verify/log/audit-records.js';
-import { encodeUnits, MAX_GROUP } from '../../../../src/verify/moment/units.js';
-import { AuditedDevice, LEASE } from '../../../support/verify/audited-device.js';
-import { Scene, sceneOf, UNIT } from '../../../support/verify/token-stories.js';
+import { recordOf } from '../../../../src/evidence/log/audit-records.js';
+import { encodeUnits, MAX_GROUP } from '../../../../src/evidence/moment/units.js';
+import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
+import { Scene, sceneOf, UNIT } from '../../../support/evidence/token-stories.js';
 
 const second = createUnit('Unit 2');
 

@@ -2,7 +2,7 @@
 
 import type { Order } from '../../../../src/state-machine/orders/index.js';
 import test from 'ava';
-import { taiNs } from '../../../../src/time/types.js';
+import { taiNs } from '../../../../src/base/time/types.js';
 import { S, type Cluster } from '../../../support/state-machine/cluster.js';
 import { raised } from '../../../support/state-machine/people-story.js';
 

@@ -4,9 +4,9 @@ import test from 'ava';
 import type { Happened } from '../../../../src/state-machine/commands/commands.js';
 import { nextSteps, type IssuingClock } from '../../../../src/state-machine/audits/issuance.js';
 import { REMEMBERED_AUDITS } from '../../../../src/state-machine/state.js';
-import { durNs, taiNs } from '../../../../src/time/types.js';
-import { leafHash } from '../../../../src/verify/log/merkle.js';
-import { hex } from '../../../support/verify/random.js';
+import { durNs, taiNs } from '../../../../src/base/time/types.js';
+import { leafHash } from '../../../../src/evidence/log/merkle.js';
+import { hex } from '../../../support/evidence/random.js';
 import {
   Cluster,
   MS,

@@ -3,14 +3,14 @@
 import test from 'ava';
 import { concat } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { DAY, MINUTE } from '../../../../src/time/types.js';
-import { measurementIn } from '../../../../src/verify/log/audit-records.js';
+import { DAY, MINUTE } from '../../../../src/base/time/types.js';
+import { measurementIn } from '../../../../src/evidence/log/audit-records.js';
 import {
   includesHash,
   isConfirmedList,
   recordingKeysIn,
   tokenListIn,
-} from '../../../../src/verify/token-lists.js';
+} from '../../../../src/evidence/token-lists.js';
 import {
   S,
   START,

@@ -8,8 +8,8 @@ import {
   judge,
   type VerdictCriteria,
 } from '../../../../src/state-machine/audits/verdict.js';
-import { durNs, taiNs } from '../../../../src/time/types.js';
-import { Random } from '../../../support/verify/random.js';
+import { durNs, taiNs } from '../../../../src/base/time/types.js';
+import { Random } from '../../../support/evidence/random.js';
 import { MS, S, START, factsOf } from '../../../support/state-machine/cluster.js';
 import { runs } from '../../../support/runs.js';
 

@@ -7,8 +7,8 @@ import { PackedList } from '../../../../src/state-machine/packed-list.js';
 import { RegisterState } from '../../../../src/state-machine/entries/register-state.js';
 import { encode } from '../../../../src/base/cbor.js';
 import { decodeMap } from '../../../../src/base/cbor-reader.js';
-import type { Entry } from '../../../../src/register/entry.js';
-import { Random, hex } from '../../../support/verify/random.js';
+import type { Entry } from '../../../../src/state-machine/register/entry.js';
+import { Random, hex } from '../../../support/evidence/random.js';
 
 const hash = (fill: number): Uint8Array => new Uint8Array(32).fill(fill);
 

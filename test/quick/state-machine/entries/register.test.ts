@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { taiNs } from '../../../../src/time/types.js';
+import { taiNs } from '../../../../src/base/time/types.js';
 import { initialState } from '../../../../src/state-machine/genesis-state.js';
 import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { MAX_ENTRIES } from '../../../../src/state-machine/entries/entry-rows.js';
@@ -14,8 +14,8 @@ import {
 import { decodeState, encodeState } from '../../../../src/state-machine/snapshot.js';
 import { ApplyContext } from '../../../../src/state-machine/apply-context.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import type { Entry } from '../../../../src/register/entry.js';
-import { hex, text } from '../../../support/verify/random.js';
+import type { Entry } from '../../../../src/state-machine/register/entry.js';
+import { hex, text } from '../../../support/evidence/random.js';
 import {
   Cluster,
   S,

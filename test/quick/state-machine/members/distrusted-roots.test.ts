@@ -3,18 +3,18 @@
 import test from 'ava';
 import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
 import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { IssuersInLog } from '../../../../src/auditor/checks/issuers.js';
+import { IssuersInLog } from '../../../../src/operations/auditor/checks/issuers.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import type { CborMap } from '../../../../src/base/cbor.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { parseCertificate } from '../../../../src/base/x509.js';
-import { ConcernLog } from '../../../../src/history/concerns/concern-log.js';
-import { recordOf } from '../../../../src/verify/log/audit-records.js';
-import { membershipOfGenesis } from '../../../../src/verify/members/membership.js';
-import { rootKeyHash } from '../../../../src/verify/roots.js';
+import { ConcernLog } from '../../../../src/reporting/history/concerns/concern-log.js';
+import { recordOf } from '../../../../src/evidence/log/audit-records.js';
+import { membershipOfGenesis } from '../../../../src/evidence/members/membership.js';
+import { rootKeyHash } from '../../../../src/evidence/roots.js';
 import { Cluster, deps, genesisOf, typesOf } from '../../../support/state-machine/cluster.js';
-import { born, clusterId, genesisFixture } from '../../../support/verify/genesis-fixture.js';
-import { MembersFixture } from '../../../support/verify/membership-fixture.js';
+import { born, clusterId, genesisFixture } from '../../../support/evidence/genesis-fixture.js';
+import { MembersFixture } from '../../../support/evidence/membership-fixture.js';
 
 const fixture = new MembersFixture();
 const [first, second] = [fixture.base, genesisFixture()];

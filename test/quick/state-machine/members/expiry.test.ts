@@ -8,12 +8,12 @@ import { warningLine, warningsOf } from '../../../../src/state-machine/expiry/te
 import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { detailsOf } from '../../../../src/operator/submit-order.js';
+import { detailsOf } from '../../../../src/operations/operator/submit-order.js';
 import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { generateKey, spkiOf } from '../../../../src/pki/signer.js';
-import { DAY, DAY_S, durNs, taiNs } from '../../../../src/time/types.js';
-import { parseIdentity } from '../../../../src/verify/identity.js';
-import { encodeUnits } from '../../../../src/verify/moment/units.js';
+import { generateKey, spkiOf } from '../../../../src/platform/pki/signer.js';
+import { DAY, DAY_S, durNs, taiNs } from '../../../../src/base/time/types.js';
+import { parseIdentity } from '../../../../src/evidence/identity.js';
+import { encodeUnits } from '../../../../src/evidence/moment/units.js';
 import {
   Cluster,
   S,
@@ -25,7 +25,7 @@ import {
   registration,
   typesOf,
 } from '../../../support/state-machine/cluster.js';
-import { born, clusterId, genesisFixture } from '../../../support/verify/genesis-fixture.js';
+import { born, clusterId, genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 
 const [own, foreign] = [genesisFixture(), genesisFixture()];
 const newKey = (): Uint8Array => spkiOf(generateKey('ecdsa-p256'));

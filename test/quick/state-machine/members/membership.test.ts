@@ -8,15 +8,15 @@ import {
   possibleMeasurers,
   readCheckpoint,
   verifyCheckpoint,
-} from '../../../../src/verify/log/checkpoint.js';
-import { formatNote } from '../../../../src/verify/log/note.js';
-import { followMembership, membershipTrust } from '../../../../src/verify/members/membership-chain.js';
+} from '../../../../src/evidence/log/checkpoint.js';
+import { formatNote } from '../../../../src/evidence/log/note.js';
+import { followMembership, membershipTrust } from '../../../../src/evidence/members/membership-chain.js';
 import {
   MAX_MEMBERSHIP_VERSION,
   changeMembership,
   membershipOfGenesis,
-} from '../../../../src/verify/members/membership.js';
-import { hex } from '../../../support/verify/random.js';
+} from '../../../../src/evidence/members/membership.js';
+import { hex } from '../../../support/evidence/random.js';
 import {
   Cluster,
   deps,

@@ -7,7 +7,7 @@ import {
   type NodeReport,
 } from '../../../../src/state-machine/members/node-report.js';
 import { CborReader } from '../../../../src/base/cbor-reader.js';
-import { taiNs } from '../../../../src/time/types.js';
+import { taiNs } from '../../../../src/base/time/types.js';
 import { bornAt } from '../../../support/state-machine/cluster.js';
 import { raised } from '../../../support/state-machine/people-story.js';
 import { sampleNodeReport } from '../../../support/state-machine/sample-node-report.js';

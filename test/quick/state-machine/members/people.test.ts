@@ -3,9 +3,9 @@
 import type { Order } from '../../../../src/state-machine/orders/index.js';
 import test from 'ava';
 import { MAX_APPOINTMENTS } from '../../../../src/state-machine/members/people.js';
-import { followMembership, membershipTrust } from '../../../../src/verify/members/membership-chain.js';
-import { personNamed } from '../../../../src/verify/members/people.js';
-import { hex } from '../../../support/verify/random.js';
+import { followMembership, membershipTrust } from '../../../../src/evidence/members/membership-chain.js';
+import { personNamed } from '../../../../src/evidence/members/people.js';
+import { hex } from '../../../support/evidence/random.js';
 import {
   deps,
   detailOf,

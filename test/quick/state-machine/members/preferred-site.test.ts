@@ -1,4 +1,4 @@
-/** The order that says at which site the leader should be. What consensus makes of it: test/medium/node/membership/preferred-site.test.ts. */
+/** The order that says at which site the leader should be. What consensus makes of it: test/medium/node/core/membership/preferred-site.test.ts. */
 
 import type { Order } from '../../../../src/state-machine/orders/index.js';
 import test from 'ava';

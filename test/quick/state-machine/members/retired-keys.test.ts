@@ -4,10 +4,10 @@ import test from 'ava';
 import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { concat, hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { generateKey, softwareSigner } from '../../../../src/pki/signer.js';
-import { ed25519Spki } from '../../../../src/verify/log/checkpoint-policy.js';
-import { encodeUnits } from '../../../../src/verify/moment/units.js';
-import { genesisFixture } from '../../../support/verify/genesis-fixture.js';
+import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
+import { ed25519Spki } from '../../../../src/evidence/log/checkpoint-policy.js';
+import { encodeUnits } from '../../../../src/evidence/moment/units.js';
+import { genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 import {
   Cluster,
   MS,

@@ -4,7 +4,7 @@ import test from 'ava';
 import { StateMachineError } from '../../../../src/state-machine/errors.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import { decode, type CborMap } from '../../../../src/base/cbor.js';
-import { hex } from '../../../support/verify/random.js';
+import { hex } from '../../../support/evidence/random.js';
 import {
   Cluster,
   bornAt,

@@ -2,13 +2,13 @@
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { RecoveriesInLog } from '../../../../src/auditor/checks/recoveries.js';
+import { RecoveriesInLog } from '../../../../src/operations/auditor/checks/recoveries.js';
 import type { Order } from '../../../../src/state-machine/orders/index.js';
 import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
 import { firstAuditAt, noticeLeaf, noticeNumber } from '../../../../src/state-machine/recovery/numbers.js';
 import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { taiNs } from '../../../../src/time/types.js';
-import { readRestriction } from '../../../../src/verify/moment/restriction.js';
+import { taiNs } from '../../../../src/base/time/types.js';
+import { readRestriction } from '../../../../src/evidence/moment/restriction.js';
 import {
   Cluster,
   bornAt,

@@ -1,11 +1,11 @@
 /** The majority is lost for good: what allows one member to go on alone, what it makes of the cluster, and what a verifier sees of it. */
 
 import test from 'ava';
-import { followMembership, membershipTrust } from '../../../../src/verify/members/membership-chain.js';
-import { recoverySignaturesFault, decodeRecovery } from '../../../../src/verify/members/recovery.js';
-import { policyOfMembership } from '../../../../src/verify/members/membership.js';
-import { verifyCheckpoint } from '../../../../src/verify/log/checkpoint.js';
-import { hex } from '../../../support/verify/random.js';
+import { followMembership, membershipTrust } from '../../../../src/evidence/members/membership-chain.js';
+import { recoverySignaturesFault, decodeRecovery } from '../../../../src/evidence/members/recovery.js';
+import { policyOfMembership } from '../../../../src/evidence/members/membership.js';
+import { verifyCheckpoint } from '../../../../src/evidence/log/checkpoint.js';
+import { hex } from '../../../support/evidence/random.js';
 import {
   Cluster,
   deps,

@@ -2,13 +2,13 @@
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
+import { RecordChecks } from '../../../../src/operations/auditor/checks/record-checks.js';
 import { encode, type CborValue } from '../../../../src/base/cbor.js';
 import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { taiNs } from '../../../../src/time/types.js';
-import { recordOf } from '../../../../src/verify/log/audit-records.js';
+import { taiNs } from '../../../../src/base/time/types.js';
+import { recordOf } from '../../../../src/evidence/log/audit-records.js';
 import { S, detailOf, registration, typesOf } from '../../../support/state-machine/cluster.js';
-import { AuditedDevice, DAY } from '../../../support/verify/audited-device.js';
+import { AuditedDevice, DAY } from '../../../support/evidence/audited-device.js';
 import {
   CLOSE,
   SUCCESSOR,
@@ -17,8 +17,8 @@ import {
   prepareClosing,
   report,
   terminate,
-} from '../../../support/verify/closing.js';
-import { optIn, recordDueDays } from '../../../support/verify/coverage.js';
+} from '../../../support/evidence/closing.js';
+import { optIn, recordDueDays } from '../../../support/evidence/coverage.js';
 
 const give = (tsa: AuditedDevice, order: Order) => tsa.cluster.propose('n1', tsa.signed(order));
 

@@ -14,8 +14,8 @@ import {
 import { decodeState, encodeState } from '../../../../src/state-machine/snapshot.js';
 import { ApplyContext } from '../../../../src/state-machine/apply-context.js';
 import { decode, type CborMap } from '../../../../src/base/cbor.js';
-import { taiNs } from '../../../../src/time/types.js';
-import { hex } from '../../../support/verify/random.js';
+import { taiNs } from '../../../../src/base/time/types.js';
+import { hex } from '../../../support/evidence/random.js';
 import { START, bornAt, clusterId, deps, genesisOf } from '../../../support/state-machine/cluster.js';
 
 function turnAt(version: number): ApplyContext {

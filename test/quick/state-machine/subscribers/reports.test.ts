@@ -2,12 +2,12 @@
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { beginningOf, parseMonth } from '../../../../src/time/month.js';
-import { taiNs } from '../../../../src/time/types.js';
+import { beginningOf, parseMonth } from '../../../../src/base/time/month.js';
+import { taiNs } from '../../../../src/base/time/types.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { concat } from '../../../../src/base/bytes.js';
 import type { CborMap } from '../../../../src/base/cbor.js';
-import { hex, text } from '../../../support/verify/random.js';
+import { hex, text } from '../../../support/evidence/random.js';
 import {
   Cluster,
   S,

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import type { Command } from '../../../../src/state-machine/commands/commands.js';
-import { MINUTE, type ClockState } from '../../../../src/time/types.js';
+import { MINUTE, type ClockState } from '../../../../src/base/time/types.js';
 import { bornAt, START, type Cluster } from '../../../support/state-machine/cluster.js';
 import { clockChange } from '../../../support/state-machine/doubt-stories.js';
 import { holdoverCommand, sampleCommand } from '../../../support/state-machine/outage-story.js';

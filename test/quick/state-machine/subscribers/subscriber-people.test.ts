@@ -3,7 +3,12 @@
 import test from 'ava';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { changePeople, MAX_PEOPLE, personNamed, type Person } from '../../../../src/verify/members/people.js';
+import {
+  changePeople,
+  MAX_PEOPLE,
+  personNamed,
+  type Person,
+} from '../../../../src/evidence/members/people.js';
 import { bornAt, registration, typesOf } from '../../../support/state-machine/cluster.js';
 import { appoint, personKey } from '../../../support/state-machine/people-story.js';
 

@@ -7,17 +7,17 @@ import test from 'ava';
 import {
   assembleStatement,
   statementToBeSigned,
-} from '../../../../src/verify/certificate/signed-statement.js';
-import { encodeStatement, type TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
-import { encodePem } from '../../../../src/pki/pem.js';
+} from '../../../../src/evidence/certificate/signed-statement.js';
+import { encodeStatement, type TimeAuditStatement } from '../../../../src/evidence/certificate/statement.js';
+import { encodePem } from '../../../../src/platform/pki/pem.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { verifyGenesis } from '../../../../src/verify/genesis.js';
-import { policyOfMembership, type Member } from '../../../../src/verify/members/membership.js';
-import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
-import { genesisFixture, signGenesis } from '../../../support/verify/genesis-fixture.js';
-import { MembersFixture } from '../../../support/verify/membership-fixture.js';
-import { confirmedStatement, statement } from '../../../support/verify/statement-fixture.js';
+import { verifyGenesis } from '../../../../src/evidence/genesis.js';
+import { policyOfMembership, type Member } from '../../../../src/evidence/members/membership.js';
+import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
+import { genesisFixture, signGenesis } from '../../../support/evidence/genesis-fixture.js';
+import { MembersFixture } from '../../../support/evidence/membership-fixture.js';
+import { confirmedStatement, statement } from '../../../support/evidence/statement-fixture.js';
 import { isOneSentence, taactl, type Ran } from '../../../support/taactl/run.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-cert-'));

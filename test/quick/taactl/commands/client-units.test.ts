@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { directoryFor } from '../../../support/directory-for.js';
-import { unitCertificate } from '../../../support/verify/token-maker.js';
+import { unitCertificate } from '../../../support/evidence/token-maker.js';
 import { taactl } from '../../../support/taactl/run.js';
 
 test('add-unit warns of a key whose tokens are not judged, before it asks the cluster', async (t) => {

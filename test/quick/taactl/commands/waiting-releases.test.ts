@@ -2,10 +2,10 @@
 
 import test from 'ava';
 import { encode } from '../../../../src/base/cbor.js';
-import type { Connection } from '../../../../src/client/connection.js';
-import { waitingReleases } from '../../../../src/procedures/recovery/findings.js';
+import type { Connection } from '../../../../src/operations/cluster-client/connection.js';
+import { waitingReleases } from '../../../../src/operations/procedures/recovery/findings.js';
 import { statementOf, type Order } from '../../../../src/state-machine/orders/index.js';
-import { taiNs } from '../../../../src/time/types.js';
+import { taiNs } from '../../../../src/base/time/types.js';
 
 const at = taiNs(1_800_000_000_000_000_000n);
 const proposed: readonly Order[] = [

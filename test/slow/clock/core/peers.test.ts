@@ -7,7 +7,7 @@ import { THIS_NODE } from '../../../../src/clock/core/own-view.js';
 import { OscillatorTrack, isServing } from '../../../../src/clock/core/peer-relation.js';
 import type { NodeView } from '../../../../src/clock/core/peer-relation.js';
 import { NOTHING_KNOWN } from '../../../../src/clock/core/packets/peer-packet.js';
-import { monoNs, type MonoNs } from '../../../../src/time/types.js';
+import { monoNs, type MonoNs } from '../../../../src/base/time/types.js';
 import type { ClockEvent, TransitionEvent } from '../../../../src/clock/core/events.js';
 import { SimulatedCluster } from '../../../support/clock/simulated-cluster.js';
 import { SimulatedWorld } from '../../../support/clock/simulated-world.js';

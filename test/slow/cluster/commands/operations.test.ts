@@ -6,7 +6,7 @@ import test from 'ava';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { reflect, versions } from '../../../support/rpc/reflection-client.js';
 import { connection } from '../../../support/cluster/command-line.js';

@@ -7,13 +7,13 @@ import test from 'ava';
 import { parse } from 'yaml';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { builtinLeapTable, withLeap, type LeapTable } from '../../../../src/time/leap-table.js';
+import { builtinLeapTable, withLeap, type LeapTable } from '../../../../src/base/time/leap-table.js';
 import {
   circularT,
   circularTRows,
   commonViewPair,
   leapSecondsList,
-} from '../../../support/time/transfer-files.js';
+} from '../../../support/base/time/transfer-files.js';
 import { isOneSentence, taactl, type Ran } from '../../../support/taactl/run.js';
 import { handLeadershipTo, leaderOf, statusOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';

@@ -10,7 +10,7 @@ import type { ExecutionContext } from 'ava';
 import { measureWallOffsetRange, readMono } from '../../../../src/clock/monotonic.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import type { LabAcknowledgement } from '../../../../src/wire/lab-messages.js';
+import type { LabAcknowledgement } from '../../../../src/platform/wire/lab-messages.js';
 import { unsyncedJournal, unsyncedSlotFiles } from '../../../support/cluster/alterations.js';
 import { alteredBuild } from '../../../support/cluster/altered-build.js';
 import type { Alteration } from '../../../support/cluster/altered-build.js';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { certificateFor, filesOf } from '../../../support/node/node-certificate.js';
+import { certificateFor, filesOf } from '../../../support/node/core/node-certificate.js';
 import { statusOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
 import { withShortTimers } from '../../../support/cluster/short-timers.js';

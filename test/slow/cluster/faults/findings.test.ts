@@ -11,7 +11,7 @@ import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { TaadProcess } from '../../../../src/lab/taad-process.js';
-import type { Finding } from '../../../../src/operator/doctor/finding.js';
+import type { Finding } from '../../../../src/operations/operator/doctor/finding.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { handLeadershipTo, recordsOf, statusOf } from '../../../support/cluster/one-node.js';

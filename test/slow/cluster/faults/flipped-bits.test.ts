@@ -4,22 +4,26 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { parse, stringify } from 'yaml';
-import { auditDirectory } from '../../../../src/auditor/offline/audit.js';
+import { auditDirectory } from '../../../../src/operations/auditor/offline/audit.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { documentOf, fetchDocument, sendDocument } from '../../../../src/client/documents.js';
-import { LogReader } from '../../../../src/client/log-reader.js';
-import { signAndSubmit } from '../../../../src/operator/submit-order.js';
-import type { DiskEngine } from '../../../../src/store/index.js';
-import { bodyKey, bundleKey, IMAGE_KEY } from '../../../../src/store/ledger/values.js';
+import {
+  documentOf,
+  fetchDocument,
+  sendDocument,
+} from '../../../../src/operations/cluster-client/documents.js';
+import { LogReader } from '../../../../src/operations/cluster-client/log-reader.js';
+import { signAndSubmit } from '../../../../src/operations/operator/submit-order.js';
+import type { DiskEngine } from '../../../../src/node/store/index.js';
+import { bodyKey, bundleKey, IMAGE_KEY } from '../../../../src/node/store/ledger/values.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { recordsOf, statusOf } from '../../../support/cluster/one-node.js';
 import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { flipBit, flipInTable, type TablePart } from '../../../support/store/bit-flips.js';
-import { diskEngines } from '../../../support/store/harness.js';
+import { flipBit, flipInTable, type TablePart } from '../../../support/node/store/bit-flips.js';
+import { diskEngines } from '../../../support/node/store/harness.js';
 
 const document = documentOf(new Uint8Array(32), Buffer.from('the minutes of a training'));
 

@@ -9,22 +9,22 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { auditDirectory } from '../../../../src/auditor/offline/audit.js';
+import { auditDirectory } from '../../../../src/operations/auditor/offline/audit.js';
 import type { LedgerOrigin } from '../../../../src/audit/storage.js';
-import { ledgerDatabases } from '../../../../src/store/directory-files.js';
-import { engineAt } from '../../../../src/store/engines/engine.js';
+import { ledgerDatabases } from '../../../../src/node/store/directory-files.js';
+import { engineAt } from '../../../../src/node/store/engines/engine.js';
 import {
   promisifyCall,
   openDataDirectory,
   openForInspection,
   recordedEngine,
-} from '../../../../src/store/index.js';
+} from '../../../../src/node/store/index.js';
 
-import { journalEngine } from '../../../../src/store/journal/journal.js';
-import { openKeyValueStore } from '../../../../src/store/engines/kv.js';
-import { bundleKey } from '../../../../src/store/ledger/values.js';
-import { BLOCKS_END, blockKey } from '../../../../src/store/raft-log/outline.js';
-import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/GetStatusResponse.js';
+import { journalEngine } from '../../../../src/node/store/journal/journal.js';
+import { openKeyValueStore } from '../../../../src/node/store/engines/kv.js';
+import { bundleKey } from '../../../../src/node/store/ledger/values.js';
+import { BLOCKS_END, blockKey } from '../../../../src/node/store/raft-log/outline.js';
+import type { GetStatusResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { append } from '../../../support/cluster/appender.js';
 import { leaderOf } from '../../../support/cluster/one-node.js';
 import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';

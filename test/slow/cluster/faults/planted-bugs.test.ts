@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import type { TsaClient } from '../../../../src/sdk/index.js';
-import { NS_PER_MS, NS_PER_S } from '../../../../src/time/types.js';
+import { NS_PER_MS, NS_PER_S } from '../../../../src/base/time/types.js';
 import { IN_APPLY, IN_SESSION, plantedBugs } from '../../../support/cluster/alterations.js';
 import { alteredBuild } from '../../../support/cluster/altered-build.js';
 import { commandLine } from '../../../support/cluster/command-line.js';

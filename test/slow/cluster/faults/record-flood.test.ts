@@ -3,7 +3,7 @@
 import test from 'ava';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { durNs, NS_PER_MS, NS_PER_S } from '../../../../src/time/types.js';
+import { durNs, NS_PER_MS, NS_PER_S } from '../../../../src/base/time/types.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';

@@ -9,7 +9,7 @@ import test from 'ava';
 import type { CborMap } from '../../../../src/base/cbor.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { startReferenceServer } from '../../../../src/lab/reference-server.js';
-import { NS_PER_S } from '../../../../src/time/types.js';
+import { NS_PER_S } from '../../../../src/base/time/types.js';
 import { clockOf, recordsOf } from '../../../support/cluster/one-node.js';
 import { TIMEOUT_MS, until } from '../../../support/cluster/until.js';
 

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import anyTest, { type ExecutionContext } from 'ava';
 import { describeProgram } from '../../../../cmd/taactl/description.js';
-import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
 import { startReferenceServer } from '../../../../src/lab/reference-server.js';
 import { block, inlineCommand } from '../../../sites/support/guides.js';
 import { runnableBlocks } from '../../../support/taactl/documents.js';
@@ -20,7 +20,7 @@ import { folderOfNode } from '../../../support/cluster/node-binary.js';
 import { OwnRoot } from '../../../support/cluster/own-root.js';
 import { container, Pod, podSpec, unpackImage, type Image } from '../../../support/cluster/pod.js';
 import { until } from '../../../support/cluster/until.js';
-import { hasRocksdb, rocksdbPackOptions } from '../../../support/store/harness.js';
+import { hasRocksdb, rocksdbPackOptions } from '../../../support/node/store/harness.js';
 import { everyCommand } from '../../../../cmd/shared/help/description.js';
 
 /** What this machine lacks for the test; null if nothing. */

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
 import { requestEnrolment } from '../../../../src/sdk/index.js';
 import { block } from '../../../sites/support/guides.js';

@@ -13,10 +13,10 @@ import { parse, stringify } from 'yaml';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { startReferenceServer, type ReferenceServer } from '../../../../src/lab/reference-server.js';
 import { TaadProcess } from '../../../../src/lab/taad-process.js';
-import { tokenKeyAt } from '../../../../src/pki/signers/index.js';
+import { tokenKeyAt } from '../../../../src/platform/pki/signers/index.js';
 import { until } from '../../../support/cluster/until.js';
 import { hasSoftHsm, SoftHsm } from '../../../support/hsm/softhsm.js';
-import '../../../support/pki/decryption-cache.js';
+import '../../../support/platform/pki/decryption-cache.js';
 import { taactl } from '../../../support/taactl/run.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-by-request-'));

@@ -7,14 +7,14 @@ import test from 'ava';
 import type { CertificateHolder } from '../../../../src/lab/cluster-files.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
+import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { newNode } from '../../../support/cluster/new-node.js';
 import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { SoftHsm, hasSoftHsm } from '../../../support/hsm/softhsm.js';
 import { needs } from '../../../support/needs.js';
-import { generateSigner } from '../../../support/pki/generate-signer.js';
+import { generateSigner } from '../../../support/platform/pki/generate-signer.js';
 import type { Ran } from '../../../support/taactl/run.js';
 
 const withCards = hasSoftHsm ? test : needs('SoftHSM', test.skip);

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { parse, stringify } from 'yaml';
-import { recover, recoveryOutline } from '../../../../src/host/backup/recover.js';
+import { recover, recoveryOutline } from '../../../../src/node/runtime/backup/recover.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import { append } from '../../../support/cluster/appender.js';

@@ -10,7 +10,7 @@ import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import type { TaadProcess } from '../../../../src/lab/taad-process.js';
 import { connect, enrol, enrolledOptions, requestEnrolment } from '../../../../src/sdk/index.js';
 import type { ConnectOptions, TsaClient } from '../../../../src/sdk/index.js';
-import { NS_PER_MS, durNs } from '../../../../src/time/types.js';
+import { NS_PER_MS, durNs } from '../../../../src/base/time/types.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { newNode } from '../../../support/cluster/new-node.js';
 import { until } from '../../../support/cluster/until.js';

@@ -7,8 +7,8 @@ import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { DAY, DAY_S, durNs, MINUTE, NS_PER_MS } from '../../../../src/time/types.js';
-import { encodeTimeStampRequest } from '../../../../src/verify/token/request.js';
+import { DAY, DAY_S, durNs, MINUTE, NS_PER_MS } from '../../../../src/base/time/types.js';
+import { encodeTimeStampRequest } from '../../../../src/evidence/token/request.js';
 import { block } from '../../../sites/support/guides.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
@@ -16,7 +16,7 @@ import { LostSites, SURVIVOR } from '../../../support/cluster/lost-sites.js';
 import { EAGER_TRIMMING } from '../../../support/cluster/trimming.js';
 import { TIMEOUT_MS, until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { hasRestic, resticRepository, WITHOUT_RESTIC } from '../../../support/host/restic.js';
+import { hasRestic, resticRepository, WITHOUT_RESTIC } from '../../../support/node/runtime/restic.js';
 
 const ENTRIES_PER_BUNDLE = 32;
 

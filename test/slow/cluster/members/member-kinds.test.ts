@@ -10,7 +10,7 @@ import test from 'ava';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import type { TaadProcess } from '../../../../src/lab/taad-process.js';
-import type { MemberRole } from '../../../../src/verify/members/membership.js';
+import type { MemberRole } from '../../../../src/evidence/members/membership.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { newNode } from '../../../support/cluster/new-node.js';
 import { until } from '../../../support/cluster/until.js';

@@ -4,7 +4,7 @@
  * refused.
  */
 
-import type { MembershipOrder } from '../../../../src/verify/members/membership-orders.js';
+import type { MembershipOrder } from '../../../../src/evidence/members/membership-orders.js';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,13 +12,13 @@ import test from 'ava';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import type { TaadProcess } from '../../../../src/lab/taad-process.js';
-import { signAndSubmit } from '../../../../src/operator/submit-order.js';
+import { signAndSubmit } from '../../../../src/operations/operator/submit-order.js';
 import { type VerifiedCertificate } from '../../../../src/sdk/index.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../../../src/verify/certificate/bundle.js';
+import { trustOfGenesis, verifyCertificateBundle } from '../../../../src/evidence/certificate/bundle.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { verifyGenesis } from '../../../../src/verify/genesis.js';
-import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
-import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/GetStatusResponse.js';
+import { verifyGenesis } from '../../../../src/evidence/genesis.js';
+import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
+import type { GetStatusResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { newNode, type NewNode } from '../../../support/cluster/new-node.js';
 import { clockOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';

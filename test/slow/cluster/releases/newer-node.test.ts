@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import test from 'ava';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { recordedEngine } from '../../../../src/store/index.js';
+import { recordedEngine } from '../../../../src/node/store/index.js';
 import { Appender, append } from '../../../support/cluster/appender.js';
 import { nodeBinary, runBy } from '../../../support/cluster/node-binary.js';
 import { handLeadershipTo, leaderOf, statusOf, wholeLog } from '../../../support/cluster/one-node.js';

@@ -7,7 +7,7 @@ import { TIME_NOT_AVAILABLE } from '../../../../src/agent/core/tokens.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { startTimeStampServer } from '../../../../src/lab/rfc3161/server.js';
-import { encodeTimeStampRequest } from '../../../../src/verify/token/request.js';
+import { encodeTimeStampRequest } from '../../../../src/evidence/token/request.js';
 import { AgentProcess, post, writeAgentFiles } from '../../../support/agent/setup.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';

@@ -1,19 +1,19 @@
 /** Released verifiers keep their right answers with new evidence. That of 0.3.0 knows no supplements and no groups. */
 
 import test from 'ava';
-import { taiNs } from '../../../../src/time/types.js';
+import { taiNs } from '../../../../src/base/time/types.js';
 import { releasedProgram, RELEASES, type Release } from '../../../support/cluster/released-program.js';
-import { AuditedDevice, DAY } from '../../../support/verify/audited-device.js';
-import { publishedEvidence } from '../../../support/verify/coverage.js';
+import { AuditedDevice, DAY } from '../../../support/evidence/audited-device.js';
+import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import {
   basisStories,
   confirmedStories,
   GATE,
   RecordingScene,
   settledScene,
-} from '../../../support/verify/recording-stories.js';
-import { Scene, tokenStories } from '../../../support/verify/token-stories.js';
-import { close } from '../../../support/verify/closing.js';
+} from '../../../support/evidence/recording-stories.js';
+import { Scene, tokenStories } from '../../../support/evidence/token-stories.js';
+import { close } from '../../../support/evidence/closing.js';
 
 /** Where it misses a yes, because the proof is new. */
 const needNewVerifier =

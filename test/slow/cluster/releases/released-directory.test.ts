@@ -6,10 +6,10 @@ import test from 'ava';
 import { Ledger } from '../../../../src/audit/ledger.js';
 import type { LedgerSnapshot } from '../../../../src/audit/storage.js';
 import { encode } from '../../../../src/base/cbor.js';
-import type * as StoreModule from '../../../../src/store/data-directory.js';
-import { openDataDirectory, type DataDirectory } from '../../../../src/store/data-directory.js';
-import { moveLedger } from '../../../../src/store/ledger/move.js';
-import { asked, diskEngines, genesis, temporaryDirectory } from '../../../support/store/harness.js';
+import type * as StoreModule from '../../../../src/node/store/data-directory.js';
+import { openDataDirectory, type DataDirectory } from '../../../../src/node/store/data-directory.js';
+import { moveLedger } from '../../../../src/node/store/ledger/move.js';
+import { asked, diskEngines, genesis, temporaryDirectory } from '../../../support/node/store/harness.js';
 import { releasedProgram } from '../../../support/cluster/released-program.js';
 
 const leafAt = (index: number): Uint8Array => Buffer.from(`record ${index} of the audited device`);

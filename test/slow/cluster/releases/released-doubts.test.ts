@@ -1,8 +1,8 @@
 /** The verifier of the release that brought doubts reads the doubts files of later versions, and says yes to no new kind of doubt. */
 
 import test from 'ava';
-import { DAY, durNs, HOUR, MINUTE, taiNs } from '../../../../src/time/types.js';
-import type { Asked } from '../../../../src/verify-package/index.js';
+import { DAY, durNs, HOUR, MINUTE, taiNs } from '../../../../src/base/time/types.js';
+import type { Asked } from '../../../../src/verifier/index.js';
 import { MS } from '../../../support/state-machine/cluster.js';
 import { clockChange } from '../../../support/state-machine/doubt-stories.js';
 import {
@@ -16,9 +16,9 @@ import {
   RELEASES,
   type ReleasedVersion,
 } from '../../../support/cluster/released-program.js';
-import { audited, bracketOf, made, thefts, token } from '../../../support/verify/answer-stories.js';
-import { AuditedDevice } from '../../../support/verify/audited-device.js';
-import { minuteBehind, WrongClockStory } from '../../../support/verify/wrong-clock-story.js';
+import { audited, bracketOf, made, thefts, token } from '../../../support/evidence/answer-stories.js';
+import { AuditedDevice } from '../../../support/evidence/audited-device.js';
+import { minuteBehind, WrongClockStory } from '../../../support/evidence/wrong-clock-story.js';
 
 async function releasedAnswer(
   tsa: AuditedDevice,

@@ -1,12 +1,12 @@
 /** The verifier of the last release reads new evidence as long as no doubt applies, and refuses a bracket with a doubt. */
 
 import test from 'ava';
-import { withDoubt } from '../../../../src/auditor/evidence/source.js';
-import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
-import { readCertificateRecord } from '../../../../src/verify/log/audit-records.js';
-import { audited, bracketOf, made, thefts, token } from '../../../support/verify/answer-stories.js';
-import { TokenStory } from '../../../support/verify/token-audit-stories.js';
-import { AuditedDevice, instant } from '../../../support/verify/audited-device.js';
+import { withDoubt } from '../../../../src/operations/auditor/evidence/source.js';
+import { receiptFromLog } from '../../../../src/operations/auditor/evidence/receipt.js';
+import { readCertificateRecord } from '../../../../src/evidence/log/audit-records.js';
+import { audited, bracketOf, made, thefts, token } from '../../../support/evidence/answer-stories.js';
+import { TokenStory } from '../../../support/evidence/token-audit-stories.js';
+import { AuditedDevice, instant } from '../../../support/evidence/audited-device.js';
 import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
 
 for (const release of [RELEASES[5], RELEASES[6]])

@@ -7,10 +7,10 @@ import { createPeerNetwork } from '../../../../src/rpc/peers/peers.js';
 import type { PeerEvent, PeerTransport, SubscriptionTiming } from '../../../../src/rpc/peers/peers.js';
 import { startServers } from '../../../../src/rpc/server.js';
 import type { RunningServers } from '../../../../src/rpc/server.js';
-import type { TlsMaterial } from '../../../../src/pki/tls.js';
-import { openClient } from '../../../../src/wire/clients.js';
-import { channelOptions, clientCredentials } from '../../../../src/pki/tls.js';
-import { testCluster } from '../../../support/pki/material.js';
+import type { TlsMaterial } from '../../../../src/platform/pki/tls.js';
+import { openClient } from '../../../../src/platform/wire/clients.js';
+import { channelOptions, clientCredentials } from '../../../../src/platform/pki/tls.js';
+import { testCluster } from '../../../support/platform/pki/material.js';
 import { cluster, clusterId, endOf, fakeNode, unobserved, until } from '../../../support/rpc/fake-node.js';
 
 const genesisHash = new Uint8Array(32).fill(1);

@@ -3,19 +3,19 @@
  * to exactly those whose records a recovery has lost, and the files of the final export give each recorded token the cluster's answer.
  */
 
-import { evidenceAssembler } from '../../../../src/auditor/coverage/evidence-files.js';
-import { makeGapProofs } from '../../../../src/auditor/coverage/gap-proofs.js';
-import { doubtsFileFromLog } from '../../../../src/auditor/evidence/doubts-from-log.js';
-import { directorySource } from '../../../../src/auditor/evidence/source.js';
-import { auditNode } from '../../../../src/auditor/node-audit.js';
+import { evidenceAssembler } from '../../../../src/operations/auditor/coverage/evidence-files.js';
+import { makeGapProofs } from '../../../../src/operations/auditor/coverage/gap-proofs.js';
+import { doubtsFileFromLog } from '../../../../src/operations/auditor/evidence/doubts-from-log.js';
+import { directorySource } from '../../../../src/operations/auditor/evidence/source.js';
+import { auditNode } from '../../../../src/operations/auditor/node-audit.js';
 import { equalBytes } from '../../../../src/base/bytes.js';
-import { isCovered } from '../../../../src/documents/rows.js';
-import { newestDoubts } from '../../../../src/verify/answer/findings.js';
-import { verifyEvidenceFile } from '../../../../src/verify/coverage/file.js';
-import { kindOfEvidence } from '../../../../src/verify/file-kinds.js';
-import { checkpointsIn } from '../../../../src/verify/proof/checkpoints.js';
-import { EvidencePool } from '../../../../src/verify/proof/pool.js';
-import { readTimeStampToken } from '../../../../src/verify/time-stamp-token.js';
+import { isCovered } from '../../../../src/verifier/documents/rows.js';
+import { newestDoubts } from '../../../../src/evidence/answer/findings.js';
+import { verifyEvidenceFile } from '../../../../src/evidence/coverage/file.js';
+import { kindOfEvidence } from '../../../../src/evidence/file-kinds.js';
+import { checkpointsIn } from '../../../../src/evidence/proof/checkpoints.js';
+import { EvidencePool } from '../../../../src/evidence/proof/pool.js';
+import { readTimeStampToken } from '../../../../src/evidence/time-stamp-token.js';
 import { runUntilCovered } from '../coverage.js';
 import { describeSeed, type Traits } from '../description.js';
 import { fetchFiles, judge, summarise } from '../evidence.js';

@@ -3,7 +3,7 @@
 import { CommonViewFiles } from '../../../../src/state-machine/common-view-files.js';
 import { bytesOf } from '../../../../src/base/bytes.js';
 import { MS, S } from '../../simulation/units.js';
-import { cggtts } from '../../time/transfer-files.js';
+import { cggtts } from '../../base/time/transfer-files.js';
 import { reason } from '../cluster.js';
 import type { Host } from '../host.js';
 import { ALWAYS, type ClockFault } from '../oracle/facts.js';

@@ -3,10 +3,10 @@
 import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
 import { equalBytes } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { lostReports } from '../../../../src/procedures/recovery/lost-reports.js';
-import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
-import { listedDoubts } from '../../../../src/verify/doubts/proposals.js';
-import { taiNs } from '../../../../src/time/types.js';
+import { lostReports } from '../../../../src/operations/procedures/recovery/lost-reports.js';
+import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
+import { listedDoubts } from '../../../../src/evidence/doubts/proposals.js';
+import { taiNs } from '../../../../src/base/time/types.js';
 import { MS, S } from '../../simulation/units.js';
 import { reason } from '../cluster.js';
 import { ALWAYS } from '../oracle/facts.js';

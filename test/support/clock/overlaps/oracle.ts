@@ -9,7 +9,7 @@
  */
 
 import { profiles } from '../../../../src/clock/core/profile.js';
-import { clamp, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../../src/time/types.js';
+import { clamp, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../../src/base/time/types.js';
 import { DRIFT_PPB, isHonest, RATE_JUMP_PPB, type EventName } from './events.js';
 import type { Scene } from './scenes.js';
 import { SWING_PPB, TROUBLE_NS, type FalseLook, type Outcome } from './world.js';

@@ -20,7 +20,7 @@ export const missingFixes: readonly MissingFix[] = [
   {
     without: 'a leap list that never expires',
     alterations: [
-      { file: 'src/time/leap-table.js', find: 'expiresPosix >= CONTINUOUS_UTC_POSIX', replace: 'false' },
+      { file: 'src/base/time/leap-table.js', find: 'expiresPosix >= CONTINUOUS_UTC_POSIX', replace: 'false' },
     ],
     event: 'endOfLeapList',
     fault: /outage/,

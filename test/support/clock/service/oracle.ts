@@ -6,8 +6,8 @@
 
 import type { ClockEvent } from '../../../../src/clock/core/events.js';
 import { isServing } from '../../../../src/clock/core/peer-relation.js';
-import { isClockFault } from '../../../../src/verify/doubts/clock-faults.js';
-import { MINUTE, type ClockReading } from '../../../../src/time/types.js';
+import { isClockFault } from '../../../../src/evidence/doubts/clock-faults.js';
+import { MINUTE, type ClockReading } from '../../../../src/base/time/types.js';
 import type { SimulatedSite } from '../three-sites.js';
 
 /**

@@ -2,14 +2,14 @@
  * Released ⇒ committed and published: what a TSA was given is checked like an auditor would, against the genesis alone,
  * and against every disk of the world.
  */
-import { checkpointPolicy, logOrigin } from '../../../../src/verify/log/checkpoint-policy.js';
-import type { Genesis } from '../../../../src/verify/genesis.js';
-import { clientStatementOf } from '../../../../src/verify/log/audit-records.js';
+import { checkpointPolicy, logOrigin } from '../../../../src/evidence/log/checkpoint-policy.js';
+import type { Genesis } from '../../../../src/evidence/genesis.js';
+import { clientStatementOf } from '../../../../src/evidence/log/audit-records.js';
 import { CborError } from '../../../../src/base/cbor.js';
-import { membershipTrust, type MembershipTrust } from '../../../../src/verify/members/membership-chain.js';
-import { decodeReceipt, verifyReceipt } from '../../../../src/verify/log/receipt.js';
-import { decodeStatement } from '../../../../src/verify/certificate/statement.js';
-import type { OutcomeMessage } from '../../../../src/wire/messages.js';
+import { membershipTrust, type MembershipTrust } from '../../../../src/evidence/members/membership-chain.js';
+import { decodeReceipt, verifyReceipt } from '../../../../src/evidence/log/receipt.js';
+import { decodeStatement } from '../../../../src/evidence/certificate/statement.js';
+import type { OutcomeMessage } from '../../../../src/platform/wire/messages.js';
 import { Violation } from '../violation.js';
 import { readStatement, simulatedVerifier } from '../environment/signatures.js';
 

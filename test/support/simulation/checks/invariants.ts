@@ -11,7 +11,7 @@ import type { StateMachineEvent } from '../../../../src/state-machine/api.js';
 import type { LogBatch } from '../../../../src/raft/storage.js';
 import type { Entry, HardState } from '../../../../src/raft/types.js';
 import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
-import type { OutcomeMessage } from '../../../../src/wire/messages.js';
+import type { OutcomeMessage } from '../../../../src/platform/wire/messages.js';
 import { LogOracle } from './log-oracle.js';
 import { demand } from '../violation.js';
 

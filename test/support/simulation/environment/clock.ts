@@ -19,9 +19,9 @@ import type { PeersConfig, PeerStatus } from '../../../../src/clock/core/peers.j
 import { profiles, standardProfile } from '../../../../src/clock/core/profile.js';
 import type { ClockProfile } from '../../../../src/clock/core/profile.js';
 import { readingAt, type PublishedClockState } from '../../../../src/clock/core/reading.js';
-import { builtinLeapTable, posixNsFromTai } from '../../../../src/time/leap-table.js';
-import type { ClockReading, ClockState, MonoNs, TaiNs } from '../../../../src/time/types.js';
-import { monoNs, taiNs } from '../../../../src/time/types.js';
+import { builtinLeapTable, posixNsFromTai } from '../../../../src/base/time/leap-table.js';
+import type { ClockReading, ClockState, MonoNs, TaiNs } from '../../../../src/base/time/types.js';
+import { monoNs, taiNs } from '../../../../src/base/time/types.js';
 import type { Prng } from '../prng.js';
 import { PromiseOracle } from '../promise.js';
 import type { Life, Scheduler } from '../scheduler.js';

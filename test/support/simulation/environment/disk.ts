@@ -21,7 +21,7 @@ import {
 } from '../../audit/memory-ledger-store.js';
 import { simulatedCompression } from '../../audit/compression.js';
 import { fullTiles, MAX_TILE_LEVEL } from '../../../../src/audit/tiles.js';
-import type { SpoolStore } from '../../../../src/node/environment.js';
+import type { SpoolStore } from '../../../../src/node/core/environment.js';
 import {
   NO_BASE,
   requireBelowLast,
@@ -101,7 +101,7 @@ export class SimulatedDisk {
   ledgerReached = 0;
   /** The life in which the process heard of a failed write. */
   #failedIn = -1;
-  /** The life in which a write of the ledger failed: as in src/store/engines/kv.ts, nothing after it is acknowledged. */
+  /** The life in which a write of the ledger failed: as in src/node/store/engines/kv.ts, nothing after it is acknowledged. */
   #ledgerFailedIn = -1;
   /** What reads see of the ledger: the durable part and everything written since. */
   #ledger: LedgerContents = emptyLedger();
@@ -506,7 +506,7 @@ export class SimulatedDisk {
   }
 }
 
-/** What a start makes of it: as `usableImage` of src/store/ledger/check.ts. */
+/** What a start makes of it: as `usableImage` of src/node/store/ledger/check.ts. */
 function usableImage(ledger: LedgerContents, synced: LedgerSnapshot | null): LedgerSnapshot | null {
   const { image, origin } = ledger;
   if (image === null) return null;

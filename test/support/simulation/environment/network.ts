@@ -3,7 +3,11 @@
  * "from>to". A clogged link loses nothing: what was sent waits and arrives in a burst.
  */
 import type { Lane } from '../../../../src/raft/transport.js';
-import type { PeerDirectory, PeerMessageKind, PeerNetwork } from '../../../../src/node/peer-network.js';
+import type {
+  PeerDirectory,
+  PeerMessageKind,
+  PeerNetwork,
+} from '../../../../src/platform/wire/peer-network.js';
 import { Admission } from '../checks/admission.js';
 import type { Prng } from '../prng.js';
 import type { Life, Scheduler } from '../scheduler.js';

@@ -3,7 +3,7 @@
  * them like every message; a process that stands still reads and answers when it goes on.
  */
 import type { PeerExchange } from '../../../../src/clock/core/peer-relation.js';
-import type { MonoNs } from '../../../../src/time/types.js';
+import type { MonoNs } from '../../../../src/base/time/types.js';
 import type { SimulatedNetwork } from './network.js';
 import type { Life, Scheduler } from '../scheduler.js';
 

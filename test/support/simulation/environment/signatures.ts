@@ -7,7 +7,7 @@ import { equalBytes } from '../../../../src/base/bytes.js';
 import { encode } from '../../../../src/base/cbor.js';
 import { decodeMap } from '../../../../src/base/cbor-reader.js';
 import type { SignatureVerifier } from '../../../../src/base/crypto.js';
-import { encodeStatement } from '../../../../src/verify/certificate/statement.js';
+import { encodeStatement } from '../../../../src/evidence/certificate/statement.js';
 
 const WORDS = 16;
 

@@ -1,13 +1,13 @@
 /** A simulated node with the health monitors that its host runs in production, and with faults that last until they are healed. */
-import { currentCriticalSites } from '../../../../src/host/backends/node-status.js';
-import { AlarmAges } from '../../../../src/host/metrics/alarm-ages.js';
-import { FindingBoard } from '../../../../src/host/findings/board.js';
-import { LinkMonitor } from '../../../../src/host/monitors/links.js';
-import { ProgressMonitor } from '../../../../src/host/monitors/progress.js';
-import { ReplicationMonitor } from '../../../../src/host/monitors/replication.js';
-import { ServiceMonitor, type ServiceFigures } from '../../../../src/host/monitors/service.js';
-import type { Environment, NodeSigner, SigningKey } from '../../../../src/node/environment.js';
-import type { PeerNetwork } from '../../../../src/node/peer-network.js';
+import { currentCriticalSites } from '../../../../src/node/runtime/backends/node-status.js';
+import { AlarmAges } from '../../../../src/node/runtime/metrics/alarm-ages.js';
+import { FindingBoard } from '../../../../src/node/runtime/findings/board.js';
+import { LinkMonitor } from '../../../../src/node/runtime/monitors/links.js';
+import { ProgressMonitor } from '../../../../src/node/runtime/monitors/progress.js';
+import { ReplicationMonitor } from '../../../../src/node/runtime/monitors/replication.js';
+import { ServiceMonitor, type ServiceFigures } from '../../../../src/node/runtime/monitors/service.js';
+import type { Environment, NodeSigner, SigningKey } from '../../../../src/node/core/environment.js';
+import type { PeerNetwork } from '../../../../src/platform/wire/peer-network.js';
 import { nodeId } from '../../../../src/raft/types.js';
 import type { Host } from '../environment/clock.js';
 import { diskFiles, type DiskFile } from '../environment/disk.js';

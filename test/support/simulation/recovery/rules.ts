@@ -4,13 +4,13 @@
  */
 import { hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
+import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
 import type {
   NoticeMessage,
   OutcomeMessage,
   SessionResponse,
   StopOrderMessage,
-} from '../../../../src/wire/messages.js';
+} from '../../../../src/platform/wire/messages.js';
 import { demand } from '../violation.js';
 
 /** `released` drops its stop when Welcome names none. `reporting` reports its stop, and waits until its release is named. */

@@ -11,9 +11,8 @@ import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import { equalBytes } from '../../../../src/base/bytes.js';
 import { encode } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import type { SessionPeer, SignedCommandSubmission } from '../../../../src/node/node-api.js';
-import type { CommandResult } from '../../../../src/node/proposing/proposals.js';
-import type { SessionResponse } from '../../../../src/wire/messages.js';
+import type { CommandResult } from '../../../../src/node/core/proposing/proposals.js';
+import type { SessionResponse } from '../../../../src/platform/wire/messages.js';
 import { Reference } from '../environment/clock.js';
 import type { FaultKind, WorldDescription } from '../description.js';
 import { EvidenceCheck } from '../checks/evidence.js';
@@ -28,6 +27,7 @@ import { demand, Violation } from '../violation.js';
 import type { WorldResult, WorldSetup } from '../world.js';
 import { History, type Backup, type Surroundings } from './history.js';
 import { TsaRules, type Sdk } from './rules.js';
+import type { SignedCommandSubmission, SessionPeer } from '../../../../src/platform/wire/node-types.js';
 
 /** The faults that two members get over by themselves. */
 const PASSING_FAULTS: readonly FaultKind[] = [

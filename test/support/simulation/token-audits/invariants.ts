@@ -2,11 +2,11 @@
 import type { StateMachineEvent } from '../../../../src/state-machine/api.js';
 import type { Audit, Judgement, MeasurementFacts } from '../../../../src/state-machine/model.js';
 import { isRestricting } from '../../../../src/state-machine/token-audits/evidence.js';
-import { readMeasurementRecord } from '../../../../src/verify/log/audit-records.js';
-import { mayLieBetween } from '../../../../src/verify/moment/audits.js';
-import { readRestrictionNumber } from '../../../../src/verify/moment/restriction.js';
-import type { TsaFailure } from '../../../../src/verify/token/audit.js';
-import { readStamp } from '../../../../src/verify/token/response.js';
+import { readMeasurementRecord } from '../../../../src/evidence/log/audit-records.js';
+import { mayLieBetween } from '../../../../src/evidence/moment/audits.js';
+import { readRestrictionNumber } from '../../../../src/evidence/moment/restriction.js';
+import type { TsaFailure } from '../../../../src/evidence/token/audit.js';
+import { readStamp } from '../../../../src/evidence/token/response.js';
 import type { Scheduler } from '../scheduler.js';
 import { MS } from '../units.js';
 import { demand } from '../violation.js';

@@ -10,19 +10,19 @@ import { DerReader, encode, integer, oid, sequence, Tag, utf8String } from '../.
 import { oids } from '../../../../src/base/oids.js';
 import { rejection } from '../../../../src/lab/rfc3161/responder.js';
 import { encodeGenTime, signToken } from '../../../../src/lab/rfc3161/token.js';
-import type { SignedCommandSubmission } from '../../../../src/node/node-api.js';
 import type {
   RequestProfile,
   TsaProblem,
   TsaTransport,
-} from '../../../../src/node/token-audits/transport.js';
-import { NS_PER_S } from '../../../../src/time/types.js';
-import { encodeUnits } from '../../../../src/verify/moment/units.js';
+} from '../../../../src/node/core/token-audits/transport.js';
+import { NS_PER_S } from '../../../../src/base/time/types.js';
+import { encodeUnits } from '../../../../src/evidence/moment/units.js';
 import { simulatedSign } from '../environment/signatures.js';
 import { CLUSTER, orderCommand } from '../genesis.js';
 import type { Prng } from '../prng.js';
 import type { Life, Scheduler } from '../scheduler.js';
 import { MS, WORLD_START_TAI } from '../units.js';
+import type { SignedCommandSubmission } from '../../../../src/platform/wire/node-types.js';
 
 export const tsaFaults = [
   'slow',

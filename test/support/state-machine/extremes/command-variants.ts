@@ -16,10 +16,10 @@ import {
 } from '../../../../src/state-machine/commands/node-signature.js';
 import { readOrder, type OrderName } from '../../../../src/state-machine/orders/index.js';
 import { readDetails } from '../../../../src/state-machine/subscribers/details.js';
-import { readReport } from '../../../../src/verify/device-reports.js';
-import { readHostReport } from '../../../../src/verify/host-report.js';
-import { readInterlockReport } from '../../../../src/verify/interlock-report.js';
-import { text, type Random } from '../../verify/random.js';
+import { readReport } from '../../../../src/evidence/device-reports.js';
+import { readHostReport } from '../../../../src/evidence/host-report.js';
+import { readInterlockReport } from '../../../../src/evidence/interlock-report.js';
+import { text, type Random } from '../../evidence/random.js';
 import { AWKWARD_TEXT, edited, extremeEdits, valueAt, type Edit } from './field-values.js';
 
 export interface Variant {

@@ -2,26 +2,26 @@
 
 import { deepStrictEqual, ok } from 'node:assert';
 import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
-import { ConcernLog } from '../../../../src/history/concerns/concern-log.js';
-import { forEachAudit, queryAudits } from '../../../../src/history/past-audits.js';
-import { queryClocks } from '../../../../src/history/past-clocks.js';
-import { queryRecords } from '../../../../src/history/past-records.js';
-import { SegmentBuilder, type Segment } from '../../../../src/history/segment.js';
-import { readSegmentOutline, StoredSegment } from '../../../../src/history/stored-segment.js';
-import { NoticeRenderer } from '../../../../src/node/sessions/notice-renderer.js';
-import { decodeReport } from '../../../../src/report/core/format.js';
-import { ReportDeriver } from '../../../../src/report/derive.js';
-import { indexedLog } from '../../../../src/report/indexed.js';
-import { csvOf } from '../../../../src/report/rendering/csv.js';
-import { htmlOf } from '../../../../src/report/rendering/html.js';
-import { reportPage } from '../../../../src/report/rendering/report-page.js';
+import { ConcernLog } from '../../../../src/reporting/history/concerns/concern-log.js';
+import { forEachAudit, queryAudits } from '../../../../src/reporting/history/past-audits.js';
+import { queryClocks } from '../../../../src/reporting/history/past-clocks.js';
+import { queryRecords } from '../../../../src/reporting/history/past-records.js';
+import { SegmentBuilder, type Segment } from '../../../../src/reporting/history/segment.js';
+import { readSegmentOutline, StoredSegment } from '../../../../src/reporting/history/stored-segment.js';
+import { NoticeRenderer } from '../../../../src/node/core/sessions/notice-renderer.js';
+import { decodeReport } from '../../../../src/reporting/reports/core/format.js';
+import { ReportDeriver } from '../../../../src/reporting/reports/derive.js';
+import { indexedLog } from '../../../../src/reporting/reports/indexed.js';
+import { csvOf } from '../../../../src/reporting/reports/rendering/csv.js';
+import { htmlOf } from '../../../../src/reporting/reports/rendering/html.js';
+import { reportPage } from '../../../../src/reporting/reports/rendering/report-page.js';
 import { restoreStateMachine } from '../../../../src/state-machine/state-machine.js';
 import { warningsOf } from '../../../../src/state-machine/expiry/texts.js';
 import { languages } from '../../../../src/state-machine/subscribers/details.js';
-import { builtinLeapTable } from '../../../../src/time/leap-table.js';
-import type { Month } from '../../../../src/time/month.js';
-import { encodePastAudits } from '../../../../src/wire/past-audits.js';
-import { faultsInto } from '../../node/contained-faults.js';
+import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
+import type { Month } from '../../../../src/base/time/month.js';
+import { encodePastAudits } from '../../../../src/platform/wire/past-audits.js';
+import { faultsInto } from '../../node/core/contained-faults.js';
 import { S, type Cluster } from '../cluster.js';
 
 /** A starting node also lists what expires. */

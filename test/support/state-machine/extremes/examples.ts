@@ -4,7 +4,7 @@
  */
 
 import { sha256 } from '../../../../src/base/crypto.js';
-import { generateKey, spkiOf } from '../../../../src/pki/signer.js';
+import { generateKey, spkiOf } from '../../../../src/platform/pki/signer.js';
 import type { StateMachineDeps } from '../../../../src/state-machine/state-machine.js';
 import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
 import type { Command } from '../../../../src/state-machine/commands/commands.js';
@@ -12,12 +12,12 @@ import { nodeCommands } from '../../../../src/state-machine/commands/node-comman
 import { decodeSignedBatch } from '../../../../src/state-machine/commands/node-signature.js';
 import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
 import { encodeDetails } from '../../../../src/state-machine/subscribers/details.js';
-import { taiNs } from '../../../../src/time/types.js';
-import { encodeMinutes, encodeSignedMinutes } from '../../../../src/register/ceremony.js';
-import { periodToConfirm } from '../../../../src/verify/doubts/proposals.js';
-import { rootKeyHash } from '../../../../src/verify/roots.js';
+import { taiNs } from '../../../../src/base/time/types.js';
+import { encodeMinutes, encodeSignedMinutes } from '../../../../src/state-machine/register/ceremony.js';
+import { periodToConfirm } from '../../../../src/evidence/doubts/proposals.js';
+import { rootKeyHash } from '../../../../src/evidence/roots.js';
 import { releasedVersions } from '../../cluster/released-program.js';
-import { born, genesisFixture } from '../../verify/genesis-fixture.js';
+import { born, genesisFixture } from '../../evidence/genesis-fixture.js';
 import { orderWith } from '../clock-evidence-story.js';
 import {
   bornAt,

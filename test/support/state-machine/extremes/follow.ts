@@ -3,8 +3,8 @@
 import { asError } from '../../../../src/base/thrown.js';
 import { restoreStateMachine } from '../../../../src/state-machine/state-machine.js';
 import { monthOfTai } from '../../../../src/state-machine/subscribers/reports.js';
-import { DAY, taiNs } from '../../../../src/time/types.js';
-import { Random } from '../../verify/random.js';
+import { DAY, taiNs } from '../../../../src/base/time/types.js';
+import { Random } from '../../evidence/random.js';
 import { Cluster, MS, registration, type Step } from '../cluster.js';
 import { replay } from '../recorded-story.js';
 import { variantsOf } from './command-variants.js';

@@ -4,7 +4,7 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { fixture } from '../../verify/fixtures.js';
+import { fixture } from '../../evidence/fixtures.js';
 import { reachableCode, type Root } from './reachable-code.js';
 
 /** Apply, the state before and after it, and everything that a node hands to it. */
@@ -18,7 +18,7 @@ const roots: readonly Root[] = [
   { file: './src/state-machine/state-machine.js', name: 'restoreStateMachine' },
   { file: './src/state-machine/audits/statements.js', name: 'statementCodec' },
   { file: './src/base/crypto.js', name: 'nodeVerifier' },
-  { file: './src/verify/genesis.js', name: 'decodeGenesis' },
+  { file: './src/evidence/genesis.js', name: 'decodeGenesis' },
   { file: './src/raft/configuration.js', name: 'toApplicableEntry' },
 ];
 

@@ -8,8 +8,8 @@ import { headFields } from '../../../../src/state-machine/records/declaration.js
 import type { FieldTable } from '../../../../src/state-machine/records/fields.js';
 import { recordTypes } from '../../../../src/state-machine/records/index.js';
 import { OLDEST_VERSION } from '../../../../src/state-machine/state.js';
-import { firstVersionWith } from '../../../../src/verify/features.js';
-import { fixture } from '../../verify/fixtures.js';
+import { firstVersionWith } from '../../../../src/evidence/features.js';
+import { fixture } from '../../evidence/fixtures.js';
 
 export interface Declaration {
   readonly line: string;

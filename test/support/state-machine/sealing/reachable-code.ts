@@ -87,7 +87,9 @@ function parseModule(file: string, text: string): Module {
     effects: [],
   };
   const fileOf = (source: Literal): string =>
-    nameOf(source).startsWith('.') ? `./${posix.join(posix.dirname(file), nameOf(source))}` : nameOf(source);
+    nameOf(source).startsWith('.')
+      ? `./${posix.join(posix.dirname(file), nameOf(source))}`
+      : nameOf(source).replace(/^#/, './src/');
   for (const node of parse(text, { ecmaVersion: 'latest', sourceType: 'module' }).body) {
     const isExport = node.type === 'ExportNamedDeclaration';
     const declared = declarationsOf(isExport ? (node.declaration ?? node) : node);

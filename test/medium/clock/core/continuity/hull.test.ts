@@ -7,8 +7,8 @@ import {
   PEER_PACKET_BYTES,
 } from '../../../../../src/clock/core/packets/peer-packet.js';
 import { halfWidthOf } from '../../../../../src/clock/core/reading.js';
-import { clockObstacle } from '../../../../../src/host/timekeeping/restart-safety.js';
-import { DAY, HOUR, MINUTE } from '../../../../../src/time/types.js';
+import { clockObstacle } from '../../../../../src/node/runtime/timekeeping/restart-safety.js';
+import { DAY, HOUR, MINUTE } from '../../../../../src/base/time/types.js';
 import { anomaliesOf, jumpOf, ms, reasonsOf, warmWorld } from '../../../../support/clock/service/stories.js';
 import type { ServiceWorld } from '../../../../support/clock/service/world.js';
 import { SITES, type SiteName } from '../../../../support/clock/three-sites.js';

@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import { profiles } from '../../../../../src/clock/core/profile.js';
-import { clockRefusal } from '../../../../../src/node/sessions/admission.js';
-import { DAY, HOUR, MINUTE, NS_PER_S } from '../../../../../src/time/types.js';
+import { clockRefusal } from '../../../../../src/node/core/sessions/admission.js';
+import { DAY, HOUR, MINUTE, NS_PER_S } from '../../../../../src/base/time/types.js';
 import {
   anomaliesOf,
   cutOff,

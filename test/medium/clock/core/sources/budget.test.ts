@@ -3,7 +3,7 @@
 import test from 'ava';
 import { profiles } from '../../../../../src/clock/core/profile.js';
 import { SourcePolling } from '../../../../../src/clock/core/sources/polling.js';
-import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../../../src/time/types.js';
+import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../../../src/base/time/types.js';
 import { AskingNode, type Ipv6 } from '../../../../support/clock/asking-node.js';
 import { Random } from '../../../../support/clock/random.js';
 import { runs } from '../../../../support/runs.js';

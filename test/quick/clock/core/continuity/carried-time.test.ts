@@ -3,8 +3,8 @@
 import test from 'ava';
 import { boundFromSample } from '../../../../../src/clock/core/bound.js';
 import { CarriedTime } from '../../../../../src/clock/core/continuity/carried-time.js';
-import { builtinLeapTable, withLeap, type LeapTable } from '../../../../../src/time/leap-table.js';
-import { monoNs } from '../../../../../src/time/types.js';
+import { builtinLeapTable, withLeap, type LeapTable } from '../../../../../src/base/time/leap-table.js';
+import { monoNs } from '../../../../../src/base/time/types.js';
 import { exactSample } from '../../../../support/clock/exact-sample.js';
 import { NOVEMBER_2026 } from '../../../../support/clock/simulated-world.js';
 

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { OscillatorCheck } from '../../../../../src/clock/core/continuity/oscillator-check.js';
 import type { NodeView } from '../../../../../src/clock/core/peer-relation.js';
-import { monoNs, NS_PER_MS, NS_PER_S } from '../../../../../src/time/types.js';
+import { monoNs, NS_PER_MS, NS_PER_S } from '../../../../../src/base/time/types.js';
 
 const viewOf = (name: string, movedMs: number): NodeView => ({
   name,

@@ -5,8 +5,8 @@ import { boundFromSample } from '../../../../../src/clock/core/bound.js';
 import { CarriedTime } from '../../../../../src/clock/core/continuity/carried-time.js';
 import { OutageMonitor } from '../../../../../src/clock/core/continuity/outage-monitor.js';
 import { profiles } from '../../../../../src/clock/core/profile.js';
-import { builtinLeapTable } from '../../../../../src/time/leap-table.js';
-import { HOUR, MINUTE, monoNs, NS_PER_S } from '../../../../../src/time/types.js';
+import { builtinLeapTable } from '../../../../../src/base/time/leap-table.js';
+import { HOUR, MINUTE, monoNs, NS_PER_S } from '../../../../../src/base/time/types.js';
 import { exactSample } from '../../../../support/clock/exact-sample.js';
 import { NOVEMBER_2026 } from '../../../../support/clock/simulated-world.js';
 

@@ -7,9 +7,9 @@ import {
   ntpFromPosixNs,
   refidFromText,
 } from '../../../../../src/clock/core/packets/ntp-packet.js';
-import { posixNsFromTai } from '../../../../../src/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, monoNs } from '../../../../../src/time/types.js';
-import type { ReferenceAnomaly } from '../../../../../src/time/types.js';
+import { posixNsFromTai } from '../../../../../src/base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, monoNs } from '../../../../../src/base/time/types.js';
+import type { ReferenceAnomaly } from '../../../../../src/base/time/types.js';
 import { SimulatedWorld } from '../../../../support/clock/simulated-world.js';
 
 const names = ['ptb', 'nist', 'npl'] as const;

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { RefusalMonitor } from '../../../../../src/clock/core/sources/refusal-monitor.js';
-import { MINUTE, monoNs } from '../../../../../src/time/types.js';
+import { MINUTE, monoNs } from '../../../../../src/base/time/types.js';
 
 function reportsTimeouts(monitor: RefusalMonitor): boolean {
   const minutes = Array.from({ length: 20 }, (_, i) => monoNs(BigInt(i + 1) * MINUTE));

@@ -8,7 +8,7 @@ import {
   type Link,
   type Measurement,
 } from '../../../../../src/clock/core/standard/link.js';
-import { DAY, HOUR, NS_PER_MS } from '../../../../../src/time/types.js';
+import { DAY, HOUR, NS_PER_MS } from '../../../../../src/base/time/types.js';
 
 const DECLARED_PPB = 10n;
 

@@ -1,0 +1,148 @@
+/** Lists the documents under the paths that a person names, with the tokens and documents that lie beside a named file. */
+
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
+import { dirname, join, normalize, sep } from 'node:path';
+import {
+  decodeName,
+  isCadesName,
+  isTokenName,
+  mayBeStampName,
+  namesakeFinder,
+} from '../../../../src/verifier/documents/names.js';
+import type { ByteSource, DocumentFile } from '../../../../src/verifier/documents/source.js';
+import { expandWildcards, hasWildcard } from '../../../../src/platform/files/wildcards.js';
+
+class DiskFile implements DocumentFile {
+  readonly name: string;
+  /** The bytes of the path as Latin-1, because a name need not be UTF-8. */
+  readonly rawPath: string;
+  isNeighbour = false;
+
+  constructor(name: string, rawPath = Buffer.from(name).toString('latin1')) {
+    this.name = name;
+    this.rawPath = rawPath;
+  }
+
+  get path(): Buffer {
+    return Buffer.from(this.rawPath, 'latin1');
+  }
+
+  /** Reads synchronously, which for many small files is several times as fast. */
+  open(): Promise<ByteSource> {
+    if (hasWildcard(this.name) && !existsSync(this.path)) throw new Error('no file matches this pattern');
+    // Without O_NONBLOCK, opening a named pipe would wait for a writer.
+    const descriptor = openSync(this.path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const close = (): void => closeSync(descriptor);
+    const stats = fstatSync(descriptor);
+    if (!stats.isFile()) {
+      close();
+      throw new Error('it is not a regular file');
+    }
+    const read: ByteSource['read'] = (offset, length) => {
+      const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
+      return Promise.resolve(bytes.subarray(0, readSync(descriptor, bytes, 0, length, offset)));
+    };
+    return Promise.resolve({ size: stats.size, read, close });
+  }
+}
+
+export const diskFile = (path: string): DocumentFile => new DiskFile(path);
+
+const nameOf = (raw: string): string => (/^[ -~]*$/.test(raw) ? raw : decodeName(Buffer.from(raw, 'latin1')));
+
+/** Null if it cannot be listed. */
+function entriesOf(folder: DiskFile): readonly DiskFile[] | null {
+  try {
+    return readdirSync(folder.path, 'latin1')
+      .sort()
+      .map((raw) => new DiskFile(join(folder.name, nameOf(raw)), folder.rawPath + sep + raw));
+  } catch {
+    return null;
+  }
+}
+
+function isRegularFile({ path }: DiskFile): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Identifies a folder, whichever links lead to it; null for anything else. Its file id would not do: network drives such as WebDAV give
+ * every file the same one.
+ */
+function folderId(file: DiskFile): string | null {
+  try {
+    return statSync(file.path).isDirectory() ? realPathOf(file) : null;
+  } catch {
+    return null;
+  }
+}
+
+function realPathOf({ name, path }: DiskFile): string {
+  try {
+    return realpathSync.native(path, 'latin1');
+  } catch {
+    // Windows cannot resolve the paths of some virtual drives. Node's own resolution can, but needs a name in UTF-8.
+    return realpathSync(name);
+  }
+}
+
+/**
+ * Expands wildcards, follows links, and enters each folder once. What cannot be read is listed as a file, so that it gets a row with the
+ * cause.
+ */
+export function documentFiles(paths: readonly string[]): readonly DocumentFile[] {
+  const files = new Map<string, DiskFile>();
+  const add = (file: DiskFile, isNeighbour = false): void => {
+    const key = normalize(file.rawPath);
+    file.isNeighbour = isNeighbour && files.get(key)?.isNeighbour !== false;
+    files.set(key, file);
+  };
+  const visited = new Set<string>();
+  const walk = (file: DiskFile): void => {
+    const id = folderId(file);
+    if (id !== null && visited.has(id)) return;
+    if (id !== null) visited.add(id);
+    const entries = id === null ? null : entriesOf(file);
+    if (entries === null) add(file);
+    else entries.forEach(walk);
+  };
+  const named = expandWildcards(paths).map((path) => new DiskFile(normalize(path)));
+  named.forEach(walk);
+  const names = new Set(named.filter((file) => folderId(file) === null).map(({ name }) => name));
+  for (const folder of new Set([...names].map((name) => dirname(name)))) {
+    const entries = (entriesOf(new DiskFile(folder)) ?? []).filter(isRegularFile);
+    const related = relatedTo(names, entries);
+    for (const file of entries) add(file, !related.has(file.name));
+  }
+  return [...files.values()];
+}
+
+/** The names of the files that a person means too by naming some files of a folder. */
+function relatedTo(names: ReadonlySet<string>, entries: readonly DiskFile[]): ReadonlySet<string> {
+  const namesakesOf = namesakeFinder(entries);
+  const related = new Set(names);
+  const stamps = entries.map(({ name }) => name).filter(mayBeStampName);
+  // Whoever names `a.tsr` may take its answer for that of `a.pdf`, although it matches only `a.bak`.
+  for (const stamp of stamps.filter((name) => names.has(name)))
+    for (const { name } of namesakesOf(stamp).files) related.add(name);
+  // Shorter names first, so that `a.pdf` brings `a.pdf.p7s`, and that brings `a.pdf.p7s.tsr`.
+  for (const stamp of stamps
+    .filter((name) => isTokenName(name) || isCadesName(name) || namesakesOf(name).isFullName)
+    .sort((a, b) => a.length - b.length))
+    if (namesakesOf(stamp).files.some(({ name }) => related.has(name))) related.add(stamp);
+  return related;
+}

@@ -1,0 +1,272 @@
+/** Messages that describe doubts and missing evidence. */
+
+import type { LeapTable } from '../../base/time/leap-table.js';
+import { taiNs, type TaiNs } from '../../base/time/types.js';
+import { amendmentKindOf, isOpenEnded, isWithdrawn, type Doubt, type DoubtPeriod } from '../doubts/doubt.js';
+import { claimedMoment } from '../moment/accuracy.js';
+import { countsRestrictions } from '../moment/facts.js';
+import type { JudgedMoment } from '../moment/index.js';
+import { settlesAt } from '../moment/issuing.js';
+import type { Judged, Missing } from './answer.js';
+import { closingLines, fetchFromArchive, missingRecord } from './closing-messages.js';
+import { contradictionLines } from './contradiction-messages.js';
+import { joinClauses, joinSentences, bilingual, wholeSecond, type Line, type Bilingual } from './text.js';
+
+/** What happened and for which period: a clause without a final stop. */
+export function doubtReason(doubt: Doubt, leapTable: LeapTable): Bilingual {
+  if (doubt.proposed !== true) return causeOf(doubt, leapTable);
+  const { cause, node, reported } = doubt;
+  const [on, period] = [wholeSecond(reported, leapTable), periodText(doubt, leapTable)];
+  const clock =
+    node === null
+      ? bilingual("the TSA's clock", 'TSA の時計')
+      : bilingual(`the clock of node ${node}`, `ノード ${node} の時計`);
+  const report =
+    cause === 'wrongTime' || cause === 'clockFault'
+      ? bilingual(
+          `a report of ${on.en} questions ${clock.en} for the times ${period.en}`,
+          `${on.ja}の報告により、${period.ja}の時刻について、${clock.ja}の誤りが疑われています`,
+        )
+      : causeOf(doubt, leapTable);
+  return joinClauses(bilingual('awaits a decision', 'TAA の判断を待っています'), report);
+}
+
+const beginningOf = (since: Doubt['since'], leapTable: LeapTable): Bilingual =>
+  since === null ? bilingual('an unknown time', '不明な時点') : wholeSecond(since, leapTable);
+
+function periodText(period: DoubtPeriod, leapTable: LeapTable): Bilingual {
+  const [from, to] = [beginningOf(period.since, leapTable), wholeSecond(period.until, leapTable)];
+  return isOpenEnded(period)
+    ? bilingual(`from ${from.en} on`, `${from.ja}以降`)
+    : bilingual(`from ${from.en} to ${to.en}`, `${from.ja}から ${to.ja}まで`);
+}
+
+function causeOf(doubt: Doubt, leapTable: LeapTable): Bilingual {
+  const { cause, node, reported, since, until } = doubt;
+  const [on, to] = [wholeSecond(reported, leapTable), wholeSecond(until, leapTable)];
+  const from = beginningOf(since, leapTable);
+  const period = periodText({ since, until }, leapTable);
+  const stolen = (key: Bilingual): Bilingual =>
+    bilingual(
+      `${key.en} was reported stolen on ${on.en}, as of ${from.en}${until === reported ? '' : ` and until ${to.en}`}`,
+      `${key.ja}の盗難が ${on.ja}に報告されました（対象は ${from.ja}${until === reported ? '以降' : `から ${to.ja}まで`}）`,
+    );
+  switch (cause) {
+    case 'deviceKey':
+      return stolen(bilingual('the key of the device', '機器の鍵'));
+    case 'unitKey':
+      return stolen(bilingual('the key of a time-stamping unit', 'タイムスタンプユニットの鍵'));
+    case 'nodeKey':
+      return stolen(bilingual(`the issuing key of node ${node}`, `ノード ${node} の発行鍵`));
+    case 'clockFault':
+      return bilingual(
+        `it was reported of node ${node} on ${on.en} that its clock was faulty, which concerns its certificates ${period.en}`,
+        `ノード ${node} の時計の異常が ${on.ja}に報告されました（対象は ${period.ja}の証明書）`,
+      );
+    case 'wrongTime':
+      // People may also have confirmed the report of a wrong signer, which showed no clock to be wrong.
+      if (doubt.amendment !== null && amendmentKindOf(doubt) === 'confirmed')
+        return bilingual(
+          `a confirmed report of ${on.en} questions the TSA's tokens with the times ${period.en}`,
+          `${on.ja}の報告（確認済み）により、${period.ja}の時刻を持つ TSA のトークンに疑義があります`,
+        );
+      return bilingual(
+        `the TSA's clock was found to be wrong on ${on.en}, and may have written the times ${period.en} into tokens that it made at other times`,
+        `TSA の時計の誤りが ${on.ja}に判明しました（${period.ja}の時刻が、別の時点に作られたトークンに書かれたおそれがあります）`,
+      );
+    case 'recovery':
+      return bilingual(
+        `the cluster was recovered on ${on.en}, and its records from ${from.en} to ${to.en} are lost`,
+        `クラスタが ${on.ja}に復旧され、${from.ja}から ${to.ja}までの記録が失われています`,
+      );
+  }
+}
+
+const lastsUntilShownRight = bilingual(
+  'The period has no end until the clock is shown to be right, or the TAA sets one.',
+  '時計が正しいと確認されるか、TAA が終期を定めるまで、この期間は続きます。',
+);
+
+/** Describes a doubt with its record number, and the order that amended it, if any. */
+export function doubtSentences(doubt: Doubt, leapTable: LeapTable): Bilingual {
+  const { id, amendment } = doubt;
+  const reason = doubtReason(doubt, leapTable);
+  const first = bilingual(`Record ${id}: ${reason.en}.`, `記録 ${id}：${reason.ja}。`);
+  if (amendment === null) return joinSentences(first, isOpenEnded(doubt) ? lastsUntilShownRight : null);
+  const on = wholeSecond(amendment.time, leapTable);
+  if (isWithdrawn(doubt))
+    return joinSentences(
+      first,
+      bilingual(
+        `The TAA withdrew this doubt on ${on.en} (record ${amendment.leaf}).`,
+        `この疑義は、TAA が ${on.ja}に撤回しました（記録 ${amendment.leaf}）。`,
+      ),
+    );
+  if (amendmentKindOf(doubt) === 'confirmed')
+    return joinSentences(
+      first,
+      bilingual(
+        `The TAA confirmed this doubt on ${on.en} (record ${amendment.leaf}).`,
+        `この疑義は、TAA が ${on.ja}に確定しました（記録 ${amendment.leaf}）。`,
+      ),
+    );
+  const original = periodText(amendment.original, leapTable);
+  return joinSentences(
+    first,
+    bilingual(
+      `The TAA corrected the period on ${on.en} (record ${amendment.leaf}); it was first reported as ${original.en}.`,
+      `期間は、TAA が ${on.ja}に訂正しました（記録 ${amendment.leaf}）。当初の報告は ${original.ja}でした。`,
+    ),
+  );
+}
+
+const onlyInLog = bilingual(
+  'This was read from the log. The files do not show it until the TAA is at state machine version 7 and has entered its earlier doubts (taactl doubt enter), so tell whoever gets them.',
+  'これはログから読み取ったものです。TAA が状態機械の版 7 になり、以前の疑義を登録する（taactl doubt enter）までは、ファイルに反映されません。ファイルを渡す相手に必ず伝えてください。',
+);
+
+const stolenSigner: Line = {
+  field: 'stolen key',
+  label: bilingual('Stolen key', '盗まれた鍵'),
+  tone: 'bad',
+  text: bilingual(
+    'This key signed the token. A thief can write any date, so all its tokens are in doubt. A time-stamp of another TSA over this token, made before the theft, can still prove its age.',
+    'このトークンは、その鍵で署名されています。鍵を盗んだ者は任意の日時を書けるため、この鍵のトークンはすべて疑義の対象です。盗難より前に別の TSA がこのトークンに付けたタイムスタンプがあれば、その時点で存在していたことは証明できます。',
+  ),
+};
+
+export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Line[] {
+  const { doubts, knownAt, leapTable, record = null, stolenUnits = [] } = judged;
+  const date = wholeSecond(doubts.asOf ?? knownAt, leapTable);
+  const { state, standing: inForce, unproven, lifted } = doubts;
+  const label = bilingual('Doubts', '疑義');
+  const none: Line = {
+    field: 'doubts',
+    label,
+    tone: 'good',
+    text: bilingual(
+      `None: as known on ${date.en}, no stolen key, faulty clock or loss of records concerns it.`,
+      `ありません。${date.ja}時点で、関係する鍵の盗難、時計の異常、記録の喪失は報告されていません。`,
+    ),
+  };
+  return [
+    ...contradictionLines(doubts.contradiction),
+    ...(state === 'current' && inForce.length + stolenUnits.length === 0 ? [none] : []),
+    ...inForce.map((doubt): Line => ({
+      field: 'doubt',
+      label,
+      tone: 'bad',
+      text: joinSentences(doubtSentences(doubt, leapTable), unproven.includes(doubt) ? onlyInLog : null),
+    })),
+    ...(doubts.isSignerStolen === true && record === null ? [stolenSigner] : []),
+    ...lifted.map((doubt) => ({
+      field: 'former doubt',
+      label: bilingual('Former doubt', '解消された疑義'),
+      text: doubtSentences(doubt, leapTable),
+    })),
+    ...closingLines(doubts.closed),
+  ];
+}
+
+export const missingNames: Readonly<Record<Missing, Bilingual>> = {
+  nextAudit: bilingual('the next audit', '次の監査'),
+  settlement: bilingual('the settlement', '確定のための監査'),
+  supplement: bilingual('the supplement', '補足ファイル'),
+  doubts: bilingual('a current list of doubts', '最新の疑義の一覧'),
+  record: bilingual('a record of the token', 'トークンの記録'),
+};
+
+/** Why each missing part matters, and how to get it. */
+export const missingLines = (judged: Judged | JudgedMoment): readonly Line[] =>
+  judged.missing.map((missing) => ({
+    field: 'missing',
+    label: bilingual('Missing', '不足'),
+    tone: 'doubt',
+    text: joinSentences(
+      missing === 'doubts' || !('moment' in judged)
+        ? missingDoubts(judged)
+        : {
+            nextAudit: missingNextAudit,
+            settlement: missingSettlement,
+            supplement: missingSupplement,
+            record: () => missingRecord,
+          }[missing](judged),
+      judged.doubts.closed === undefined || missing === 'record' ? null : fetchFromArchive,
+    ),
+  }));
+
+const missingNextAudit = ({ device }: Judged): Bilingual =>
+  bilingual(
+    `The next audit would show whether an audit failed or the TSA was stopped before the moment. Add its receipt, or fetch a bracket for this moment: taactl cert get ${device} --at TIME --out NAME.`,
+    `その時点までに監査の不合格や停止がなかったことは、次の監査で確認できます。その受領証を追加するか、この時点のブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
+  );
+
+const missingSupplement = (): Bilingual =>
+  bilingual(
+    'Around the moment there are further audits that a doubt may concern, or changes of the time-stamping units. Add the file NAME.supplement, which taactl cert get writes beside the bracket.',
+    'その時点の前後に、疑義の対象になりうる別の監査か、タイムスタンプユニットの変更があります。taactl cert get がブラケットと同じ場所に書き出す NAME.supplement を追加してください。',
+  );
+
+/** From when on evidence can settle the answer. */
+export const settlementOf = (judged: JudgedMoment): TaiNs =>
+  taiNs(
+    settlesAt(
+      claimedMoment(judged),
+      judged.withoutInterlock ? (judged.after?.statement.measuredAt ?? null) : null,
+    ),
+  );
+
+function missingSettlement(judged: JudgedMoment): Bilingual {
+  const { inForce, withoutInterlock, leapTable, device } = judged;
+  if (!withoutInterlock && (inForce === null || !countsRestrictions(inForce)))
+    return bilingual(
+      'The settlement cannot be had: audits from before state machine version 6 do not show whether a stop was recorded late. Ask the TAA for its audit log.',
+      '状態機械の版 6 より前の監査では、後から記録された停止の有無がわからないため、確定できません。TAA に監査ログを請求してください。',
+    );
+  const until = wholeSecond(settlementOf(judged), leapTable);
+  const late = withoutInterlock
+    ? bilingual('stop or failed audit', '停止や不合格')
+    : bilingual('stop', '停止');
+  return bilingual(
+    `The settlement is an audit or a daily record of the device after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: taactl cert get ${device} --at TIME --out NAME.`,
+    `後から記録された${late.ja}がないことは、${until.ja}より後の監査、または機器の日次の記録で確定します。その後にブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
+  );
+}
+
+function missingDoubts({
+  doubts: { state, asOf, awaitsReview, isStale },
+  leapTable,
+  device,
+}: Judged): Bilingual {
+  const command = `taactl cert get ${device} --doubts-only --out NAME`;
+  if (awaitsReview === true)
+    return bilingual(
+      'Doubts are unknown: the TAA has lost records, and has not yet confirmed which reports were among them. Fetch the doubts file again after its review.',
+      '疑義の有無は不明です。TAA の記録が失われ、そこに含まれていた報告の確認がまだ終わっていません。確認の完了後に、疑義ファイルを取得し直してください。',
+    );
+  if (state === 'unknown')
+    return bilingual(
+      'Doubts are unknown: the TAA has not yet entered those from before state machine version 7. Ask it to do so, and fetch the doubts file again.',
+      '疑義の有無は不明です。TAA が、状態機械の版 7 より前の疑義をまだ登録していません。登録を依頼してから、疑義ファイルを取得し直してください。',
+    );
+  if (asOf === null)
+    return bilingual(
+      `A doubts file would show whether a key was reported stolen, a clock was faulty or records were lost. Fetch it: ${command}.`,
+      `鍵の盗難、時計の異常、記録の喪失の有無は、疑義ファイルで確認できます。TAA から取得してください（${command}）。`,
+    );
+  const date = wholeSecond(asOf, leapTable);
+  if (isStale === true)
+    return bilingual(
+      `The list of doubts of ${date.en} is more than seven days old. Add a current evidence file of the TSA, or save the proof file again.`,
+      `疑義の一覧（${date.ja}）は 7 日以上前のものです。TSA の最新の証拠ファイルを追加するか、証明ファイルを保存し直してください。`,
+    );
+  if (state === 'current')
+    return bilingual(
+      `The doubts file of ${date.en} is older than the settlement, two days after the moment, so it may lack a wrong clock that was found later. Fetch it again: ${command}.`,
+      `疑義ファイル（${date.ja}）は、判定が確定する時期（その時点の 2 日後）より前のもので、後から判明した時計の誤りが載っていない可能性があります。取得し直してください（${command}）。`,
+    );
+  return bilingual(
+    `The doubts file of ${date.en} is older than the moment, or than a compromise or recovery in the evidence. The TAA makes a new one at each change and daily: ${command}.`,
+    `疑義ファイル（${date.ja}）は、その時点、または証拠にある鍵の盗難や復旧より前のものです。TAA は変更のたびと毎日、新しいものを作成します（${command}）。`,
+  );
+}

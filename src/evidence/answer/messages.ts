@@ -1,0 +1,246 @@
+/** Describes an answer as text and colour. Terminal, console and verify.html all show this, in English or Japanese. */
+
+import { claimedMoment } from '../moment/accuracy.js';
+import type { JudgedMoment } from '../moment/index.js';
+import { isConfirmed } from '../moment/recording.js';
+import type { LeapTable } from '../../base/time/leap-table.js';
+import { taiNs } from '../../base/time/types.js';
+import type { Findings } from './findings.js';
+import { answerOfRefusal, conclude, type Answer, type Judged } from './answer.js';
+import { accuracyLines, basisLines, caveatLines, qualifiersOf } from './basis-messages.js';
+import type { JudgedCertificate } from './certificate.js';
+import { asKnownAtClosing, theftUnreportable } from './closing-messages.js';
+import { contradictionClause } from './contradiction-messages.js';
+import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
+import { groupLines, groupReason } from './group-messages.js';
+import { partsOf, type Part } from './part-messages.js';
+import { shownAnswer, yesByAudits, type Shown } from './plain-yes.js';
+import { refusalReason, type Refusal } from './refusal-messages.js';
+import {
+  instant,
+  bidiIsolate,
+  joinClauses,
+  joinSentences,
+  bilingual,
+  untranslated,
+  wholeSecond,
+  type Line,
+  type Bilingual,
+  type Tone,
+} from './text.js';
+import { noInterlockLine, tokenAuditLines, vouchedByTokens } from './token-audit-messages.js';
+import { tsaNameIn } from './tsa-name.js';
+
+/** An answer as text for people, in English and Japanese. */
+export interface AnswerWords {
+  /** `good` is green, `doubt` amber and `bad` red. */
+  readonly tone: Exclude<Tone, 'plain'>;
+  /** The answer with its reason. */
+  readonly title: Bilingual;
+  /** The TSA and "as known on DATE"; null for a refusal. It follows `title` in the first line. */
+  readonly scope: Bilingual | null;
+  readonly lines: readonly Line[];
+}
+
+export const answers: Readonly<Record<Shown<Answer>, readonly [AnswerWords['tone'], Bilingual]>> = {
+  yes: ['good', bilingual('Yes', 'はい')],
+  yesByAudits,
+  yesWithoutInterlock: ['good', bilingual('Yes, without interlock', 'はい（インターロックなし）')],
+  provisional: ['doubt', bilingual('Provisional', '暫定')],
+  inDoubt: ['bad', bilingual('In doubt', '疑義あり')],
+  no: ['bad', bilingual('No', 'いいえ')],
+  notShown: ['doubt', bilingual('Not shown', '確認できません')],
+  altered: ['bad', bilingual('Altered', '改変あり')],
+};
+
+const provisionalWithoutInterlock = bilingual('Provisional, without interlock', '暫定（インターロックなし）');
+
+const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
+  bilingual(`${word.en}: ${en}.`, `${word.ja}：${ja}。`);
+
+/**
+ * Puts the result of `judgeMoment` into words, in English and Japanese. The yes of a token reads "Yes, by audits" unless the token is confirmed.
+ * @param name of the TSA, where the caller knows it from the register
+ */
+export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
+  const { moment, signer, leapTable } = judged;
+  const own = decidingDevice(judged);
+  const [from, to] = [instant(moment.earliest, leapTable), instant(moment.latest, leapTable)];
+  const when =
+    from.en === to.en ? to : bilingual(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
+  const lines = [
+    { field: 'moment', label: bilingual('Moment', '時点'), text: when },
+    ...accuracyLines(judged),
+    ...groupLines(judged, reasonOf),
+    ...missingLines(own),
+    ...doubtLines(own),
+    ...caveatLines(own),
+    ...partsOf(own).map((part) => lineOf(part, own)),
+    ...basisLines(judged),
+    ...(own.withoutInterlock ? tokenAuditLines(own) : []),
+    ...(signer === null ? [] : [notChecked]),
+  ];
+  const shown = signer === null ? judged.answer : shownAnswer(judged.answer, isConfirmed(judged.record));
+  return {
+    ...describe(judged, momentReason(judged), name ?? tsaNameIn(judged), [], qualifiersOf(judged), shown),
+    lines,
+  };
+}
+
+/** In a group, the parts describe one device, and so does what they lack. */
+const decidingDevice = (judged: JudgedMoment): JudgedMoment =>
+  judged.group.find(({ device }) => device === judged.device)?.judged ?? {
+    ...judged,
+    moment: claimedMoment(judged),
+  };
+
+/** The reason for the answer, as a clause. */
+export const momentReason = (judged: JudgedMoment): Bilingual =>
+  groupReason(judged, reasonOf(decidingDevice(judged)));
+
+/** The reason for the answer of one device, as a clause. */
+function reasonOf(judged: JudgedMoment): Bilingual {
+  const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
+  if (doubt !== undefined) return doubtReason(doubt, judged.leapTable);
+  const parts = judged.covered ? [] : partsOf(judged).filter(({ answer }) => answer === judged.answer);
+  // The signer comes first: this TSA's clock is irrelevant if another TSA signed the token.
+  const decisive = parts.find(({ field }) => field === 'signer') ?? parts[0];
+  if (decisive !== undefined) return decisive.reason;
+  if (isConfirmed(judged.record))
+    return bilingual(
+      'the token is dated between its request and its answer, and the TSA was permitted to issue',
+      'トークンの時刻は要求から応答までの間にあり、TSA は発行を許可されていました',
+    );
+  return judged.withoutInterlock
+    ? vouchedByTokens(judged)
+    : bilingual(
+        'the clock was vouched for, and the TSA was permitted to issue',
+        '時計は保証され、TSA は発行を許可されていました',
+      );
+}
+
+/** Puts the result of `judgeCertificate` into words, in English and Japanese. */
+export function describeCertificate(judged: JudgedCertificate, name: string | null = null): AnswerWords {
+  const { sequence, verdict, audited } = judged.audit.statement;
+  const outcome = {
+    pass: bilingual('was passed', '合格'),
+    fail: bilingual('failed', '不合格'),
+    inconclusive: bilingual('decided nothing', '判定不能'),
+  }[verdict];
+  const reason = bilingual(
+    `the certificate is genuine, and audit ${sequence} ${outcome.en}`,
+    `時刻差証明書は真正で、監査 ${sequence} は${outcome.ja}です`,
+  );
+  return describe(
+    judged,
+    reason,
+    name ?? audited.distinguishedName,
+    judged.withoutInterlock ? [noInterlockLine] : [],
+  );
+}
+
+/** Says in English and Japanese why evidence was refused. */
+export function describeRefusal(refusal: Refusal): AnswerWords {
+  const answer = answerOfRefusal(refusal.codes);
+  const [tone, word] =
+    answer === null ? (['bad', bilingual('Not verified', '検証できません')] as const) : answers[answer];
+  const { en, ja } = refusalReason(refusal);
+  const title = bilingual(`${word.en}: ${en.charAt(0).toLowerCase()}${en.slice(1)}`, `${word.ja}：${ja}`);
+  return { tone, title, scope: null, lines: [] };
+}
+
+/**
+ * Describes the doubts about a certificate that was not verified. A doubt is worded as usual, but having none does not mean yes.
+ * @returns a headline only if a doubt applies
+ */
+export function describeFindings(
+  doubts: Findings,
+  device: string,
+  name: string,
+  leapTable: LeapTable,
+): { readonly headline: AnswerWords | null; readonly lines: readonly Line[] } {
+  const judged: Judged = {
+    ok: true,
+    ...conclude([], [], doubts, doubts.asOf ?? taiNs(0n)),
+    device,
+    leapTable,
+  };
+  const words = describe(judged, untranslated(''), name, []);
+  return { headline: judged.answer === 'inDoubt' ? words : null, lines: words.lines };
+}
+
+/** @param reason used for the title unless a doubt applies */
+function describe(
+  judged: Judged,
+  reason: Bilingual,
+  name: string | null,
+  lines: readonly Line[],
+  qualifiers: readonly Bilingual[] = [],
+  shown: Shown<Answer> = judged.answer,
+): AnswerWords {
+  const { answer, device, doubts, missing, knownAt, leapTable } = judged;
+  const [tone] = answers[answer];
+  const [doubt] = answer === 'inDoubt' ? doubts.standing : [];
+  const title = doubt
+    ? doubtReason(doubt, leapTable)
+    : missing.length > 0
+      ? appendMissing(reason, judged)
+      : reason;
+  const tsa = name === null ? bidiIsolate(device) : `${bidiIsolate(name)} (${bidiIsolate(device)})`;
+  const date = wholeSecond(knownAt, leapTable);
+  const contradiction = doubts.contradiction ? [contradictionClause(doubts.contradiction)] : [];
+  return {
+    tone,
+    title: withHeadword(headwordOf(judged, shown), joinClauses(title, ...qualifiers, ...contradiction)),
+    scope: bilingual(`TSA ${tsa}, as known on ${date.en}.`, `TSA ${tsa}、${date.ja}時点の情報に基づきます。`),
+    lines: [...lines.slice(0, 1), ...missingLines(judged), ...doubtLines(judged), ...lines.slice(1)],
+  };
+}
+
+function headwordOf(
+  { covered, withoutInterlock, doubts: { closed } }: Judged,
+  answer: Shown<Answer>,
+): Bilingual {
+  const [, word] = answers[answer];
+  if (answer === 'provisional') return withoutInterlock ? provisionalWithoutInterlock : word;
+  if (!covered || closed === undefined) return word;
+  const { en, ja } = asKnownAtClosing(closed);
+  return bilingual(`${word.en}, ${en}`, `${word.ja}（${ja}）`.replace('）（', '。'));
+}
+
+function appendMissing(reason: Bilingual, { missing, doubts: { closed } }: Judged): Bilingual {
+  if (closed !== undefined && missing.includes('record')) {
+    const { en, ja } = theftUnreportable(closed);
+    return bilingual(`${reason.en}, but ${en}`, `${reason.ja}が、${ja}`);
+  }
+  const names = missing.map((one) => missingNames[one]);
+  const en = names.map((name) => name.en);
+  const list = en.length > 1 ? `${en.slice(0, -1).join(', ')} and ${en.at(-1)} are` : `${en.join()} is`;
+  return bilingual(
+    `${reason.en}, but ${list} missing`,
+    `${reason.ja}が、${names.map((name) => name.ja).join('、')}が不足しています`,
+  );
+}
+
+/** A part is green only if nothing that is known or missing could overturn it. */
+function lineOf({ answer, reason, remark, ...line }: Part, judged: JudgedMoment): Line {
+  const { doubts, missing, issuing, withoutInterlock } = judged;
+  const isOpen =
+    line.field === 'issuing'
+      ? issuing.permitted && !issuing.settled
+      : line.field === 'clock' && missing.includes(withoutInterlock ? 'settlement' : 'nextAudit');
+  const [tone, word] =
+    answer === 'yes' && doubts.standing.length > 0
+      ? (['doubt', bilingual('Only if the doubt is unfounded', '疑義が解消された場合に限り')] as const)
+      : answers[answer === 'yes' && isOpen ? 'provisional' : answer];
+  return { ...line, tone, text: joinSentences(withHeadword(word, reason), remark ?? null) };
+}
+
+const notChecked: Line = {
+  field: 'not checked',
+  label: bilingual('Not checked here', '確認の対象外'),
+  text: bilingual(
+    'Which document the token is for, and whether the certificate of the TSA was revoked. A verifier of time-stamps does that.',
+    'トークンがどの文書に対するものか、TSA の証明書が失効していないかは確認しません。タイムスタンプの検証ツールをお使いください。',
+  ),
+};

@@ -1,0 +1,273 @@
+/** The answer for one token in short, as a check of documents asks it of the evidence. */
+
+import type { PosixSeconds } from '../../base/calendar.js';
+import { sha256 } from '../../base/crypto.js';
+import { builtinLeapTable } from '../../base/time/leap-table.js';
+import type { TaiNs } from '../../base/time/types.js';
+import { answerOfRefusal, type Answer, type Judged, type Missing } from '../answer/answer.js';
+import { qualifiersOf, type Grounds } from '../answer/basis-messages.js';
+import { afterClosing, asKnownAtClosing, theftUnreportable } from '../answer/closing-messages.js';
+import { contradictionClause } from '../answer/contradiction-messages.js';
+import type { Closing } from '../doubts/closing.js';
+import type { Contradiction } from '../doubts/histories.js';
+import type { AuditAnchor } from '../moment/anchors.js';
+import { missingNames, settlementOf } from '../answer/findings-messages.js';
+import { momentReason } from '../answer/messages.js';
+import { refusalReason } from '../answer/refusal-messages.js';
+import { objectionAmong, type Stance } from '../answer/stance.js';
+import { bilingual, joinClauses, wholeSecond, type Bilingual } from '../answer/text.js';
+import { tsaNameIn } from '../answer/tsa-name.js';
+import type { Basis } from '../moment/basis.js';
+import { countsRestrictions } from '../moment/facts.js';
+import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
+import { isConfirmed, type RecordAnswer } from '../moment/recording.js';
+import type { TimeStampToken } from '../time-stamp-token.js';
+
+/** A TAA that a check trusts. */
+export interface TaaName {
+  /** Its cluster id. If two TAAs of the check have the same id, the beginning of the fingerprint follows. */
+  readonly name: string;
+  /** Its fingerprint: the hash of its genesis, in hexadecimal. */
+  readonly hash: string;
+}
+
+/** What a TAA says about a token whose answer another TAA decided. */
+export interface OtherTaa extends TaaName {
+  readonly answer: Answer | 'noEvidence';
+  /** Its evidence proves that it served the TSA at the time of the token. */
+  readonly isServed: boolean;
+}
+
+/** The answer for one token, with its reason and the TSA that made it. */
+export interface TokenVerdict {
+  readonly answer: Answer;
+  /** A short clause without a final stop. */
+  readonly reason: Bilingual;
+  readonly tsa: string | null;
+  readonly device: string | null;
+  readonly knownAt: TaiNs | null;
+  /** What a yes or a provisional answer rests on. */
+  readonly basis?: Basis;
+  /** Since when the token is on record. */
+  readonly recordedAt?: TaiNs;
+  /** Two sites, asked after the token, agreed with the time that the token was checked against. */
+  readonly isConfirmed?: true;
+  /** From when on new evidence can show the record of a new token, or settle a provisional answer. */
+  readonly askAgainAt?: TaiNs;
+  /** It is in doubt only by a proposal, about which people have yet to decide. */
+  readonly awaitsDecision?: true;
+  /** When the newest doubt in force about a wrong clock with this key was reported. Only with the basis `sampled`, `hostClock` or `unknown`. */
+  readonly wrongClockReportedAt?: TaiNs;
+  /** Present if the evidence shows that the TAA has closed. */
+  readonly closed?: Closing;
+  /** The TAA has closed, and its final export or its archive can say more than this evidence. */
+  readonly needsFinalEvidence?: true;
+  /** Present if two doubts files contradict each other. The doubts of both then count. */
+  readonly contradiction?: Contradiction;
+  /** By when an outside service saw the token's record. Present only if an outside date was demanded. */
+  readonly outsideDate?: AuditAnchor;
+  readonly isAccuracyDisproved?: true;
+  /** The token states an accuracy about which its coverage statement is too coarse to decide. A bracket can. */
+  readonly isAccuracyUnchecked?: true;
+  /** When the registered certificate of its unit ends. */
+  readonly certificateEnds?: PosixSeconds;
+  /** The hourly list files that could show its record, and are not given. Empty if no evidence file says that there may be any. */
+  readonly missingLists?: readonly string[];
+  /** Present if a registered unit signed the token. */
+  readonly stance?: Stance;
+  /** The TAA whose evidence decided. A judge that knows only one TAA may leave it out. */
+  readonly taa?: TaaName;
+  /** Present if the check has several TAAs. */
+  readonly otherTaas?: readonly OtherTaa[];
+}
+
+/** A function that gives `checkDocuments` the answer for each token. */
+export interface TokenJudge {
+  /** Must verify the token's signature. @returns null if no unit in the evidence signed it */
+  (token: TimeStampToken, bytes: Uint8Array): TokenVerdict | null | Promise<TokenVerdict | null>;
+  /** Whether a unit in the evidence signed the token. A slow judge offers this, and is then spared the tokens outside the period. */
+  readonly knowsSigner?: (token: TimeStampToken) => Promise<boolean>;
+  /** Announces the tokens that will be judged next, so that a judge can fetch their evidence together. No answer may depend on it. */
+  readonly expect?: (tokens: readonly TimeStampToken[]) => void;
+}
+
+export const yesReasons = {
+  yes: bilingual('the clock was vouched for', '時計は保証されていました'),
+  yesWithoutInterlock: bilingual('audits vouch for the clock', '時計は監査で保証されていました'),
+  confirmed: bilingual('dated between request and answer', '時刻は要求から応答までの間と確認済みです'),
+} as const;
+
+const unattributed = { tsa: null, device: null, knownAt: null } as const;
+
+export const forgedToken: TokenVerdict = {
+  ...unattributed,
+  answer: 'altered',
+  reason: bilingual('the signature of the token is wrong', 'トークンの署名が正しくありません'),
+};
+
+/** What speaks against a token counts, whichever evidence shows it. Otherwise the evidence that shows the most counts. */
+const precedence: readonly Answer[] = [
+  'altered',
+  'no',
+  'inDoubt',
+  'yesWithoutInterlock',
+  'yes',
+  'provisional',
+  'notShown',
+];
+
+export const confirmedFirst = (a: TokenVerdict, b: TokenVerdict): number =>
+  Number(b.isConfirmed === true) - Number(a.isConfirmed === true);
+
+export const byPrecedence = (a: TokenVerdict, b: TokenVerdict): number =>
+  precedence.indexOf(a.answer) - precedence.indexOf(b.answer) || confirmedFirst(a, b);
+
+export const unverifiedEvidence = ({ en, ja }: Bilingual, answer: Answer = 'notShown'): TokenVerdict => ({
+  ...unattributed,
+  answer,
+  reason: bilingual(
+    `the evidence does not verify: ${en.replace(/\.$/, '')}`,
+    `証拠を検証できません：${ja.replace(/。$/, '')}`,
+  ),
+});
+
+/** Shortens the result of `judgeMoment` for a token to what fits a row. */
+export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerdict {
+  if (!judged.ok)
+    return unverifiedEvidence(refusalReason(judged), answerOfRefusal(judged.codes) ?? 'notShown');
+  const { device, knownAt, signer, missing, doubts } = judged;
+  const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
+  const reason = judged.covered ? coveredReason(judged, finalOn(judged)) : momentReason(judged);
+  const verdict = {
+    ...outcomeOf(judged, reason),
+    ...stanceOf(judged, reason),
+    tsa: tsaNameIn(judged),
+    device,
+    knownAt,
+    ...(isUnsettled && doubts.closed === undefined && { askAgainAt: settlementOf(judged) }),
+    ...(signer?.registered === true && { certificateEnds: signer.unit.notAfter }),
+  };
+  return withContradiction(
+    lacksFinalEvidence(judged) ? withAdviceAfterClosing(verdict, 'finalEvidence') : verdict,
+    doubts.contradiction,
+  );
+}
+
+/** The closing itself settles nothing, because a doubts file does not show a stop that was recorded late. */
+function lacksFinalEvidence({ doubts, missing, record }: JudgedMoment): boolean {
+  if (doubts.closed === undefined || missing.includes('record')) return false;
+  return missing.length > 0 || (record?.recorded === false && record.askAgainAt !== undefined);
+}
+
+export const withAdviceAfterClosing = <T extends Outcome>(
+  outcome: T,
+  advice: keyof typeof afterClosing,
+): T => ({
+  ...outcome,
+  reason: joinClauses(outcome.reason, afterClosing[advice]),
+  needsFinalEvidence: true,
+});
+
+export const withContradiction = (
+  verdict: TokenVerdict,
+  contradiction: Contradiction | undefined,
+): TokenVerdict =>
+  contradiction === undefined
+    ? verdict
+    : { ...verdict, reason: joinClauses(verdict.reason, contradictionClause(contradiction)), contradiction };
+
+function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, 'stance'> {
+  const { answer, covered, group, record, leapTable } = judged;
+  const all = [judged, ...group.flatMap((member) => member.judged ?? [])];
+  const [unit] = all.flatMap(({ signer }) => (signer?.registered === true ? signer.unit : []));
+  if (unit === undefined) return {};
+  const key = sha256(unit.spki);
+  const failing = covered
+    ? []
+    : [judged, ...group.flatMap((member) => (member.state === 'notCleared' && member.judged) || [])];
+  const doubts = failing.flatMap((one) => one.doubts.standing);
+  // Without its doubts file, a stolen key of the device or a recovery gives only "not shown".
+  const isAgainst = answer === 'no' || failing.some(({ unexplained }) => unexplained !== null);
+  return {
+    stance: {
+      key,
+      isServed: all.some(({ isServed }) => isServed),
+      needsRecord: record?.recorded === false,
+      objection: isAgainst ? reason : objectionAmong(doubts, key, leapTable),
+      doubtsAsOf: judged.doubts.asOf,
+    },
+  };
+}
+
+/** Null for audits of early versions, whose answer no later evidence makes final. */
+function finalOn(judged: JudgedMoment): TaiNs | null {
+  const { withoutInterlock, inForce } = judged;
+  return withoutInterlock || (inForce !== null && countsRestrictions(inForce)) ? settlementOf(judged) : null;
+}
+
+export type Outcome = Omit<TokenVerdict, keyof typeof unattributed>;
+
+/** What a row says about an answer, whether it comes from a bracket or from a coverage statement. */
+export function outcomeOf(judged: Grounds & Pick<Judged, 'doubts'>, reason: Bilingual): Outcome {
+  const { answer, basis, record, doubts, disprovedAccuracy, wrongClock } = judged;
+  return {
+    answer,
+    reason: joinClauses(reason, ...qualifiersOf(judged)),
+    ...(basis !== null && { basis }),
+    ...(doubts.closed && { closed: doubts.closed }),
+    ...(wrongClock && { wrongClockReportedAt: wrongClock.reported }),
+    ...(answer === 'inDoubt' && doubts.awaitsDecision && { awaitsDecision: true }),
+    ...((disprovedAccuracy?.stated ?? 0n) > 0n && { isAccuracyDisproved: true }),
+    ...(record && recordFields(record)),
+  };
+}
+
+function recordFields(record: RecordAnswer): Partial<Outcome> {
+  if (record.recorded) return { recordedAt: record.since, ...(record.confirmed && { isConfirmed: true }) };
+  if (record.because === 'LIST_NOT_GIVEN') return { missingLists: [] };
+  return record.askAgainAt === undefined ? {} : { askAgainAt: record.askAgainAt };
+}
+
+/** The reason of a yes or a provisional answer. @param finalOn from when on new evidence can make the answer final */
+export function coveredReason(
+  {
+    missing,
+    withoutInterlock,
+    doubts,
+    record = null,
+  }: Pick<Judged, 'missing' | 'withoutInterlock' | 'doubts'> & Partial<Pick<JudgedMoment, 'record'>>,
+  finalOn: TaiNs | null = null,
+): Bilingual {
+  const { closed } = doubts;
+  if (closed !== undefined && missing.includes('record')) return theftUnreportable(closed);
+  if (missing.length === 0) {
+    const reason =
+      yesReasons[isConfirmed(record) ? 'confirmed' : withoutInterlock ? 'yesWithoutInterlock' : 'yes'];
+    return closed === undefined ? reason : joinClauses(asKnownAtClosing(closed), reason);
+  }
+  if (closed !== undefined)
+    return bilingual(
+      'this evidence is too early for a final answer',
+      'この証拠は、判定が確定する前のものです',
+    );
+  const { en, ja } =
+    doubts.isStale === true && missing.length === 1
+      ? bilingual(
+          'the list of doubts is more than seven days old, so get newer evidence',
+          '疑義の一覧が 7 日以上前のものです。新しい証拠を入手してください',
+        )
+      : awaitedReason(missing, finalOn);
+  return withoutInterlock ? bilingual(`by spot checks; ${en}`, `${ja}（抜き取り検査）`) : { en, ja };
+}
+
+function awaitedReason(missing: readonly Missing[], finalOn: TaiNs | null): Bilingual {
+  if (missing.every((one) => one === 'doubts'))
+    return bilingual(`awaits ${missingNames.doubts.en}`, `${missingNames.doubts.ja}を待っています`);
+  if (finalOn === null || !(missing.includes('settlement') || missing.includes('nextAudit')))
+    return bilingual(
+      'a final answer needs more evidence from the TAA',
+      '確定には、TAA からの追加の証拠が必要です',
+    );
+  const { en, ja } = wholeSecond(finalOn, builtinLeapTable);
+  return bilingual(`final on ${en}, with newer evidence`, `${ja}以降の新しい証拠で確定します`);
+}

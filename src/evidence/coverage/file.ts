@@ -1,0 +1,197 @@
+/** The evidence file of one device: its coverage statements with their proofs, the certificates of its units, and today's doubts. */
+
+import { hexOf } from '../../base/bytes.js';
+import { encode } from '../../base/cbor.js';
+import { asBytes, decodeMap, orNull, type CborReader } from '../../base/cbor-reader.js';
+import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import type { TaiInterval } from '../../base/time/types.js';
+import type { BundleTrust } from '../certificate/bundle.js';
+import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';
+import { recordOf } from '../log/audit-records.js';
+import { leafHash, verifyInclusion } from '../log/merkle.js';
+import { MAX_NOTE_BYTES } from '../log/note.js';
+import { provenLeafBody, readProvenLeaf, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
+import { readSteps, stepBody, type MembershipStep } from '../members/membership-chain.js';
+import { MAX_CERTIFICATE_BYTES } from '../moment/units.js';
+import { readUnitCertificate, type UnitCertificate } from '../time-stamp-token.js';
+import {
+  dayOf,
+  decodeCoverageStatement,
+  hasRecordingUnit,
+  MAX_MOMENT,
+  type CoverageStatement,
+} from './statement.js';
+
+/** Enough for thirty years. */
+export const MAX_EVIDENCE_BYTES = 1 << 26;
+/** A token of an unknown signer costs a verification for each. */
+export const MAX_EVIDENCE_CERTIFICATES = 1_024;
+const MAX_DOUBTS_FILES = 256;
+/** A leaf of the tree of a day is a salt, followed by a statement. */
+export const SALT_BYTES = 16;
+
+export interface ProvenStatement {
+  /** A `coverageRoot` record, proven under the checkpoint. */
+  readonly record: ProvenLeaf;
+  /** Proven under the root in that record. */
+  readonly statement: ProvenLeaf;
+}
+
+export interface EvidenceFile {
+  readonly checkpoint: Uint8Array;
+  readonly members?: readonly MembershipStep[] | undefined;
+  readonly days: readonly ProvenStatement[];
+  /** DER. Only those that a statement names are proven. */
+  readonly certificates: readonly Uint8Array[];
+  /** The doubts file of the device, and then those of the devices that have been in its group. */
+  readonly doubts: readonly Uint8Array[];
+}
+
+const statementIn = ({ statement }: ProvenStatement): CoverageStatement | null =>
+  orNull(() => decodeCoverageStatement(statement.leaf.subarray(SALT_BYTES)));
+
+/** With a recording unit the format is 2, so that an older verifier says that it is too old, and not that the statements are false. */
+const versionOf = (days: readonly ProvenStatement[]): number =>
+  days.flatMap((day) => statementIn(day) ?? []).some(hasRecordingUnit) ? 2 : 1;
+
+export const encodeEvidenceFile = (file: EvidenceFile): Uint8Array =>
+  encode({
+    v: versionOf(file.days),
+    type: 'coverage',
+    ...file,
+    members: file.members?.map(stepBody),
+    days: file.days.map(({ record, statement }) => ({
+      record: provenLeafBody(record),
+      statement: provenLeafBody(statement),
+    })),
+  });
+
+/** Does not verify it. @throws CborError */
+export const decodeEvidenceFile = (bytes: Uint8Array): EvidenceFile =>
+  decodeMap(bytes, 'evidence', readFile, { maxBytes: MAX_EVIDENCE_BYTES, maxDepth: 6 });
+
+function readFile(reader: CborReader): EvidenceFile {
+  reader.oneOf('type', ['coverage']);
+  const file = {
+    checkpoint: reader.bytes('checkpoint', { max: MAX_NOTE_BYTES }),
+    members: reader.has('members') ? readSteps(reader, 'members') : undefined,
+    days: reader.maps('days', (day) => ({
+      record: readProvenLeaf(day.value('record'), 'evidence.record'),
+      statement: readProvenLeaf(day.value('statement'), 'evidence.statement'),
+    })),
+    certificates: reader.array(
+      'certificates',
+      (der, path) => asBytes(der, { max: MAX_CERTIFICATE_BYTES }, path),
+      MAX_EVIDENCE_CERTIFICATES,
+    ),
+    doubts: reader.array('doubts', (file, path) => asBytes(file, {}, path), MAX_DOUBTS_FILES),
+  };
+  reader.version(versionOf(file.days));
+  return file;
+}
+
+export interface VerifiedEvidence {
+  readonly ok: true;
+  readonly file: EvidenceFile;
+  readonly device: string;
+  /** By day. */
+  readonly statements: ReadonlyMap<number, CoverageStatement & { readonly proof: ProvenStatement }>;
+  /** By their hexadecimal SHA-256. None that a statement names is missing. */
+  readonly certificates: ReadonlyMap<string, UnitCertificate>;
+  /** None of a device that a statement names is missing. */
+  readonly doubts: readonly VerifiedDoubts[];
+  /** The number of recoveries before its checkpoint. */
+  readonly recoveries: number;
+}
+
+export interface EvidenceFileRefusal {
+  readonly ok: false;
+  readonly code: 'EVIDENCE_UNREADABLE' | 'EVIDENCE_NOT_PROVEN';
+  readonly message: string;
+}
+
+const notProven = (message: string): EvidenceFileRefusal => ({
+  ok: false,
+  code: 'EVIDENCE_NOT_PROVEN',
+  message,
+});
+
+/** Never throws, whatever the bytes. */
+export function verifyEvidenceFile(
+  bytes: Uint8Array,
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+): VerifiedEvidence | EvidenceFileRefusal {
+  const file = orNull(() => decodeEvidenceFile(bytes));
+  if (file === null)
+    return {
+      ok: false,
+      code: 'EVIDENCE_UNREADABLE',
+      message: 'this is not an evidence file, or it is incomplete or of a newer version',
+    };
+  const { checkpoint, members, days } = file;
+  const records = days.map(({ record }) => record);
+  const proven = verifyLeaves({ checkpoint, ...(members && { members }) }, records, { ...trust, verifier });
+  if (!proven.ok) return notProven(proven.detail);
+  const doubts: VerifiedDoubts[] = [];
+  for (const one of file.doubts) {
+    const verified = verifyDoubts(one, trust, verifier);
+    if (!verified.ok) return notProven(verified.message);
+    doubts.push(verified);
+  }
+  const statements = days.flatMap((day) => provenStatementOf(day) ?? []);
+  if (statements.length < days.length) return notProven('a statement is not one that the cluster recorded');
+  const certificates = new Map(
+    file.certificates
+      .flatMap((der) => readUnitCertificate(der) ?? [])
+      .map((unit) => [hexOf(sha256(unit.der)), unit]),
+  );
+  const device = doubts[0]?.device;
+  const isComplete = (statement: CoverageStatement): boolean =>
+    statement.device === device &&
+    groupIn(statement).every((id) => doubts.some((one) => one.device === id)) &&
+    certificatesIn(statement).every((hash) => certificates.has(hash));
+  if (device === undefined || !statements.every(isComplete))
+    return notProven('the file lacks doubts or certificates that its statements need');
+  const byDay = new Map(
+    statements.map((statement, i) => [statement.day, { ...statement, proof: days[i] as ProvenStatement }]),
+  );
+  return {
+    ok: true,
+    file,
+    device,
+    statements: byDay,
+    certificates,
+    doubts,
+    recoveries: proven.recoveries.length,
+  };
+}
+
+export const groupIn = ({ units }: CoverageStatement): readonly string[] =>
+  units.flatMap(({ group }) => group);
+
+/** Their hexadecimal hashes. */
+export const certificatesIn = ({ units }: CoverageStatement): readonly string[] =>
+  units
+    .flatMap(({ registrations }) => registrations)
+    .flatMap(({ certificates }) => certificates.map((hash) => hexOf(hash)));
+
+/** The evidence file with only the statement of one moment's day, or else with the last one, which shows what was published. */
+export function excerptOfEvidence(
+  { file, statements }: VerifiedEvidence,
+  { latest }: TaiInterval,
+): Uint8Array {
+  // The margin covers leap seconds that this program does not know.
+  const wanted = new Set([dayOf(latest - MAX_MOMENT), dayOf(latest + MAX_MOMENT)]);
+  const days = [...wanted].flatMap((day) => statements.get(day)?.proof ?? []);
+  return encodeEvidenceFile({ ...file, days: days.length > 0 ? days : file.days.slice(-1) });
+}
+
+function provenStatementOf(day: ProvenStatement): CoverageStatement | null {
+  const [{ record }, { leaf, index, path }] = [day, day.statement];
+  const fields = recordOf(record.leaf, 'coverageRoot');
+  const [root, size] = [fields?.get('root'), fields?.get('size')];
+  if (!(root instanceof Uint8Array) || typeof size !== 'number') return null;
+  if (!verifyInclusion(index, size, leafHash(leaf), path, root)) return null;
+  return statementIn(day);
+}

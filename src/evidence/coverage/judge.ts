@@ -1,0 +1,383 @@
+/** Answers for tokens from an evidence file. It never says no, because a statement does not tell why a time is not covered. */
+
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import { builtinLeapTable, taiMinusUtcAtPosix } from '../../base/time/leap-table.js';
+import { beginningOf, monthAt } from '../../base/time/month.js';
+import { NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../../base/time/types.js';
+import { conclude, recordAnswer } from '../answer/answer.js';
+import { accuracyOfDay, recordReason } from '../answer/basis-messages.js';
+import { findingsOf, type Findings } from '../answer/findings.js';
+import { doubtReason } from '../answer/findings-messages.js';
+import { objectionAmong, type Stance } from '../answer/stance.js';
+import { bilingual, joinClauses, type Bilingual } from '../answer/text.js';
+import { unitName } from '../answer/tsa-name.js';
+import type { BundleTrust } from '../certificate/bundle.js';
+import {
+  coveredReason,
+  forgedToken,
+  outcomeOf,
+  withAdviceAfterClosing,
+  type Outcome,
+  type TokenVerdict,
+} from '../answer/token-verdict.js';
+import type { Closing } from '../doubts/closing.js';
+import { doubtsAbout } from '../doubts/doubt.js';
+import type { VerifiedDoubts } from '../doubts/file.js';
+import { weakestBasis, type Basis, wrongClockBeside } from '../moment/basis.js';
+import { hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-file.js';
+import { isConfirmed, judgeRecord, keyAtRisk, type RecordAnswer } from '../moment/recording.js';
+import { matchUnit, type UnitMatch } from '../moment/unit-match.js';
+import { checkSignature, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
+import { judgeAccuracy } from './error-class.js';
+import { verifyEvidenceFile, type EvidenceFileRefusal, type VerifiedEvidence } from './file.js';
+import {
+  dayOf,
+  dueAt,
+  hasRecordingUnit,
+  MAX_MOMENT,
+  windowOf,
+  type CoverageStatement,
+  type UnitCoverage,
+} from './statement.js';
+
+export { MAX_DOUBTS_AGE } from '../answer/findings.js';
+
+/** What a verified evidence file is about. */
+export interface EvidenceSummary {
+  readonly device: string;
+  /** The name in the last certificate of the file. */
+  readonly tsa: string | null;
+  /** From the beginning of the first statement to the end of the last; null if there is none yet. */
+  readonly span: TaiInterval | null;
+  /** The date of the doubts. */
+  readonly knownAt: TaiNs;
+  /** Whether some of its tokens also need a list file, which only an `EvidencePool` takes. */
+  readonly hasRecordingUnits: boolean;
+  /** Present if the file is final, because its TAA has closed. */
+  readonly closed?: Closing;
+}
+
+/** A verified public evidence file of one TSA, with a function that judges the TSA's tokens by it. */
+export interface EvidenceJudge extends EvidenceSummary {
+  readonly ok: true;
+  /** A `TokenJudge` for `checkDocuments`. */
+  readonly judge: (token: TimeStampToken) => TokenVerdict | null;
+}
+
+/**
+ * Verifies an evidence file once, for any number of tokens. Never throws, whatever the bytes.
+ * @param trust from `trustOfGenesis`
+ * @param now decides whether the doubts in the file are recent enough
+ */
+export function evidenceJudge(
+  file: Uint8Array,
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+  now: TaiNs,
+): EvidenceJudge | EvidenceFileRefusal {
+  const evidence = verifyEvidenceFile(file, trust, verifier);
+  if (!evidence.ok) return evidence;
+  const context = { verifier, now, cluster: trust.clusterId, lists: [] };
+  return { ok: true, judge: (token) => judgeByCoverage(evidence, token, context), ...summaryOf(evidence) };
+}
+
+export const summaryOf = (evidence: VerifiedEvidence): EvidenceSummary => ({
+  device: evidence.device,
+  tsa: unitName([...evidence.certificates.values()].at(-1)),
+  span: spanOf(evidence),
+  knownAt: knownAtOf(evidence),
+  hasRecordingUnits: [...evidence.statements.values()].some(hasRecordingUnit),
+  ...(evidence.doubts[0]?.closed && { closed: evidence.doubts[0].closed }),
+});
+
+const knownAtOf = ({ doubts }: VerifiedEvidence): TaiNs =>
+  doubts.map(({ asOf }) => asOf).reduce((a, b) => (a < b ? a : b));
+
+function spanOf({ statements }: VerifiedEvidence): TaiInterval | null {
+  const days = [...statements.keys()];
+  return days.length === 0
+    ? null
+    : { earliest: windowOf(Math.min(...days)).earliest, latest: windowOf(Math.max(...days)).latest };
+}
+
+/** Whether the file would cover the token if it got a final yes. */
+export const hasStatementFor = ({ statements }: VerifiedEvidence, { made }: TimeStampToken): boolean =>
+  statements.has(dayOf(made.latest)) && !isTooLong(made);
+
+interface CoverageContext {
+  readonly verifier: SignatureVerifier;
+  readonly now: TaiNs;
+  readonly cluster: string;
+  readonly lists: readonly VerifiedTokenLists[];
+  /** The closing that the files of other devices show. */
+  readonly closed?: Closing | null;
+  /** The caller has a bracket that says more exactly whether the token's accuracy is disproved. */
+  readonly isAccuracyJudged?: boolean;
+}
+
+/** @returns null if no unit in the file signed the token */
+export function judgeByCoverage(
+  evidence: VerifiedEvidence,
+  token: TimeStampToken,
+  context: CoverageContext,
+): TokenVerdict | null {
+  const units = [...evidence.certificates.values()];
+  const match = matchUnit(token.signer, token.seconds, units, context.verifier);
+  const signature = match?.isNamed === true ? 'sound' : checkSignature(token, units);
+  if (signature === 'wrong') return forgedToken;
+  if (match === null || typeof signature === 'object') return null;
+  const query = { ...context, evidence, token, match };
+  const cover = findCover(query);
+  const unit = cover?.certificate ?? match.unit;
+  return {
+    ...(cover === null
+      ? { ...answerInGap(query), stance: stanceInGap(query) }
+      : withAccuracy(answerWithin(cover, query), cover, query)),
+    tsa: unitName(unit),
+    device: evidence.device,
+    knownAt: knownAtOf(evidence),
+    certificateEnds: unit.notAfter,
+  };
+}
+
+interface Query extends CoverageContext {
+  readonly evidence: VerifiedEvidence;
+  readonly token: TimeStampToken;
+  /** Among all certificates of the file. */
+  readonly match: UnitMatch<UnitCertificate>;
+}
+
+/** Where a statement covers a token. */
+interface Cover {
+  readonly day: number;
+  readonly unit: UnitCoverage;
+  readonly certificate: UnitCertificate;
+  readonly moment: TaiInterval;
+  readonly distance: bigint;
+}
+
+const isTooLong = ({ earliest, latest }: TaiInterval): boolean => latest - earliest > MAX_MOMENT;
+
+function findCover(query: Query): Cover | null {
+  const { evidence, token } = query;
+  const nominal = dayOf(token.made.latest);
+  // A leap second that this program does not know can move the moment into a neighbouring day.
+  for (const statement of [nominal, nominal + 1, nominal - 1].flatMap(
+    (day) => evidence.statements.get(day) ?? [],
+  )) {
+    const moment = momentOf(token, statement);
+    if (moment === null || isTooLong(moment)) continue;
+    for (const unit of statement.units) {
+      const period = unit.periods.find(
+        ({ earliest, latest }) => earliest <= moment.earliest && moment.latest <= latest,
+      );
+      if (period === undefined) continue;
+      const certificate = validCertificate(query, unit, moment);
+      if (certificate !== null)
+        return { day: statement.day, unit, certificate, moment, distance: period.distance };
+    }
+  }
+  return null;
+}
+
+/** If the audits disagree about TAI − UTC in the token's month, the moment covers every value. Null if they state none. */
+function momentOf({ made, seconds }: TimeStampToken, { offsets }: CoverageStatement): TaiInterval | null {
+  const month = Number(beginningOf(monthAt(BigInt(seconds))));
+  const builtIn = taiMinusUtcAtPosix(BigInt(seconds), builtinLeapTable);
+  const shifts = offsets
+    .filter((offset) => offset.month === month)
+    .map(({ taiMinusUtc }) => taiMinusUtc - builtIn);
+  if (shifts.length === 0) return null;
+  return {
+    earliest: taiNs(made.earliest + BigInt(Math.min(...shifts)) * NS_PER_S),
+    latest: taiNs(made.latest + BigInt(Math.max(...shifts)) * NS_PER_S),
+  };
+}
+
+/** As with a bracket, the token must count under every list of units that was in force during its moment. */
+function validCertificate(
+  { evidence, token, match, verifier }: Query,
+  { registrations }: UnitCoverage,
+  moment: TaiInterval,
+): UnitCertificate | null {
+  const matches = registrations
+    .filter(({ earliest, latest }) => earliest <= moment.latest && moment.earliest <= latest)
+    .map(({ certificates }) => {
+      const ofKey = certificates
+        .flatMap((hash) => evidence.certificates.get(hexOf(hash)) ?? [])
+        .filter(({ spki }) => equalBytes(spki, match.unit.spki));
+      // The usual token is spared a second verification.
+      return match.isNamed && ofKey.includes(match.unit)
+        ? match
+        : matchUnit(token.signer, token.seconds, ofKey, verifier);
+    });
+  return matches.every((one) => one?.isValid === true) ? (matches.at(-1)?.unit ?? null) : null;
+}
+
+/** A statement does not say which node audited when, so every node counts as having audited throughout the distance. */
+function findingsWithin(
+  { day, unit, certificate, moment, distance }: Cover,
+  { evidence: { recoveries }, now, closed = null }: Query,
+  file: VerifiedDoubts,
+  record: RecordAnswer | null,
+): Findings {
+  // A confirmed token rests on no later audit.
+  const latest = isConfirmed(record) ? moment.latest : taiNs(moment.latest + distance);
+  const measured = { earliest: taiNs(moment.earliest - distance), latest };
+  const tokenKey = keyAtRisk(sha256(certificate.spki), record);
+  const nodes = new Set(file.doubts.map(({ node }) => node ?? ''));
+  const certificates = [...nodes].map((node) => ({ node, measured, byToken: unit.withoutInterlock }));
+  const query = { device: file.device, moment, tokenKey, certificates, isConfirmed: isConfirmed(record) };
+  return findingsOf({ file, inLog: [], now, closed }, query, { time: dueAt(day), recoveries, leaf: -1 });
+}
+
+/** @param files the doubts of each device that may have made the token */
+function recordAndFindings(
+  cover: Cover,
+  query: Query,
+  files: readonly VerifiedDoubts[],
+): { readonly record: RecordAnswer | null; readonly doubts: Findings } {
+  const recordAmong = (some: readonly VerifiedDoubts[]): RecordAnswer | null =>
+    cover.unit.recording
+      ? judgeRecord(
+          query.token,
+          cover.moment,
+          new Map(some.map((one) => [one.device, one.doubts])),
+          query.lists,
+        )
+      : null;
+  const judge = (file: VerifiedDoubts, record: RecordAnswer | null) => ({
+    record,
+    doubts: findingsWithin(cover, query, file, record),
+  });
+  const holders = files.flatMap((file) => {
+    const own = recordAmong([file]);
+    return own?.recorded === true ? judge(file, own) : [];
+  });
+  // As with brackets, a confirmed list comes first among equal answers.
+  const rankOf = ({ doubts, record }: (typeof holders)[number]): number =>
+    2 * severityOf(doubts) + Number(!isConfirmed(record));
+  if (holders.length > 0) return holders.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
+  const record = recordAmong(files);
+  return files
+    .map((file) => judge(file, record))
+    .reduce((a, b) => (severityOf(b.doubts) > severityOf(a.doubts) ? b : a));
+}
+
+function answerWithin(cover: Cover, query: Query): Outcome {
+  const [{ unit, moment }, { evidence, token, lists }] = [cover, query];
+  const files = evidence.doubts.filter(
+    ({ device }) => device === evidence.device || unit.group.includes(device),
+  );
+  const group = new Map(files.map(({ device, doubts }) => [device, doubts]));
+  const { record, doubts } = recordAndFindings(cover, query, files);
+  const judged = conclude([recordAnswer({ record })], [], doubts, moment.latest, unit.withoutInterlock);
+  const basis = judged.covered ? basisWithin(cover) : null;
+  const [[doubt], leapTable] = [doubts.standing, builtinLeapTable];
+  const beside = wrongClockBeside(basis, [...group.values()].flat());
+  const key = sha256(cover.certificate.spki);
+  const objection = objectionAmong(doubts.standing, key, leapTable);
+  const outcome = (reason: Bilingual): Outcome => ({
+    ...outcomeOf(
+      { ...judged, basis, record, leapTable, ...beside },
+      doubt ? doubtReason(doubt, leapTable) : reason,
+    ),
+    stance: {
+      key,
+      isServed: true,
+      needsRecord: record?.recorded === false,
+      objection,
+      doubtsAsOf: doubts.asOf,
+    },
+  });
+  if (record?.recorded !== false) {
+    const found = outcome(coveredReason({ ...judged, record }));
+    return mayBeSparedByGapProof(doubts) ? withAdviceAfterClosing(found, 'gapProof') : found;
+  }
+  const missingLists = [...group.keys()]
+    .filter((id) => !lists.some(({ device, hour }) => device === id && hour === hourOf(token)))
+    .map((id) => listFileName(id, hourOf(token)));
+  return { ...outcome(recordReason(record, leapTable)), ...(missingLists.length > 0 && { missingLists }) };
+}
+
+/** A bracket shows which node audited when, and so may show that a doubt about certificates does not concern the token. */
+const mayBeSparedByGapProof = ({ closed, standing }: Findings): boolean =>
+  closed !== undefined &&
+  standing.length > 0 &&
+  standing.every(({ cause }) => cause !== 'wrongTime' && cause !== 'unitKey');
+
+function withAccuracy(outcome: Outcome, { unit }: Cover, { token, isAccuracyJudged }: Query): Outcome {
+  const finding = judgeAccuracy(token.accuracy, unit.errorClass);
+  if (finding === null || outcome.basis === undefined || isAccuracyJudged === true) return outcome;
+  return {
+    ...outcome,
+    reason: joinClauses(outcome.reason, accuracyOfDay[finding]),
+    ...(finding === 'disproved' ? { isAccuracyDisproved: true } : { isAccuracyUnchecked: true }),
+  };
+}
+
+/** How strongly the findings speak against a yes. */
+const severityOf = ({ standing: inForce, awaitsDecision, state }: Findings): number =>
+  inForce.length > 0 ? (awaitsDecision ? 2 : 3) : Number(state !== 'current');
+
+function basisWithin({ unit: { recording, withoutInterlock, group, bases }, moment }: Cover): Basis {
+  if (recording) return 'recorded';
+  if (withoutInterlock && group.length === 0) return 'sampled';
+  // A change is stored up to a millisecond early.
+  const first = bases.findLastIndex(({ since }) => since + NS_PER_MS <= moment.earliest);
+  if (first < 0) return 'unknown';
+  return weakestBasis(
+    bases.slice(first).flatMap(({ since, basis }) => (since <= moment.latest ? basis : [])),
+  );
+}
+
+/** Covered periods on both sides of a gap prove the service. Only those of the token's day count, because a proof file keeps no other day. */
+function stanceInGap({ evidence, token: { made }, match }: Query): Stance {
+  const key = sha256(match.unit.spki);
+  const isOfKey = (hash: Uint8Array): boolean =>
+    equalBytes(evidence.certificates.get(hexOf(hash))?.spki ?? hash, match.unit.spki);
+  const units = (evidence.statements.get(dayOf(made.latest))?.units ?? []).filter(({ registrations }) =>
+    registrations.some(({ certificates }) => certificates.some(isOfKey)),
+  );
+  const periods = units.flatMap((unit) => unit.periods);
+  const doubts = evidence.doubts
+    .filter(({ device }) => device === evidence.device || units.some(({ group }) => group.includes(device)))
+    .flatMap((file) =>
+      doubtsAbout(file.doubts, { device: file.device, moment: made, tokenKey: key, certificates: [] }),
+    );
+  return {
+    key,
+    isServed:
+      periods.some(({ earliest }) => earliest <= made.latest) &&
+      periods.some(({ latest }) => latest >= made.earliest),
+    needsRecord: units.some(({ recording }) => recording),
+    objection: objectionAmong(doubts, key, builtinLeapTable),
+    doubtsAsOf: knownAtOf(evidence),
+  };
+}
+
+function gapOf({ made }: TimeStampToken, span: TaiInterval | null, isFinal: boolean): Bilingual {
+  if (isTooLong(made))
+    return bilingual('the token states an accuracy of more than 2 s', 'トークンの精度が 2 秒を超えています');
+  return !isFinal && (span === null || made.latest > span.latest)
+    ? bilingual(
+        'not published yet, which takes up to four days',
+        'この時刻の証拠は未公開です（公開まで最長 4 日）',
+      )
+    : bilingual('not covered by the published periods', '公開されている保証期間の対象外です');
+}
+
+function answerInGap({ token, evidence, cluster, closed: ofOthers }: Query): Outcome {
+  const closed = evidence.doubts[0]?.closed ?? ofOthers ?? null;
+  const reason = gapOf(token, spanOf(evidence), closed !== null);
+  if (closed !== null) {
+    const advice = hasStatementFor(evidence, token) ? 'gapProof' : 'finalEvidence';
+    return withAdviceAfterClosing<Outcome>({ answer: 'notShown', reason, closed }, advice);
+  }
+  const advice = bilingual(
+    `ask the TSA or its TAA (${cluster}) for a proof file`,
+    `TSA または TAA（${cluster}）に証明ファイルを請求してください`,
+  );
+  return { answer: 'notShown', reason: joinClauses(reason, advice) };
+}

@@ -1,0 +1,322 @@
+/**
+ * Reads and verifies the evidence about a moment: the audits that a device passed, and further records of failures and restrictions. All of
+ * it must come from one device and one log history, because numbers can repeat after a recovery.
+ */
+
+import {
+  certificateIn,
+  integerOf,
+  measurementIn,
+  readMeasurementRecord,
+  recordOf,
+  type MeasurementRecord,
+  type RecordedDeviceHistory,
+  type RecordedTokenAudit,
+} from '../log/audit-records.js';
+import type { LogExcerpt } from './bracket.js';
+import type { MomentFile } from './files.js';
+import {
+  readLapse,
+  readDeviceState,
+  readStopAcknowledgement,
+  type Lapse,
+  type DeviceStateRecord,
+  type StopAcknowledgement,
+} from './device-state.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { CborMap, CborValue } from '../../base/cbor.js';
+import { orNull } from '../../base/cbor-reader.js';
+import {
+  toBundleRefusal,
+  verifyCertificateBundle,
+  type BundleRefusal,
+  type BundleTrust,
+  type VerifiedBundle,
+} from '../certificate/bundle.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { isSignedByOneOf } from '../device-statements.js';
+import type { InterlockReport } from '../interlock-report.js';
+import type { RecoveredBoundary } from '../members/membership-chain.js';
+import { decodeReceipt, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
+import { readRestriction, readRestrictionNumber, type Restriction } from './restriction.js';
+import { taiFromDate } from '../../base/time/leap-table.js';
+import type { TaiInterval, TaiNs } from '../../base/time/types.js';
+import type { CheckpointLines } from '../log/checkpoint.js';
+import type { SaltedUnits } from './units.js';
+
+/** An audit that was passed and certified. */
+export interface PassedAudit {
+  readonly bundle: VerifiedBundle;
+  readonly sequence: number;
+  /** The number of its certificate among those of the device; null before state machine version 8. */
+  readonly number: number | null;
+  /** Leaf index of its measurement; records with a higher index came later. */
+  readonly leaf: number;
+  /** How many recoveries of the cluster lie before its measurement. */
+  readonly recoveries: number;
+  readonly measured: TaiInterval;
+  /** Cluster time of its measurement, which unlike `measured` never decreases. */
+  readonly recorded: bigint;
+  /** When its certificate was recorded. The audit permits no issuing before that. */
+  readonly issued: bigint;
+  readonly leaseEnd: bigint;
+  readonly session: Uint8Array | null;
+  readonly standing: RecordedDeviceHistory | null;
+  /** Null unless the audit was by token. */
+  readonly tokenAudit: RecordedTokenAudit | null;
+  /** What the device stated that it checks; null before state machine version 9. */
+  readonly interlock: InterlockReport | null;
+  /** Whether the device signed its readings with this key. */
+  readonly isSignedWith: (spki: Uint8Array) => boolean;
+}
+
+/** The record of a failed audit. */
+export interface FailedAudit {
+  readonly sequence: number;
+  /** Cluster time of its record, TAI ns; null where only a later record tells that the audit failed. */
+  readonly time: bigint | null;
+}
+
+export interface Evidence {
+  readonly ok: true;
+  readonly device: string;
+  /** When the newest checkpoint in the evidence was cosigned, TAI ns. */
+  readonly signedAt: TaiNs;
+  /** The recoveries of the cluster before its checkpoints, oldest first. */
+  readonly recoveries: readonly RecoveredBoundary[];
+  /** Sorted by audit number. */
+  readonly passes: readonly PassedAudit[];
+  /** `began`: the earliest time at which the first probe may have left. */
+  readonly failures: readonly (MeasurementRecord & { readonly began: bigint | null })[];
+  readonly wrongSigners: readonly MeasurementRecord[];
+  readonly restrictions: readonly Restriction[];
+  /** The numbers of all restrictions whose records are given, including failures that were recorded late. */
+  readonly restrictionNumbers: readonly number[];
+  /** In the order of the log. */
+  readonly standings: readonly DeviceStateRecord[];
+  readonly lapses: readonly Lapse[];
+  readonly acknowledgements: readonly StopAcknowledgement[];
+  readonly units: readonly SaltedUnits[];
+}
+
+export interface EvidenceRefusal {
+  readonly ok: false;
+  readonly codes: readonly (
+    | 'EVIDENCE_MISSING'
+    | 'OTHER_DEVICE'
+    | 'NOT_ONE_CHECKPOINT'
+    | 'OTHER_RECORDS'
+    | 'SEQUENCE_GAP'
+  )[];
+  readonly message: string;
+}
+
+/** A checkpoint that was verified, and the recoveries before it. */
+interface Proof {
+  readonly checkpoint: Uint8Array;
+  readonly recoveries: readonly RecoveredBoundary[];
+}
+
+type StampedProof = Proof & { readonly lines: CheckpointLines };
+
+export function readEvidence(
+  files: readonly MomentFile[],
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+): Evidence | EvidenceRefusal | BundleRefusal {
+  const brackets = files.flatMap(({ excerpt }) => excerpt ?? []);
+  if (!brackets.every(isUnderOneCheckpoint))
+    return refuse('NOT_ONE_CHECKPOINT', 'the receipts in the bracket are not under its own checkpoint');
+  const proofs: StampedProof[] = [];
+  const passes: PassedAudit[] = [];
+  for (const receipt of files.flatMap(({ receipts }) => receipts)) {
+    const bundle = verifyCertificateBundle(null, receipt, trust, verifier);
+    if (!bundle.ok) return bundle;
+    if (!passes.some(({ leaf }) => leaf === bundle.receipt.measurement.index))
+      passes.push(passOf(bundle, verifier));
+    proofs.push({
+      checkpoint: bundle.receipt.checkpoint,
+      recoveries: bundle.recoveries,
+      lines: bundle.lines,
+    });
+  }
+  for (const bracket of brackets) {
+    const proven = verifyBracketRecords(bracket, trust, verifier);
+    if (!proven.ok) return proven;
+    proofs.push(proven);
+  }
+  if (!proofs.every((proof) => isOfOneLog(proof, proofs[0] ?? proof)))
+    return refuse(
+      'NOT_ONE_CHECKPOINT',
+      'the cluster went on with one member between the parts of this evidence, and numbers may have repeated; fetch all of it anew under one checkpoint (taactl cert get DEVICE --at TIME)',
+    );
+  passes.sort((a, b) => a.sequence - b.sequence);
+  return assembleEvidence(
+    passes,
+    brackets.flatMap(({ records }) => records),
+    brackets.flatMap(({ units }) => units),
+    proofs,
+  );
+}
+
+function assembleEvidence(
+  passes: readonly PassedAudit[],
+  records: readonly ProvenLeaf[],
+  units: readonly SaltedUnits[],
+  proofs: readonly StampedProof[],
+): Evidence | EvidenceRefusal {
+  const devices = passes.map(({ bundle }) => bundle.statement.audited.device);
+  const leaves = [
+    ...passes.flatMap(({ bundle: { receipt } }) => [receipt.measurement, receipt.issuance]),
+    ...records,
+  ];
+  const all = [...new Map(leaves.map(({ index, leaf }) => [index, recordOf(leaf)]))]
+    .flatMap(([index, record]) => (record === null ? [] : { index, record }))
+    .sort((a, b) => a.index - b.index);
+  const measured = all.flatMap(({ record }) => {
+    const measurement = record.get('type') === 'measurement' ? measurementIn(record) : null;
+    return measurement === null ? [] : { ...measurement, began: beginningOf(record) };
+  });
+  // A device that never passed still has records.
+  const subjects = records.map(deviceOfRecord);
+  const restrictions = records.flatMap(({ leaf, index }) => readRestriction(leaf, index) ?? []);
+  const device = devices[0] ?? subjects.find((one) => one !== undefined);
+  if (device === undefined)
+    return refuse('EVIDENCE_MISSING', 'there is no receipt of an audit that was passed');
+  if (devices.some((other) => other !== device))
+    return refuse('OTHER_DEVICE', 'the receipts are of different devices, and one says nothing of the other');
+  if (hasGap(passes))
+    return refuse('SEQUENCE_GAP', 'the numbers of the audits jump, and no recovery lies between them');
+  if (subjects.some((other) => other !== device))
+    return refuse('OTHER_RECORDS', 'the bracket holds a record that is not about this device');
+  return {
+    ok: true,
+    device,
+    signedAt: proofs.map(({ lines }) => signedAtOf(lines)).reduce((a, b) => (a > b ? a : b)),
+    recoveries: proofs[0]?.recoveries ?? [],
+    passes,
+    failures: measured.filter(({ judgement }) => judgement.verdict === 'fail'),
+    wrongSigners: measured.filter(({ tokenAudit }) => tokenAudit?.isWrongSigner === true),
+    restrictions,
+    restrictionNumbers: records.flatMap(({ leaf }) => readRestrictionNumber(leaf)?.number ?? []),
+    standings: all.flatMap(({ index, record }) => readDeviceState(record, index) ?? []),
+    lapses: all.flatMap(({ record }) => readLapse(record) ?? []),
+    acknowledgements: all.flatMap(({ record }) => readStopAcknowledgement(record) ?? []),
+    units,
+  };
+}
+
+function beginningOf(measurement: CborMap): bigint | null {
+  const firstOf = (value: CborValue | undefined): CborValue | undefined =>
+    Array.isArray(value) ? (value as readonly CborValue[])[0] : undefined;
+  const [sent, ahead] = [
+    integerOf(firstOf(firstOf(measurement.get('samples')))),
+    integerOf(measurement.get('taaHigh')),
+  ];
+  return sent === null || ahead === null ? null : sent - ahead;
+}
+
+/** The device of a record that can be evidence about a moment. */
+function deviceOfRecord({ leaf, index }: ProvenLeaf): string | undefined {
+  const record = recordOf(leaf);
+  const device = record?.get('device');
+  if (record === null || typeof device !== 'string') return undefined;
+  const read =
+    readDeviceState(record, index) ??
+    readStopAcknowledgement(record) ??
+    readRestriction(leaf, index) ??
+    readMeasurementRecord(leaf);
+  return read === null ? undefined : device;
+}
+
+/** The earliest time-stamp on a checkpoint, so that one fast clock does not make evidence look newer than it is. */
+export const signedAtOf = ({ timestamped }: CheckpointLines): TaiNs =>
+  taiFromDate(timestamped.length === 0 ? 0 : 1000 * Math.min(...timestamped.map(({ seconds }) => seconds)));
+
+const isUnderOneCheckpoint = ({ checkpoint, receipts }: LogExcerpt): boolean =>
+  receipts.every((receipt) => {
+    const read = orNull(() => decodeReceipt(receipt));
+    // An unreadable receipt is refused later, with its own error.
+    return read === null || equalBytes(read.checkpoint, checkpoint);
+  });
+
+function passOf(bundle: VerifiedBundle, verifier: SignatureVerifier): PassedAudit {
+  const { measuredAt, lease } = bundle.statement;
+  const { measurement, issuance } = bundle.receipt;
+  const record = readMeasurementRecord(measurement.leaf);
+  const certificate = certificateIn(recordOf(issuance.leaf));
+  return {
+    bundle,
+    number: certificate?.number ?? null,
+    sequence: bundle.statement.sequence,
+    leaf: measurement.index,
+    recoveries: recoveriesBefore(measurement.leaf, bundle.recoveries),
+    measured: { earliest: measuredAt.earliest, latest: measuredAt.latest },
+    recorded: record?.time ?? measuredAt.latest,
+    issued: certificate?.time ?? measuredAt.latest,
+    leaseEnd: measuredAt.earliest + lease,
+    session: record?.session ?? null,
+    standing: record?.standing ?? null,
+    tokenAudit: record?.tokenAudit ?? null,
+    interlock: record?.interlock ?? null,
+    isSignedWith: (spki) => areReadingsSigned(measurement.leaf, spki, verifier),
+  };
+}
+
+/** Counts the recoveries before a record. A record names the Raft entry that made it, and a recovery names the last entry that survived. */
+function recoveriesBefore(leaf: Uint8Array, recoveries: readonly RecoveredBoundary[]): number {
+  const entry = integerOf(recordOf(leaf)?.get('index')) ?? 0n;
+  return recoveries.filter(({ lastIndex }) => BigInt(lastIndex) < entry).length;
+}
+
+/** Every audit has a leaf of its own, so numbers can grow faster than the log only where a recovery made them jump. */
+export const hasGap = (passes: readonly Pick<PassedAudit, 'sequence' | 'leaf' | 'recoveries'>[]): boolean =>
+  passes.some((next, i) => {
+    const first = passes[i - 1];
+    return first?.recoveries === next.recoveries && next.sequence - first.sequence > next.leaf - first.leaf;
+  });
+
+export function areReadingsSigned(
+  measurement: Uint8Array,
+  spki: Uint8Array,
+  verifier: SignatureVerifier,
+): boolean {
+  const record = recordOf(measurement);
+  const [statement, signature] = [record?.get('clientStatement'), record?.get('clientSignature')];
+  return (
+    statement instanceof Uint8Array &&
+    signature instanceof Uint8Array &&
+    isSignedByOneOf([spki], statement, signature, verifier)
+  );
+}
+
+/** Verifies that the further records of a bracket are in its log. */
+function verifyBracketRecords(
+  { checkpoint, members, records }: LogExcerpt,
+  { policy, membership }: BundleTrust,
+  verifier: SignatureVerifier,
+): (StampedProof & { readonly ok: true }) | BundleRefusal {
+  const trust = { policy, verifier, ...(membership === undefined ? {} : { membership }) };
+  const verdict = verifyLeaves({ checkpoint, ...(members ? { members } : {}) }, records, trust);
+  return verdict.ok
+    ? { ok: true, checkpoint, recoveries: verdict.recoveries, lines: verdict.lines }
+    : toBundleRefusal(verdict.reasons, verdict.detail);
+}
+
+/**
+ * Whether two checkpoints belong to one log history. Only a recovery can fork the log, so they do if exactly the same recoveries precede
+ * both.
+ */
+export const isOfOneLog = (a: Proof, b: Proof): boolean =>
+  equalBytes(a.checkpoint, b.checkpoint) ||
+  (a.recoveries.length === b.recoveries.length &&
+    a.recoveries.every((recovery, i) => isSameRecovery(recovery, b.recoveries[i])));
+
+const isSameRecovery = (a: RecoveredBoundary, b: RecoveredBoundary | undefined): boolean =>
+  a.version === b?.version && a.node === b.node && a.lastIndex === b.lastIndex;
+
+const refuse = (code: EvidenceRefusal['codes'][number], message: string): EvidenceRefusal => ({
+  ok: false,
+  codes: [code],
+  message,
+});

@@ -1,0 +1,46 @@
+/**
+ * Finds where the gate opened within the moment of a confirmed token. A token's accuracy may reach back before its lease, but the gate lets
+ * no token pass without a lease, and a confirmed token shows that the gate knew the time.
+ *
+ *   audits    ─ fail ─ fail ───── pass ───────────
+ *   moment                  [──────── genTime ────────]
+ *   judged for                    [───────────────────]
+ *
+ * Invariant: the evidence must prove that nothing permitted the earlier part. Leaving out a record therefore never shortens a moment.
+ */
+
+import { taiNs, type TaiInterval, type TaiNs } from '../../base/time/types.js';
+import { auditsAround, failureBetween, isUnbroken, passesBetween } from './audits.js';
+import type { Evidence, PassedAudit } from './evidence.js';
+
+/** When the first certificate within the moment was recorded; null unless the device had no permission until then. */
+export function gateOpeningDuring(evidence: Evidence, moment: TaiInterval): TaiNs | null {
+  const first = evidence.passes.find(({ issued }) => moment.earliest < issued && issued <= moment.latest);
+  if (first?.number == null) return null;
+  const { inForce } = auditsAround(evidence.passes, moment);
+  // A recovery may have lost the record of a lease that the gate still held.
+  if (first.recoveries !== (inForce?.recoveries ?? 0)) return null;
+  const previous = first.number - 1;
+  const hadNoLease = evidence.lapses.some(
+    ({ since, certificates }) => since < moment.earliest && certificates === previous,
+  );
+  return hadNoLease || (inForce !== null && followsOnlyFailures(inForce, first, evidence, moment))
+    ? taiNs(first.issued)
+    : null;
+}
+
+/** A device that had not heard of a stop may have issued within its lease, so no restriction may lie between the two audits. */
+function followsOnlyFailures(
+  inForce: PassedAudit,
+  audit: PassedAudit,
+  evidence: Evidence,
+  moment: TaiInterval,
+): boolean {
+  if (!isUnbroken(passesBetween(evidence, inForce, audit))) return false;
+  const failedAt = failureBetween(evidence, inForce, audit)?.time ?? null;
+  return (
+    failedAt !== null &&
+    failedAt <= moment.earliest &&
+    inForce.standing?.restrictions === audit.standing?.restrictions
+  );
+}

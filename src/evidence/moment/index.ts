@@ -1,0 +1,322 @@
+/**
+ * Answers what a court asks about one moment: was this TSA's clock vouched for at that time, and was the TSA allowed to issue?
+ *
+ * A pass alone answers for its lease. Two passes answer for the time between them, if their records say the same of failures
+ * and restrictions: a *bracket*. It needs nobody else's records, and audits between them that decided
+ * nothing do not break it. Permission is the lease only, and it is provisional until no stop can be recorded late any more.
+ * A TSA that is audited by token has no lease, so only two passes close together answer for it, and the yes is "without interlock".
+ * What was found out later about keys, clocks and lost records comes from a doubts file. ../answer/answer.ts joins the parts.
+ * A yes and a no must both hold for the whole moment, which for a token is as wide as its accuracy.
+ */
+
+import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import type { TaiInterval } from '../../base/time/types.js';
+import type { Answer, Judged } from '../answer/answer.js';
+import { knownDoubts, newestDoubts, type DoubtSources, type OtherDeviceRefusal } from '../answer/findings.js';
+import { isLeapSecondRefuted, taiOf, utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
+import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
+import type { Doubt } from '../doubts/doubt.js';
+import type { DoubtsRefusal } from '../doubts/file.js';
+import type { MergedDoubts } from '../doubts/histories.js';
+import { readToken, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
+import { withProvenAccuracy, type AuditedOffset, type DisprovedAccuracy } from './accuracy.js';
+import type { Basis } from './basis.js';
+import type { ClockAnswer } from './clock.js';
+import { caseOf, judgeDevice, sinceGateOpened, type DeviceCase } from './device.js';
+import { readEvidence, type EvidenceRefusal, type FailedAudit } from './evidence.js';
+import { openMomentFile, type MomentFile } from './files.js';
+import { devicesLinkedTo, judgeGroup, type GroupMember } from './group.js';
+import type { IssuingAnswer } from './issuing.js';
+import { verifyTokenLists, type VerifiedTokenLists } from './list-file.js';
+import { isConfirmed, judgeRecord, type RecordAnswer } from './recording.js';
+import type { SignerAnswer } from './signer.js';
+import { isRecordingKey } from './device-state.js';
+
+export { isDoubtsFile } from './files.js';
+export type { GroupMember } from './group.js';
+export type { ClockAnswer } from './clock.js';
+export type { FailedAudit } from './evidence.js';
+export type { IssuingAnswer } from './issuing.js';
+export type { SignerAnswer } from './signer.js';
+
+/** The moment that the caller asks about. */
+export type Asked =
+  /** In TAI. */
+  | { readonly at: TaiInterval }
+  /**
+   * Read from UTC with the leap seconds that this program knows; the audits may know a newer one. With `isLeapSecond` it names a
+   * 23:59:60 that this program does not know, as one second after 23:59:59.
+   */
+  | { readonly atUtc: TaiInterval; readonly isLeapSecond?: boolean }
+  /** When this time-stamp token was made. */
+  | { readonly token: Uint8Array };
+
+/** What the audits say about a moment, before doubts are considered. */
+export interface MomentParts {
+  readonly moment: TaiInterval;
+  readonly clock: ClockAnswer;
+  readonly issuing: IssuingAnswer;
+  /** Null if no token was given. */
+  readonly signer: SignerAnswer | null;
+  /** Null unless a token was given whose unit records its tokens. */
+  readonly record: RecordAnswer | null;
+  /** The audits on which the answer rests, as verified. */
+  readonly before: VerifiedBundle | null;
+  readonly after: VerifiedBundle | null;
+  /** The last audit that was certified before the moment: mostly `before`, but a certificate comes later than its measurement. */
+  readonly inForce: VerifiedBundle | null;
+  readonly failure: FailedAudit | null;
+}
+
+/** The answer of `judgeMoment`, with the audits and findings that it rests on. */
+export interface JudgedMoment extends Judged, MomentParts {
+  /** A cause of doubt that the evidence itself shows, while no current doubts file gives its period. The answer is then `notShown`. */
+  readonly unexplained: 'deviceKey' | 'recovery' | null;
+  /** The time-stamping units of the device at that time, if a bracket is given. Their subjects name the TSA. */
+  readonly units: readonly UnitCertificate[];
+  /**
+   * All devices that share the token's unit. The answer is for all of them; its parts are those of the device that decides it.
+   * Empty if the unit serves one device, or if the list of `device` holds the token.
+   */
+  readonly group: readonly GroupMember[];
+  /** What the answer rests on; null unless it is `covered`. */
+  readonly basis: Basis | null;
+  /** The newest doubt in force about a wrong clock with this key. Present only if the basis is `sampled`, `hostClock` or `unknown`. */
+  readonly wrongClock?: Doubt | undefined;
+  /** Audits prove that the TAA served the device at the moment. Otherwise the TSA may have been with another TAA. */
+  readonly isServed: boolean;
+  /** The other devices with which this one shared units. An answer about a time says nothing of them. */
+  readonly partners: readonly string[];
+  /** Thefts of units that leave this answer standing: for a time those reported as of a later date, for a token that which its record lifts. */
+  readonly stolenUnits: readonly Doubt[];
+  /** The errors that the agent's probes had found before the audits that vouch for the clock; absent if they found none. */
+  readonly probedOffsets?: readonly AuditedOffset[];
+  /** Present if an audit contradicts the accuracy of the token. `moment` is then widened by the limit of the audits. */
+  readonly disprovedAccuracy?: DisprovedAccuracy;
+}
+
+/** The question cannot be answered, whatever the evidence. */
+export interface MomentQueryRefusal {
+  readonly ok: false;
+  readonly codes: readonly ('TOKEN_UNREADABLE' | 'TOKEN_ALTERED' | 'NO_SUCH_SECOND')[];
+  readonly message: string;
+  /** `message` in Japanese. */
+  readonly messageJa: string;
+}
+
+/** Why `judgeMoment` could not answer from the given evidence. */
+export type MomentRefusal =
+  | BundleRefusal
+  | EvidenceRefusal
+  | DoubtsRefusal
+  | OtherDeviceRefusal
+  | MomentQueryRefusal;
+
+/**
+ * Verifies evidence, and says whether a TSA's clock was vouched for at a moment and whether the TSA was permitted to issue.
+ * @param files receipts of one device or its bracket and supplement, and its doubts file, in any order; for a token also those of the other
+ *   devices of its group, and list files. Of several doubts files the newest counts
+ * @param trust without `at`: the evidence is judged for its own moment
+ * @param inLog doubts that the caller has read from the log of a cluster that has no complete doubts file
+ * @returns the answer, or why the evidence does not hold; never throws, whatever the bytes
+ */
+export function judgeMoment(
+  files: readonly Uint8Array[],
+  asked: Asked,
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+  inLog: readonly Doubt[] = [],
+): JudgedMoment | MomentRefusal {
+  const query = readMomentQuery(asked);
+  if ('ok' in query) return query;
+  const opened = files.map(openMomentFile);
+  const lists: VerifiedTokenLists[] = [];
+  for (const file of opened.flatMap((one) => one.lists ?? [])) {
+    const verified = verifyTokenLists(file, trust, verifier);
+    if (!verified.ok) return verified;
+    lists.push(verified);
+  }
+  const others = opened.filter((file) => file.lists === undefined);
+  return judgeFiles(others, query, { trust, verifier, inLog, lists });
+}
+
+/** What is known apart from the brackets. */
+interface MomentContext extends Omit<DoubtSources, 'file'> {
+  readonly trust: BundleTrust;
+  readonly verifier: SignatureVerifier;
+  readonly lists: readonly VerifiedTokenLists[];
+  /** Replaces the doubts in the files, for a caller that has merged them with others. */
+  readonly doubtsOf?: (device: string) => MergedDoubts | null;
+}
+
+export function judgeFiles(
+  opened: readonly MomentFile[],
+  query: MomentQuery,
+  context: MomentContext,
+): JudgedMoment | MomentRefusal {
+  const judged = judgeClaimedMoment(opened, query, context);
+  return judged.ok && query.token !== null ? withProvenAccuracy(judged, query.token) : judged;
+}
+
+function judgeClaimedMoment(
+  opened: readonly MomentFile[],
+  query: MomentQuery,
+  context: MomentContext,
+): JudgedMoment | MomentRefusal {
+  const read = (parts: readonly (readonly MomentFile[])[]) => readCases(parts, query, context);
+  const named = [...new Set(opened.flatMap(({ device }) => device ?? []))];
+  const cases = read(query.token === null ? [opened] : byDevice(opened, named));
+  if ('ok' in cases) return cases;
+  const judged = query.token && judgeToken(query.token, cases, named, context);
+  if (judged !== null) return judged;
+  // Files of devices that are not one group are refused when they are read together.
+  const alone = named.length > 1 ? read([opened]) : cases;
+  return 'ok' in alone ? alone : judgeDevice(alone[0] as DeviceCase);
+}
+
+/** Null unless a list holds the token, or the named devices have shared units. */
+function judgeToken(
+  token: TimeStampToken,
+  cases: readonly DeviceCase[],
+  named: readonly string[],
+  { lists, verifier }: MomentContext,
+): JudgedMoment | null {
+  // A host may use a unit that is registered only for its partner. Its list then says nothing about the signer, and the group answers.
+  // The evidence must prove which units the host had, or leaving out a record would get a second opinion.
+  const mayHaveUnit = ({ signer, standings }: DeviceCase): boolean =>
+    signer?.registered !== false ||
+    !standings.isProven ||
+    signer.because === 'UNITS_NOT_GIVEN' ||
+    signer.because === 'NO_AUDIT_BEFORE';
+  const holders = cases
+    .filter((one) => one.record?.recorded === true)
+    .map((one) => ({ ...one, record: judgeRecord(token, one.moment, doubtsByDevice([one]), lists) }))
+    .filter(({ record }) => record.recorded)
+    .filter(mayHaveUnit)
+    .flatMap((one) => [one, ...sinceGateOpened(one, token, verifier)]);
+  if (holders.length > 0) return bestOf(holders.map(judgeDevice));
+  const isWhole = (devices: readonly string[]): boolean =>
+    devices.length > 1 && named.every((id) => devices.includes(id));
+  const groups = cases.map(({ evidence }) => devicesLinkedTo(evidence.device, cases));
+  const group = groups.find(isWhole);
+  if (group !== undefined) return judgeGroup(group, cases);
+  // A device whose audits do not know of a leap second may name a partner that had left just before the true moment.
+  const formerPartnersOf = ({ evidence }: DeviceCase) => evidence.standings.flatMap((one) => one.group);
+  const werePartners = cases.some(({ evidence }) =>
+    isWhole(devicesLinkedTo(evidence.device, cases, formerPartnersOf)),
+  );
+  if (named.length === 1 || !werePartners) return null;
+  return bestOf(
+    groups.map((devices) => {
+      // The list of a device that was not in the group then says nothing about a token of the group.
+      const members = cases.filter(({ evidence }) => devices.includes(evidence.device));
+      const own = members.map((one) => ({
+        ...one,
+        record: one.record && judgeRecord(token, one.moment, doubtsByDevice(members), lists),
+      }));
+      return devices.length > 1 ? judgeGroup(devices, own) : judgeDevice(own[0] as DeviceCase);
+    }),
+  );
+}
+
+/** A no of one device says nothing against a token that another device made. */
+const bestFirst: readonly Answer[] = [
+  'altered',
+  'yes',
+  'yesWithoutInterlock',
+  'provisional',
+  'inDoubt',
+  'notShown',
+  'no',
+];
+
+/** Of equal answers, that of a confirmed list comes first. */
+const rankOf = ({ answer, record }: JudgedMoment): number =>
+  2 * bestFirst.indexOf(answer) + Number(!isConfirmed(record));
+
+/** @param answers at least one, each of which holds without the evidence of the others */
+const bestOf = (answers: readonly JudgedMoment[]): JudgedMoment =>
+  answers.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
+
+/** The files of each device that has more than a doubts file. An unreadable file goes to all, so that it is refused. */
+function byDevice(
+  files: readonly MomentFile[],
+  devices: readonly string[],
+): readonly (readonly MomentFile[])[] {
+  const isEmpty = ({ excerpt, receipts, doubts }: MomentFile): boolean =>
+    excerpt?.records.length === 0 && excerpt.units.length === 0 && receipts.length === 0 && doubts === null;
+  const parts = devices
+    .map((id) => files.filter((file) => (file.device ?? id) === id && !isEmpty(file)))
+    .filter((own) =>
+      own.some(({ excerpt, receipts }) => receipts.length + (excerpt?.records.length ?? 0) > 0),
+    );
+  return parts.length === 0 ? [files] : parts;
+}
+
+/** Verifies the files of each device. */
+function readCases(
+  parts: readonly (readonly MomentFile[])[],
+  { when, token }: MomentQuery,
+  { trust, verifier, lists, doubtsOf, ...sources }: MomentContext,
+): readonly DeviceCase[] | MomentRefusal {
+  const devices: Pick<DeviceCase, 'evidence' | 'doubts'>[] = [];
+  for (const files of parts) {
+    const evidence = readEvidence(files, trust, verifier);
+    if (!evidence.ok) return evidence;
+    const file =
+      doubtsOf?.(evidence.device) ??
+      newestDoubts(
+        files.flatMap(({ doubts }) => doubts ?? []),
+        evidence.device,
+        trust,
+        verifier,
+      );
+    if (file?.ok === false) return file;
+    devices.push({ evidence, doubts: { file, ...sources } });
+  }
+  const statements = devices.flatMap(({ evidence }) => evidence.passes.map(({ bundle }) => bundle.statement));
+  if ('read' in when && when.isLeapSecond && isLeapSecondRefuted(when, statements)) return noSuchSecond;
+  const moment = 'read' in when ? taiOf(when, statements) : when;
+  const [contradiction] = devices.flatMap(({ doubts }) => doubts.file?.contradiction ?? []);
+  const cases = devices.map(({ evidence, doubts }) =>
+    caseOf({ evidence, doubts: { ...doubts, contradiction }, moment }, token, verifier),
+  );
+  if (token === null || !cases.some(isOfRecordingUnit)) return cases;
+  const record = judgeRecord(token, moment, doubtsByDevice(cases), lists);
+  return cases.map((one) => ({ ...one, record }));
+}
+
+const doubtsByDevice = (cases: readonly DeviceCase[]): ReadonlyMap<string, readonly Doubt[]> =>
+  new Map(cases.map(({ evidence, doubts }) => [evidence.device, knownDoubts(doubts)]));
+
+const isOfRecordingUnit = ({ evidence, tokenKey }: DeviceCase): boolean =>
+  tokenKey !== null && isRecordingKey(evidence.standings, sha256(tokenKey));
+
+export interface MomentQuery {
+  readonly when: TaiInterval | UtcMoment;
+  readonly token: TimeStampToken | null;
+}
+
+export function readMomentQuery(asked: Asked): MomentQuery | MomentQueryRefusal {
+  if ('at' in asked) return { when: asked.at, token: null };
+  if ('atUtc' in asked) return { when: utcMomentOf(asked.atUtc, asked.isLeapSecond), token: null };
+  const token = readToken(asked.token);
+  if ('fault' in token) {
+    const code = token.fault === 'altered' ? 'TOKEN_ALTERED' : 'TOKEN_UNREADABLE';
+    return { ok: false, codes: [code], message: token.en, messageJa: token.ja };
+  }
+  return queryOfToken(token);
+}
+
+export const queryOfToken = (token: TimeStampToken): MomentQuery => ({
+  when: { read: token.made, posixSeconds: BigInt(token.seconds), isLeapSecond: false },
+  token,
+});
+
+const noSuchSecond: MomentQueryRefusal = {
+  ok: false,
+  codes: ['NO_SUCH_SECOND'],
+  message:
+    'the time names a second that does not exist: the audits show that no leap second was inserted then',
+  messageJa: '存在しない秒が指定されています。監査によれば、そのときうるう秒は挿入されていません',
+};

@@ -1,0 +1,189 @@
+/**
+ * Decides whether the TSA was allowed to issue at a moment. Permission begins when an audit is certified, and ends with its lease or
+ * earlier with a failed audit, a stop or a refused key. It is provisional as long as a stop that was in effect then could still be
+ * recorded.
+ *
+ * A confirmed token passed a gate that knew the time and held a lease. So the end of the lease or a failed audit counts against that token
+ * only if it came before the whole moment. A stop counts in any part of the moment.
+ *
+ * A TSA that is audited by token never has a permission. For it, the answer says only whether something forbade it to issue, and
+ * that is provisional in the same way.
+ */
+
+import type { TaiInterval } from '../../base/time/types.js';
+import {
+  beginningOf,
+  failureBetween,
+  isFailedThroughout,
+  isUnbroken,
+  leaseEndOf,
+  mayHavePassedSince,
+  passesBetween,
+  type AuditsAround,
+} from './audits.js';
+import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
+import { STOPS_SETTLE_AFTER, type Restriction } from './restriction.js';
+import { lapseDuring } from './device-state.js';
+
+/** Whether the TSA was permitted to issue at a moment, and if not, why. */
+export type IssuingAnswer =
+  | {
+      readonly permitted: true;
+      /** It is too late for a stop that was in effect then to be recorded. */
+      readonly settled: boolean;
+      /** The token is confirmed, and the permission covers only a part of its moment. */
+      readonly inPart?: true;
+    }
+  | {
+      readonly permitted: false;
+      readonly because:
+        | 'NO_AUDIT_BEFORE'
+        /** The audit before the moment was certified only after it, and no earlier audit is given. */
+        | 'NOT_YET_CERTIFIED'
+        | 'LEASE_ENDED'
+        | 'AUDIT_FAILED'
+        | 'RESTRICTED'
+        | 'RESTRICTED_BETWEEN'
+        /** The TSA is audited by token, so it gets no lease. No stop or failed audit in the evidence forbade it to issue. */
+        | 'NO_INTERLOCK';
+      /** The stop or the suspended key that was in effect, where its record was given. */
+      readonly restriction: Restriction | null;
+      /** The reason is not shown to hold for the whole moment, so the TSA may have been permitted for a part of it. */
+      readonly partly?: true;
+      /** Only with `NO_INTERLOCK`: it is too late for a stop, a failed audit or a wrong signer of that time to be recorded. */
+      readonly settled?: boolean;
+    };
+
+/** A measurement from this time on settles the answer. A failure may be overtaken by the audit after the moment, so the wait begins there. */
+export const settlesAt = (moment: TaiInterval, tokenAuditAfter: TaiInterval | null): bigint =>
+  (tokenAuditAfter ?? moment).latest + STOPS_SETTLE_AFTER;
+
+type NotPermitted = Extract<IssuingAnswer, { permitted: false }>;
+
+const no = (
+  because: NotPermitted['because'],
+  isThroughout = true,
+  restriction: Restriction | null = null,
+): NotPermitted => ({
+  permitted: false,
+  because,
+  restriction,
+  ...(!isThroughout && { partly: true }),
+});
+
+/** @param lag how far the clock that gave the moment may have been behind, in ns */
+export function judgeIssuing(
+  around: AuditsAround,
+  evidence: Evidence,
+  moment: TaiInterval,
+  lag: bigint,
+  isConfirmed: boolean,
+): { readonly answer: IssuingAnswer; readonly failure: FailedAudit | null } {
+  const { before, after, inForce } = around;
+  // Without a lease it does not matter when the certificate came.
+  const isByToken = (before ?? inForce)?.tokenAudit != null;
+  const audit = isByToken ? before : inForce;
+  if (audit === null) {
+    const hadLease = (lapseDuring(evidence.lapses, moment)?.since ?? 0n) > 0n;
+    return {
+      answer: no(hadLease ? 'LEASE_ENDED' : before === null ? 'NO_AUDIT_BEFORE' : 'NOT_YET_CERTIFIED'),
+      failure: null,
+    };
+  }
+  const failure = failureBetween(evidence, audit, after);
+  // A clock that is behind, although within its limit, dates a token from just after a stop before it.
+  const imminent = restrictionsAt(evidence, audit, moment.latest + lag).map((one) =>
+    no('RESTRICTED', false, one),
+  );
+  const all = [...objectionsTo(audit, failure, around, evidence, moment), ...imminent];
+  const atStart = objectionsTo(audit, failure, around, evidence, beginningOf(moment));
+  const objections = all.filter(
+    ({ because }) =>
+      !isConfirmed || because === 'RESTRICTED' || atStart.some((one) => one.because === because),
+  );
+  const objection = objections.find(({ partly }) => partly !== true) ?? objections[0];
+  if (objection !== undefined) return { answer: objection, failure };
+  const from = settlesAt(moment, isByToken ? (after?.measured ?? null) : null);
+  const settled = evidence.standings.some(
+    ({ time, restrictions }) => time >= from && hasRestrictionsUpTo(restrictions, evidence, audit),
+  );
+  if (isByToken) return { answer: { ...no('NO_INTERLOCK'), settled }, failure };
+  return {
+    answer: lacksRestriction(evidence, audit, after)
+      ? no('RESTRICTED_BETWEEN')
+      : { permitted: true, settled, ...(all.length > 0 && { inPart: true as const }) },
+    failure,
+  };
+}
+
+/** Everything that had ended the permission of this audit by the end of the moment. */
+function objectionsTo(
+  audit: PassedAudit,
+  failure: FailedAudit | null,
+  around: AuditsAround,
+  evidence: Evidence,
+  moment: TaiInterval,
+): readonly NotPermitted[] {
+  const { after } = around;
+  const objections = restrictionsAt(evidence, audit, moment.latest).map((restriction) => {
+    const { kind, leaf, from, by = from } = restriction;
+    // Only a release ends a stop. The other restrictions end with the next audit that is passed.
+    const mayBeOver =
+      kind === 'stopped'
+        ? lacksRestriction(evidence, audit, after)
+        : mayHavePassedSince(
+            (later) => later.leaf > (kind === 'released' ? leaf : audit.leaf),
+            evidence,
+            around,
+            moment,
+          );
+    return no('RESTRICTED', by <= moment.earliest && !mayBeOver, restriction);
+  });
+  // A failed audit ends the lease at once.
+  if (failure !== null && (failure.time === null || failure.time <= moment.latest))
+    objections.push(no('AUDIT_FAILED', isFailedThroughout(failure, evidence, around, moment)));
+  const audits = passesBetween(evidence, audit, after);
+  if (audit.tokenAudit === null && moment.latest > leaseEndOf(audits)) {
+    // Records from before version 8 state no lapse, so their audit numbers must show that no renewal is left out.
+    const isOutside = ({ issued, leaseEnd }: PassedAudit): boolean =>
+      leaseEnd < moment.earliest || issued > moment.latest;
+    const isShownByNumbers =
+      audit.number === null && after !== null && isUnbroken(audits) && audits.every(isOutside);
+    objections.push(no('LEASE_ENDED', isShownByNumbers || lapseDuring(evidence.lapses, moment) !== null));
+  }
+  return objections;
+}
+
+/** The restrictions that were recorded after the audit, and were in effect at `latest`. */
+function restrictionsAt(
+  { restrictions }: Evidence,
+  audit: PassedAudit,
+  latest: bigint,
+): readonly Restriction[] {
+  // A refused key matters only if it signed this audit: replacing a key suspends the old one while the device continues.
+  const concerns = ({ spki }: Restriction): boolean => spki === null || audit.isSignedWith(spki);
+  // Ignore a further record of a stop that had already ended when the audit was passed.
+  const isOver = ({ extends: first }: Restriction): boolean => first !== null && first < audit.leaf;
+  const inEffect = restrictions
+    .filter((one) => one.leaf > audit.leaf && one.from <= latest && !isOver(one) && concerns(one))
+    .sort((a, b) => Number(a.from - b.from));
+  // A released stop still ends the permission, but the reader needs to be told of the release.
+  const lifted = inEffect.findLastIndex(({ kind }) => kind === 'released');
+  return lifted === inEffect.length - 1 ? inEffect.slice(-1) : inEffect.slice(lifted + 1);
+}
+
+const lacksRestriction = (evidence: Evidence, audit: PassedAudit, after: PassedAudit | null): boolean =>
+  after?.standing != null &&
+  audit.standing !== null &&
+  !hasRestrictionsUpTo(after.standing.restrictions, evidence, audit);
+
+/**
+ * Whether the evidence has the record of every restriction after the audit, up to number `count`. One recorded late may have taken effect
+ * early.
+ */
+function hasRestrictionsUpTo(count: number, evidence: Evidence, { standing }: PassedAudit): boolean {
+  if (standing === null) return false;
+  const isCounted = (number: number): boolean => number > standing.restrictions && number <= count;
+  const given = new Set(evidence.restrictionNumbers.filter(isCounted));
+  return given.size >= count - standing.restrictions;
+}

@@ -1,0 +1,141 @@
+/**
+ * The list file: `tokenList` records of one device with their proofs, either those that hold one token or all of one hour. It is a file of
+ * its own, because older verifiers would refuse a bracket with such a record. ./recording.ts judges what is in it.
+ */
+
+import { equalBytes } from '../../base/bytes.js';
+import { posixLabel } from '../../base/calendar.js';
+import { encode } from '../../base/cbor.js';
+import { decodeMap } from '../../base/cbor-reader.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '../../base/time/leap-table.js';
+import { HOUR, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../../base/time/types.js';
+import { toBundleRefusal, type BundleRefusal, type BundleTrust } from '../certificate/bundle.js';
+import { recordOf } from '../log/audit-records.js';
+import { HASH_BYTES } from '../log/merkle.js';
+import { MAX_NOTE_BYTES } from '../log/note.js';
+import { provenLeafBody, readProvenLeaf, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
+import { readSteps, stepBody } from '../members/membership-chain.js';
+import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
+import { includesHash, MAX_LIST_DELAY, tokenListIn, type TokenListRecord } from '../token-lists.js';
+import type { LogExcerpt } from './bracket.js';
+import { signedAtOf, type EvidenceRefusal } from './evidence.js';
+
+/** An hour of about 500 tokens a second. */
+export const MAX_TOKEN_LISTS_BYTES = 1 << 26;
+
+export interface TokenListsFile extends Omit<LogExcerpt, 'receipts'> {
+  readonly device: string;
+  /** The hash of a token, or the hour, for which the maker of the file searched the whole log. Nothing proves that, so it gives no No. */
+  readonly token?: Uint8Array | undefined;
+  readonly hour?: number | undefined;
+}
+
+export const encodeTokenListsFile = (file: TokenListsFile): Uint8Array =>
+  encode({
+    v: 1,
+    type: 'tokenLists',
+    device: file.device,
+    token: file.token,
+    hour: file.hour,
+    checkpoint: file.checkpoint,
+    members: file.members?.map(stepBody),
+    records: file.records.map(provenLeafBody),
+  });
+
+/** Does not verify it. @throws CborError */
+export const decodeTokenListsFile = (bytes: Uint8Array): TokenListsFile =>
+  decodeMap(
+    bytes,
+    'tokenLists',
+    (reader) => {
+      reader.version(1);
+      reader.oneOf('type', ['tokenLists']);
+      return {
+        device: reader.text('device', { min: 1, max: 64 }),
+        token: reader.optionalBytes('token', { length: HASH_BYTES }),
+        hour: reader.has('hour') ? reader.uint('hour') : undefined,
+        checkpoint: reader.bytes('checkpoint', { max: MAX_NOTE_BYTES }),
+        members: reader.has('members') ? readSteps(reader, 'members') : undefined,
+        records: reader.array('records', readProvenLeaf),
+      };
+    },
+    { maxBytes: MAX_TOKEN_LISTS_BYTES, maxDepth: 6 },
+  );
+
+export interface VerifiedTokenLists extends TokenListsFile {
+  readonly ok: true;
+  readonly lists: readonly (TokenListRecord & { readonly proof: ProvenLeaf })[];
+  /** When its checkpoint was cosigned. */
+  readonly signedAt: TaiNs;
+}
+
+export function verifyTokenLists(
+  file: TokenListsFile,
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+): VerifiedTokenLists | BundleRefusal | EvidenceRefusal {
+  const { checkpoint, members, records } = file;
+  const proven = verifyLeaves({ checkpoint, ...(members && { members }) }, records, { ...trust, verifier });
+  if (!proven.ok) return toBundleRefusal(proven.reasons, proven.detail);
+  return readProvenLists(file, signedAtOf(proven.lines));
+}
+
+/** The last step of `verifyTokenLists`, for a caller that has verified the file's checkpoint and proofs itself. */
+export function readProvenLists(file: TokenListsFile, signedAt: TaiNs): VerifiedTokenLists | EvidenceRefusal {
+  const lists = file.records.flatMap((proof) => {
+    const list = tokenListIn(recordOf(proof.leaf, 'tokenList'));
+    return list?.device === file.device ? { ...list, proof } : [];
+  });
+  if (lists.length === file.records.length) return { ...file, ok: true, lists, signedAt };
+  const message = 'the list file holds a record that is not a token list of its device';
+  return { ok: false, codes: ['OTHER_RECORDS'], message };
+}
+
+/** Whether the file is meant to hold every list of its device in which this token is. */
+export const isSearchFor = (file: TokenListsFile, token: TimeStampToken): boolean =>
+  file.hour === hourOf(token) || (file.token !== undefined && equalBytes(file.token, tokenHash(token)));
+
+export function filesHolding(
+  files: readonly VerifiedTokenLists[],
+  token: TimeStampToken,
+): readonly VerifiedTokenLists[] {
+  const hash = tokenHash(token);
+  return files.filter(({ lists }) => lists.some((list) => includesHash(list, hash)));
+}
+
+// ---- hourly files --------------------------------------------------------------------------------------------------
+
+const HOUR_S = 3_600;
+/** Covers leap seconds that the publishing program does not know. */
+const MARGIN = 5n * NS_PER_S;
+
+/** The hour of UTC in which `genTime` lies, counted from 1970. */
+export const hourOf = ({ seconds }: TimeStampToken): number => Math.floor(seconds / HOUR_S);
+
+export const listFileName = (device: string, hour: number): string =>
+  `${device}.${posixLabel(hour * HOUR_S).slice(0, 13)}.tokens`;
+
+/** The file of an hour holds each list with tokens of this period. */
+export const periodOfHour = (hour: number): TaiInterval => ({
+  earliest: taiNs(taiFromPosixNs(BigInt(hour) * HOUR, builtinLeapTable) - MARGIN),
+  latest: taiNs(taiFromPosixNs(BigInt(hour + 1) * HOUR, builtinLeapTable) + MARGIN),
+});
+
+/** The hours for whose tokens a list can count. */
+export function hoursOf({ earliest, latest, since, until }: TokenListRecord): readonly number[] {
+  const hourAt = (time: bigint): number => Number(posixNsFromTai(taiNs(time), builtinLeapTable) / HOUR);
+  const [from, to] = [earliest > since ? earliest : since, latest < until ? latest : until];
+  if (from > to) return [];
+  const first = hourAt(from - MARGIN);
+  return Array.from({ length: hourAt(to + MARGIN) - first + 1 }, (_, i) => first + i);
+}
+
+/**
+ * Whether the file of the hour is due: two days have passed, and no later list can count for one of its tokens.
+ * @param windowStart of a list that is recorded `now`
+ */
+export function isHourSettled(hour: number, now: bigint, windowStart: bigint): boolean {
+  const { latest } = periodOfHour(hour);
+  return latest + MAX_LIST_DELAY < now && latest < windowStart;
+}

@@ -1,0 +1,28 @@
+/**
+ * Decides whether the evidence proves that its TAA served the device at a moment. A TAA says No about every time after a TSA has left it,
+ * so its answer weighs against that of another TAA only for such moments (../answer/several-taas.ts).
+ *
+ *   audits   ───── pass ── pass ──────── pass ── stop ──── pass ── fail ──── fail ── pass ── stop ─────
+ *   leases           [───────────] lapse   [─────]           [─────]                   [─────]
+ *   served           [───────────]         [─────────────────────────────────────────────────]
+ */
+
+import type { TaiInterval } from '../../base/time/types.js';
+import { reachOf, type AuditsAround } from './audits.js';
+import type { Evidence } from './evidence.js';
+import type { IssuingAnswer } from './issuing.js';
+
+export function isServed(
+  { before, after }: AuditsAround,
+  { failures }: Evidence,
+  { earliest }: TaiInterval,
+  issuing: IssuingAnswer,
+): boolean {
+  if (before === null) return false;
+  const isAuditedLater = after !== null || failures.some(({ time }) => time !== null && time >= earliest);
+  const prohibition = issuing.permitted || issuing.partly === true ? null : issuing.because;
+  // A termination is recorded as a stop, and cuts the last lease short.
+  if (prohibition === 'RESTRICTED') return isAuditedLater;
+  const reach = before.tokenAudit === null ? before.leaseEnd : before.measured.latest + reachOf(before);
+  return earliest <= reach || (isAuditedLater && prohibition !== 'LEASE_ENDED');
+}

@@ -1,0 +1,470 @@
+/**
+ * Answers for tokens from any number of proof files, evidence files and list files. The sources add up before a token is judged, not
+ * afterwards: a doubt in one file counts against the audits in another, and a list in one lifts a theft that another reports.
+ *
+ * Two kinds of evidence can answer for a token. A *bracket* holds the audits around it. It is *settled* if it was fetched so late that no
+ * stop or failure can be recorded any more. A coverage *statement* is made when its whole day is settled. It lists the periods that get a
+ * yes, and gives no reason for the others.
+ *
+ * Invariant: the evidence that knows more decides, in whatever order the files were added.
+ *
+ *   true time    ─ token ── next audit ─────── two days ─────── the day's statement ──▶
+ *   bracket        [──── unsettled ────────────────────][──── settled ────────────────▶
+ *   decides        the statement, if there is one        the bracket; the statement if the bracket shows nothing about this token
+ */
+
+import { hexOf } from '../../base/bytes.js';
+import { orNull } from '../../base/cbor-reader.js';
+import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import { cachingVerifier } from '../../base/signature-cache.js';
+import type { TaiNs } from '../../base/time/types.js';
+import { accuracyDisproved } from '../answer/basis-messages.js';
+import { OutsideDateDemand } from '../answer/outside-date.js';
+import { refusalReason } from '../answer/refusal-messages.js';
+import type { Theft } from '../answer/several-taas.js';
+import { isTheftOf } from '../answer/stance.js';
+import { joinClauses } from '../answer/text.js';
+import type { BundleTrust } from '../certificate/bundle.js';
+import {
+  excerptOfEvidence,
+  verifyEvidenceFile,
+  type EvidenceFileRefusal,
+  type VerifiedEvidence,
+} from '../coverage/file.js';
+import { hasStatementFor, judgeByCoverage, summaryOf, type EvidenceSummary } from '../coverage/judge.js';
+import {
+  byPrecedence,
+  unverifiedEvidence,
+  verdictOfMoment,
+  withContradiction,
+  type TokenVerdict,
+} from '../answer/token-verdict.js';
+import type { Closing } from '../doubts/closing.js';
+import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';
+import {
+  addsToDoubts,
+  closingAmong,
+  lastOfEachHistory,
+  mergeDoubts,
+  type MergedDoubts,
+} from '../doubts/histories.js';
+import { kindOfEvidence } from '../file-kinds.js';
+import { openMomentFile } from '../moment/files.js';
+import {
+  judgeFiles,
+  queryOfToken,
+  readMomentQuery,
+  type JudgedMoment,
+  type MomentRefusal,
+} from '../moment/index.js';
+import {
+  filesHolding,
+  hourOf,
+  listFileName,
+  verifyTokenLists,
+  type VerifiedTokenLists,
+} from '../moment/list-file.js';
+import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
+import { decodeProofFile } from './file.js';
+import { excerptsOfLists } from './list-excerpts.js';
+
+/** A year of hourly files can take gigabytes. Beyond this the oldest are dropped, and a verdict names them again when it needs them. */
+const MAX_HOURLY_BYTES = 1 << 27;
+
+/** What `EvidencePool.add` found in a file. */
+export type AddedEvidence =
+  | ({ readonly ok: true; readonly kind: 'evidence' } & EvidenceSummary)
+  | { readonly ok: true; readonly kind: 'proof' | 'lists' | 'doubts' };
+
+/** What the user of an `EvidencePool` demands beyond the word of the TAA. */
+export interface PoolOptions {
+  /**
+   * DER root certificates of outside time-stamping services. One of these services must have seen a token's record within two days of the
+   * token's time. Otherwise a yes becomes `notShown`, or `provisional` until the two days are over.
+   */
+  readonly outsideDateRoots?: readonly Uint8Array[] | undefined;
+}
+
+/** Files that were fetched together, without their doubts. */
+interface Source {
+  readonly ok: true;
+  /** Brackets and supplements, which can be verified only with a question. */
+  readonly brackets: Uint8Array[];
+  readonly coverage: VerifiedEvidence[];
+  readonly lists: VerifiedTokenLists[];
+}
+
+/** A verdict, and the files that give it, apart from doubts and lists. */
+interface Candidate {
+  readonly verdict: TokenVerdict;
+  readonly devices: readonly string[];
+  readonly files: () => readonly Uint8Array[];
+}
+
+interface BracketCandidate extends Candidate {
+  readonly judged: JudgedMoment | MomentRefusal;
+}
+
+const unreadable: EvidenceFileRefusal = {
+  ok: false,
+  code: 'EVIDENCE_UNREADABLE',
+  message:
+    'this is not an evidence file, a proof file or a list file, or it is incomplete or of a newer version',
+};
+
+/** Names what a failed download leaves. */
+function refusalOfForeign(file: Uint8Array): EvidenceFileRefusal {
+  if (file.length === 0) return { ...unreadable, message: 'the file is empty; get it again' };
+  return /^\s*<(!doctype )?html/i.test(new TextDecoder().decode(file.subarray(0, 64)))
+    ? { ...unreadable, message: 'this is not an evidence file but a web page; download the file itself' }
+    : unreadable;
+}
+
+const notProven = ({ message }: { readonly message: string }): EvidenceFileRefusal => ({
+  ok: false,
+  code: 'EVIDENCE_NOT_PROVEN',
+  message,
+});
+
+/** Judges tokens offline by all the evidence that was added to it. No method throws, whatever the bytes. */
+export class EvidencePool {
+  readonly #trust: BundleTrust;
+  readonly #verifier: SignatureVerifier;
+  /** Without the cache, since a statement's judge verifies each token only once. */
+  readonly #tokenVerifier: SignatureVerifier;
+  readonly #now: TaiNs;
+  readonly #demand: OutsideDateDemand | undefined;
+  readonly #general: Source[] = [];
+  /** By the hexadecimal hash of a token. */
+  readonly #ofToken = new Map<string, readonly Source[]>();
+  /** By hour, and then by the digest of the file. */
+  readonly #hourly = new Map<number, Map<string, Source & { readonly size: number }>>();
+  #hourlyBytes = 0;
+  /** By device, the files that no later one continues. */
+  readonly #doubts = new Map<string, readonly (VerifiedDoubts & { readonly bytes: Uint8Array })[]>();
+  #closed: Closing | null = null;
+
+  /**
+   * @param trust from `trustOfGenesis`
+   * @param now doubts that are more than seven days older give only a provisional answer, unless they are final
+   */
+  constructor(trust: BundleTrust, verifier: SignatureVerifier, now: TaiNs, options: PoolOptions = {}) {
+    this.#trust = trust;
+    this.#verifier = cachingVerifier(verifier);
+    this.#tokenVerifier = verifier;
+    this.#now = now;
+    this.#demand = options.outsideDateRoots && new OutsideDateDemand(options.outsideDateRoots, now);
+  }
+
+  /** Adds a proof file, an evidence file, a list file or a doubts file. */
+  add(file: Uint8Array): AddedEvidence | EvidenceFileRefusal {
+    const kind = kindOfEvidence(file);
+    if (kind === null) return refusalOfForeign(file);
+    if (kind === 'proof') return this.#addProof(file);
+    const source = this.#open([file]);
+    if (!source.ok) return source;
+    const hour = source.lists[0]?.hour;
+    if (hour === undefined) this.#general.push(source);
+    else this.#addHour(hour, source, file);
+    if (kind !== 'evidence') return { ok: true, kind };
+    return { ok: true, kind, ...summaryOf(source.coverage[0] as VerifiedEvidence) };
+  }
+
+  /** Keeps only the doubts of a proof file, so that thousands of proofs need not stay in memory. Give it to `judge` with its token. */
+  addDoubtsOf(proof: Uint8Array): AddedEvidence | EvidenceFileRefusal {
+    const stamps = this.#openProof(proof);
+    return 'ok' in stamps ? stamps : { ok: true, kind: 'proof' };
+  }
+
+  /** A `TokenJudge` for `checkDocuments`. `further` are files of any kind for this token alone; only their doubts are kept. */
+  readonly judge = (
+    token: TimeStampToken,
+    _bytes?: Uint8Array,
+    further: readonly Uint8Array[] = [],
+  ): TokenVerdict | null => {
+    const sources = this.#sourcesOf(token, further);
+    if ('ok' in sources) return unverifiedEvidence(refusalReason({ ...sources, codes: [sources.code] }));
+    const decided = this.#decide(token, sources);
+    return decided && this.#withOutsideDate(decided.verdict, token, sources);
+  };
+
+  /** The answer with all its parts. Null if coverage statements decide it, or an outside date is demanded; `judge` then has the answer. */
+  judgeMoment(token: Uint8Array): JudgedMoment | MomentRefusal | null {
+    const query = readMomentQuery({ token });
+    if ('ok' in query) return query;
+    if (this.#demand !== undefined) return null;
+    const decided = query.token && this.#decide(query.token, this.#keptFor(query.token));
+    return decided !== null && 'judged' in decided ? decided.judged : null;
+  }
+
+  /** The files that give the same answer for this token, for `encodeProofFile`. Empty if there is no evidence for it. */
+  partsFor(
+    token: TimeStampToken,
+    _bytes?: Uint8Array,
+    further: readonly Uint8Array[] = [],
+  ): readonly Uint8Array[] {
+    const sources = this.#sourcesOf(token, further);
+    if ('ok' in sources) return [];
+    const { devices = [], files } = this.#decide(token, sources) ?? {};
+    const lists = sources.flatMap((source) => source.lists).filter(({ device }) => devices.includes(device));
+    return [...(files?.() ?? []), ...this.#doubtsFilesOf(devices), ...excerptsOfLists(lists, token)];
+  }
+
+  /** A report in any of the doubts files that this key of a unit was stolen. @param key SHA-256 of its SubjectPublicKeyInfo */
+  theftOf(key: Uint8Array): Theft | null {
+    for (const device of this.#doubts.keys()) {
+      const known = this.#doubtsOf(device);
+      const doubt = known?.doubts.find((one) => isTheftOf(one, key));
+      if (known && doubt) return { doubt, knownAt: known.asOf, files: this.#doubtsFilesOf([device]) };
+    }
+    return null;
+  }
+
+  /** The devices whose doubts files were added. */
+  get devices(): readonly string[] {
+    return [...this.#doubts.keys()];
+  }
+
+  /** Whether the added files are newer than this doubts file, have a doubt that it lacks, or contradict it. */
+  knowsMoreThan(doubtsFile: Uint8Array): boolean {
+    const doubts = verifyDoubts(doubtsFile, this.#trust, this.#verifier);
+    return !doubts.ok || addsToDoubts(this.#doubts.get(doubts.device) ?? [], doubts);
+  }
+
+  #withOutsideDate(verdict: TokenVerdict, token: TimeStampToken, sources: readonly Source[]): TokenVerdict {
+    if (this.#demand === undefined) return verdict;
+    const { lists, coverage } = joined(sources);
+    const dated = this.#demand.applyTo(verdict, token, lists);
+    if (dated.outsideDate?.timing === 'inTime' || coverage.length === 0) return dated;
+    // A proof that was saved before the anchor shows the record, so nothing else would ask for the hourly file.
+    const holding = filesHolding(lists, token);
+    if (holding.length === 0 || holding.some(({ hour }) => hour !== undefined)) return dated;
+    return {
+      ...dated,
+      missingLists: [...new Set(holding.map(({ device }) => listFileName(device, hourOf(token))))],
+    };
+  }
+
+  #addProof(file: Uint8Array): AddedEvidence | EvidenceFileRefusal {
+    const stamps = this.#openProof(file);
+    if ('ok' in stamps) return stamps;
+    for (const [token, source] of stamps)
+      this.#ofToken.set(token, [...(this.#ofToken.get(token) ?? []), source]);
+    return { ok: true, kind: 'proof' };
+  }
+
+  /** The source of each token. Each part is verified once, however many tokens name it. */
+  #openProof(file: Uint8Array): ReadonlyMap<string, Source> | EvidenceFileRefusal {
+    const proof = orNull(() => decodeProofFile(file));
+    if (proof === null) return unreadable;
+    const opened = new Map<Uint8Array, Source>();
+    for (const part of proof.files) {
+      const source = this.#open([part]);
+      if (!source.ok) return source;
+      opened.set(part, source);
+    }
+    return new Map(
+      [...proof.stamps].map(([token, parts]) => [
+        token,
+        joined(parts.flatMap((part) => opened.get(part) ?? [])),
+      ]),
+    );
+  }
+
+  #addHour(hour: number, source: Source, file: Uint8Array): void {
+    const files = this.#hourly.get(hour) ?? new Map<string, Source & { readonly size: number }>();
+    const digest = hexOf(sha256(file));
+    if (!files.has(digest)) this.#hourlyBytes += file.length;
+    this.#hourly.set(hour, files.set(digest, { ...source, size: file.length }));
+    for (const [oldest, dropped] of this.#hourly) {
+      if (this.#hourlyBytes <= MAX_HOURLY_BYTES) return;
+      if (oldest === hour) continue;
+      this.#hourly.delete(oldest);
+      for (const { size } of dropped.values()) this.#hourlyBytes -= size;
+    }
+  }
+
+  /** Sorts the files by kind, verifies what can be verified without a token, and keeps their doubts. */
+  #open(files: readonly Uint8Array[]): Source | EvidenceFileRefusal {
+    const source = joined([]);
+    for (const file of files) {
+      const refusal =
+        kindOfEvidence(file) === 'evidence'
+          ? this.#openCoverage(file, source)
+          : this.#openOther(file, source);
+      if (refusal !== null) return refusal;
+    }
+    return source;
+  }
+
+  #openCoverage(file: Uint8Array, into: Source): EvidenceFileRefusal | null {
+    const evidence = verifyEvidenceFile(file, this.#trust, this.#verifier);
+    if (!evidence.ok) return evidence;
+    for (const [i, doubts] of evidence.doubts.entries())
+      this.#keepDoubts(doubts, evidence.file.doubts[i] as Uint8Array);
+    into.coverage.push(evidence);
+    return null;
+  }
+
+  #openOther(file: Uint8Array, into: Source): EvidenceFileRefusal | null {
+    const { excerpt, doubts, lists } = openMomentFile(file);
+    if (excerpt !== null) into.brackets.push(file);
+    if (doubts !== null) {
+      const verified = verifyDoubts(doubts, this.#trust, this.#verifier);
+      if (!verified.ok) return notProven(verified);
+      this.#keepDoubts(verified, doubts);
+    }
+    if (lists !== undefined) {
+      const verified = verifyTokenLists(lists, this.#trust, this.#verifier);
+      if (!verified.ok) return notProven(verified);
+      into.lists.push(verified);
+    }
+    return (excerpt ?? doubts ?? lists) === undefined ? unreadable : null;
+  }
+
+  #keepDoubts(doubts: VerifiedDoubts, bytes: Uint8Array): void {
+    const known = this.#doubts.get(doubts.device) ?? [];
+    this.#doubts.set(doubts.device, lastOfEachHistory([...known, { ...doubts, bytes }]));
+    if ((doubts.closed ?? this.#closed) !== null)
+      this.#closed = closingAmong([...this.#doubts.values()].flat());
+  }
+
+  #doubtsOf(device: string): MergedDoubts | null {
+    const merged = mergeDoubts(this.#doubts.get(device) ?? []);
+    // The file of another device may show that the log was opened again.
+    return merged?.closed !== undefined && this.#closed === null ? { ...merged, closed: undefined } : merged;
+  }
+
+  #doubtsFilesOf(devices: readonly string[]): readonly Uint8Array[] {
+    return devices.flatMap((device) => this.#doubts.get(device) ?? []).map(({ bytes }) => bytes);
+  }
+
+  #keptFor(token: TimeStampToken): readonly Source[] {
+    const hourly = this.#hourly.get(hourOf(token));
+    const own = this.#ofToken.size === 0 ? [] : this.#ofToken.get(hexOf(tokenHash(token)));
+    return [...this.#general, ...(hourly?.values() ?? []), ...(own ?? [])];
+  }
+
+  #sourcesOf(token: TimeStampToken, further: readonly Uint8Array[]): readonly Source[] | EvidenceFileRefusal {
+    const proofs = further.filter((file) => kindOfEvidence(file) === 'proof');
+    const sources = [...this.#keptFor(token)];
+    for (const proof of proofs) {
+      const stamps = this.#openProof(proof);
+      if ('ok' in stamps) return stamps;
+      sources.push(stamps.get(hexOf(tokenHash(token))) ?? joined([]));
+    }
+    const rest = this.#open(further.filter((file) => !proofs.includes(file)));
+    return rest.ok ? [...sources, rest] : rest;
+  }
+
+  #decide(token: TimeStampToken, sources: readonly Source[]): Candidate | BracketCandidate | null {
+    const all = joined(sources);
+    const exact = this.#byBrackets(token, sources, all);
+    const published = this.#byCoverage(token, all, exact?.verdict.isAccuracyDisproved === true);
+    if (exact === null || published === null) return exact ?? published;
+    const { judged, verdict } = exact;
+    const isUnsettled =
+      judged.ok && judged.missing.some((missing) => missing !== 'doubts' && missing !== 'record');
+    const showsNothing = verdict.answer === 'notShown' || isOfAnotherTsa(judged);
+    const knowsLess = isUnsettled
+      ? published.hasStatement
+      : showsNothing && published.verdict.answer !== 'notShown';
+    if (knowsLess) return withAccuracyOf(exact, published);
+    const { missingLists } = published.verdict;
+    return { ...exact, verdict: { ...verdict, ...(missingLists && { missingLists }) } };
+  }
+
+  #byCoverage(
+    token: TimeStampToken,
+    { coverage, lists }: Source,
+    isAccuracyJudged: boolean,
+  ): (Candidate & { readonly hasStatement: boolean }) | null {
+    const context = {
+      lists,
+      now: this.#now,
+      closed: this.#closed,
+      verifier: this.#tokenVerifier,
+      cluster: this.#trust.clusterId,
+    };
+    const candidates = coverage.flatMap((evidence) => {
+      const doubts = evidence.doubts.map((own): MergedDoubts => this.#doubtsOf(own.device) ?? own);
+      const covered = judgeByCoverage({ ...evidence, doubts }, token, { ...context, isAccuracyJudged });
+      if (covered === null) return [];
+      const verdict = withContradiction(covered, doubts.find((one) => one.contradiction)?.contradiction);
+      const devices = doubts.map(({ device }) => device);
+      const files = () => [excerptOfEvidence(evidence, token.made)];
+      return { verdict, devices, files, hasStatement: hasStatementFor(evidence, token) };
+    });
+    const detail = ({ verdict, hasStatement }: (typeof candidates)[number]): number =>
+      Number(hasStatement) + Number(verdict.missingLists !== undefined);
+    return candidates.sort((a, b) => byPrecedence(a.verdict, b.verdict) || detail(b) - detail(a))[0] ?? null;
+  }
+
+  #byBrackets(token: TimeStampToken, sources: readonly Source[], all: Source): BracketCandidate | null {
+    const context = {
+      lists: all.lists,
+      now: this.#now,
+      closed: this.#closed,
+      inLog: [],
+      doubtsOf: (device: string) => this.#doubtsOf(device),
+    };
+    const judge = ({ brackets }: Source): BracketCandidate => {
+      const opened = brackets.map(openMomentFile);
+      const judged = judgeFiles(opened, queryOfToken(token), {
+        ...context,
+        trust: this.#trust,
+        verifier: this.#verifier,
+      });
+      const devices = [...new Set(opened.flatMap(({ device }) => device ?? []))];
+      // Damaged evidence says nothing about the token, so it must not make a document look altered.
+      const verdict: TokenVerdict = { ...verdictOfMoment(judged), ...(!judged.ok && { answer: 'notShown' }) };
+      return { judged, verdict, devices, files: () => brackets };
+    };
+    const alone = sources.filter(({ brackets }) => brackets.length > 0).map(judge);
+    if (alone.length <= 1) return alone[0] ?? null;
+    const together = judge(all);
+    // Brackets from before and after a recovery cannot be read together.
+    if (!together.judged.ok)
+      return (
+        alone.sort((a, b) => rankAlone(a) - rankAlone(b) || byPrecedence(a.verdict, b.verdict))[0] ?? null
+      );
+    // One source is enough if it says the same, so that a proof does not grow each time that it is saved again.
+    const { answer, reason } = together.verdict;
+    return (
+      alone.findLast(({ verdict }) => verdict.answer === answer && verdict.reason.en === reason.en) ??
+      together
+    );
+  }
+}
+
+/** Whoever makes a proof chooses the device, so this no must not outweigh the evidence of the device that has the unit. */
+const isOfAnotherTsa = (judged: JudgedMoment | MomentRefusal): boolean =>
+  judged.ok && judged.signer?.registered === false && judged.signer.because === 'ANOTHER_SIGNER';
+
+/** The lowest rank counts. Any other answer may rest on what a provisional one still awaits. */
+function rankAlone({ judged }: BracketCandidate): number {
+  if (!judged.ok) return 3;
+  return isOfAnotherTsa(judged) ? 2 : Number(judged.answer === 'provisional');
+}
+
+/** A statement holds no offsets, so a bracket that disproves the accuracy stays a part of the answer. */
+function withAccuracyOf(exact: Candidate, published: Candidate): Candidate {
+  const { verdict } = published;
+  if (exact.verdict.isAccuracyDisproved !== true || verdict.basis === undefined) return published;
+  return {
+    ...published,
+    verdict: {
+      ...verdict,
+      reason: joinClauses(verdict.reason, accuracyDisproved),
+      isAccuracyDisproved: true,
+    },
+    files: () => [...exact.files(), ...published.files()],
+  };
+}
+
+const joined = (sources: readonly Source[]): Source => ({
+  ok: true,
+  brackets: sources.flatMap(({ brackets }) => brackets),
+  coverage: sources.flatMap(({ coverage }) => coverage),
+  lists: sources.flatMap(({ lists }) => lists),
+});

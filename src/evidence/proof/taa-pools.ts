@@ -1,0 +1,130 @@
+/**
+ * An evidence pool for each TAA that a check trusts. A file belongs to the TAA whose nodes signed its checkpoint. The name in a checkpoint
+ * decides nothing, because a successor may bear the same name. A proof file may hold parts of several TAAs, and each pool gets its own.
+ */
+
+import { hexOf } from '../../base/bytes.js';
+import { orNull } from '../../base/cbor-reader.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { cachingVerifier } from '../../base/signature-cache.js';
+import type { TaiNs } from '../../base/time/types.js';
+import { combineAnswers, keyAtStake } from '../answer/several-taas.js';
+import type { TaaName, TokenVerdict } from '../answer/token-verdict.js';
+import { trustOfGenesis } from '../certificate/bundle.js';
+import type { EvidenceFileRefusal } from '../coverage/file.js';
+import { kindOfEvidence } from '../file-kinds.js';
+import type { VerifiedGenesis } from '../genesis.js';
+import { readCheckpoint } from '../log/checkpoint.js';
+import { logOrigin } from '../log/checkpoint-policy.js';
+import type { TimeStampToken } from '../time-stamp-token.js';
+import { checkpointOf, isSignedCheckpoint } from './checkpoints.js';
+import { decodeProofFile, proofWithParts } from './file.js';
+import { EvidencePool, type AddedEvidence, type PoolOptions } from './pool.js';
+
+export interface TaaPool {
+  readonly taa: TaaName;
+  readonly pool: EvidencePool;
+  /** Whether the nodes of this TAA signed the checkpoint of a file that is no proof file. */
+  readonly hasSigned: (file: Uint8Array) => boolean;
+}
+
+export interface Sorted {
+  /** `share` is the file itself, or a proof file with only the parts of that TAA. */
+  readonly taken: readonly {
+    readonly by: TaaPool;
+    readonly share: Uint8Array;
+    readonly added: AddedEvidence;
+  }[];
+  /** Why the file, or a part of it, is not used. */
+  readonly refusal: EvidenceFileRefusal | null;
+}
+
+/** Enough of a fingerprint to tell two TAAs of one name apart. */
+const SHORT_HASH = 8;
+/** Whoever wrote a foreign file chose the name in it. */
+const FOREIGN_ORIGIN = /^([\w.-]{1,253})\/log$/;
+
+export const distinctGeneses = <T extends VerifiedGenesis>(geneses: readonly T[]): readonly T[] => [
+  ...new Map(geneses.map((one) => [hexOf(one.hash), one])).values(),
+];
+
+/** No method throws, whatever the bytes. */
+export class TaaPools {
+  /** In the order of the geneses. */
+  readonly all: readonly TaaPool[];
+  readonly #origins: readonly string[];
+
+  /** @param geneses none twice; `add` needs at least one */
+  constructor(
+    geneses: readonly VerifiedGenesis[],
+    verifier: SignatureVerifier,
+    now: TaiNs,
+    options?: PoolOptions,
+  ) {
+    const names = geneses.map(({ genesis }) => genesis.clusterId);
+    this.#origins = names.map(logOrigin);
+    this.all = geneses.map(({ genesis, hash: bytes }) => {
+      const [trust, hash, id] = [trustOfGenesis(genesis), hexOf(bytes), genesis.clusterId];
+      const isUnique = names.indexOf(id) === names.lastIndexOf(id);
+      const signers = { ...trust, verifier: cachingVerifier(verifier) };
+      return {
+        taa: { name: isUnique ? id : `${id} ${hash.slice(0, SHORT_HASH)}`, hash },
+        pool: new EvidencePool(trust, verifier, now, options),
+        hasSigned: (file) => isSignedCheckpoint(checkpointOf(file), signers),
+      };
+    });
+  }
+
+  /** @param how `addDoubtsOf` for a proof file that the caller gives to the pool again with its token */
+  add(file: Uint8Array, how: 'add' | 'addDoubtsOf' = 'add'): Sorted {
+    const [first] = this.all as readonly [TaaPool];
+    const addAll = (shares: readonly (readonly [TaaPool, Uint8Array])[]): Sorted => {
+      const results = shares.map(([by, share]) => ({ by, share, added: by.pool[how](share) }));
+      return {
+        taken: results.flatMap(({ added, ...rest }) => (added.ok ? { ...rest, added } : [])),
+        refusal: results.flatMap(({ added }) => (added.ok ? [] : added))[0] ?? null,
+      };
+    };
+    // The usual check has one TAA, and is spared the sorting.
+    const whole = this.all.length === 1 ? addAll([[first, file]]) : null;
+    if (whole?.refusal === null) return whole;
+    const kind = kindOfEvidence(file);
+    const parts = kind === 'proof' ? orNull(() => decodeProofFile(file).files) : kind && [file];
+    if (parts === null || parts.some((part) => checkpointOf(part) === null))
+      return whole ?? addAll([[first, file]]);
+    const sorted = addAll(
+      this.all
+        .filter(({ hasSigned }) => parts.some(hasSigned))
+        .map((by) => [by, parts.every(by.hasSigned) ? file : shareOf(by, file)] as const),
+    );
+    const foreign = parts.find((part) => !this.all.some(({ hasSigned }) => hasSigned(part)));
+    return foreign === undefined ? sorted : { ...sorted, refusal: this.#refusalOf(foreign) };
+  }
+
+  judge(token: TimeStampToken): TokenVerdict | null {
+    const verdicts = this.all.map(({ pool }) => pool.judge(token));
+    const key = keyAtStake(verdicts);
+    return combineAnswers(
+      this.all.map(({ taa, pool }, i) => ({
+        taa,
+        verdict: verdicts[i] ?? null,
+        theft: key && pool.theftOf(key),
+      })),
+    );
+  }
+
+  #refusalOf(foreign: Uint8Array): EvidenceFileRefusal {
+    const note = checkpointOf(foreign)?.checkpoint;
+    const origin = (note && readCheckpoint(note)?.checkpoint.origin) ?? '';
+    const name = this.#origins.includes(origin) ? undefined : FOREIGN_ORIGIN.exec(origin)?.[1];
+    const message =
+      name === undefined
+        ? 'it was altered, or is of a TAA whose genesis is not given'
+        : `it is of the TAA ${name}, whose genesis is not given`;
+    return { ok: false, code: 'EVIDENCE_NOT_PROVEN', message };
+  }
+}
+
+/** The proof file with only the parts of this TAA. Bytes that are no proof file stay as they are, so that the pool refuses them. */
+export const shareOf = ({ hasSigned }: TaaPool, proof: Uint8Array): Uint8Array =>
+  orNull(() => proofWithParts(proof, hasSigned)) ?? proof;

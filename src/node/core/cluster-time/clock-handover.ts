@@ -1,0 +1,38 @@
+/**
+ * Moves leadership away from a node whose clock is not trusted. Such a leader stamps no time on entries, so cluster time stands still;
+ * after a while it hands over to a node whose clock serves time. If there is none it goes on leading, so that an operator's release can
+ * still be committed.
+ */
+
+import { NS_PER_S, type ClockReading, type MonoNs } from '../../../base/time/types.js';
+import { isServing } from '../../../clock/core/peer-relation.js';
+
+/** Most disruptions are over within this time. It is also the pause between two attempts. */
+const HANDOVER_DELAY = 10n * NS_PER_S;
+
+export class ClockHandover {
+  /** When this node began to lead without a trusted clock, or last tried to hand over. */
+  #since: MonoNs | null = null;
+  #attempts = 0;
+
+  /**
+   * Called at every tick.
+   * @param candidates full members whose clocks serve time; called only when a successor is needed
+   * @returns the node that should lead, or null. Each attempt picks the next candidate, because one may be unable to lead.
+   */
+  successor(
+    leads: boolean,
+    { state, mono }: ClockReading,
+    candidates: () => readonly string[],
+  ): string | null {
+    if (!leads || isServing(state)) {
+      this.#since = null;
+      return null;
+    }
+    this.#since ??= mono;
+    if (mono - this.#since < HANDOVER_DELAY) return null;
+    this.#since = mono;
+    const found = candidates();
+    return found[this.#attempts++ % found.length] ?? null;
+  }
+}

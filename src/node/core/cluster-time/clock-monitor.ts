@@ -1,0 +1,95 @@
+/**
+ * Records every change of the clock's state as a node command, with the reason that the clock gave. Measuring and issuing stop without
+ * waiting for the record, because sessions and issuance read the clock themselves.
+ *
+ * When the clock's worker dies, readers lower the state by themselves, and no event announces it. A change that readings keep showing
+ * without an event is recorded as it was seen, without a reason.
+ */
+
+import { isServing } from '../../../clock/core/peer-relation.js';
+import { formatDurationsInText } from '../../../base/time/duration-text.js';
+import { NS_PER_MS, type ClockReading, type ClockState, type MonoNs } from '../../../base/time/types.js';
+import type { Logger } from '../environment.js';
+import type { NodeCommands } from '../proposing/node-commands.js';
+
+/** A change of the clock's state. `reason` is null, and `detail` empty, if the clock sent no event for it. */
+export interface ClockChange {
+  readonly from: ClockState;
+  readonly to: ClockState;
+  /** The epoch that holds from then on. */
+  readonly epoch: number;
+  readonly reason: string | null;
+  readonly detail: string;
+}
+
+/** A reading may show a change before its event arrives, on a busy host by this much. */
+const EVENT_DUE_NS = 500n * NS_PER_MS;
+
+const isAlarming = (state: ClockState): boolean =>
+  state === 'disrupted' || state === 'outOfTolerance' || state === 'quarantined';
+
+const RELEASE = 'taactl clock release; compare it with another clock before that';
+
+function remedyOf({ to, reason }: ClockChange): string {
+  if (to === 'quarantined' || reason === 'excessRate') return ` until ${RELEASE}`;
+  if (reason !== 'disputed') return '';
+  return `. Two monitors may end the dispute within minutes; if taactl clock status says "not by itself", it lasts until ${RELEASE}`;
+}
+
+/** Outlives the node's components, because recreating them does not change the clock. */
+export class ClockStateMonitor {
+  readonly #logger: Logger;
+  /** The state according to the last record. */
+  #state: ClockState = 'unsynchronised';
+  /** The epoch according to the last record; null before the first. */
+  #epoch: number | null = null;
+  /** Since when readings have differed from `#state`; null if they agree. */
+  #differsSince: MonoNs | null = null;
+  /** Whether the operator was last told that this node has stopped measuring. */
+  #alarmed = false;
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  /** Handles a change that the clock reported. @param reading the current reading, which may be newer than the change */
+  changed(change: ClockChange, reading: ClockReading, nodeCommands: NodeCommands): void {
+    const { from, to, reason, detail } = change;
+    this.#state = to;
+    this.#epoch = change.epoch;
+    this.#differsSince = null;
+    nodeCommands.clockTransition(change, reading);
+    if (this.#alarmed && isServing(to)) {
+      this.#alarmed = false;
+      this.#logger.notify({
+        severity: 'info',
+        code: 'CLOCK_STATE',
+        message: `the clock is back: it went from ${from} to ${to}`,
+      });
+    }
+    if (!isAlarming(to)) return;
+    this.#alarmed = true;
+    const why = [reason, detail].filter((text) => text !== null && text !== '').join(': ');
+    this.#logger.notify({
+      severity: 'alarm',
+      code: 'CLOCK_STATE',
+      message: `the clock went from ${from} to ${to}${why === '' ? '' : ` (${formatDurationsInText(why)})`}; nothing is measured or issued here${remedyOf(change)}`,
+    });
+  }
+
+  /** Whether the reading shows a new epoch, whose event has not arrived yet. */
+  isAheadOfRecords({ epoch }: ClockReading): boolean {
+    return this.#epoch !== null && epoch > this.#epoch;
+  }
+
+  check(reading: ClockReading, nodeCommands: NodeCommands): void {
+    const { state, epoch, mono } = reading;
+    if (state === this.#state) {
+      this.#differsSince = null;
+      return;
+    }
+    this.#differsSince ??= mono;
+    if (mono - this.#differsSince < EVENT_DUE_NS) return;
+    this.changed({ from: this.#state, to: state, epoch, reason: null, detail: '' }, reading, nodeCommands);
+  }
+}

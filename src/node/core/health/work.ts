@@ -1,0 +1,35 @@
+/** The stages through which a node's work passes, for the host that watches whether each advances. */
+
+import { votersOf } from '../../../evidence/members/membership.js';
+import type { NodeContext } from '../components.js';
+import type { Progress } from './stall-timer.js';
+
+/**
+ * In the order of the pipeline, so that the first stalled stage is nearest to the cause. The last stage is the result: every other stage may
+ * advance in fits, each time too late for the client that asked.
+ */
+export const stages = ['commit', 'apply', 'command', 'certificate', 'verdict'] as const;
+export type Stage = (typeof stages)[number];
+
+/**
+ * @param certified how many audits this node has certified
+ * @param sessions the work that its clients wait for
+ */
+export function workOf(
+  { components, options }: NodeContext,
+  certified: number,
+  sessions: Progress,
+): Record<Stage, Progress> {
+  const { raft, proposals, authority } = components();
+  const { lastIndex, commitIndex, appliedIndex } = raft.status();
+  // Unless peers confirm it, an audit rightly waits for the next sample of the reference, which may take minutes.
+  const isPrompt =
+    authority.policy().confirmBy === 'peers' && votersOf(authority.membership().current).length > 1;
+  return {
+    commit: { isWaiting: lastIndex > commitIndex, position: commitIndex },
+    apply: { isWaiting: commitIndex > appliedIndex, position: appliedIndex },
+    command: proposals.progress,
+    certificate: { isWaiting: isPrompt && authority.pending(options.node).length > 0, position: certified },
+    verdict: { ...sessions, isWaiting: isPrompt && sessions.isWaiting },
+  };
+}

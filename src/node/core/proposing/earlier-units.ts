@@ -1,0 +1,48 @@
+/**
+ * Before state machine version 8 the state held only a hash of each device's units. The leader supplies those lists from its detached bodies,
+ * so that hosts which already share a unit become a group without anybody's order.
+ */
+
+import { unitsToEnter } from '../../../state-machine/units.js';
+import { MINUTE, NS_PER_S } from '../../../base/time/types.js';
+import { hasFeature } from '../../../evidence/features.js';
+import type { NodeContext } from '../components.js';
+
+const LISTS_PER_SECOND = 16;
+/** A proposal can be lost, and a body can be missing at this node. */
+const RETRY_AFTER = 10n * MINUTE;
+
+export class EarlierUnits {
+  readonly #node: NodeContext;
+  /** By device, the monotonic time of the next attempt. */
+  readonly #retryAt = new Map<string, bigint>();
+  #scanAt = 0n;
+
+  constructor(node: NodeContext) {
+    this.#node = node;
+  }
+
+  advance(): void {
+    const { env, options, components } = this.#node;
+    const now = env.mono();
+    if (now < this.#scanAt) return;
+    this.#scanAt = now + NS_PER_S;
+    const { authority, raft, caughtUp, nodeCommands } = components();
+    if (
+      !hasFeature(authority.stateMachineVersion(), 'standingRecords') ||
+      !caughtUp.isReached ||
+      raft.status().leader !== options.node
+    )
+      return;
+    const due = authority.devices().flatMap((device) => {
+      const hash = unitsToEnter(device);
+      return hash === null || now < (this.#retryAt.get(device.id) ?? now) ? [] : { device: device.id, hash };
+    });
+    for (const { device, hash } of due.slice(0, LISTS_PER_SECOND)) {
+      this.#retryAt.set(device, now + RETRY_AFTER);
+      env.storage.ledger.readBody(hash, (_error, list) => {
+        if (list != null) nodeCommands.enterUnits(device, list.salt, list.bytes);
+      });
+    }
+  }
+}

@@ -1,0 +1,303 @@
+/**
+ * Applies committed entries to the state machine and appends their records to the tree. Everything here is a function of the log, so a
+ * crash costs only the replay from the last ledger snapshot that reached the disk (./replay.ts). A snapshot rewrites the whole state, so
+ * it is written only when that replay would take long, and after a digest, an erasure, a new version or a stop.
+ *
+ * While the node runs, only this file appends to the ledger and writes the ledger's database.
+ */
+
+import type { Applied, StateMachine, StateMachineEvent } from '../../state-machine/api.js';
+import type { Ledger } from '../../audit/ledger.js';
+import { NO_WRITES, type LedgerStore, type LedgerWrites } from '../../audit/storage.js';
+import type { DetachedBody, TreeHead } from '../../audit/types.js';
+import { toApplicableEntry } from '../../raft/configuration.js';
+import type { Entry } from '../../raft/types.js';
+import { readStateDigestRecord } from '../../evidence/log/audit-records.js';
+import { encodeKeptSnapshot, type RecordedState } from '../../audit/kept-snapshot.js';
+import { type DurNs, type MonoNs, type Timers, NS_PER_S, clamp, durNs } from '../../base/time/types.js';
+
+/** A ledger snapshot is due after this many entries or records. Records of audits cost the most: these take up to four seconds to replay. */
+export const MAX_REPLAY = 6144;
+const MIN_SNAPSHOT_INTERVAL = NS_PER_S;
+/** Writing snapshots may take at most a twentieth of the time and, to limit disk wear, a megabyte a second. */
+const SNAPSHOT_COST_FACTOR = 20n;
+const SNAPSHOT_NS_PER_BYTE = 1_000n;
+/** One slow write must not delay the next snapshot, and with it the trimming of the log, for long. */
+const MAX_SNAPSHOT_INTERVAL = 60n * NS_PER_S;
+
+/** How often the position of the last applied entry is stored. */
+const POSITION_INTERVAL = NS_PER_S;
+
+/** The ledger is made durable this often: a log is trimmed no further than a majority of ledgers is synced. */
+export const LEDGER_SYNC_INTERVAL = durNs(10n * NS_PER_S);
+
+export interface ReplicaListener {
+  /** The tree ends at a checkpoint boundary with this head. */
+  readonly boundary: (head: TreeHead) => void;
+  readonly event: (event: StateMachineEvent, entry: Entry) => void;
+  /** An entry recorded the digest of the state before it. */
+  readonly recorded: (state: RecordedState) => void;
+  /** Leaves were appended. */
+  readonly grown: (size: number) => void;
+  /** `durableIndex` may have changed. */
+  readonly synced: () => void;
+  readonly fatal: (error: Error) => void;
+}
+
+export class Replica {
+  readonly #stateMachine: StateMachine;
+  readonly #ledger: Ledger;
+  readonly #store: LedgerStore;
+  readonly #mono: () => MonoNs;
+  readonly #timers: Timers;
+  /** Not null while a write is scheduled. */
+  #cancelWrite: (() => void) | null = null;
+  readonly #listener: ReplicaListener;
+  #appliedIndex: number;
+  #appliedTime: bigint;
+  #appliedBytes = 0;
+  /** The term of the last applied entry; null until this replica has applied one. */
+  #appliedTerm: number | null = null;
+  #bodies: DetachedBody[] = [];
+  #checkpoints: { size: number; note: Uint8Array }[] = [];
+  /** The entry, tree size and state machine version of the last ledger snapshot. */
+  #snapshot: { readonly index: number; readonly size: number; readonly version: number };
+  #positionIndex = 0;
+  #positionDue = 0n;
+  /** When the next snapshot may be written; null while one is being written. */
+  #snapshotDue: bigint | null;
+  readonly #syncInterval: DurNs;
+  #syncing = false;
+  /** The last entry of the stored snapshot for lagging peers. `#toKeep` is a newer one that waits to be written. */
+  #keptIndex: number;
+  #toKeep: { readonly index: number; readonly encoded: Uint8Array } | null = null;
+  #keptSynced: number;
+  /** Initially true, so that the first tick syncs whatever a crash may have left unsynced. */
+  #hasUnsyncedWrites = true;
+  #syncedIndex = 0;
+  #syncDue = 0n;
+
+  constructor(
+    stateMachine: StateMachine,
+    ledger: Ledger,
+    store: LedgerStore,
+    mono: () => MonoNs,
+    timers: Timers,
+    from: { readonly appliedIndex: number; readonly appliedTime: bigint; readonly keptIndex: number },
+    syncInterval: DurNs,
+    listener: ReplicaListener,
+  ) {
+    this.#stateMachine = stateMachine;
+    this.#ledger = ledger;
+    this.#store = store;
+    this.#mono = mono;
+    this.#timers = timers;
+    this.#appliedIndex = from.appliedIndex;
+    this.#appliedTime = from.appliedTime;
+    this.#snapshot = {
+      index: from.appliedIndex,
+      size: ledger.size,
+      version: stateMachine.stateMachineVersion(),
+    };
+    this.#snapshotDue = mono() + MIN_SNAPSHOT_INTERVAL;
+    this.#keptIndex = from.keptIndex;
+    this.#keptSynced = from.keptIndex;
+    this.#syncInterval = syncInterval;
+    this.#listener = listener;
+  }
+
+  get appliedIndex(): number {
+    return this.#appliedIndex;
+  }
+
+  /**
+   * Up to this entry the log may be trimmed: its records are
+   * durable, and so is a snapshot for nodes that were left behind.
+   */
+  get durableIndex(): number {
+    return Math.min(this.#syncedIndex, this.#keptSynced);
+  }
+
+  /** Payload bytes of the entries that this replica has applied. */
+  get appliedBytes(): number {
+    return this.#appliedBytes;
+  }
+
+  /** Cluster time of the last applied entry; 0n before the first stamp. */
+  get appliedTime(): bigint {
+    return this.#appliedTime;
+  }
+
+  apply(entries: readonly Entry[]): void {
+    const before = this.#ledger.size;
+    for (const entry of entries) this.#applyOne(entry);
+    if (this.#ledger.size > before) this.#listener.grown(this.#ledger.size);
+    this.#writeSoon();
+  }
+
+  /** Stores a published checkpoint beside the tree, so that proofs can be made right after a restart. */
+  keepCheckpoint(size: number, note: Uint8Array): void {
+    this.#checkpoints.push({ size, note });
+    this.#write(false);
+  }
+
+  /**
+   * Stores a snapshot that a published checkpoint proves, so that lagging peers can be served after a restart. It is written with the next
+   * ledger snapshot, whose tree holds the leaves of that checkpoint: a node without a quorum can then prove it from its disk alone.
+   */
+  keepSnapshot(snapshot: RecordedState): void {
+    const { index } = snapshot;
+    // Encode it now: encoding a large one together with the ledger snapshot would block the thread for the sum of both.
+    if (index > (this.#toKeep?.index ?? this.#keptIndex))
+      this.#toKeep = { index, encoded: encodeKeptSnapshot(snapshot) };
+  }
+
+  /** Deletes bodies. A snapshot is written first, so that the ledger holds the record that says why they are missing. */
+  erase(erased: readonly Uint8Array[]): void {
+    this.#write(true);
+    this.#submit({ ...NO_WRITES, erased });
+  }
+
+  /** Called periodically: writes what is due even if no more entries arrive, and syncs. */
+  tick(): void {
+    if ((this.#isSnapshotDue() || this.#toKeep !== null) && this.#mayWriteSnapshot()) this.#write(true);
+    this.#writePosition();
+    this.#sync();
+  }
+
+  /** Writes and syncs a last snapshot, so that the next start needs no replay, and an installed snapshot has a durable base. */
+  close(done: (error: Error | null) => void): void {
+    this.#cancelWrite?.();
+    this.#write(true);
+    this.#store.sync(done);
+  }
+
+  /** Writes are ordered, so after a sync everything up to the last snapshot is durable. */
+  #sync(): void {
+    const covered = this.#snapshot.index;
+    const kept = this.#keptIndex;
+    if (this.#syncing || !this.#hasUnsyncedWrites || this.#mono() < this.#syncDue) return;
+    this.#syncing = true;
+    this.#hasUnsyncedWrites = false;
+    this.#store.sync((error) => {
+      this.#syncing = false;
+      this.#syncDue = this.#mono() + this.#syncInterval;
+      if (error !== null) {
+        this.#listener.fatal(error);
+        return;
+      }
+      this.#syncedIndex = covered;
+      this.#keptSynced = kept;
+      this.#listener.synced();
+    });
+  }
+
+  #applyOne(entry: Entry): void {
+    if (entry.index !== this.#appliedIndex + 1) {
+      throw new Error(`apply out of order: entry ${entry.index} after ${this.#appliedIndex}`);
+    }
+    const before = { index: this.#appliedIndex, term: this.#appliedTerm };
+    this.#appliedIndex = entry.index;
+    this.#appliedTime = entry.time;
+    this.#appliedTerm = entry.term;
+    this.#appliedBytes += entry.payload.length;
+    const given = toApplicableEntry(entry);
+    if (given === null) return;
+    const applied: Applied = this.#stateMachine.apply(given, this.#ledger.size);
+    if (applied.before !== undefined) this.#keep(before, applied.before, applied.leaves);
+    for (const leaf of applied.leaves) this.#ledger.append(leaf);
+    if (applied.bodies.length > 0) this.#bodies.push(...applied.bodies);
+    if (applied.boundary) this.#listener.boundary(this.#ledger.head());
+    for (const event of applied.events) this.#listener.event(event, entry);
+  }
+
+  /** Called before the entry's records are appended: the tree is still the one of the state. */
+  #keep(
+    last: { readonly index: number; readonly term: number | null },
+    state: Uint8Array,
+    leaves: readonly Uint8Array[],
+  ): void {
+    const leaf = leaves.at(-1);
+    if (last.term === null || leaf === undefined || readStateDigestRecord(leaf) === null) return;
+    const { size, edge, tail } = this.#ledger.image(last.index, 0n, state);
+    const leafIndex = size + leaves.length - 1;
+    this.#listener.recorded({ index: last.index, term: last.term, size, edge, tail, state, leaf, leafIndex });
+  }
+
+  #isSnapshotDue(): boolean {
+    const { index, size, version } = this.#snapshot;
+    const replay = Math.max(this.#appliedIndex - index, this.#ledger.size - size);
+    // Readers of a directory need a first snapshot, and the store and older programs go by its version.
+    return replay >= (index === 0 ? 1 : MAX_REPLAY) || version !== this.#stateMachine.stateMachineVersion();
+  }
+
+  #mayWriteSnapshot(): boolean {
+    return this.#snapshotDue !== null && this.#mono() >= this.#snapshotDue;
+  }
+
+  /** Writes after the replies have been sent: hashing the new leaves and handing them to the disk takes as long as applying them. */
+  #writeSoon(): void {
+    this.#cancelWrite ??= this.#timers.after(durNs(0n), () => {
+      this.#cancelWrite = null;
+      this.#write(this.#isSnapshotDue() && this.#mayWriteSnapshot());
+    });
+  }
+
+  #write(withSnapshot: boolean): void {
+    const parts = this.#ledger.takeWrites();
+    const bodies = this.#bodies;
+    const checkpoints = this.#checkpoints;
+    const pieces = parts.bundles.length + parts.tiles.length + bodies.length + checkpoints.length;
+    if (!withSnapshot && pieces === 0) return;
+    this.#bodies = [];
+    this.#checkpoints = [];
+    const writes = { ...parts, bodies, checkpoints };
+    const done = (): void => this.#ledger.written(parts);
+    if (withSnapshot) this.#writeSnapshot(writes, done);
+    else this.#submit(writes, done);
+  }
+
+  #writePosition(): void {
+    const [index, term] = [this.#appliedIndex, this.#appliedTerm];
+    const isStored = index <= Math.max(this.#positionIndex, this.#snapshot.index);
+    if (term === null || isStored || this.#mono() < this.#positionDue) return;
+    this.#positionIndex = index;
+    this.#positionDue = this.#mono() + POSITION_INTERVAL;
+    this.#submit({ ...NO_WRITES, lastApplied: { index, term } });
+  }
+
+  #submit(writes: LedgerWrites, done?: () => void): void {
+    this.#hasUnsyncedWrites = true;
+    this.#store.write(writes, (error) => {
+      if (error === null) done?.();
+      else this.#listener.fatal(error);
+    });
+  }
+
+  #writeSnapshot(writes: LedgerWrites, done: () => void): void {
+    const begun = this.#mono();
+    this.#snapshotDue = null;
+    this.#snapshot = {
+      index: this.#appliedIndex,
+      size: this.#ledger.size,
+      version: this.#stateMachine.stateMachineVersion(),
+    };
+    const image = this.#ledger.image(this.#appliedIndex, this.#appliedTime, this.#stateMachine.snapshot());
+    this.#submit({ ...writes, ...this.#takeKept(), image }, () => {
+      const now = this.#mono();
+      const byCost = (now - begun) * SNAPSHOT_COST_FACTOR;
+      const byBytes = BigInt(image.state.length) * SNAPSHOT_NS_PER_BYTE;
+      const rest = byCost > byBytes ? byCost : byBytes;
+      this.#snapshotDue = now + clamp(rest, MIN_SNAPSHOT_INTERVAL, MAX_SNAPSHOT_INTERVAL);
+      done();
+    });
+  }
+
+  #takeKept(): { readonly kept?: Uint8Array } {
+    if (this.#toKeep === null) return {};
+    const { index, encoded } = this.#toKeep;
+    this.#toKeep = null;
+    this.#keptIndex = index;
+    return { kept: encoded };
+  }
+}

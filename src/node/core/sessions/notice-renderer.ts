@@ -1,0 +1,203 @@
+/**
+ * Renders a notice for a subscriber from the log: the notice, the record that it is about, and their detached bodies. Anything that has
+ * been erased meanwhile is left out. What this node has yet to fetch is never left out: the notice waits for it.
+ *
+ * If a bug keeps a notice from being worded, its bare facts are sent. A notice that waited would hold up later ones, such as that of a stolen
+ * key, and one that was passed over would count as acknowledged with the next.
+ */
+
+import type { DetachedBody } from '../../../audit/types.js';
+import type { StateMachine } from '../../../state-machine/api.js';
+import { decodeDetails, type SubscriberDetails } from '../../../state-machine/subscribers/details.js';
+import { decode, type CborMap } from '../../../base/cbor.js';
+import { isMap, parse } from '../../../base/cbor-reader.js';
+import { type RenderedNotice, bareMessageOf, messageOf } from '../../../reporting/notices/index.js';
+import { severalLines } from '../../../reporting/notices/template.js';
+import type { CatchUp } from '../catch-up/catch-up.js';
+import type { NodeContext } from '../components.js';
+import {
+  readNoticeRecord,
+  plainValuesOf,
+  valuesOf,
+  type NoticeRecord,
+} from '../../../reporting/notices/values.js';
+import { builtinLeapTable, type LeapTable } from '../../../base/time/leap-table.js';
+import { parseIdentity } from '../../../evidence/identity.js';
+import { recordAs } from '../../../state-machine/records/index.js';
+import type { Language } from '../../../base/language.js';
+import type { ContainedFaults, Job } from '../health/contained-faults.js';
+
+const utf8 = new TextDecoder('utf-8');
+
+type Done<T> = (value: T) => void;
+
+export interface NoticeRendererDeps {
+  readonly cluster: string;
+  readonly faults: ContainedFaults;
+  readonly authority: Pick<StateMachine, 'device' | 'noticeText'>;
+  /** Null if this node cannot read it now. */
+  readonly leaf: (index: number, done: Done<Uint8Array | null>) => void;
+  /** Null if it was erased, or is not here. */
+  readonly body: (hash: Uint8Array, done: Done<DetachedBody | null>) => void;
+  readonly catchUp: () => Pick<CatchUp, 'hasBodies' | 'ledgerComplete'>;
+  readonly leapTable: () => LeapTable;
+  /** The operator's contact for subscribers. */
+  readonly contact: string | undefined;
+}
+
+/** The data that was read to render one notice. */
+interface Sources {
+  readonly notice: NoticeRecord;
+  readonly behind: CborMap | null;
+  readonly words: Uint8Array | null;
+  readonly template: Uint8Array | null;
+}
+
+const READING_DETAILS: Job = {
+  name: "reading a subscriber's details",
+  consequence: 'Its e-mails and webhooks wait',
+};
+
+function wordingOf({ leaf, kind, facts }: NoticeRecord): Job {
+  const device = facts.get('device');
+  return {
+    name: `wording a notice ${kind}${typeof device === 'string' ? ` about ${device}` : ''}`,
+    consequence: `Notice ${leaf} is sent as bare facts, so explain it to the subscriber`,
+  };
+}
+
+export class NoticeRenderer {
+  readonly #deps: NoticeRendererDeps;
+
+  constructor(deps: NoticeRendererDeps) {
+    this.#deps = deps;
+  }
+
+  /** Whether a notice that cannot be rendered now may only lack a record or a body that is still being fetched. */
+  get isFetching(): boolean {
+    return !this.#deps.catchUp().ledgerComplete;
+  }
+
+  /** Name, language and contacts; null if they were erased, or were never given. */
+  details(hash: Uint8Array | null, done: Done<SubscriberDetails | null>): void {
+    this.#body(hash, (bytes) =>
+      done(bytes && this.#deps.faults.attempt(READING_DETAILS, () => decodeDetails(bytes))),
+    );
+  }
+
+  /** Null if the notice cannot be read here, or is of a kind that this program does not know. */
+  write(leaf: number, to: SubscriberDetails | null, done: Done<RenderedNotice | null>): void {
+    const language = to?.language ?? 'en';
+    const { authority, faults } = this.#deps;
+    const reading = {
+      name: 'reading a notice',
+      consequence: `Notice ${leaf} is not sent, so tell the subscriber yourself`,
+    };
+    this.#record(leaf, (record) => {
+      const notice = record && faults.attempt(reading, () => readNoticeRecord(leaf, record));
+      if (notice === null || !this.#deps.catchUp().hasBodies) {
+        done(null);
+        return;
+      }
+      this.#record(notice.about, (behind) => {
+        if (behind === null && this.isFetching) {
+          done(null);
+          return;
+        }
+        const wording = wordingOf(notice);
+        const hashes = faults.attempt(wording, () => ({
+          words: textHashOf(behind),
+          template: authority.noticeText(notice.kind, language),
+        }));
+        this.#body(hashes?.words ?? null, (words) => {
+          this.#body(hashes?.template ?? null, (template) => {
+            const sources = { notice, behind, words, template };
+            const rendered = hashes && faults.attempt(wording, () => this.#render(sources, to));
+            done(rendered ?? this.#renderBare(sources, language));
+          });
+        });
+      });
+    });
+  }
+
+  #render({ notice, behind, words, template }: Sources, to: SubscriberDetails | null): RenderedNotice {
+    const { cluster, contact, faults, leapTable } = this.#deps;
+    const language = to?.language ?? 'en';
+    const reader = { language, leapTable: leapTable(), nameOf: (id: string) => this.#nameOf(id) };
+    const values = {
+      ...valuesOf(notice, behind, reader),
+      service: cluster,
+      contact,
+      subscriber: to?.name,
+      words: words === null ? undefined : severalLines(utf8.decode(words)),
+    };
+    // Only taactl checks a template. Apply accepts any text.
+    const job = {
+      name: `your own text of ${notice.kind} (${language})`,
+      consequence: 'The built-in text is used instead',
+    };
+    const own =
+      template && faults.attempt(job, () => messageOf(notice.kind, language, utf8.decode(template), values));
+    return {
+      notice: notice.leaf,
+      topic: notice.kind,
+      values: plainValuesOf(notice, reader.leapTable),
+      ...(own ?? messageOf(notice.kind, language, null, values)),
+    };
+  }
+
+  #renderBare({ notice, words }: Sources, language: Language): RenderedNotice {
+    const { cluster, contact, faults, leapTable } = this.#deps;
+    const values = faults.attempt(wordingOf(notice), () => plainValuesOf(notice, leapTable())) ?? {};
+    const shown = {
+      ...values,
+      words: words === null ? undefined : utf8.decode(words),
+      service: cluster,
+      contact,
+    };
+    return {
+      notice: notice.leaf,
+      topic: notice.kind,
+      values,
+      ...bareMessageOf(notice.kind, language, shown),
+    };
+  }
+
+  #nameOf(id: string): string | undefined {
+    const device = this.#deps.authority.device(id);
+    return device === undefined ? undefined : parseIdentity(device.identity).name;
+  }
+
+  #record(leaf: number, done: Done<CborMap | null>): void {
+    this.#deps.leaf(leaf, (bytes) => {
+      const record = bytes === null ? null : parse(() => decode(bytes));
+      done(record?.ok === true && isMap(record.value) ? record.value : null);
+    });
+  }
+
+  #body(hash: Uint8Array | null, done: Done<Uint8Array | null>): void {
+    if (hash === null) done(null);
+    else this.#deps.body(hash, (body) => done(body?.bytes ?? null));
+  }
+}
+
+/** Creates a renderer that always reads the node's current components. */
+export const createNoticeRenderer = ({ env, options, faults, components }: NodeContext): NoticeRenderer =>
+  new NoticeRenderer({
+    cluster: options.genesis.clusterId,
+    faults,
+    authority: {
+      device: (id) => components().authority.device(id),
+      noticeText: (...which) => components().authority.noticeText(...which),
+    },
+    leaf: (index, done) => components().ledger.leaf(index, (_error, bytes) => done(bytes ?? null)),
+    body: (hash, done) => env.storage.ledger.readBody(hash, (_error, body) => done(body ?? null)),
+    catchUp: () => components().catchUp,
+    leapTable: options.notices?.leapTable ?? (() => builtinLeapTable),
+    contact: options.notices?.contact ?? undefined,
+  });
+
+/** The hash of a text that a person wrote to subscribers, or null. Other bodies are not meant for subscribers. */
+function textHashOf(behind: CborMap | null): Uint8Array | null {
+  return recordAs('noticeOrder', behind)?.details ?? null;
+}

@@ -1,0 +1,25 @@
+/**
+ * Apply takes a failed audit for fresh while its checkpoint is recent, and then measures its tokens against cluster time. If all sites stopped
+ * before the next record, that checkpoint is recent again after the outage, and the TSA would seem to be behind by the whole outage.
+ *
+ * Invariant: an old failure is proposed only when apply will record it as delayed, under its own date.
+ *
+ *   true time    ─ checkpoint ── fail, all sites stop ── … ── sites start ── two minutes ── delayedFailure
+ *   recent          [───────────────────────────────────────────────────────────────]
+ */
+
+import type { Command, Happened } from '../../../state-machine/commands/commands.js';
+import { MAX_RECORDING_DELAY } from '../../../evidence/doubts/written-times.js';
+import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
+
+/** @param recentFrom the size of the smallest checkpoint that is recent */
+export function wouldPassForFresh(
+  command: Command,
+  happened: Happened,
+  now: Happened,
+  recentFrom: number,
+): boolean {
+  const note = command.kind === 'tokenFailure' ? command.facts.tokenAudit?.checkpoint : undefined;
+  if (note === undefined || now.latest - happened.earliest <= MAX_RECORDING_DELAY) return false;
+  return (readCheckpoint(note)?.checkpoint.size ?? -1) >= recentFrom;
+}

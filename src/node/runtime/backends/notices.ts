@@ -1,0 +1,40 @@
+/** The part of the admin backend that lists subscribers and the notices addressed to them. */
+
+import { subscriberStateOf } from '../../../state-machine/subscribers/subscribers.js';
+import type { NodeCore } from '../../core/node.js';
+import type { AdminBackend, SubscriberView } from '../../../rpc/backend.js';
+import { stillFetching } from '../monitors/history-copies.js';
+import { RpcError } from '../../../platform/wire/rpc-error.js';
+
+export const createNoticeBackend = (
+  core: NodeCore,
+): Pick<AdminBackend, 'subscribers' | 'notices' | 'notice'> => ({
+  subscribers: () => subscribersOf(core),
+  notices: (subscriber, count) => core.authority.notices(subscriber, count),
+  notice: async (leaf, subscriber) => {
+    const { authority, noticeRenderer } = core;
+    const hash = subscriber === null ? null : (authority.subscribers().get(subscriber)?.details ?? null);
+    const to = await new Promise<Parameters<typeof noticeRenderer.write>[1]>((resolve) =>
+      noticeRenderer.details(hash, resolve),
+    );
+    const rendered = await new Promise<Parameters<Parameters<typeof noticeRenderer.write>[2]>[0]>((resolve) =>
+      noticeRenderer.write(leaf, to, resolve),
+    );
+    if (rendered !== null) return rendered;
+    if (noticeRenderer.isFetching) throw stillFetching(core);
+    throw new RpcError(
+      'NOT_FOUND',
+      `the record at leaf ${leaf} is not a notice; taactl notice list shows them`,
+    );
+  },
+});
+
+function subscribersOf({ authority }: NodeCore): readonly SubscriberView[] {
+  const known = authority.subscribers();
+  const devices = new Map<string, string[]>();
+  for (const { id, subscriber } of authority.devices())
+    devices.set(subscriber, [...(devices.get(subscriber) ?? []), id]);
+  return [...new Set([...known.keys(), ...devices.keys()])]
+    .sort()
+    .map((id) => ({ ...subscriberStateOf(known, id), id, devices: devices.get(id) ?? [] }));
+}

@@ -1,0 +1,145 @@
+/**
+ * The note that a node's safe was filled and read back, and with what. Filling needs no log and records nothing, so the next backup reports
+ * the copy. The note lies beside the configuration, because the data directory may not exist yet.
+ */
+
+import { readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { bytesOf } from '../../../base/bytes.js';
+import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
+import { checksumOf } from '../../../platform/files/checksums.js';
+import { pemContents } from '../../../platform/pki/pem.js';
+import { KEYS, type KeyCopies } from './keys.js';
+import { lastBackupsFile, writeLastBackupsFile } from './last-runs.js';
+import type { AccessHashes, UsedAccess } from './offsite-access.js';
+
+export type KeyName = (typeof KEYS)[number];
+
+export interface CopiedKeys {
+  /** `checksumAt` of each file that was copied, by path. */
+  readonly checksums: Readonly<Record<string, string | null>>;
+  /** The checksum of each public key. Absent in a note of release 0.8.0. */
+  readonly publicKeys?: Readonly<Partial<Record<KeyName, string>>>;
+}
+
+export interface FilledSafe extends CopiedKeys {
+  readonly node: string;
+  /** False if the log key is on a token without a spare. */
+  readonly hasLogKey: boolean;
+  /** Absent in a note of release 0.8.0. */
+  readonly offsite?: {
+    /** Null if the site had no off-site backup. */
+    readonly hashes: AccessHashes | null;
+    /** The operator was asked to put restic's password into the safe by hand. */
+    readonly hasOutsidePassword: boolean;
+    /** `usedMs` of the last run before the filling. That run may have had an earlier access. */
+    readonly lastRunMs: number | null;
+  };
+}
+
+export interface SafeNote extends FilledSafe {
+  /** POSIX milliseconds. */
+  readonly filledMs: number;
+  /** The files that have changed since they were copied. */
+  readonly changedFiles: readonly string[];
+}
+
+const noteFile = (configFile: string): string => join(dirname(configFile), 'safe-filled.json');
+/** Left by a backup that has copied the keys, as in a container. */
+const KEYS_IN_BACKUP = 'keys-copied';
+
+/** When /etc/taad-offsite.env was written, for the node in /etc/taad. The node cannot read that file. Null if there is none. */
+export function accessFileWrittenMs(configFile: string): number | null {
+  try {
+    return statSync(`${dirname(resolve(configFile))}-offsite.env`).mtimeMs;
+  } catch {
+    return null;
+  }
+}
+
+/** Null if the file cannot be read. */
+export function checksumAt(file: string): string | null {
+  try {
+    return checksumOf(readFileSync(file));
+  } catch {
+    return null;
+  }
+}
+
+/** @param others the further files that were copied */
+export function describeCopy(
+  keyDirectory: string,
+  keys: KeyCopies,
+  others: readonly string[] = [],
+): CopiedKeys {
+  const files = [...KEYS.map((name) => join(keyDirectory, `${name}.key`)), ...others];
+  const publicKeys = KEYS.flatMap((name) =>
+    pemContents(Buffer.from(keys.get(`${name}.pub`) ?? []).toString(), 'PUBLIC KEY').map(
+      (spki) => [name, checksumOf(spki)] as const,
+    ),
+  );
+  return {
+    checksums: Object.fromEntries(files.map((file) => [file, checksumAt(file)])),
+    publicKeys: Object.fromEntries(publicKeys),
+  };
+}
+
+export const writeSafeNote = (configFile: string, filled: FilledSafe): Promise<void> =>
+  writeFileAtomically(noteFile(configFile), bytesOf(`${JSON.stringify(filled)}\n`));
+
+export const noteKeysInBackup = (dataDirectory: string, filled: FilledSafe): Promise<void> =>
+  writeLastBackupsFile(dataDirectory, KEYS_IN_BACKUP, bytesOf(`${JSON.stringify(filled)}\n`));
+
+/** Null if the note is missing or damaged, or was left by another node. */
+export const readSafeNote = (configFile: string, node: string): SafeNote | null =>
+  readNote(noteFile(configFile), node);
+
+export const readKeysInBackup = (dataDirectory: string, node: string): SafeNote | null =>
+  readNote(lastBackupsFile(dataDirectory, KEYS_IN_BACKUP), node);
+
+function readNote(path: string, node: string): SafeNote | null {
+  try {
+    const filled = JSON.parse(readFileSync(path, 'utf8')) as FilledSafe;
+    // A file that this process cannot see, such as a credential of the node's unit, has not changed for that reason.
+    const changedFiles = Object.entries(filled.checksums).flatMap(([file, sum]) =>
+      (checksumAt(file) ?? sum) === sum ? [] : file,
+    );
+    return filled.node === node ? { ...filled, filledMs: statSync(path).mtimeMs, changedFiles } : null;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * The keys that have been replaced since they were copied.
+ * @param inUse the public keys, where known. With them, a file that has only got another passphrase is not taken for a new key.
+ */
+export const replacedKeys = (
+  { checksums, changedFiles, publicKeys = {} }: SafeNote,
+  inUse: Readonly<Partial<Record<KeyName, Uint8Array | undefined>>> = {},
+): readonly KeyName[] =>
+  KEYS.filter((name) => {
+    const spki = inUse[name];
+    const isSame = spki !== undefined && checksumOf(spki) === publicKeys[name];
+    // A file that the configuration names may have the same name, but lies in another directory.
+    const isKeyFile = (file: string): boolean =>
+      basename(file) === `${name}.key` && join(dirname(file), 'issuing.key') in checksums;
+    return !isSame && changedFiles.some(isKeyFile);
+  });
+
+/** What the safe lacks of the access with these hashes, in words. Null if it lacks nothing. */
+export function lackedAccess(inSafe: AccessHashes | null, present: AccessHashes): string | null {
+  if (inSafe?.repository !== present.repository) return 'the access to the present off-site repository';
+  return inSafe.credentials === present.credentials ? null : NEW_CREDENTIALS;
+}
+
+const NEW_CREDENTIALS = 'the present password or credentials of the off-site repository';
+
+/** Like `lackedAccess`, for the access of the last off-site run. Where the safe has no hash to compare, dates decide. */
+export function lackedAccessOfRun({ offsite, filledMs }: SafeNote, run: UsedAccess): string | null {
+  if (offsite === undefined)
+    return Math.max(run.keyMadeMs, run.changedMs) > filledMs ? NEW_CREDENTIALS : null;
+  if (run.usedMs === offsite.lastRunMs) return null;
+  const hasNewPassword = offsite.hasOutsidePassword && run.keyMadeMs > filledMs;
+  return lackedAccess(offsite.hashes, run) ?? (hasNewPassword ? NEW_CREDENTIALS : null);
+}

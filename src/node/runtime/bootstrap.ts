@@ -1,0 +1,93 @@
+/** The first stage of a node's start: genesis, keys, data directory and clock. Everything is checked before it is opened. */
+
+import { join } from 'node:path';
+import { policyOfGenesis } from '../../state-machine/policy.js';
+import { startClock, type BoundLimits, type ClockService } from '../../clock/index.js';
+import { makeDirectory } from '../../platform/files/atomic-file.js';
+import type { DataDirectory } from '../store/index.js';
+import type { LeapTable } from '../../base/time/leap-table.js';
+import type { Logger } from '../core/environment.js';
+import { limitsOf } from './timekeeping/policy-limits.js';
+import { bufferClockEvents } from './timekeeping/records.js';
+import type { NodeConfig } from './config/index.js';
+import { openCredentials } from './keys/credentials.js';
+import { credentialsFingerprint } from './keys/credentials-renewal.js';
+import { readGenesis, requireConfigFitsGenesis } from './config/genesis-file.js';
+import type { LastExitFile } from './process/last-exit.js';
+import { readLeapList, readLeapListCopy } from './timekeeping/leap-list.js';
+import { isSalvaged } from '../store/damage/rebuild.js';
+import { Suspicions } from './integrity/suspicions.js';
+import { probeListeners } from './config/port-check.js';
+import { hasRunBefore, openStore } from './node-store.js';
+
+export interface BootstrapOptions {
+  readonly config: NodeConfig;
+  /** Records how this process ends, where possible. */
+  readonly lastEnd: LastExitFile;
+  /** Writes one line of JSON for each log event. */
+  readonly logger: Logger;
+}
+
+export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOptions) {
+  const { genesisBytes, genesis: verified } = readGenesis(config);
+  requireConfigFitsGenesis(config, verified);
+  const { genesis } = verified;
+  // Fingerprint the credential files before reading them, so that no later change is missed.
+  const contents = await credentialsFingerprint(config);
+  const { keys, tls } = openCredentials(config, genesis);
+  const configuredList = readLeapList(config.clock.leapSeconds);
+  const suspicions = new Suspicions(logger);
+  const store = await openStore(config, verified, genesisBytes, logger, suspicions);
+  suspicions.isSalvaged = isSalvaged(store.directory);
+  const leapList = readLeapListCopy(store.directory.clock) ?? configuredList;
+  const howItEnded = lastEnd.begin();
+  if (howItEnded !== null)
+    logger.notify({ severity: 'info', code: 'LAST_END', message: `the last process ended ${howItEnded}` });
+  await probeListeners(config.listen);
+  const firstLimits = limitsOf(policyOfGenesis(genesis.policy, genesis.lab));
+  const clock = await startNodeClock(config, store, leapList, firstLimits);
+  const clockEvents = bufferClockEvents(clock);
+  const genesisHash = verified.hash;
+  return {
+    genesis,
+    genesisBytes,
+    genesisHash,
+    keys,
+    tls,
+    contents,
+    leapList,
+    store,
+    suspicions,
+    howItEnded,
+    clock,
+    clockEvents,
+  };
+}
+
+export type Bootstrap = Awaited<ReturnType<typeof bootstrapNode>>;
+
+async function startNodeClock(
+  config: NodeConfig,
+  store: DataDirectory,
+  list: LeapTable,
+  limits: BoundLimits,
+): Promise<ClockService> {
+  await makeDirectory(store.directory.clock);
+  const chronyd = config.clock.hostClock?.chronyd;
+  return startClock({
+    sources: config.clock.sources,
+    profile: config.clock.profile,
+    limits,
+    rho: { floorPpb: BigInt(config.clock.rhoFloorPpb) },
+    // The clock has persisted the operators' entries, and the log supplies them again later.
+    leap: { list, entries: [] },
+    memoryPath: join(store.directory.clock, 'memory'),
+    hasRunBefore: await hasRunBefore(store),
+    hostChronyd: chronyd === undefined ? null : { address: chronyd.host, port: chronyd.port },
+    peering: {
+      listen: config.listen.peerClock,
+      peers: config.peers.map(({ node, clock }) => ({ name: node, votes: true, ...clock })),
+      votes: true,
+    },
+  });
+}

@@ -1,0 +1,100 @@
+/** Sets up the delivery of notices: connects the dispatcher to the node and to the configured transports. */
+
+import { noticeTime } from '../../../state-machine/subscribers/outbox.js';
+import type { StateMachine } from '../../../state-machine/api.js';
+import type { Logger } from '../../core/environment.js';
+import type { NodeCore } from '../../core/node.js';
+import type { MailTestResult } from '../../../rpc/backend.js';
+import { formatUtcOf } from '../../../base/time/utc-label.js';
+import { noticeConfigWarnings, type NoticeConfig } from '../config/notices.js';
+import { MailAccountCheck } from './account-check.js';
+import { ReportAttachments } from './report-attachments.js';
+import { Dispatcher, type DispatcherHost } from './dispatcher.js';
+import { sendTestMail } from './mail-test.js';
+import { SmtpTransport } from './smtp.js';
+import { WebhookTransport } from './webhook.js';
+
+export interface Delivery {
+  /** For `taactl status`: insecure settings and, on the leader, why notices are waiting. */
+  readonly warnings: readonly string[];
+  /** @param to null for the sender's own address */
+  testMail(to: string | null): Promise<MailTestResult>;
+  close(): void;
+}
+
+export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, logger: Logger): Delivery {
+  const { smtp, issuer } = config;
+  const { genesis, node, environment } = core.options;
+  const { clusterId: cluster } = genesis;
+  const webhook = new WebhookTransport({
+    cluster,
+    node,
+    sign: (message) =>
+      new Promise((resolve, reject) => {
+        core.signer.signWebhook(message, (error, signature) => {
+          if (signature === undefined) reject(error ?? new Error('the log key did not sign'));
+          else resolve(signature);
+        });
+      }),
+    now: () => formatUtcOf(environment.clockReading()),
+    ca: config.webhook.ca,
+    variables: process.env,
+  });
+  const reports = new ReportAttachments(core, issuer ?? cluster);
+  const email = smtp === null ? null : new SmtpTransport(smtp, cluster);
+  const dispatcher = new Dispatcher(createDispatcherHost(core, reports), { email, webhook }, logger);
+  const account = smtp === null ? null : new MailAccountCheck(smtp, logger);
+  const weaknesses = noticeConfigWarnings(config);
+  for (const message of weaknesses) logger.notify({ severity: 'warning', code: 'MAIL_WITHOUT_TLS', message });
+  return {
+    get warnings() {
+      return [...weaknesses, ...dispatcher.warnings];
+    },
+    testMail: async (to) => {
+      const result = await sendTestMail(smtp, { cluster, node }, to);
+      if (result.problem === '') {
+        account?.passed();
+        dispatcher.retryNow('email');
+      }
+      return { ...result, warnings: [...weaknesses] };
+    },
+    close: () => {
+      account?.close();
+      dispatcher.close();
+    },
+  };
+}
+
+const createDispatcherHost = (core: NodeCore, reports: ReportAttachments): DispatcherHost => ({
+  faults: core.faults,
+  isLeader: () => !core.impairments().includes('SHUTTING_DOWN') && core.raft.status().role === 'leader',
+  subscribers: () => core.authority.subscribers(),
+  newest: () => core.authority.notices(null, 1)[0]?.leaf,
+  numberOf: (leaf) => core.authority.noticeNumber(leaf),
+  mailbox: (subscriber) => core.authority.mailbox(subscriber),
+  details: (hash) => new Promise((resolve) => core.noticeRenderer.details(hash, resolve)),
+  write: (notice, to) => new Promise((resolve) => core.noticeRenderer.write(notice, to, resolve)),
+  files: (rendered, to) => reports.filesOf(rendered, to),
+  close: () => reports.close(),
+  record: (results) =>
+    new Promise((resolve) =>
+      core.nodeCommands.noticesSent(results, ({ status }) =>
+        resolve(status === 'accepted' || status === 'refused'),
+      ),
+    ),
+});
+
+/**
+ * The age of the oldest notice that is still queued for a contact, in ns; 0 if there is none. It comes from replicated state, so it is the
+ * same on every node and survives restarts and changes of leader.
+ */
+export function oldestWaitingAge(
+  stateMachine: Pick<StateMachine, 'subscribers' | 'mailbox'>,
+  now: bigint,
+): bigint {
+  let oldest = now;
+  for (const subscriber of stateMachine.subscribers().keys())
+    for (const [first] of stateMachine.mailbox(subscriber).contacts)
+      if (first !== undefined && noticeTime(first) < oldest) oldest = noticeTime(first);
+  return now - oldest;
+}

@@ -1,0 +1,123 @@
+/**
+ * Classifies failed SMTP submissions. A 5xx reply alone does not mean that the recipient is wrong: servers answer the same way when the
+ * operator's account is not authenticated, may not relay, or is over its quota. So retries stop only if the command was RCPT TO and the
+ * reply is about the recipient. In every doubtful case the notice waits, and an alarm is raised.
+ */
+
+import { NamedFileError } from '../../../platform/files/named-file.js';
+import { addressText } from '../../../platform/wire/host-port.js';
+import { ConfigError } from '../../../platform/program/config-section.js';
+import type { SmtpConfig } from '../config/notices.js';
+import { errorText, networkErrorSummary } from './network-errors.js';
+import { TokenError } from './oauth2.js';
+import type { DeliveryAttempt } from './transport.js';
+
+/** What nodemailer adds to an error. */
+interface SmtpError {
+  readonly code?: string;
+  /** The stage: CONN, EHLO, STARTTLS, AUTH …, MAIL FROM, RCPT TO or DATA. Absent if no connection was tried. */
+  readonly command?: string;
+  readonly response?: string;
+  readonly responseCode?: number;
+}
+
+/**
+ * Enhanced status codes of a bad destination (RFC 3463 §3.2 and §3.3, RFC 7505): no such mailbox, no such system, bad syntax, ambiguous,
+ * moved, null MX, disabled. 5.1.7 and 5.1.8 are about the sender, and a full mailbox (5.2.2) may be emptied.
+ */
+const BAD_RECIPIENT = ['5.1.1', '5.1.2', '5.1.3', '5.1.4', '5.1.6', '5.1.10', '5.2.1'];
+/** For servers without enhanced status codes, whose 550 also stands for "relay not permitted". */
+const UNKNOWN_RECIPIENT =
+  /(no such|unknown|invalid) (user|mailbox|recipient)|(user|recipient) (unknown|not found)/i;
+
+const enhancedCode = (response: string): string | undefined =>
+  /^\d{3}[ -](\d\.\d{1,3}\.\d{1,3})\b/.exec(response)?.[1];
+
+/** The status codes of a reply, such as `250 2.1.5`. The text after them repeats addresses, and must stay out of the log. */
+export const statusCodes = (response: string): string =>
+  [/^\d{3}/.exec(response)?.[0], enhancedCode(response)].filter(Boolean).join(' ');
+
+const withoutAddresses = (text: string): string => text.replace(/[^\s<>]{1,64}@[^\s<>]+/g, '…');
+
+function isBadRecipient(response: string): boolean {
+  const text = withoutAddresses(response);
+  // Postfix and Exim report a rejected sender only at RCPT TO, sometimes with the code or the words for an unknown recipient.
+  if (/\bsender\b/i.test(text)) return false;
+  const code = enhancedCode(response);
+  return code === undefined ? UNKNOWN_RECIPIENT.test(text) : BAD_RECIPIENT.includes(code);
+}
+
+/** The sending limit, no right to send as that address, and failed authentication: a smaller message would fare no better. */
+const ACCOUNT_FAULTS = ['5.4.5', '5.2.252', '5.7.8', '5.7.30', '5.7.57', '5.7.60', '5.7.139'];
+
+/** Whether the message may pass without its attachments: it is too large, or a content filter or an unnamed policy rejects it. */
+export function isContentRejected(error: unknown): boolean {
+  const { code, response = '', responseCode = 0 } = error as SmtpError;
+  return code === 'EMESSAGE' && responseCode >= 500 && !ACCOUNT_FAULTS.includes(enhancedCode(response) ?? '');
+}
+
+/** The first match names the remedy. */
+const remedies: readonly (readonly [RegExp, string])[] = [
+  [/token endpoint/, 'check notices.smtp.oauth2, and whether the client secret has expired'],
+  [/\b5\.7\.(30|139)\b/, 'this server may no longer accept passwords; see notices.smtp.oauth2'],
+  [/^unknown CA/, 'if a private CA issued its certificate, name that CA in notices.smtp.ca'],
+  [/^certificate/, 'notices.smtp.server must be a name in a valid certificate of the server'],
+  [
+    /^TLS failure|to STARTTLS/,
+    'notices.smtp.tls is usually starttls for port 587, and implicit for port 465',
+  ],
+  [/to (EHLO|HELO)/, 'set notices.smtp.greeting to a name that the server accepts'],
+  [/\b5\.4\.5\b/, 'the mail account has reached its sending limit'],
+  [/to AUTH|^530|\b5\.7\.57\b/, 'check the account in notices.smtp.accountFile or notices.smtp.oauth2'],
+  [/^5/, 'check that the mail account may send as notices.smtp.sender, and to other domains'],
+];
+
+function describe(error: unknown, { server }: SmtpConfig, recipient: string): string {
+  const { command, response } = error as SmtpError;
+  const stage = command === 'CONN' ? '' : ` to ${command ?? ''}`;
+  // The address is redacted, because it can be erased from the cluster but not from log output.
+  const quoted = errorText((response ?? errorText(error)).replaceAll(recipient, '…'));
+  const what = response === undefined ? `cannot be used (${quoted})` : `answers "${quoted}"${stage}`;
+  const summary = response === undefined ? networkErrorSummary(error) : statusCodes(response);
+  const remedy = remedies.find(([pattern]) => pattern.test(`${summary} ${what}`))?.[1];
+  return `the mail server ${addressText(server)} ${what}${remedy === undefined ? '' : `; ${remedy}`}`;
+}
+
+export function classifySmtpError(
+  error: unknown,
+  config: SmtpConfig,
+  recipient: string,
+):
+  | Exclude<DeliveryAttempt, { kind: 'delivered' | 'refused' }>
+  | { kind: 'refused'; reply: string; cause: string } {
+  const { command, response = '', responseCode = 0 } = error as SmtpError;
+  const cause = describe(error, config, recipient);
+  const codes = statusCodes(response);
+  const isPermanent = responseCode >= 500;
+  // 421 closes the connection, whatever the command was (RFC 5321 §3.8).
+  if ((command === 'RCPT TO' || command === 'DATA') && responseCode !== 421) {
+    if (!isPermanent) return { kind: 'deferred', reply: codes, cause };
+    if (command === 'RCPT TO' && isBadRecipient(response)) return { kind: 'refused', reply: codes, cause };
+    return { kind: 'blocked', reply: `mail server ${codes}`, cause };
+  }
+  if (error instanceof TokenError)
+    return {
+      kind: 'unavailable',
+      isPermanent: error.isPermanent,
+      reply: 'mail server: no OAuth token',
+      cause,
+    };
+  if (command === undefined && isAboutFile(error))
+    return { kind: 'unavailable', isPermanent: true, reply: 'mail server misconfigured', cause };
+  const summary = codes === '' ? networkErrorSummary(error) : codes;
+  const isCertificate = /certificate|CA/.test(summary);
+  return {
+    kind: 'unavailable',
+    isPermanent: isPermanent || isCertificate,
+    reply: `mail server ${summary}`,
+    cause,
+  };
+}
+
+const isAboutFile = (error: unknown): boolean =>
+  error instanceof NamedFileError || error instanceof ConfigError;

@@ -1,0 +1,46 @@
+/** Counts the TSAs by state for the metrics: how many may issue according to the log, and why the others may not. */
+
+import type { StateMachine } from '../../../state-machine/api.js';
+import type { DeviceCondition } from '../../../state-machine/audits/conditions.js';
+import {
+  conditionFactsOf,
+  conditionOf,
+  isCertified,
+} from '../../../state-machine/audits/device-condition.js';
+
+/** The values of the metric's label. Each stands for several conditions. */
+export const deviceStates = ['certified', 'expired', 'failed', 'stopped', 'new'] as const;
+type DeviceState = (typeof deviceStates)[number];
+
+export interface DeviceCounts {
+  readonly states: Readonly<Record<DeviceState, number>>;
+  /** Age of the oldest certificate whose lease runs. Unit: ns. Null if there is none. */
+  readonly oldestCertificate: bigint | null;
+  /** The hashes in the token lists of each device that has had a recording unit. */
+  readonly recordedTokens: Readonly<Record<string, number>>;
+}
+
+type DeviceAudits = Pick<StateMachine, 'devices' | 'audit' | 'policyFor'>;
+
+/** @param now TAI, ns */
+export function countDevices(stateMachine: DeviceAudits, now: bigint): DeviceCounts {
+  const states = { certified: 0, expired: 0, failed: 0, stopped: 0, new: 0 };
+  let oldestCertificate: bigint | null = null;
+  const recordedTokens: Record<string, number> = {};
+  for (const device of stateMachine.devices()) {
+    if (device.tokenLog !== undefined) recordedTokens[device.id] = device.tokenLog.count;
+    const facts = conditionFactsOf(stateMachine, device);
+    const state = isCertified(facts, now) ? 'certified' : labelOf(conditionOf(facts, now));
+    const age = now - (facts.certified?.at ?? now);
+    states[state]++;
+    if (state === 'certified' && (oldestCertificate === null || age > oldestCertificate))
+      oldestCertificate = age;
+  }
+  return { states, oldestCertificate, recordedTokens };
+}
+
+function labelOf(condition: DeviceCondition): DeviceState {
+  if (condition === 'failed' || condition === 'wrongSigner') return 'failed';
+  if (['compromised', 'held', 'stopped', 'suspended'].includes(condition)) return 'stopped';
+  return condition === 'new' ? 'new' : 'expired';
+}

@@ -1,0 +1,93 @@
+/**
+ * Whether the safe would still bring this node back. Only a change of the keys or of the access to the off-site backup is worth a trip to
+ * the vault. All other files can be written again after a recovery, so their changes are a note.
+ */
+
+import type { Logger } from '../../core/environment.js';
+import { CheckAlarm } from '../../core/health/check-alarm.js';
+import { readUsedAccess } from '../backup/offsite-access.js';
+import {
+  accessFileWrittenMs,
+  lackedAccessOfRun,
+  readKeysInBackup,
+  readSafeNote,
+  replacedKeys,
+  type SafeNote,
+} from '../backup/safe-note.js';
+
+const CHECK_MS = 5_000;
+const FILL = 'run sudo taad fill-safe there (docs/guides/backup.md)';
+
+export interface SafeMonitorOptions {
+  readonly configFile: string;
+  readonly dataDirectory: string;
+  readonly node: string;
+  readonly publicKeys: () => Parameters<typeof replacedKeys>[1];
+  /** A closed cluster is never recovered, and its keys are to be destroyed. */
+  readonly isClosed: () => boolean;
+  readonly logger: Logger;
+}
+
+export class SafeMonitor {
+  readonly #options: SafeMonitorOptions;
+  readonly #timer = setInterval(() => this.check(), CHECK_MS);
+  readonly #stale: CheckAlarm;
+  readonly #unchecked: CheckAlarm;
+  #note: SafeNote | null = null;
+  #notes: readonly string[] = [];
+
+  constructor(options: SafeMonitorOptions) {
+    this.#options = options;
+    this.#stale = new CheckAlarm('SAFE_STALE', options.logger, 'warning');
+    this.#unchecked = new CheckAlarm('SAFE_UNCHECKED', options.logger, 'note');
+    this.check();
+  }
+
+  /** Null if the safe of this node was never filled. */
+  get note(): SafeNote | null {
+    return this.#note;
+  }
+
+  get notes(): readonly string[] {
+    return this.#notes;
+  }
+
+  check(): void {
+    const { configFile, dataDirectory, node, publicKeys, isClosed } = this.#options;
+    this.#note = readSafeNote(configFile, node);
+    const safe = isClosed() ? null : this.#note;
+    const copy = isClosed() ? null : (safe ?? readKeysInBackup(dataDirectory, node));
+    const keys = copy === null ? [] : replacedKeys(copy, publicKeys());
+    const run = readUsedAccess(dataDirectory);
+    const access = safe === null || run === null ? null : lackedAccessOfRun(safe, run);
+
+    const copyAgain = safe === null ? 'run taad backup with --keys-passphrase-file FILE' : FILL;
+    this.#stale.update(
+      keys.length === 0
+        ? null
+        : `the safe lacks the present ${keys.map((name) => `${name}.key`).join(' and ')}, which a restored node would need; ${copyAgain}`,
+      'keys',
+    );
+    this.#stale.update(
+      access &&
+        `the safe lacks ${access}, so it could not open the backup. The safe takes the access from /etc/taad-offsite.env; ${FILL}`,
+      'off-site',
+    );
+    const isCurrent = safe !== null && keys.length === 0 && access === null;
+    const mayBeStale =
+      isCurrent && safe.offsite === undefined && (accessFileWrittenMs(configFile) ?? 0) > safe.filledMs;
+    this.#unchecked.update(
+      mayBeStale
+        ? `the safe may be stale: /etc/taad-offsite.env has changed since an earlier release filled the safe. Fill it once: ${FILL}`
+        : null,
+    );
+    this.#notes =
+      isCurrent && safe.changedFiles.length > 0
+        ? [`SAFE_BEHIND: the safe has an earlier ${safe.changedFiles.join(', ')}; when convenient, ${FILL}`]
+        : [];
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+}

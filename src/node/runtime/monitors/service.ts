@@ -1,0 +1,188 @@
+/**
+ * Watches the result of all the node's work: whether the TSAs have leases, and whether they can reach each site. This only changes what is
+ * reported. If it made a node unready, a load balancer would keep the TSAs away, and they could never be served again.
+ */
+
+import { calledOff } from '../../core/health/check-alarm.js';
+import {
+  countLeased,
+  findServiceLoss,
+  lastLeases,
+  type DeviceLease,
+  type ServiceLoss,
+} from '../../core/health/service-loss.js';
+import type { NodeCore } from '../../core/node.js';
+import { clockReason, durNs, NS_PER_S, type MonoNs } from '../../../base/time/types.js';
+import {
+  countsFor,
+  isUnreachable,
+  sumTallies,
+  type ReachCounts,
+} from '../../../platform/wire/reach-tally.js';
+import type { FindingBoard } from '../findings/board.js';
+import type { LinkMonitor } from './links.js';
+import type { ReplicationMonitor } from './replication.js';
+
+const CHECK_INTERVAL = durNs(5n * NS_PER_S);
+/** Time for the TSAs to come back after the cluster has started, or after their stop was released. */
+const LOST_AFTER = 30n * NS_PER_S;
+
+const LOST = 'SERVICE_LOST';
+/** A note whose data is the time of the dismissal, so that a restart does not find the same loss again. */
+const DISMISSED = 'SERVICE_LOSS_DISMISSED';
+/** A note about one device, whose data is the time of its shutdown. A restarted node would not apply that record again. */
+const SHUT_DOWN = 'TSA_SHUT_DOWN';
+
+export interface ServiceFigures {
+  /** The devices that should have a lease, and those of them that have one now. */
+  readonly expected: number;
+  readonly leased: number;
+  /** The TSAs that have a session anywhere in the cluster. */
+  readonly connected: number;
+  /** For each member that audits. */
+  readonly reach: readonly (ReachCounts & { readonly node: string })[];
+}
+
+export interface ServiceMonitorOptions {
+  readonly core: NodeCore;
+  readonly findings: Pick<FindingBoard, 'notify' | 'active' | 'onDismissed'>;
+  readonly replication: Pick<ReplicationMonitor, 'impairment'>;
+  readonly links: Pick<LinkMonitor, 'announceReach' | 'peerReach'>;
+}
+
+export class ServiceMonitor {
+  readonly #options: ServiceMonitorOptions;
+  /** The newest cluster time, and when this node first saw it. */
+  #seen: { readonly time: bigint; readonly at: MonoNs };
+  #lostSince: MonoNs | null = null;
+  #cancel: () => void;
+
+  constructor(options: ServiceMonitorOptions) {
+    const { core, findings } = options;
+    const { environment } = core.options;
+    this.#options = options;
+    this.#seen = { time: core.clusterTimeNow, at: environment.mono() };
+    findings.onDismissed((code) => {
+      if (code === LOST) this.#noteDismissal();
+    });
+    this.#cancel = environment.timers.after(durNs(0n), () => this.#check());
+  }
+
+  get figures(): ServiceFigures {
+    const now = this.#now();
+    const leases = lastLeases(this.#options.core.authority, now);
+    return { expected: leases.length, leased: countLeased(leases, now), ...this.#reach() };
+  }
+
+  /** The members that most connected TSAs have tried in vain. */
+  get unreachable(): readonly string[] {
+    const { connected, reach } = this.#reach();
+    return reach.filter((counts) => isUnreachable(counts, connected)).map(({ node }) => node);
+  }
+
+  close(): void {
+    this.#cancel();
+  }
+
+  #reach(): Pick<ServiceFigures, 'connected' | 'reach'> {
+    const { core, links } = this.#options;
+    const tally = sumTallies([core.reach, ...links.peerReach]);
+    const auditing = core.authority.membership().current.members.filter(({ kind }) => kind === 'full');
+    return {
+      connected: tally.connected,
+      reach: auditing.map(({ id }) => ({ node: id, ...countsFor(tally, id) })),
+    };
+  }
+
+  /** A lower bound in TAI ns. Cluster time stands still while no clock serves, but leases end all the same. */
+  #now(): bigint {
+    const { clusterTimeNow: time, options } = this.#options.core;
+    const mono = options.environment.mono();
+    if (time !== this.#seen.time) this.#seen = { time, at: mono };
+    const carried = time + (mono - this.#seen.at);
+    const { state, earliest } = options.environment.clockReading();
+    return clockReason(state) === null ? earliest : carried;
+  }
+
+  #check(): void {
+    const { core, links, replication } = this.#options;
+    this.#cancel = core.options.environment.timers.after(CHECK_INTERVAL, () => this.#check());
+    links.announceReach(core.reach);
+    const now = this.#now();
+    // A node that is cut off sees every lease end, although the other nodes may renew them.
+    const isBehind = core.impairments().some((reason) => BEHIND.includes(reason));
+    if (isBehind || replication.impairment !== null) this.#lostSince = null;
+    else if (!core.work().apply.isWaiting) this.#judge(now);
+  }
+
+  #judge(now: bigint): void {
+    const { core, findings } = this.#options;
+    const leases = this.#withoutShutDown(lastLeases(core.authority, now));
+    const [dismissal] = findings.active(DISMISSED);
+    const [raised] = findings.active(LOST);
+    if (dismissal !== undefined && findServiceLoss(leases, now) === null)
+      findings.notify(calledOff(DISMISSED));
+    const loss = findServiceLoss(leases, now, BigInt(dismissal?.data[0] ?? 0));
+    if (loss === null) {
+      this.#lostSince = null;
+      if (raised !== undefined) findings.notify(calledOff(LOST));
+      return;
+    }
+    const mono = core.options.environment.mono();
+    this.#lostSince ??= mono;
+    const message = describeLoss(loss);
+    if (mono - this.#lostSince >= LOST_AFTER && message !== raised?.message)
+      findings.notify({ severity: 'alarm', code: 'SERVICE_LOST', message });
+  }
+
+  /** A TSA that its owner has shut down has not lost the service. Each such TSA is a note until it connects or is certified again. */
+  #withoutShutDown(leases: readonly DeviceLease[]): readonly DeviceLease[] {
+    const { core, findings } = this.#options;
+    const noted = new Map(findings.active(SHUT_DOWN).map(({ about, data }) => [about, BigInt(data[0] ?? 0)]));
+    const running: DeviceLease[] = [];
+    for (const lease of leases) {
+      const { id, identity } = lease.device;
+      const at = core.shutDowns.has(id) ? core.shutDowns.get(id) : noted.get(id);
+      if (at == null || at < lease.from) running.push(lease);
+      else if (!noted.delete(id)) {
+        const message = `${identity} was shut down by its owner, and issues nothing until it is started again`;
+        findings.notify({
+          severity: 'warning',
+          code: 'TSA_SHUT_DOWN',
+          about: id,
+          message,
+          data: [String(at)],
+        });
+      }
+    }
+    for (const id of noted.keys()) findings.notify(calledOff(SHUT_DOWN, id));
+    return running;
+  }
+
+  #noteDismissal(): void {
+    this.#lostSince = null;
+    this.#options.findings.notify({
+      severity: 'warning',
+      code: 'SERVICE_LOSS_DISMISSED',
+      message:
+        'a person has dismissed SERVICE_LOST, but most of those TSAs still have no lease; stop the devices that are gone for good',
+      data: [String(this.#now())],
+    });
+  }
+}
+
+const BEHIND: readonly string[] = [
+  'NO_QUORUM',
+  'CATCHING_UP',
+  'SHUTTING_DOWN',
+  'LOG_SUSPECT',
+  'NOT_A_MEMBER',
+];
+
+function describeLoss({ lost, kept }: ServiceLoss): string {
+  const who =
+    lost === 1
+      ? 'the only TSA has lost its lease'
+      : `${lost} of ${lost + kept} TSAs have lost their leases together`;
+  return `${who}, and may not issue. taactl client list shows since when. Unless taactl doctor names another cause, check that the TSAs run and can reach listen.clients of each site. This finding ends by itself when the TSAs are back`;
+}

@@ -1,0 +1,48 @@
+/** The worker thread that renders one report and exits. A PDF takes seconds, and must not delay heartbeats. */
+
+import { once } from 'node:events';
+import { parentPort, workerData, type MessagePort } from 'node:worker_threads';
+import { decodeReport, reportHash } from '../../../reporting/reports/core/format.js';
+import { csvOf } from '../../../reporting/reports/rendering/csv.js';
+import { madeAt } from '../../../reporting/reports/rendering/figures.js';
+import type { ReportNames } from '../../../reporting/reports/rendering/names.js';
+import { pdfOf } from '../../../reporting/reports/rendering/pdf.js';
+import { reportPage } from '../../../reporting/reports/rendering/report-page.js';
+import type { Language } from '../../../base/language.js';
+import { lowerThreadPriority } from '../process/cpu-priority.js';
+
+/** The worker's input. */
+export interface RenderRequest {
+  readonly file: Uint8Array;
+  readonly language: Language;
+}
+
+/** The worker's first message, which is answered with `ReportNames`. */
+export interface NamesRequest {
+  readonly devices: readonly string[];
+  /** Hashes of the notes' texts. */
+  readonly notes: readonly Uint8Array[];
+}
+
+/** The worker's result. */
+export interface RenderedReport {
+  readonly pdf: Uint8Array;
+  readonly csv: Uint8Array;
+}
+
+/** A low priority, because rendering is not urgent. */
+const NICE = 10;
+
+lowerThreadPriority(NICE);
+const node = parentPort as MessagePort;
+const { file, language } = workerData as RenderRequest;
+const [report, hash] = [decodeReport(file), reportHash(file)];
+node.postMessage({
+  devices: report.content.devices.map(({ device }) => device),
+  notes: report.content.notes.map(({ details }) => details),
+} satisfies NamesRequest);
+const [names] = (await once(node, 'message')) as [ReportNames];
+node.postMessage({
+  pdf: await pdfOf(reportPage(report, hash, names, language), madeAt(report)),
+  csv: new TextEncoder().encode(csvOf(report, hash, names, language)),
+} satisfies RenderedReport);

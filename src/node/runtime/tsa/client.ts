@@ -1,0 +1,230 @@
+/**
+ * Sends time-stamp requests over HTTP or HTTPS (RFC 3161 §3.4). It follows no redirect, limits size and time, and uses the credentials that
+ * are configured for exactly the requested URL.
+ *
+ * Connecting is a step of its own, unlike in ../delivery/http-client.ts, because an audit must send its request at a chosen instant.
+ */
+
+import { once } from 'node:events';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+import { connect as connectTls } from 'node:tls';
+import { httpDetail } from '../../core/token-audits/back-off.js';
+import type {
+  RequestProfile,
+  TsaConnection,
+  TsaProblem,
+  TsaTransport,
+} from '../../core/token-audits/transport.js';
+import { NS_PER_MS, type DurNs } from '../../../base/time/types.js';
+import type { TsaFailure } from '../../../evidence/token/audit.js';
+import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '../../../platform/program/plain-http.js';
+import type { TsaAccess } from '../config/tsa-access.js';
+import { errorText, networkErrorSummary } from '../delivery/network-errors.js';
+import { hostOf, openTunnel, ProxyError, proxyFor, type EnvironmentVariables } from '../delivery/proxy.js';
+import { readTsaCredentials, type TsaCredentials } from './credentials.js';
+
+/** A response with a whole certificate chain has about 10 kB. */
+export const MAX_RESPONSE_BYTES = 256 * 1024;
+
+export class TsaError extends Error {
+  override readonly name = 'TsaError';
+  readonly code: TsaFailure;
+  /** A few words without host names. */
+  readonly detail: string;
+
+  constructor(code: TsaFailure, detail: string, message = detail) {
+    super(message);
+    this.code = code;
+    this.detail = detail;
+  }
+}
+
+/** A connection for one request. Aborting its controller closes it. */
+interface Link {
+  readonly url: URL;
+  readonly socket: Socket;
+  readonly headers: TsaCredentials['headers'];
+}
+
+export class TsaClient implements TsaTransport {
+  readonly #access: readonly TsaAccess[];
+  readonly #variables: EnvironmentVariables;
+  /** By URL. They are read again after every failure, so a corrected file needs no restart. */
+  readonly #credentials = new Map<string, TsaCredentials>();
+  readonly #open = new Set<AbortController>();
+
+  /** @param variables the environment, which may name a proxy for https */
+  constructor(access: readonly TsaAccess[], variables: EnvironmentVariables) {
+    this.#access = access;
+    this.#variables = variables;
+  }
+
+  /** One whole exchange. @param request DER TimeStampReq @returns the body of the response; rejects with a TsaError */
+  async request(url: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+    const controller = this.#newController();
+    try {
+      return await this.#limited(url, controller, timeoutMs, async () =>
+        post(await this.#connect(url, controller.signal), request),
+      );
+    } finally {
+      controller.abort();
+    }
+  }
+
+  profileFor(url: string): RequestProfile | undefined {
+    return this.#access.find((entry) => entry.url === url)?.profile;
+  }
+
+  connect(url: string, timeout: DurNs, done: (result: TsaConnection | TsaProblem) => void): void {
+    const controller = this.#newController();
+    const step = <T>(work: () => Promise<T>): Promise<T> =>
+      this.#limited(url, controller, Number(timeout / NS_PER_MS), work);
+    const connection = (link: Link): TsaConnection => ({
+      exchange: (request, answered) =>
+        void step(() => post(link, request)).then(answered, (error: unknown) => answered(problemOf(error))),
+      close: () => controller.abort(),
+    });
+    void step(() => this.#connect(url, controller.signal)).then(
+      (link) => done(connection(link)),
+      (error: unknown) => done(problemOf(error)),
+    );
+  }
+
+  /** Ends every exchange that is under way. */
+  close(): void {
+    for (const controller of this.#open) controller.abort();
+  }
+
+  #newController(): AbortController {
+    const controller = new AbortController();
+    this.#open.add(controller);
+    controller.signal.addEventListener('abort', () => this.#open.delete(controller));
+    return controller;
+  }
+
+  /** Runs `work` under a timeout. Any failure closes the connection and becomes a TsaError. */
+  async #limited<T>(
+    url: string,
+    controller: AbortController,
+    ms: number,
+    work: () => Promise<T>,
+  ): Promise<T> {
+    const { signal } = controller;
+    const timer = setTimeout(
+      () => controller.abort(new TsaError('TSA_TIMEOUT', `no answer within ${ms} ms`)),
+      ms,
+    );
+    try {
+      return await work();
+    } catch (error) {
+      const failure = tsaErrorOf(signal.reason instanceof TsaError ? signal.reason : error);
+      this.#credentials.delete(url);
+      controller.abort();
+      throw failure;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  async #connect(href: string, signal: AbortSignal): Promise<Link> {
+    const url = new URL(href);
+    const { headers, ca, secureContext } = this.#credentialsFor(url.href);
+    const [host, isTls] = [hostOf(url), url.protocol === 'https:'];
+    const port = Number(url.port || (isTls ? 443 : 80));
+    const proxy = proxyFor(url, this.#variables);
+    const tunnel = proxy === null ? null : closedBy(signal, await openTunnel(proxy, url, { ca, signal }));
+    // Node 24 and 26 hang up on a socket with unread bytes, but do not look inside a plain stream.
+    const route = tunnel === null ? {} : { socket: Duplex.from({ readable: tunnel, writable: tunnel }) };
+    // RFC 6066 §3 allows no IP address as the server name.
+    const servername = isIP(host) === 0 ? host : '';
+    const socket = isTls
+      ? connectTls({ ...route, host, port, servername, secureContext })
+      : connectTcp({ host, port });
+    await once(closedBy(signal, socket), isTls ? 'secureConnect' : 'connect', { signal });
+    socket.setNoDelay(true);
+    return { url, socket, headers };
+  }
+
+  #credentialsFor(url: string): TsaCredentials {
+    const access = this.#access.find((entry) => entry.url === url);
+    if (access === undefined) return {};
+    try {
+      const credentials = this.#credentials.get(url) ?? readTsaCredentials(access);
+      this.#credentials.set(url, credentials);
+      return credentials;
+    } catch (error) {
+      throw new TsaError('TSA_ACCESS_DENIED', 'a file of tsaAccess cannot be used', errorText(error));
+    }
+  }
+}
+
+function closedBy(signal: AbortSignal, socket: Socket): Socket {
+  signal.addEventListener('abort', () => socket.destroy());
+  // An error while the connection waits for its request is found in `socket.errored`.
+  return socket.on('error', () => undefined);
+}
+
+async function post({ url, socket, headers: credentials }: Link, body: Uint8Array): Promise<Uint8Array> {
+  if (!socket.writable) throw socket.errored ?? new Error('the connection was closed before the request');
+  const headers = {
+    Host: url.host,
+    'User-Agent': 'taad',
+    Connection: 'close',
+    'Content-Type': 'application/timestamp-query',
+    'Content-Length': body.length,
+    ...credentials,
+  };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const path = url.pathname + url.search;
+    httpRequest({ createConnection: () => socket, method: 'POST', path, headers }, resolve)
+      .on('error', reject)
+      .on('close', () => reject(new Error('the connection was closed without a response')))
+      .end(body);
+  });
+  const { statusCode: status = 0 } = response;
+  const detail = httpDetail(status, retryAfterSeconds(response));
+  if (status === 401 || status === 403) throw new TsaError('TSA_ACCESS_DENIED', detail);
+  if (status >= 300 && status < 400) throw new TsaError('TSA_HTTP_ERROR', `HTTP ${status}, a redirect`);
+  if (status < 200 || status >= 300) throw new TsaError('TSA_HTTP_ERROR', detail);
+  const parts: Buffer[] = [];
+  let length = 0;
+  for await (const part of response as AsyncIterable<Buffer>) {
+    parts.push(part);
+    length += part.length;
+    if (length > MAX_RESPONSE_BYTES) throw new TsaError('TSA_BAD_RESPONSE', 'the response exceeds 256 KiB');
+  }
+  return new Uint8Array(Buffer.concat(parts));
+}
+
+/** `Retry-After` holds seconds or a date (RFC 9110 §10.2.3). A date is compared with the server's own, since its clock may be wrong. */
+function retryAfterSeconds({
+  headers: { 'retry-after': value = '', date = '' },
+}: IncomingMessage): number | null {
+  const untilDate = value.endsWith(' GMT')
+    ? (Date.parse(value) - (Date.parse(date) || Date.now())) / 1_000
+    : 0;
+  const seconds = /^\d+(\.\d+)?$/.test(value) ? Number(value) : untilDate;
+  return seconds > 0 ? Math.ceil(seconds) : null;
+}
+
+function tsaErrorOf(error: unknown): TsaError {
+  if (error instanceof TsaError) return error;
+  const message = errorText(error);
+  if (error instanceof ProxyError) return new TsaError('TSA_UNREACHABLE', error.reply, message);
+  if (/alert (certificate|bad certificate|unknown ca|access denied)/.test(message))
+    return new TsaError('TSA_ACCESS_DENIED', 'the TLS client certificate is missing or refused', message);
+  if (isAnsweredWithoutTls(error))
+    return new TsaError('TSA_UNREACHABLE', 'no TLS at https URL', ANSWERED_WITHOUT_TLS);
+  if (message.startsWith('Parse Error'))
+    return new TsaError('TSA_BAD_RESPONSE', 'the response is not HTTP', message);
+  const summary = networkErrorSummary(error);
+  const remedy = summary === 'unknown CA' ? '; if you trust its CA, name it as "ca" in tsaAccess' : '';
+  return new TsaError('TSA_UNREACHABLE', summary, message + remedy);
+}
+
+function problemOf(error: unknown): TsaProblem {
+  const { code, detail, message } = tsaErrorOf(error);
+  return { failure: code, detail, cause: message };
+}

@@ -1,0 +1,175 @@
+/** The data for the compliance table, from a running cluster or a copied data directory. Both give the same result. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ExportSource } from './export/write.js';
+import { hexOf } from '../../base/bytes.js';
+import { conditionFactsIn } from '../cluster-client/device-condition.js';
+import { type ClusterFacts, factsOf } from '../../reporting/compliance/core/cluster-facts.js';
+import { type FindRecords, gather } from '../../reporting/compliance/gather.js';
+import type { Connection } from '../cluster-client/connection.js';
+import { nameOf } from '../cluster-client/device-lookup.js';
+import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
+import { fetchSalted } from '../cluster-client/documents.js';
+import { fetchExpiries } from '../operator/renewal/list.js';
+import { LogReader } from '../cluster-client/log-reader.js';
+import { drillDaysIn } from '../../state-machine/register/drills.js';
+import { RpcError } from '../../platform/wire/rpc-error.js';
+import { fetchEntries, type EntryWithTexts } from '../operator/register/entries.js';
+import { historiesIn, withFilingDays } from '../../reporting/compliance/core/entry-history.js';
+
+export interface ComplianceSource {
+  readonly facts: ClusterFacts;
+  readonly find: FindRecords;
+  /** By id. The table has only ids, because an examiner gets it too. */
+  readonly deviceNames: ReadonlyMap<string, string>;
+  readonly evidence: () => Promise<ExportSource>;
+}
+
+/** For findings and remedies that staff read. Commands take a device's name as well as its id. */
+export const withDeviceNames = (text: string, names: ComplianceSource['deviceNames']): string =>
+  text.replaceAll(/\bd-[\da-f]{16}\b/g, (id) => names.get(id) ?? id);
+
+export async function clusterComplianceSource(connection: Connection): Promise<ComplianceSource> {
+  await connection.askNewest();
+  const log = new LogReader(connection);
+  const { clients } = (await connection.call('ListClients', {})).value;
+  const facts = await fetchFacts(connection, clients);
+  const deviceNames = new Map(clients.map((client) => [client.device, nameOf(client)]));
+  // The log size is read after the state, so that the log has every record that the state refers to.
+  return {
+    facts,
+    deviceNames,
+    find: await recordFinder(log),
+    evidence: () => fetchEvidence(connection, log),
+  };
+}
+
+/** Returns a function that searches the log up to its present size. */
+export async function recordFinder(log: LogReader): Promise<FindRecords> {
+  const end = await log.size();
+  return (query) => retryWhenRateLimited(() => log.find({ ...query, end, newest: query.oldest !== true }));
+}
+
+const PAUSE_MS = 250;
+
+async function retryWhenRateLimited<T>(call: () => Promise<T>): Promise<T> {
+  for (;;) {
+    try {
+      return await call();
+    } catch (error) {
+      if (RpcError.from(error).reason !== 'RATE_LIMITED') throw error;
+      await delay(PAUSE_MS);
+    }
+  }
+}
+
+async function fetchFacts(connection: Connection, clients: readonly Client__Output[]): Promise<ClusterFacts> {
+  const [{ value: status }, { value: policy }, people, subscribers, entries] = await Promise.all([
+    connection.call('GetStatus', {}),
+    connection.call('GetPolicy', {}),
+    connection.call('ListPeople', {}),
+    connection.call('ListSubscribers', {}),
+    fetchEntries(connection, { withoutTexts: true }),
+  ]);
+  const permits = policy.approvals.find(({ orders }) => orders === 'permits');
+  return {
+    cluster: status.cluster,
+    laboratory: status.laboratory,
+    version: status.stateMachineVersion,
+    members: status.nodes
+      .filter(({ inForce }) => inForce)
+      .map(({ node, site, kind }) => ({ id: node, site, kind })),
+    ...(status.brokenLinks.length > 0 && { brokenLinks: status.brokenLinks }),
+    policy: {
+      version: Number(policy.version),
+      sourceName: policy.sourceName,
+      sourceOid: policy.sourceOid,
+      taaStop: BigInt(policy.taaStopNs),
+      signatures: permits?.signatures ?? 1,
+      approvers: permits?.roles ?? [],
+      suspensionNotice: BigInt(policy.suspensionNoticeNs),
+      terminationNotice: BigInt(policy.terminationNoticeNs),
+      reportDay: policy.reportDay,
+      drillDays: drillDaysIn(policy.drillDays),
+      ...(policy.anchors.length > 0 && { anchors: policy.anchors }),
+    },
+    people: people.value.people,
+    devices: clients.map((client) => ({
+      ...conditionFactsIn(client),
+      id: client.device,
+      subscriber: client.subscriber,
+      limit: BigInt(client.policy?.limitNs ?? 0),
+      lease: BigInt(client.policy?.leaseNs ?? 0),
+    })),
+    subscribers: subscribers.value.subscribers.map(({ subscriber, details, settledBefore }) => ({
+      id: subscriber,
+      details: hexOf(details),
+      contacts: settledBefore.map(Number),
+    })),
+    entries,
+    expiries: await fetchExpiries(connection),
+  };
+}
+
+async function fetchEvidence(connection: Connection, log: LogReader): Promise<ExportSource> {
+  const { documents } = (await connection.call('ListDocuments', {})).value;
+  const leaves = new Map(documents.map(({ hash, leafIndex }) => [hexOf(hash), Number(leafIndex)]));
+  return {
+    genesis: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
+    checkpoint: (size) => retryWhenRateLimited(() => log.checkpoint(size)),
+    inclusionProof: (leaf, size) => retryWhenRateLimited(() => log.inclusionProof(leaf, size)),
+    document: async (hash) => {
+      const leaf = leaves.get(hexOf(hash));
+      return leaf === undefined
+        ? null
+        : { ...(await retryWhenRateLimited(() => fetchSalted(connection, hash))), leaf };
+    },
+  };
+}
+
+/** Adds the days on which the entries' documents were filed, which limit how long they are valid. */
+export const withFiling = async (
+  connection: Connection,
+  entries: readonly EntryWithTexts[],
+): Promise<readonly EntryWithTexts[]> =>
+  withFilingDays(entries, await gather(await recordFinder(new LogReader(connection)), historiesIn));
+
+/** Ignores records beyond the copy's last published checkpoint, because nothing in the copy proves them. */
+export async function withCopiedComplianceSource<T>(
+  path: string,
+  work: (source: ComplianceSource) => Promise<T>,
+): Promise<T> {
+  const { withDirectoryState } = await import('./offline/log.js');
+  const { CopiedHistory } = await import('./offline/copied-history.js');
+  const { keptSizes } = await import('./offline/copied-documents.js');
+  return withDirectoryState(path, async (log) => {
+    const history = new CopiedHistory(path, log, Math.max(1, Math.min(await log.size(), log.published)));
+    const named = log.authority.register().documents;
+    try {
+      return await work({
+        facts: factsOf(log.authority, log.genesis.lab, keptSizes(path)),
+        deviceNames: new Map(log.authority.devices().map((device) => [device.id, nameOf(device)])),
+        find: (query) => history.newest(query),
+        evidence: async () => ({
+          ...log,
+          genesis: log.genesisFile,
+          document: await documentsIn(path, named),
+        }),
+      });
+    } finally {
+      history.close();
+    }
+  });
+}
+
+async function documentsIn(
+  path: string,
+  named: ReadonlyMap<string, { readonly leaf: number }>,
+): Promise<ExportSource['document']> {
+  const { keptDocuments } = await import('./offline/copied-documents.js');
+  const kept = keptDocuments(path);
+  return (hash) => {
+    const leaf = named.get(hexOf(hash))?.leaf;
+    return Promise.resolve(leaf === undefined ? null : { ...kept(hash), leaf });
+  };
+}

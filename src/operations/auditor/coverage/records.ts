@@ -1,0 +1,53 @@
+/** Reads from a running cluster or a copy of its log who has opted in to coverage statements, and the days that are recorded. */
+
+import { strictFieldsOf, type RecordType, type StrictRecord } from '../../../state-machine/records/index.js';
+import type { CoverageLog } from '../../../reporting/reports/coverage/derive.js';
+import { dayOf } from '../../../evidence/coverage/statement.js';
+import { recordOf } from '../../../evidence/log/audit-records.js';
+import type { BracketSource } from '../evidence/bracket.js';
+import { bodyOf } from '../evidence/doubts-from-log.js';
+import { pastRecords } from '../evidence/history-queries.js';
+import { firstAt } from '../evidence/receipt.js';
+
+/** All records of a type from leaf `start` on, oldest first. */
+export async function recordsOfType<T extends RecordType>(
+  log: BracketSource,
+  type: T,
+  start = 0,
+): Promise<readonly { readonly index: number; readonly fields: StrictRecord<T> }[]> {
+  const end = await log.size();
+  const found = await pastRecords(
+    log,
+    { filter: { type }, start, end, limit: end, newest: false },
+    () => undefined,
+  );
+  return found.map(({ index, leaf }) => ({
+    index,
+    fields: strictFieldsOf(type, recordOf(leaf) ?? new Map(), index),
+  }));
+}
+
+export interface CoverageChoice {
+  readonly isPublic: boolean;
+  readonly day: number;
+}
+
+/** The last choice of each device that has made one. */
+export async function coverageChoices(log: BracketSource): Promise<ReadonlyMap<string, CoverageChoice>> {
+  const records = await recordsOfType(log, 'coverageChoice');
+  return new Map(
+    records.map(({ fields }) => [
+      fields.device,
+      { isPublic: fields.choice === 'public', day: dayOf(fields.time) },
+    ]),
+  );
+}
+
+export const coverageLogOf = (log: BracketSource): CoverageLog => ({
+  recordsSince: async function* (time) {
+    const size = await log.size();
+    yield* log.leaves(await firstAt(log, time, size), size);
+  },
+  body: (hash) => bodyOf(log, hash),
+  pause: () => Promise.resolve(),
+});

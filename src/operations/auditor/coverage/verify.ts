@@ -1,0 +1,75 @@
+/** Derives recorded coverage statements again, and checks that two nodes stood behind each day. */
+
+import { recordAs, type StrictRecord } from '../../../state-machine/records/index.js';
+import { equalBytes } from '../../../base/bytes.js';
+import { nodeVerifier } from '../../../base/crypto.js';
+import type { BundleTrust } from '../../../evidence/certificate/bundle.js';
+import { deriveCoverage } from '../../../reporting/reports/coverage/derive.js';
+import { decodeCoverageStatement, windowOf } from '../../../evidence/coverage/statement.js';
+import { decodeDayStatements, digestOfStatements, treeOf } from '../../../evidence/coverage/tree.js';
+import { recordOf } from '../../../evidence/log/audit-records.js';
+import type { BracketSource } from '../evidence/bracket.js';
+import { bodyOf } from '../evidence/doubts-from-log.js';
+import { firstAt } from '../evidence/receipt.js';
+import { coverageLogOf, recordsOfType } from './records.js';
+
+export interface VerifiedDay {
+  readonly day: number;
+  readonly leaf: number;
+  readonly statements: number;
+  /** Empty if all is in order. */
+  readonly faults: readonly string[];
+}
+
+/** @param days both included @throws RpcError; ProofError */
+export async function* verifyCoverage(
+  log: BracketSource,
+  trust: BundleTrust,
+  days = { first: 0, last: Infinity },
+): AsyncGenerator<VerifiedDay> {
+  const start = await firstAt(log, windowOf(days.first).latest, await log.size());
+  for (const { index, fields } of await recordsOfType(log, 'coverageRoot', start)) {
+    const { day, size } = fields;
+    if (days.first <= day && day <= days.last)
+      yield { day, leaf: index, statements: size, faults: await faultsOf(log, trust, fields) };
+  }
+}
+
+async function faultsOf(
+  log: BracketSource,
+  trust: BundleTrust,
+  record: StrictRecord<'coverageRoot'>,
+): Promise<readonly string[]> {
+  const recorded = decodeDayStatements(await bodyOf(log, record.lists));
+  const { statements } = recorded;
+  const decoded = statements.map(decodeCoverageStatement);
+  const devices = decoded.map(({ device }) => device);
+  // A day without classes claims less, so either form is true at any version.
+  const withErrorClasses = decoded.some(({ units }) => units.some((unit) => 'errorClass' in unit));
+  const derived = await deriveCoverage(
+    coverageLogOf(log),
+    { day: record.day, devices, withErrorClasses },
+    trust,
+    nodeVerifier,
+  );
+  const faults = devices
+    .filter((_, i) => !equalBytes(statements[i] as Uint8Array, derived[i] as Uint8Array))
+    .map((device) => `the statement of ${device} does not follow from the log`);
+  if (record.size !== statements.length || !equalBytes(treeOf(recorded).root, record.root))
+    faults.push('the root is not that of the statements');
+  if (!(await isConfirmed(log, record, digestOfStatements(statements))))
+    faults.push('no other node derived the same statements');
+  return faults;
+}
+
+async function isConfirmed(
+  log: BracketSource,
+  { derived, node }: StrictRecord<'coverageRoot'>,
+  hash: Uint8Array,
+): Promise<boolean> {
+  for await (const { leaf } of log.leaves(derived, derived + 1)) {
+    const first = recordAs('coverageDerived', recordOf(leaf));
+    if (first?.hash !== undefined && first.node !== node && equalBytes(first.hash, hash)) return true;
+  }
+  return false;
+}

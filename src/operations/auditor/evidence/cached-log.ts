@@ -1,0 +1,77 @@
+/** A cluster's log as it was at the first question. What many tokens have in common is fetched once. */
+
+import { LruCache } from '../../../audit/lru-cache.js';
+import { hexOf } from '../../../base/bytes.js';
+import type { LogReader } from '../../cluster-client/log-reader.js';
+import type { TimeStampToken } from '../../../evidence/time-stamp-token.js';
+import type { BracketSource } from './bracket.js';
+import { FIRST_PAGE } from './device-search.js';
+import { ListBatches } from './list-batches.js';
+import type { FetchedCheckpoint } from './receipt.js';
+import { searchOfToken } from './token-lists.js';
+
+/** Documents in one folder were often stamped together, and share their audits and their list. */
+export const MAX_CACHED = 1_024;
+/** Enough for the pages of the tokens that are being fetched. */
+const MAX_PROOFS_OF_PAGES = 128;
+
+/** Remembers the newest results by their keys, also those that are still awaited, but no failure. */
+export function memoize<Args extends readonly unknown[], T>(
+  fetch: (...args: Args) => Promise<T>,
+  keyOf: (...args: Args) => string = (...args) => args.join(),
+  capacity = MAX_CACHED,
+): (...args: Args) => Promise<T> {
+  const results = new Map<string, Promise<T>>();
+  return (...args) => {
+    const key = keyOf(...args);
+    const known = results.get(key);
+    if (known !== undefined) return known;
+    const result = fetch(...args);
+    result.catch(() => results.delete(key));
+    if (results.size >= capacity) results.delete(results.keys().next().value as string);
+    results.set(key, result);
+    return result;
+  };
+}
+
+export interface CachedLog extends BracketSource {
+  readonly firstAt: LogReader['firstAt'];
+  readonly findPage: LogReader['findPage'];
+  /** Names the device's tokens whose lists may be sought next, in their order. */
+  readonly expect: (tokens: readonly TimeStampToken[]) => void;
+}
+
+export function cachedLog(reader: LogReader, device: string): CachedLog {
+  const batches = new ListBatches(reader, device);
+  let newest: FetchedCheckpoint | undefined;
+  const proofsOfPages = new LruCache<string, Awaited<ReturnType<LogReader['inclusionProof']>>>(
+    MAX_PROOFS_OF_PAGES,
+  );
+  return {
+    size: memoize(() => reader.size()),
+    checkpoint: async (minSize = 0) =>
+      newest !== undefined && newest.size >= minSize ? newest : (newest = await reader.checkpoint(minSize)),
+    inclusionProof: memoize(
+      async (index: number, size: number) =>
+        proofsOfPages.get(`${index}/${size}`) ?? reader.inclusionProof(index, size),
+    ),
+    body: memoize((hash: Uint8Array) => reader.body(hash), hexOf),
+    leaves: (start, end) => reader.leaves(start, end),
+    firstAt: (time, size) => reader.firstAt(time, size),
+    find: async (search) => {
+      const hash = search.filter.device === device ? search.tokens?.hash : undefined;
+      return (hash && (await batches.listsOf(hash, search.end))) ?? reader.find(search);
+    },
+    expect: (tokens) => batches.expect(tokens.flatMap((token) => searchOfToken(token) ?? [])),
+    // A bracket proves five records of its first pages. Proofs that come with the pages halve the calls, which a node rations.
+    findPage: async (search) => {
+      if (newest === undefined || search.limit > FIRST_PAGE || search.tokens !== undefined)
+        return reader.findPage(search);
+      const proofSize = newest.size;
+      const { entries, next } = await reader.findPage({ ...search, proofSize });
+      for (const { index, leaf, path } of entries)
+        if (path) proofsOfPages.set(`${index}/${proofSize}`, { leaf, path });
+      return { entries: entries.map(({ index, leaf }) => ({ index, leaf })), next };
+    },
+  };
+}

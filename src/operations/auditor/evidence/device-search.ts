@@ -1,0 +1,133 @@
+/** Reads the records of one device from a log. Against a cluster the search is bounded, so that no token can keep the nodes busy. */
+
+import type { CborMap } from '../../../base/cbor.js';
+import {
+  fromHistory,
+  type IndexedLeaf,
+  type LogReader,
+  type RecordSearch,
+} from '../../cluster-client/log-reader.js';
+import { recordOf } from '../../../evidence/log/audit-records.js';
+import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { CliError, exitCodes } from '../../cluster-client/errors.js';
+import type { LogSource } from './receipt.js';
+
+/** The log of a cluster has a history index, unless the nodes are still building it. A copy of a log has none. */
+export type SearchedLog = LogSource & Partial<Pick<LogReader, 'find' | 'findPage' | 'firstAt'>>;
+
+export interface DecodedLeaf extends IndexedLeaf {
+  readonly record: CborMap;
+}
+
+export interface SearchRange extends Pick<RecordSearch, 'start' | 'end' | 'tokens'> {
+  readonly newest?: boolean;
+  /** Whether the caller has what its answer needs. The search then ends where the device has long been silent. */
+  readonly isSatisfied?: () => boolean;
+}
+
+/** What is not read may contradict what is, so such a search gives no evidence at all. */
+export class SearchCutShort extends CliError {
+  constructor(device: string) {
+    super(
+      exitCodes.notFullyChecked,
+      'SEARCH_CUT_SHORT',
+      `the search ended at its limit before it found the audits of ${device} around that time; search an archive or a backup with --data-dir`,
+    );
+  }
+}
+
+const bracketTypes = [
+  'measurement',
+  'certificate',
+  'standing',
+  'stopOrder',
+  'stopRelease',
+  'stopAcknowledgement',
+  'credential',
+];
+
+/** Most searches want only the next audit, so pages of the index start small. */
+export const FIRST_PAGE = 8;
+const PAGE = 256;
+/** Half a year of audits, one a minute, of which none passed. */
+const MAX_PAGES = 1_024;
+/** For a page that is short, a node has read as many index files as it does in one call. */
+const MAX_SHORT_PAGES = 16;
+
+type Page = Awaited<ReturnType<LogReader['findPage']>>;
+
+/** The limits apply to all reads of one instance together. */
+export class DeviceSearch {
+  readonly device: string;
+  readonly #log: SearchedLog;
+  #hasIndex = true;
+  #pages = 0;
+  #shortPages = 0;
+  #registration: number | undefined;
+
+  constructor(log: SearchedLog, device: string) {
+    this.#log = log;
+    this.device = device;
+  }
+
+  /**
+   * Yields what brackets are made of, or with `tokens` the token lists. Without an index, it yields all other records too.
+   * @throws SearchCutShort; RpcError
+   */
+  async *records({
+    start,
+    end,
+    tokens,
+    newest = false,
+    isSatisfied,
+  }: SearchRange): AsyncGenerator<DecodedLeaf> {
+    const filter = { device: this.device, ...(tokens ? { type: 'tokenList' } : { types: bracketTypes }) };
+    for (let limit = tokens ? PAGE : FIRST_PAGE; ; limit = Math.min(4 * limit, PAGE)) {
+      start = Math.max(start, this.#registration ?? 0);
+      if (start >= end) return;
+      const { entries, next } = await this.#page({ filter, tokens, start, end, limit, newest });
+      for (const entry of newest ? entries.toReversed() : entries)
+        yield { ...entry, record: recordOf(entry.leaf) ?? new Map() };
+      if (next === null) return;
+      [start, end] = newest ? [start, next] : [next, end];
+      if (entries.length >= limit) continue;
+      if (isSatisfied?.() === true) return;
+      if (++this.#shortPages > MAX_SHORT_PAGES) throw new SearchCutShort(this.device);
+      this.#registration ??= await this.#findRegistration();
+    }
+  }
+
+  async #page(search: RecordSearch): Promise<Page> {
+    const log = this.#log;
+    if (log.findPage !== undefined && ++this.#pages > MAX_PAGES) throw new SearchCutShort(this.device);
+    const page = this.#hasIndex ? await fromHistory(() => log.findPage?.(search)) : null;
+    this.#hasIndex = page !== null;
+    return page ?? scanPage(log, search);
+  }
+
+  /** No record of the device precedes this leaf. Registrations are rare, so the index finds one quickly. */
+  async #findRegistration(): Promise<number> {
+    const filter = { type: 'registration', device: this.device };
+    try {
+      const found = await this.#log.find?.({
+        filter,
+        start: 0,
+        end: await this.#log.size(),
+        limit: 1,
+        newest: false,
+      });
+      return found?.[0]?.index ?? 0;
+    } catch (error) {
+      // Older nodes refuse this search to subscribers.
+      if (error instanceof RpcError && !error.retryable) return 0;
+      throw error;
+    }
+  }
+}
+
+async function scanPage(log: LogSource, { start, end, newest, limit }: RecordSearch): Promise<Page> {
+  const [from, to] = newest ? [Math.max(start, end - limit), end] : [start, Math.min(end, start + limit)];
+  const entries: IndexedLeaf[] = [];
+  for await (const entry of log.leaves(from, to)) entries.push(entry);
+  return { entries, next: to - from === end - start ? null : newest ? from : to };
+}

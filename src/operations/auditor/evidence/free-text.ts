@@ -1,0 +1,44 @@
+/** Finds what people wrote into the records in a file of evidence. It cannot be removed, so whoever passes the file on should know. */
+
+import { decode } from '../../../base/cbor.js';
+import { isMap, orNull } from '../../../base/cbor-reader.js';
+import { decodeEvidenceFile } from '../../../evidence/coverage/file.js';
+import { decodeDoubtsFile } from '../../../evidence/doubts/file.js';
+import type { MembershipStep } from '../../../evidence/members/membership-chain.js';
+import { openMomentFile } from '../../../evidence/moment/files.js';
+import { readRestriction } from '../../../evidence/moment/restriction.js';
+import type { SignedOrder } from '../../../evidence/orders.js';
+
+export interface FreeText {
+  /** The record of the stop, release or refused key; null for an order that changed the cluster's members or administrators. */
+  readonly leaf: number | null;
+  readonly text: string;
+}
+
+export function freeTextIn(file: Uint8Array): readonly FreeText[] {
+  const records = openMomentFile(file).excerpt?.records ?? [];
+  const orders = membersIn(file).flatMap(({ order, people = [] }) => [...people, order]);
+  return [
+    ...records.map(({ leaf, index }) => ({ leaf: index, text: readRestriction(leaf, index)?.reason ?? '' })),
+    ...orders.map((order) => ({ leaf: null, text: reasonOf(order) })),
+  ].filter(({ text }) => text !== '');
+}
+
+/** A file and the doubts in it each carry the changes up to their own checkpoint, so the longest list holds the others. */
+function membersIn(file: Uint8Array): readonly MembershipStep[] {
+  const [{ excerpt, lists, doubts }, evidence] = [
+    openMomentFile(file),
+    orNull(() => decodeEvidenceFile(file)),
+  ];
+  const doubtsFiles = (evidence?.doubts ?? [doubts]).map((one) => one && orNull(() => decodeDoubtsFile(one)));
+  return [excerpt, lists, evidence, ...doubtsFiles]
+    .map((part) => part?.members ?? [])
+    .reduce((a, b) => (b.length > a.length ? b : a));
+}
+
+function reasonOf({ statement }: SignedOrder): string {
+  const order = orNull(() => decode(statement));
+  const body = (isMap(order) ? order.get('body') : null) ?? null;
+  const reason = isMap(body) ? body.get('reason') : null;
+  return typeof reason === 'string' ? reason : '';
+}

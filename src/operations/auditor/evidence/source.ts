@@ -1,0 +1,309 @@
+/** Fetches the evidence of one device from a running cluster or a copied data directory, for `taactl cert get` and the console. */
+
+import { orNull } from '../../../base/cbor-reader.js';
+import { nodeVerifier, type SignatureVerifier } from '../../../base/crypto.js';
+import type { Connection } from '../../cluster-client/connection.js';
+import { fetchDoubtsFile } from '../../cluster-client/doubts.js';
+import { LogReader } from '../../cluster-client/log-reader.js';
+import { SubscriberLogReader } from '../../cluster-client/subscriber-log-reader.js';
+import { decodeBracket, encodeBracket } from '../../../evidence/moment/bracket.js';
+import { trustOfGenesis, type BundleTrust } from '../../../evidence/certificate/bundle.js';
+import type { Doubt } from '../../../evidence/doubts/doubt.js';
+import { addsToDoubts } from '../../../evidence/doubts/histories.js';
+import type { TimeStampToken } from '../../../evidence/time-stamp-token.js';
+import { decodeDoubtsFile, verifyDoubts } from '../../../evidence/doubts/file.js';
+import { readDoubtRootRecord } from '../../../evidence/doubts/lists.js';
+import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { verifyGenesis, type Genesis } from '../../../evidence/genesis.js';
+import {
+  judgeMoment,
+  queryOfToken,
+  readMomentQuery,
+  type Asked,
+  type JudgedMoment,
+  type MomentQuery,
+} from '../../../evidence/moment/index.js';
+import {
+  decodeSupplement,
+  encodeSupplement,
+  MAX_SUPPLEMENT_LISTS,
+} from '../../../evidence/moment/supplement.js';
+import { ListAnchors } from './anchored-lists.js';
+import { anchorsFileFromLog } from './anchors.js';
+import { momentFilesFromLog, type BracketOptions, type BracketSource, type MomentFiles } from './bracket.js';
+import { cachedLog, type CachedLog } from './cached-log.js';
+import { deviceLog } from './device-log.js';
+import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
+import { ReadAhead } from './read-ahead.js';
+import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
+import { listFileOfToken } from './token-lists.js';
+import { nameOf } from '../../cluster-client/device-lookup.js';
+
+/** Without an index, a log is searched for doubts only if it can be read in about a minute. */
+const MAX_SEARCHED_LEAVES = 500_000;
+
+export type FetchedDoubts =
+  | { readonly ok: true; readonly file: Uint8Array }
+  /** `error` is set if the call failed, for example without a quorum. The other evidence is still useful. */
+  | { readonly ok: false; readonly message: string; readonly error?: RpcError };
+
+function failedCall(error: unknown): FetchedDoubts {
+  if (!(error instanceof RpcError)) throw error;
+  return { ok: false, message: `The node gave no doubts file: ${error.message}`, error };
+}
+
+export interface EvidenceSource {
+  readonly device: string;
+  /** The registered name of the device. */
+  readonly name: string;
+  readonly receipt: (sequence: number) => Promise<Uint8Array>;
+  readonly momentFiles: (when: MomentQuery['when'], options?: BracketOptions) => Promise<MomentFiles>;
+  /** Absent for a copy of the log, which answers each token quickly. */
+  readonly expect?: CachedLog['expect'];
+  /** The same source for another device; null if the caller may not read its evidence. */
+  readonly ofDevice: (device: string) => Promise<EvidenceSource | null>;
+  readonly doubts: () => Promise<FetchedDoubts>;
+  /** The anchors file; null if no outside time-stamp under these roots covers an audit of the bracket. */
+  readonly anchors: (bracket: Uint8Array, roots: readonly Uint8Array[]) => Promise<Uint8Array | null>;
+  readonly listFile: (token: TimeStampToken) => Promise<Uint8Array>;
+  readonly listAnchors: ListAnchors;
+  /** The log of a cluster with its coverage statements. Null for a subscriber, who cannot read them, and for a copy, which has no index. */
+  readonly indexedLog: BracketSource | null;
+  /** Null for a subscriber, who cannot read the records that cause doubts. */
+  readonly wholeLog: (Parameters<typeof doubtsFromLog>[0] & LogSource) | null;
+  readonly genesisFile: () => Promise<Uint8Array>;
+}
+
+interface Device {
+  readonly device: string;
+  readonly identity: string;
+}
+
+/** Its brackets are all of the log as it was at the first of them, so make a new source for a later question. */
+export function clusterSource(
+  connection: Connection,
+  client: Device & { readonly lastSequence: string },
+): EvidenceSource {
+  const { device, lastSequence } = client;
+  const reader = connection.isOfSubscriber
+    ? new SubscriberLogReader(connection, device)
+    : new LogReader(connection);
+  const log = cachedLog(reader, device);
+  const ownRecords = deviceLog(log, device);
+  const fetchFiles: EvidenceSource['momentFiles'] = (when, options) =>
+    momentFilesFromLog(ownRecords, device, when, { ...options, lastSequence: Number(lastSequence) });
+  const ahead = new ReadAhead<MomentFiles>();
+  return {
+    device,
+    name: nameOf(client),
+    receipt: (sequence) => receiptOf(reader, device, sequence),
+    momentFiles: (when, options) =>
+      options?.token
+        ? ahead.read(options.token, (token) => fetchFiles(queryOfToken(token).when, { ...options, token }))
+        : fetchFiles(when, options),
+    expect: (tokens) => {
+      log.expect(tokens);
+      ahead.expect(tokens);
+    },
+    ofDevice: async (id) => {
+      const { value } = await connection.call('ListClients', { device: '' });
+      const other = value.clients.find((one) => one.device === id);
+      return other === undefined ? null : clusterSource(connection, other);
+    },
+    doubts: () => fetchDoubtsFile(connection, device).catch(failedCall),
+    anchors: (bracket, roots) => anchorsFileFromLog(reader, bracket, roots),
+    listFile: (token) => listFileOfToken(log, device, token),
+    listAnchors: new ListAnchors(log),
+    indexedLog: connection.isOfSubscriber ? null : log,
+    wholeLog: connection.isOfSubscriber ? null : reader,
+    genesisFile: async () => new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
+  };
+}
+
+export const directorySource = (
+  log: BracketSource &
+    Parameters<typeof doubtsFileFromLog>[0] & {
+      readonly genesisFile: Uint8Array;
+      readonly devices?: readonly Device[];
+    },
+  client: Device,
+): EvidenceSource => ({
+  device: client.device,
+  name: nameOf(client),
+  receipt: (sequence) => receiptFromLog(log, client.device, sequence),
+  momentFiles: (when, options) => momentFilesFromLog(log, client.device, when, options),
+  ofDevice: (device) =>
+    Promise.resolve(
+      directorySource(log, log.devices?.find((one) => one.device === device) ?? { device, identity: device }),
+    ),
+  doubts: () => doubtsFileFromLog(log, client.device),
+  anchors: (bracket, roots) => anchorsFileFromLog(log, bracket, roots),
+  listFile: (token) => listFileOfToken(log, client.device, token),
+  listAnchors: new ListAnchors(log),
+  indexedLog: null,
+  wholeLog: log,
+  genesisFile: () => Promise.resolve(log.genesisFile),
+});
+
+export interface CurrentDoubts {
+  readonly fetched: FetchedDoubts;
+  /** What the log shows, if there is no complete doubts file and the log can be searched. */
+  readonly inLog: readonly Doubt[];
+}
+
+/**
+ * Falls back to the log: a cluster that cannot prove its doubts yet still has their causes on record, and the answer must not ignore them.
+ */
+export async function currentDoubts(source: EvidenceSource, { members }: Genesis): Promise<CurrentDoubts> {
+  const { wholeLog } = source;
+  const fetched = await source.doubts();
+  const file = fetched.ok ? orNull(() => decodeDoubtsFile(fetched.file)) : null;
+  const isComplete = file !== null && readDoubtRootRecord(file.record.leaf)?.complete === true;
+  if (isComplete || wholeLog === null) return { fetched, inLog: [] };
+  const size = await wholeLog.size();
+  try {
+    const found = await doubtsFromLog(wholeLog, size, members, () => {
+      if (size > MAX_SEARCHED_LEAVES) throw new RpcError('NOT_FOUND', 'the log has no index');
+    });
+    return { fetched, inLog: found.doubts() };
+  } catch (error) {
+    // The answer then says that doubts are missing.
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return { fetched, inLog: [] };
+    throw error;
+  }
+}
+
+/**
+ * Whether the doubts file already held is more complete than one just fetched. The fetched file may come from an old copy of the log, a
+ * lagging node, or a cluster that lost a doubt in a recovery. False for a file of another device or cluster.
+ */
+export function knowsMore(held: Uint8Array, fetched: Uint8Array, genesisFile: Uint8Array): boolean {
+  const trust = trustOfGenesis(verifyGenesis(genesisFile, nodeVerifier).genesis);
+  const [old, now] = [verifyDoubts(held, trust, nodeVerifier), verifyDoubts(fetched, trust, nodeVerifier)];
+  return old.ok && (!now.ok || (old.device === now.device && addsToDoubts([old], now)));
+}
+
+export interface DeviceEvidence extends CurrentDoubts, MomentFiles {
+  readonly source: EvidenceSource;
+  /** The answer from these files alone; null if they do not verify. */
+  readonly judged: JudgedMoment | null;
+}
+
+export interface MomentEvidence extends DeviceEvidence {
+  /** For a token, the other devices of the group. */
+  readonly others: readonly DeviceEvidence[];
+  /** The files of all devices, as `judgeMoment` takes them. */
+  readonly files: readonly Uint8Array[];
+  /** The answer from all these files, without `inLog`; null if they do not verify. */
+  readonly joint: JudgedMoment | null;
+  /** The genesis as the source supplied it. */
+  readonly genesisFile: Uint8Array;
+}
+
+/**
+ * @param when the time that `asked` names
+ * @throws RpcError; ProofError if the node's answer does not verify
+ */
+export async function evidenceOfMoment(
+  source: EvidenceSource,
+  asked: Asked,
+  when: MomentQuery['when'],
+  verifier: SignatureVerifier = nodeVerifier,
+): Promise<MomentEvidence> {
+  const genesisFile = await source.genesisFile();
+  const { genesis } = verifyGenesis(genesisFile, verifier);
+  const query = readMomentQuery(asked);
+  const fetch = async (from: EvidenceSource): Promise<DeviceEvidence> => {
+    const files = await from.momentFiles(when, { token: 'ok' in query ? null : query.token, verifier });
+    // Fetched after the bracket, so that the doubts file covers every compromise that the bracket shows.
+    const { fetched, inLog } = await currentDoubts(from, genesis);
+    const judged = judgeMoment(filesOf({ ...files, fetched }), asked, trustOfGenesis(genesis), verifier);
+    const bracket = fetched.ok ? embedDoubts(files.bracket, fetched.file, judged) : files.bracket;
+    return { source: from, ...files, bracket, fetched, inLog, judged: judged.ok ? judged : null };
+  };
+  const own = await fetch(source);
+  const others: DeviceEvidence[] = [];
+  // A recorded token needs only the device whose list holds it, but older verifiers need the whole group.
+  const groupOf = ({ judged }: DeviceEvidence): readonly string[] =>
+    judged?.signer == null ? [] : [...judged.group.map(({ device }) => device), ...judged.partners];
+  const group = new Set(groupOf(own));
+  for (const device of group) {
+    const next = device === source.device ? null : await source.ofDevice(device);
+    if (next === null) continue;
+    const other = await fetch(next);
+    others.push(other);
+    for (const member of groupOf(other)) group.add(member);
+  }
+  const joint =
+    group.size === 0
+      ? own.judged
+      : judgeMoment([own, ...others].flatMap(filesOf), asked, trustOfGenesis(genesis), verifier);
+  const [first = own, ...rest] = [own, ...others].map((one) =>
+    joint?.ok === true && isOverruled(one, joint) ? withUnitsInSupplement(one) : one,
+  );
+  return {
+    ...first,
+    others: rest,
+    files: [first, ...rest].flatMap(filesOf),
+    joint: joint?.ok === true ? joint : null,
+    genesisFile,
+  };
+}
+
+/**
+ * Whether only a rule that older verifiers lack stands against a yes: the group, a removed unit, a record that is missing or is another
+ * device's, or a stop just after the token.
+ */
+function isOverruled({ source, supplement }: DeviceEvidence, joint: JudgedMoment): boolean {
+  if (joint.group.length === 0 && joint.device !== source.device) return !joint.covered;
+  const { covered, clock, issuing, signer, moment } =
+    joint.group.find(({ device }) => device === source.device)?.judged ?? joint;
+  if (joint.covered || signer === null || !clock.vouched) return false;
+  if (joint.record?.recorded === false) return true;
+  const isStoppedAfter = !issuing.permitted && (issuing.restriction?.from ?? 0n) > moment.latest;
+  return covered || isStoppedAfter || (!signer.registered && supplement !== null);
+}
+
+/** An older verifier would say yes to this bracket. Without the units it cannot. */
+function withUnitsInSupplement(files: DeviceEvidence): DeviceEvidence {
+  const { units, ...bracket } = decodeBracket(files.bracket);
+  const supplement = files.supplement
+    ? decodeSupplement(files.supplement)
+    : { ...bracket, receipts: [], records: [], units: [] };
+  // A receipt says whose supplement it is.
+  const receipts = supplement.receipts.length > 0 ? supplement.receipts : bracket.receipts.slice(0, 1);
+  const lists = [units ?? [], supplement.units].flat().slice(0, MAX_SUPPLEMENT_LISTS);
+  return {
+    ...files,
+    bracket: encodeBracket({ ...bracket, units: null }),
+    supplement: encodeSupplement({ ...supplement, receipts, units: lists }),
+  };
+}
+
+const filesOf = ({
+  bracket,
+  supplement,
+  tokens,
+  fetched,
+}: MomentFiles & Pick<CurrentDoubts, 'fetched'>): readonly Uint8Array[] =>
+  [bracket, fetched.ok ? fetched.file : null, supplement, tokens].filter((file) => file !== null);
+
+/**
+ * Embeds the doubts file in the bracket if a doubt applies to the query. A recipient of the bracket alone then learns of the doubt, and a
+ * verifier that does not support doubts refuses the bracket.
+ */
+export const withDoubt = (
+  bracket: Uint8Array,
+  doubts: Uint8Array,
+  asked: Asked,
+  trust: BundleTrust,
+): Uint8Array => embedDoubts(bracket, doubts, judgeMoment([bracket, doubts], asked, trust, nodeVerifier));
+
+const embedDoubts = (
+  bracket: Uint8Array,
+  doubts: Uint8Array,
+  judged: ReturnType<typeof judgeMoment>,
+): Uint8Array =>
+  judged.ok && judged.doubts.standing.length > 0
+    ? encodeBracket({ ...decodeBracket(bracket), doubts })
+    : bracket;

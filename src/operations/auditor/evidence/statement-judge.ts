@@ -1,0 +1,110 @@
+/** Answers for tokens from the coverage statements in a cluster's log. That takes two calls for a day, where a bracket takes five for a token. */
+
+import { strictFieldsOf } from '../../../state-machine/records/index.js';
+import type { SignatureVerifier } from '../../../base/crypto.js';
+import { CliError } from '../../cluster-client/errors.js';
+import { fromHistory } from '../../cluster-client/log-reader.js';
+import { taiNs } from '../../../base/time/types.js';
+import type { BundleTrust } from '../../../evidence/certificate/bundle.js';
+import { verifyEvidenceFile, type VerifiedEvidence } from '../../../evidence/coverage/file.js';
+import { judgeByCoverage } from '../../../evidence/coverage/judge.js';
+import { dayOf, dueAt, hasRecordingUnit } from '../../../evidence/coverage/statement.js';
+import type { TokenVerdict } from '../../../evidence/answer/token-verdict.js';
+import { recordOf } from '../../../evidence/log/audit-records.js';
+import type { VerifiedTokenLists } from '../../../evidence/moment/list-file.js';
+import type { TimeStampToken } from '../../../evidence/time-stamp-token.js';
+import { RpcError } from '../../../platform/wire/rpc-error.js';
+import {
+  assembleEvidence,
+  provenStatements,
+  unitListsIn,
+  type CoverageRoot,
+  type EvidenceParts,
+} from '../coverage/evidence-files.js';
+import type { BracketSource } from './bracket.js';
+import { memoize } from './cached-log.js';
+import { firstAt } from './receipt.js';
+import { verifiedListsFinder } from './token-lists.js';
+
+/** A folder may hold ten years of documents in any order. */
+const MAX_CACHED_DAYS = 4_096;
+const ROOTS_PER_CALL = 32;
+
+/**
+ * The judge gives a final yes or null, because a statement cannot tell why a token is not covered, or when its clock was how far off.
+ * @param logOf the log that expects the tokens of a device
+ */
+export function statementJudge(
+  log: BracketSource,
+  fetchDoubts: EvidenceParts['fetchDoubts'],
+  logOf: (device: string) => Promise<BracketSource | null>,
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+): (device: string, token: TimeStampToken) => Promise<TokenVerdict | null> {
+  const [rootOf, unitLists] = [rootFinder(log), memoize(() => unitListsIn(log))];
+  const fetchDay = async (device: string, day: number): Promise<VerifiedEvidence | null> => {
+    const root = await rootOf(day);
+    if (root === null) return null;
+    const { published, days } = await provenStatements(log, [root]);
+    if (!days.some((one) => one.device === device)) return null;
+    try {
+      const { file } = await assembleEvidence(
+        log,
+        { published, days, lists: await unitLists(), fetchDoubts },
+        device,
+      );
+      const evidence = verifyEvidenceFile(file, trust, verifier);
+      return evidence.ok ? evidence : null;
+    } catch (error) {
+      // Without a doubts file, or with erased units, a bracket says what is missing.
+      if (error instanceof CliError || (error instanceof RpcError && error.reason === 'NOT_FOUND'))
+        return null;
+      throw error;
+    }
+  };
+  const evidenceOf = memoize(fetchDay, undefined, MAX_CACHED_DAYS);
+  const listsOf = verifiedListsFinder(trust, verifier);
+  return async (device, token) => {
+    const evidence = await evidenceOf(device, dayOf(token.made.latest));
+    if (evidence === null) return null;
+    const lists: VerifiedTokenLists[] = [];
+    // The doubts were fetched in this run, so their age is not judged by this machine's clock.
+    const judge = (): TokenVerdict | null =>
+      judgeByCoverage(evidence, token, { lists, now: taiNs(0n), verifier, cluster: trust.clusterId });
+    const mayBeRecorded = [...evidence.statements.values()].some(hasRecordingUnit);
+    let verdict = mayBeRecorded ? null : judge();
+    for (const member of mayBeRecorded ? evidence.doubts : []) {
+      const file = await listsOf((await logOf(member.device)) ?? log, member.device, token);
+      if (file !== null) lists.push(file);
+      verdict = judge();
+      if (verdict?.missingLists === undefined) break;
+    }
+    if (verdict === null || verdict.isAccuracyDisproved || verdict.isAccuracyUnchecked) return null;
+    return verdict.answer === 'yes' || verdict.answer === 'yesWithoutInterlock' ? verdict : null;
+  };
+}
+
+/** Days are recorded in order, once they are due. A page has the roots of a month, which after a backlog may all be of earlier days. */
+function rootFinder(log: BracketSource): (day: number) => Promise<CoverageRoot | null> {
+  const roots = new Map<number, CoverageRoot | null>();
+  const fetchUpTo = async (day: number): Promise<void> => {
+    const end = await log.size();
+    for (let start = await firstAt(log, dueAt(day), end); start < end;) {
+      const search = { filter: { type: 'coverageRoot' }, start, end, limit: ROOTS_PER_CALL, newest: false };
+      const found = ((await fromHistory(() => log.find?.(search))) ?? []).map(({ index, leaf }) => ({
+        index,
+        fields: strictFieldsOf('coverageRoot', recordOf(leaf) ?? new Map(), index),
+      }));
+      for (const root of found) roots.set(root.fields.day, root);
+      const last = found[ROOTS_PER_CALL - 1];
+      if (last === undefined || last.fields.day >= day) return;
+      start = last.index + 1;
+    }
+  };
+  return async (day) => {
+    if (!roots.has(day)) await fetchUpTo(day);
+    const root = roots.get(day) ?? null;
+    roots.set(day, root);
+    return root;
+  };
+}

@@ -1,0 +1,241 @@
+/** Builds list files from the log (src/evidence/moment/list-file.ts): for one token, and for one hour. */
+
+import { commonOf, recordAs } from '../../../state-machine/records/index.js';
+import type { SignatureVerifier } from '../../../base/crypto.js';
+import {
+  fromHistory,
+  type LogReader,
+  type RecordSearch,
+  type TokenSearch,
+} from '../../cluster-client/log-reader.js';
+import { MINUTE, NS_PER_S } from '../../../base/time/types.js';
+import type { BundleTrust } from '../../../evidence/certificate/bundle.js';
+import { hasFeature, introducesFeature } from '../../../evidence/features.js';
+import type { Genesis } from '../../../evidence/genesis.js';
+import { recordOf } from '../../../evidence/log/audit-records.js';
+import type { Checkpoint } from '../../../evidence/log/checkpoint.js';
+import { HASH_BYTES } from '../../../evidence/log/merkle.js';
+import { MAX_NOTE_BYTES } from '../../../evidence/log/note.js';
+import type { ProvenLeaf } from '../../../evidence/log/receipt.js';
+import {
+  encodeTokenListsFile,
+  MAX_TOKEN_LISTS_BYTES,
+  periodOfHour,
+  readProvenLists,
+  verifyTokenLists,
+  type VerifiedTokenLists,
+} from '../../../evidence/moment/list-file.js';
+import { tokenHash, type TimeStampToken } from '../../../evidence/time-stamp-token.js';
+import {
+  CERTIFYING_FOR,
+  certifyingAfter,
+  delayStart,
+  includesHash,
+  tokenListIn,
+  windowStart,
+  type Certifying,
+} from '../../../evidence/token-lists.js';
+import type { ListAnchors } from './anchored-lists.js';
+import { DeviceSearch, type SearchedLog } from './device-search.js';
+import { checkpointFields, checkpointIn, fetchProvenLeaf, requireProven } from './leaf-proof.js';
+import { firstAt, timeAt, type FetchedCheckpoint } from './receipt.js';
+
+/** Covers leap seconds that this program does not know. */
+const MARGIN = 3n * NS_PER_S;
+/** A token may be dated a little after the record of its list. */
+const MAX_LEAD = 2n * MINUTE;
+/** A hash is listed again only after a crash or a lost answer. */
+const MAX_LISTS_OF_TOKEN = 8;
+
+/** The published lists of a device that hold the token; the file is empty if there is none. @throws RpcError; ProofError; SearchCutShort */
+export async function listFileOfToken(
+  log: SearchedLog,
+  device: string,
+  token: TimeStampToken,
+): Promise<Uint8Array> {
+  const published = await log.checkpoint();
+  const records = await findLists(log, device, token, checkpointIn(published.note));
+  return encodeTokenListsFile({ ...checkpointFields(published), device, token: tokenHash(token), records });
+}
+
+/**
+ * Makes a function that finds and verifies the lists of a token. Each checkpoint is verified once, and each list is proved against that
+ * checkpoint. The function gives null for a checkpoint that does not verify, or for a record that is no list of the device. It throws what
+ * `listFileOfToken` throws, such as a ProofError for a wrong proof.
+ */
+export function verifiedListsFinder(
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+): (log: SearchedLog, device: string, token: TimeStampToken) => Promise<VerifiedTokenLists | null> {
+  const verify = (published: FetchedCheckpoint) => ({
+    checkpoint: checkpointIn(published.note),
+    empty: verifyTokenLists({ ...checkpointFields(published), device: '', records: [] }, trust, verifier),
+  });
+  const verified = new WeakMap<FetchedCheckpoint, ReturnType<typeof verify>>();
+  return async (log, device, token) => {
+    const published = await log.checkpoint();
+    const { checkpoint, empty } = verified.get(published) ?? verify(published);
+    verified.set(published, { checkpoint, empty });
+    if (!empty.ok) return null;
+    const records = await findLists(log, device, token, checkpoint);
+    const file = readProvenLists({ ...empty, device, token: tokenHash(token), records }, empty.signedAt);
+    return file.ok ? file : null;
+  };
+}
+
+/** Null if the token claims a time that no list can have. */
+export function searchOfToken(token: TimeStampToken): TokenSearch | null {
+  const genTime = token.made.earliest + token.accuracy;
+  const [from, to] = [genTime - MARGIN, genTime + MARGIN];
+  return from <= 0n || to !== BigInt.asIntN(64, to) ? null : { from, to, hash: tokenHash(token) };
+}
+
+async function findLists(
+  log: SearchedLog,
+  device: string,
+  token: TimeStampToken,
+  checkpoint: Checkpoint,
+): Promise<readonly ProvenLeaf[]> {
+  const end = checkpoint.size;
+  const tokens = searchOfToken(token);
+  if (tokens === null) return [];
+  const search = {
+    filter: { type: 'tokenList', device },
+    tokens,
+    start: 0,
+    end,
+    limit: Infinity,
+    newest: false,
+  };
+  const indexed = await fromHistory(() => log.find?.(search));
+  if (indexed !== null)
+    return indexed.slice(0, MAX_LISTS_OF_TOKEN).map((entry) => requireProven(entry, checkpoint));
+  const found: ProvenLeaf[] = [];
+  const start = await firstAt(log, tokens.from + MARGIN - MAX_LEAD, end);
+  // Counting only the certificates that the search sees can end it too late, but never too early.
+  let certifying: Certifying = [];
+  for await (const { index, record } of new DeviceSearch(log, device).records({ start, end, tokens })) {
+    const { type, time = 0n, device: about } = commonOf(record);
+    if (type === 'certificate') certifying = certifyingAfter(certifying, time);
+    if (windowStart(about === device && type === 'certificate' ? time : 0n, certifying, time) > tokens.to)
+      break;
+    const list = about === device ? tokenListIn(record) : null;
+    if (list !== null && includesHash(list, tokens.hash))
+      found.push(await fetchProvenLeaf(log, index, checkpoint));
+    if (found.length === MAX_LISTS_OF_TOKEN) break;
+  }
+  return found;
+}
+
+/** The `since` of a list of the device that is recorded right after `end` leaves. No later list has an earlier one. @throws RpcError */
+export async function windowStartAfter(
+  log: LogReader,
+  genesis: Genesis,
+  device: string,
+  end: number,
+): Promise<bigint> {
+  const now = await timeAt(log, end - 1);
+  const certifiedAt = (await findCertificate(log, { start: 0, end, newest: true }, device))?.time ?? 0n;
+  // Outages can only move the other bound back, so there is usually no need to look for them.
+  const withoutDelay = windowStart(certifiedAt, [], now);
+  if (windowStart(certifiedAt, undefined, now) === withoutDelay) return withoutDelay;
+  return windowStart(certifiedAt, await certifyingInLog(log, genesis, end, now), now);
+}
+
+/** Walks back through the certificates of all devices, and skips those that lie between two others of the same hour. */
+async function certifyingInLog(
+  log: LogReader,
+  genesis: Genesis,
+  end: number,
+  now: bigint,
+): Promise<Certifying | undefined> {
+  const raises = await log.find({
+    filter: { type: 'versionRaised' },
+    start: 0,
+    end,
+    limit: Infinity,
+    newest: false,
+  });
+  const raise = raises.find(({ leaf }) =>
+    introducesFeature(recordAs('versionRaised', recordOf(leaf))?.version, 'outageGrace'),
+  );
+  const start = hasFeature(genesis.stateMachineVersion ?? 1, 'outageGrace') ? 0 : (raise?.index ?? end);
+  const times: bigint[] = [];
+  let found = await findCertificate(log, { start, end, newest: true });
+  while (found !== null) {
+    times.unshift(found.time);
+    if (delayStart(times.reduce<Certifying>(certifyingAfter, []), now) > 0n) break;
+    const hourBefore = Math.max(start, await firstAt(log, found.time - CERTIFYING_FOR, end));
+    found =
+      (await findCertificate(log, { start: hourBefore, end: found.index, newest: false })) ??
+      (await findCertificate(log, { start, end: hourBefore, newest: true }));
+  }
+  return times.reduce<Certifying | undefined>(certifyingAfter, undefined);
+}
+
+async function findCertificate(
+  log: LogReader,
+  range: Pick<RecordSearch, 'start' | 'end' | 'newest'>,
+  device?: string,
+): Promise<{ readonly index: number; readonly time: bigint } | null> {
+  const [found] = await log.find({ filter: { type: 'certificate', device }, ...range, limit: 1 });
+  return found === undefined ? null : { index: found.index, time: commonOf(recordOf(found.leaf)).time ?? 0n };
+}
+
+/** Room for the encoding of a leaf, and for a path in a tree of any real size. */
+const PROOF_BYTES = 48 * HASH_BYTES;
+
+/**
+ * The lists are proved under an anchor, if there is one by now.
+ * @param published a checkpoint from after the hour was settled
+ * @param service the only one whose anchors count
+ * @returns null if the lists do not fit into one file
+ * @throws RpcError; ProofError
+ */
+export async function listFileOfHour(
+  log: Pick<LogReader, 'findPage'>,
+  device: string,
+  hour: number,
+  published: FetchedCheckpoint,
+  anchors: ListAnchors,
+  service?: string,
+): Promise<Uint8Array | null> {
+  const room = MAX_TOKEN_LISTS_BYTES - MAX_NOTE_BYTES - published.members.length;
+  const listsUnder = (tree: Checkpoint) => listsOfHour(log, device, hour, tree, room);
+  const records = await listsUnder(checkpointIn(published.note));
+  if (records === null) return null;
+  const file = { ...checkpointFields(published), device, hour, records };
+  return encodeTokenListsFile(
+    await anchors.underOne(file, periodOfHour(hour), async (tree) => (await listsUnder(tree)) ?? [], service),
+  );
+}
+
+/** Null if they take more than `room` bytes. */
+async function listsOfHour(
+  log: Pick<LogReader, 'findPage'>,
+  device: string,
+  hour: number,
+  checkpoint: Checkpoint,
+  room: number,
+): Promise<readonly ProvenLeaf[] | null> {
+  const { earliest: from, latest: to } = periodOfHour(hour);
+  const search = {
+    filter: { type: 'tokenList', device },
+    tokens: { from, to },
+    end: checkpoint.size,
+    limit: Infinity,
+    newest: false,
+  };
+  const records: ProvenLeaf[] = [];
+  let bytes = 0;
+  for (let start: number | null = 0; start !== null;) {
+    const { entries, next } = await log.findPage({ ...search, start });
+    for (const entry of entries) {
+      bytes += entry.leaf.length + PROOF_BYTES;
+      if (bytes > room) return null;
+      records.push(requireProven(entry, checkpoint));
+    }
+    start = next;
+  }
+  return records;
+}

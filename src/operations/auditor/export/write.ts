@@ -1,0 +1,175 @@
+/**
+ * Exports the folder for an examiner: the compliance table as pages, each record that it cites with its proof, and the documents
+ * (docs/reference/formats.md). The manifest is written last, so that an unfinished folder does not verify.
+ */
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { bytesOf, hexOf } from '../../../base/bytes.js';
+import { sha256 } from '../../../base/crypto.js';
+import type { EntryFacts } from '../../../reporting/compliance/core/cluster-facts.js';
+import { dateOf } from '../../../reporting/compliance/core/finding.js';
+import { encodeManifest, summaryOf } from '../../../reporting/compliance/core/manifest.js';
+import { pageNames, pageOf } from '../../../reporting/compliance/core/page.js';
+import { DIAGRAM, type ExportedEntry } from '../../../reporting/compliance/core/page-parts.js';
+import { isPaper } from '../../../reporting/compliance/core/remedies.js';
+import { rowsOf, type Table } from '../../../reporting/compliance/core/table.js';
+import { jsonOf } from '../../../reporting/compliance/core/table-json.js';
+import { decodeTexts } from '../../../state-machine/register/texts.js';
+import { formatTlogProof } from '../../../evidence/log/tlog-proof.js';
+import { clockDiagram, type ClockDiagramInput } from '../clock-charts/diagram.js';
+import { checkpointIn, fetchProvenLeaf, type ProofSource } from '../evidence/leaf-proof.js';
+import { viewRecord } from '../record-view.js';
+import { languages } from '../../../base/language.js';
+
+export const MANIFEST = 'MANIFEST';
+
+export interface KeptDocument {
+  readonly salt: Uint8Array;
+  readonly bytes: Uint8Array;
+  /** The leaf of a record that refers to the document. */
+  readonly leaf: number;
+}
+
+export interface ExportSource extends ProofSource {
+  readonly genesis: Uint8Array;
+  /** Resolves to null if the document was erased. */
+  document(hash: Uint8Array): Promise<KeptDocument | null>;
+}
+
+/** An item of documents.json. */
+export interface ListedDocument {
+  readonly path: string;
+  readonly salt: string;
+  readonly record: string;
+}
+
+const jsonFile = (value: unknown): Uint8Array => bytesOf(`${JSON.stringify(value, null, 2)}\n`);
+
+export const readableRecord = (leaf: Uint8Array): Uint8Array => jsonFile(viewRecord(leaf));
+
+class Folder {
+  readonly summaries = new Map<string, string>();
+  readonly #root: string;
+
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  write(path: string, bytes: Uint8Array): void {
+    mkdirSync(dirname(join(this.#root, path)), { recursive: true, mode: 0o700 });
+    writeFileSync(join(this.#root, path), bytes, { flag: 'wx' });
+    this.summaries.set(path, summaryOf(bytes));
+  }
+}
+
+/**
+ * @param root a directory that is empty or does not exist yet
+ * @throws RpcError, ProofError, errors of the file system
+ */
+export async function writeExport(root: string, table: Table, evidence: ExportSource) {
+  const folder = new Folder(root);
+  const findings = rowsOf(table).flatMap((row) => row.findings);
+  const named = new Set(findings.flatMap((found) => found.entries));
+  const listed: ListedDocument[] = [];
+  const entries = new Map<number, ExportedEntry>();
+  const { facts, histories } = table.scene;
+  // The examiner sees all work, and not only the best of it: also drills that failed, and entries that were closed as mistakes.
+  for (const entry of facts.entries.filter(({ number, kind }) => named.has(number) || !isPaper(kind)))
+    entries.set(entry.number, await writeEntry(folder, entry, evidence, listed));
+  const steps = [...entries.keys()].flatMap((number) => histories.get(number)?.steps ?? []);
+  const leaves = new Set([
+    ...findings.flatMap(({ records }) => records),
+    ...steps.flatMap(({ leaf, approvals }) => [leaf, ...approvals]),
+    ...table.reports.map(({ record }) => record.leaf),
+    ...listed.map(({ record }) => Number(record)),
+  ]);
+  await writeRecords(
+    folder,
+    [...leaves].sort((a, b) => a - b),
+    evidence,
+  );
+  folder.write('genesis', evidence.genesis);
+  folder.write('documents.json', jsonFile(listed));
+  folder.write('table.json', jsonFile(jsonOf(table)));
+  folder.write(DIAGRAM, bytesOf(clockDiagram(diagramOf(table))));
+  for (const language of languages)
+    folder.write(pageNames[language], bytesOf(pageOf(table, entries, language)));
+  const sums = [...folder.summaries].map(([path, summary]) => `${summary.slice(0, 64)}  ${path}\n`);
+  folder.write('SHA256SUMS', bytesOf(sums.join('')));
+  const manifest = encodeManifest(folder.summaries);
+  folder.write(MANIFEST, manifest);
+  return { records: leaves.size, documents: listed.length, fingerprint: hexOf(sha256(manifest)) };
+}
+
+/** Uses the daily reports, so that a copy of the log gives the same diagram. They contain neither sessions nor clock states. */
+function diagramOf({ cluster, laboratory, reports, scene: { facts } }: Table): ClockDiagramInput {
+  return {
+    cluster,
+    laboratory,
+    sourceName: facts.policy.sourceName,
+    nodes: facts.members.map(({ id, site, kind }) => {
+      const reported = reports.find(({ member }) => member.id === id);
+      const sources = (reported?.report.sources ?? []).map(({ name, address, role, authentication }) => ({
+        ...{ name, address, role, authenticated: authentication !== 'none' },
+        gives:
+          role === 'reference'
+            ? `${facts.policy.sourceName}, as configured`
+            : role === 'standard'
+              ? 'frequency'
+              : 'time for comparison',
+      }));
+      const state = reported === undefined ? null : `as reported on ${dateOf(reported.record.time)}`;
+      return { node: id, site, kind, state, unmonitored: false, sources };
+    }),
+    clients: facts.devices.map(({ id, subscriber, stopped }) => ({
+      device: id,
+      subscriber,
+      stopped,
+      connectedTo: null,
+    })),
+  };
+}
+
+/** A name that every file system accepts and that cannot escape the folder. The end is kept, because it holds the extension. */
+const safeFileName = (name: string): string =>
+  Array.from(name.normalize('NFC').replace(/[^\p{L}\p{N}._-]+/gu, '_'))
+    .slice(-60)
+    .join('')
+    .replace(/\.+$/, '');
+
+async function writeEntry(
+  folder: Folder,
+  entry: EntryFacts,
+  evidence: ExportSource,
+  listed: ListedDocument[],
+): Promise<ExportedEntry> {
+  const kept = entry.texts === null ? null : await evidence.document(entry.texts);
+  const { title = '', files = [] } = (kept && decodeTexts(kept.bytes)) ?? {};
+  const documents = [];
+  for (const [place, hash] of entry.documents.entries()) {
+    const name = files[place] ?? String(place + 1);
+    const document = entry.readers === 'team' ? null : await evidence.document(hash);
+    const path = `documents/${entry.number}/${place + 1}-${safeFileName(name)}`;
+    const size = document?.bytes.length ?? entry.sizes[place] ?? 0;
+    documents.push({ name, path: document === null ? null : path, size, hash: hexOf(hash) });
+    if (document === null) continue;
+    folder.write(path, document.bytes);
+    listed.push({ path, salt: hexOf(document.salt), record: String(document.leaf) });
+  }
+  return { entry, title, documents };
+}
+
+/** @param leaves ascending */
+async function writeRecords(folder: Folder, leaves: readonly number[], log: ProofSource): Promise<void> {
+  const { note, members } = await log.checkpoint((leaves.at(-1) ?? 0) + 1);
+  const checkpoint = checkpointIn(note);
+  folder.write('checkpoint', note);
+  folder.write('members', members);
+  for (const index of leaves) {
+    const { leaf, path } = await fetchProvenLeaf(log, index, checkpoint);
+    folder.write(`records/${index}.cbor`, leaf);
+    folder.write(`records/${index}.json`, readableRecord(leaf));
+    folder.write(`records/${index}.tlog-proof`, formatTlogProof({ index, path, checkpoint: note }));
+  }
+}

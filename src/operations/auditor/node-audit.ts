@@ -1,0 +1,366 @@
+/**
+ * Verifies a running node's log from outside. Every leaf is downloaded and hashed again, and the root must be the one that a majority of
+ * sites signed. Only the auditor's genesis is trusted, and nothing that the node says. The other nodes must hold the same history: their
+ * checkpoints are compared directly or linked by a consistency proof.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { checkBody } from '../../audit/fill.js';
+import { TILE_WIDTH } from '../../audit/tiles.js';
+import { TreeEdge } from '../../audit/tree.js';
+import type { TreeHead } from '../../audit/types.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { CheckpointPolicy } from '../../evidence/log/checkpoint-policy.js';
+import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '../../evidence/log/checkpoint.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import type { Genesis } from '../../evidence/genesis.js';
+import { leafHash, verifyConsistency, verifyInclusion } from '../../evidence/log/merkle.js';
+import { RpcError } from '../../platform/wire/rpc-error.js';
+import {
+  uncheckedBodiesFindings,
+  newerVersionFindings,
+  damage,
+  gap,
+  bodyMismatchFinding,
+  rootMismatchFinding,
+  verdictOf,
+  type AuditFinding,
+  type AuditReport,
+} from './audit-report.js';
+import { KeptCheckpoints, type KeptCheckpoint } from './checks/kept-checkpoints.js';
+import type { LogReader } from '../cluster-client/log-reader.js';
+import { membersOf } from '../cluster-client/checkpoint-members.js';
+import type { ProgressCallback } from './progress.js';
+import { RecordChecks } from './checks/record-checks.js';
+import type { Precheck } from './checks/precheck.js';
+import type { StateFile } from './state/file.js';
+import { isPrefix, StateKeeper } from './state/keeper.js';
+import { CheckPool, runAhead } from './threads/pool.js';
+
+/** Outlasts the two seconds within which a cluster publishes what it has committed. */
+const CATCH_UP_MS = 5_000;
+const PAUSE_MS = 100;
+
+/** The calls by which a node's log is read. */
+export type RemoteLog = Pick<
+  LogReader,
+  'checkpoint' | 'leaves' | 'consistencyProof' | 'inclusionProof' | 'body'
+>;
+
+export interface NodeAuditOptions {
+  readonly genesis: Genesis;
+  /** The node whose whole log is downloaded. */
+  readonly primary: { readonly node: string; readonly reader: RemoteLog };
+  readonly others: readonly { readonly node: string; readonly reader: RemoteLog }[];
+  /** Checkpoint notes kept from earlier: this log must contain their trees. */
+  readonly earlier: readonly KeptCheckpoint[];
+  /** How long to wait for the primary node to reach the kept checkpoints; 0 for a log that cannot grow. */
+  readonly catchUpMs?: number;
+  /** Called for every leaf. */
+  readonly progress?: ProgressCallback;
+  /** Continues from this file, and keeps it up to date. Its genesis must be the trusted one. */
+  readonly state?: StateFile | undefined;
+  /** The number of worker threads; by default one for each core. */
+  readonly threads?: number | undefined;
+  /** Monotonic milliseconds, by which the state is saved at intervals. */
+  readonly now?: () => number;
+}
+
+/** The newest checkpoint of another node. */
+interface OtherHead {
+  readonly node: string;
+  readonly reader: RemoteLog;
+  readonly checkpoint: Checkpoint;
+}
+
+/** @throws RpcError when the primary node cannot be read */
+export async function auditNode(options: NodeAuditOptions): Promise<AuditReport> {
+  const audit = new NodeAudit(options);
+  return audit.run();
+}
+
+class NodeAudit {
+  readonly #options: NodeAuditOptions;
+  readonly #checks: RecordChecks;
+  readonly #earlier: KeptCheckpoints;
+  readonly #findings: AuditFinding[] = [];
+  readonly #keeper: StateKeeper | null;
+  #edge = new TreeEdge();
+  /** A head from the middle of the log, to check the node's proofs with. */
+  #sample: TreeHead | null = null;
+  /** Heads that the tree must pass through, sorted by descending size. */
+  #targets: (TreeHead & { readonly where: string; readonly code: string })[] = [];
+
+  constructor(options: NodeAuditOptions) {
+    this.#options = options;
+    this.#checks = new RecordChecks(options.genesis);
+    this.#keeper = options.state === undefined ? null : new StateKeeper(options.state, options.now);
+    this.#earlier = new KeptCheckpoints([...options.earlier, ...(this.#keeper?.kept ?? [])]);
+  }
+
+  async run(): Promise<AuditReport> {
+    const { primary, others } = this.#options;
+    const { note: newestNote, members } = await this.#primaryCheckpoint();
+    const newest = this.#verifyCheckpoint(`${primary.node}: newest checkpoint`, newestNote, members);
+    const followed = newest === null ? null : membersOf(this.#options.genesis, members, newestNote);
+    const former = followed?.ok === true ? followed.membership.former.map(({ id }) => id) : [];
+    const heads = (
+      await Promise.all(others.map((other) => this.#otherHead(other, former.includes(other.node))))
+    ).filter((head) => head !== undefined);
+    if (newest !== null) {
+      this.#addTarget(newest, `${primary.node}: checkpoint of size ${newest.size}`, 'rootMismatch');
+      for (const head of heads) {
+        if (head !== null && head.checkpoint.size <= newest.size) {
+          this.#addTarget(
+            head.checkpoint,
+            `${head.node}: checkpoint of size ${head.checkpoint.size}`,
+            'fork',
+          );
+        }
+      }
+      await this.#resume(newest);
+      await this.#download(newest, newestNote);
+      if (this.#edge.size < newest.size) {
+        const detail = `it published ${newest.size} leaves but gives no more than these; name another node first in --endpoints`;
+        this.#addFinding(gap('leavesWithheld', `${primary.node}: leaf ${this.#edge.size}`, detail));
+      }
+      this.#findings.push(...newerVersionFindings(this.#checks));
+      const isWhole = equalBytes(this.#edge.root(), newest.root);
+      const fault = isWhole ? this.#checks.faultAtEnd(newest) : null;
+      if (fault !== null) this.#addFinding(damage('leafRefused', `leaf ${newest.size - 1}`, fault));
+      await this.#bodies(heads.filter((head) => head !== null));
+      for (const head of heads) {
+        if (head !== null && head.checkpoint.size > newest.size) await this.#checkConsistency(head, newest);
+      }
+      await this.#checkProofService(newest);
+    }
+    this.#compareEarlier(newest === null ? [] : heads);
+    const isShorter = this.#edge.size < Math.max(newest?.size ?? 0, this.#earlier.size);
+    return {
+      verdict: verdictOf(this.#findings),
+      head: { size: this.#edge.size, root: this.#edge.root() },
+      published: newest?.size ?? 0,
+      ...(newest === null || isShorter ? {} : { checkpoint: newestNote }),
+      records: this.#checks.counts,
+      findings: this.#findings,
+      ...(this.#keeper === null ? {} : { state: this.#keeper.report }),
+    };
+  }
+
+  /** Nodes publish moments apart, so a receipt that another node has just issued can be ahead of a sound primary node. */
+  async #primaryCheckpoint(): ReturnType<RemoteLog['checkpoint']> {
+    const { primary, catchUpMs = CATCH_UP_MS } = this.#options;
+    for (let waitedMs = 0; ; waitedMs += PAUSE_MS) {
+      const answer = await primary.reader.checkpoint();
+      const size = readCheckpoint(answer.note)?.checkpoint.size;
+      if (size === undefined || size >= this.#earlier.size || waitedMs >= catchUpMs) return answer;
+      await delay(PAUSE_MS);
+    }
+  }
+
+  /** @param heads of the other nodes, null where one did not answer */
+  #compareEarlier(heads: readonly (OtherHead | null)[]): void {
+    const { size } = this.#edge;
+    const { node } = this.#options.primary;
+    const policyAt = (at: number): CheckpointPolicy => this.#checks.policyAt(at);
+    const answered = [node, ...heads.flatMap((head) => head?.node ?? [])];
+    const haveAllAnswered =
+      !heads.includes(null) && policyAt(size).nodes.every(({ name }) => answered.includes(name));
+    const findings = this.#earlier.findings(size, this.#checks, (kept) => {
+      const covers = `it covers ${kept.size} leaves, the verified tree has only ${size}`;
+      const keep = 'Keep this checkpoint: it is the proof';
+      // One node may lag, but a quorum signed this tree, so not all members can be behind it.
+      return haveAllAnswered && heads.every((head) => head !== null && head.checkpoint.size < kept.size)
+        ? damage('rolledBack', kept.name, `${covers}, and no node has it any more. ${keep}`)
+        : gap('beyondLog', kept.name, `${covers}: ${node} is behind, or the log was rolled back. ${keep}`);
+    });
+    for (const finding of findings) this.#addFinding(finding);
+  }
+
+  async #resume(newest: Checkpoint): Promise<void> {
+    const { reader } = this.#options.primary;
+    const log = { head: newest, consistencyProof: reader.consistencyProof.bind(reader) };
+    const verified = await this.#keeper?.resume(this.#checks, log, [
+      ...this.#earlier.heads,
+      ...this.#targets,
+    ]);
+    if (verified == null) return;
+    this.#edge = verified;
+    this.#sample = { size: verified.size, root: verified.root() };
+    this.#earlier.skipTo(verified.size);
+    this.#targets = this.#targets.filter(({ size }) => size > verified.size);
+  }
+
+  async #download(newest: Checkpoint, note: Uint8Array): Promise<void> {
+    const { genesis, primary, threads } = this.#options;
+    const pool = new CheckPool(genesis, this.#checks, threads);
+    const batches = inBatches(primary.reader.leaves(this.#edge.size, newest.size));
+    try {
+      for await (const [leaves, known] of runAhead(batches, pool.depth, (batch) => pool.precheck(batch))) {
+        leaves.forEach((leaf, at) => this.#take(leaf, known[at] ?? null, newest.size));
+        if (this.#keeper?.isDue === true || this.#edge.size === newest.size)
+          await this.#saveState(newest, note);
+      }
+    } finally {
+      await pool.close();
+    }
+  }
+
+  #take(leaf: Uint8Array, known: Precheck | null, total: number): void {
+    const index = this.#edge.size;
+    const hash = leafHash(leaf);
+    this.#edge.append(hash, () => undefined);
+    if (this.#edge.size === Math.max(1, Math.floor(total / 2))) {
+      this.#sample = { size: this.#edge.size, root: this.#edge.root() };
+    }
+    const refusal = this.#checks.inspect(index, leaf, known, hash);
+    if (refusal !== null) this.#addFinding(damage('leafRefused', `leaf ${index}`, refusal));
+    this.#compare();
+    this.#earlier.captureRoot(this.#edge);
+    this.#options.progress?.(this.#edge.size, total);
+  }
+
+  /** Before the end of the log nothing else shows that the node gave the leaves that were signed, so it has to prove that. */
+  async #saveState(newest: Checkpoint, note: Uint8Array): Promise<void> {
+    if (this.#keeper === null || verdictOf(this.#findings) === 'damaged') return;
+    const head = { size: this.#edge.size, root: this.#edge.root() };
+    // If the node does not answer, the next batch tries again.
+    const isSigned = await isPrefix(head, newest, this.#options.primary.reader).catch(() => false);
+    if (isSigned) await this.#keeper.save(this.#checks, this.#edge, note);
+  }
+
+  /** Detached bodies, among them the signed orders for registrations. */
+  async #bodies(heads: readonly OtherHead[]): Promise<void> {
+    const nodes = [this.#options.primary, ...heads];
+    for (const [hash, leaf] of this.#checks.bodies) {
+      const body = await this.#bodyOf(hash, leaf, nodes);
+      const refused = body === null ? null : this.#checks.inspectBody(hash, body);
+      if (refused !== null) this.#addFinding(damage('leafRefused', `leaf ${refused.leaf}`, refused.detail));
+    }
+    for (const { leaf, detail } of this.#checks.finalFaults())
+      this.#addFinding(damage('leafRefused', `leaf ${leaf}`, detail));
+    this.#findings.push(...uncheckedBodiesFindings(this.#checks));
+  }
+
+  /** Fetches a body from the first node that has it, because a restarted node catches up on bodies last. */
+  async #bodyOf(
+    hash: string,
+    leaf: number,
+    nodes: readonly { readonly node: string; readonly reader: RemoteLog }[],
+  ): Promise<Uint8Array | null> {
+    const named = Buffer.from(hash, 'hex');
+    const refusals: string[] = [];
+    for (const { node, reader } of nodes) {
+      try {
+        const { salt, body } = await reader.body(named);
+        if (checkBody({ hash: named, salt, bytes: body })) return body;
+        this.#addFinding(bodyMismatchFinding(`${node}: leaf ${leaf}`, hash));
+      } catch (error) {
+        refusals.push(`${node}: ${RpcError.from(error).reason}`);
+      }
+    }
+    // A node that gave a wrong body is reported already.
+    if (refusals.length > 0)
+      this.#addFinding(
+        gap('bodyWithheld', `leaf ${leaf}`, `no node gives the body ${hash} (${refusals.join(', ')})`),
+      );
+    return null;
+  }
+
+  /** Checks the proofs that the node gives to others against the tree that was computed here. */
+  async #checkProofService(newest: Checkpoint): Promise<void> {
+    const sample = this.#sample;
+    if (sample === null) return;
+    const { node, reader } = this.#options.primary;
+    const given = await Promise.all([
+      reader.consistencyProof(sample.size, newest.size),
+      reader.inclusionProof(sample.size - 1, newest.size),
+    ]).catch((error: unknown) => RpcError.from(error));
+    if (given instanceof RpcError) {
+      // The findings about the log itself are still reported.
+      this.#addFinding(gap('notReached', `${node}: proofs`, given.message));
+      return;
+    }
+    const [path, proven] = given;
+    if (!verifyConsistency(sample.size, newest.size, path, sample.root, newest.root)) {
+      const where = `${node}: ${sample.size} → ${newest.size}`;
+      this.#addFinding(damage('consistencyInvalid', where, 'the proof does not verify'));
+    }
+    const hash = leafHash(proven.leaf);
+    if (!verifyInclusion(sample.size - 1, newest.size, hash, proven.path, newest.root)) {
+      const where = `${node}: leaf ${sample.size - 1}`;
+      this.#addFinding(damage('inclusionInvalid', where, 'the proof does not verify'));
+    }
+  }
+
+  async #checkConsistency(head: OtherHead, newest: Checkpoint): Promise<void> {
+    const where = `${head.node}: ${newest.size} → ${head.checkpoint.size}`;
+    try {
+      const path = await head.reader.consistencyProof(newest.size, head.checkpoint.size);
+      const { size, root } = head.checkpoint;
+      if (!verifyConsistency(newest.size, size, path, newest.root, root)) {
+        this.#addFinding(damage('fork', where, 'its log is not a continuation of this one'));
+      }
+    } catch (error) {
+      this.#addFinding(gap('notReached', where, RpcError.from(error).message));
+    }
+  }
+
+  /** @returns undefined for a former member that does not answer: a node stops when it is removed, so its silence hides nothing */
+  async #otherHead(
+    other: Omit<OtherHead, 'checkpoint'>,
+    isFormer: boolean,
+  ): Promise<OtherHead | null | undefined> {
+    try {
+      const checkpoint = await this.#checkpointOf(other.node, other.reader);
+      return checkpoint === null ? null : { ...other, checkpoint };
+    } catch (error) {
+      if (isFormer) return undefined;
+      this.#addFinding(gap('notReached', other.node, RpcError.from(error).message));
+      return null;
+    }
+  }
+
+  async #checkpointOf(node: string, reader: RemoteLog): Promise<Checkpoint | null> {
+    const { note, members } = await reader.checkpoint();
+    return this.#verifyCheckpoint(`${node}: newest checkpoint`, note, members);
+  }
+
+  #verifyCheckpoint(where: string, note: Uint8Array, members: Uint8Array): Checkpoint | null {
+    const followed = membersOf(this.#options.genesis, members, note);
+    if (!followed.ok) {
+      this.#addFinding(damage('membersInvalid', where, followed.detail));
+      return null;
+    }
+    const verdict = verifyCheckpoint(note, followed.policy, nodeVerifier);
+    if (verdict.ok) return verdict.checkpoint;
+    this.#addFinding(damage('checkpointInvalid', where, verdict.reasons.join(', ')));
+    return null;
+  }
+
+  #addTarget(head: TreeHead, where: string, code: string): void {
+    this.#targets.push({ ...head, where, code });
+    this.#targets.sort((a, b) => b.size - a.size);
+  }
+
+  #compare(): void {
+    for (;;) {
+      const target = this.#targets.at(-1);
+      if (target === undefined || target.size > this.#edge.size) return;
+      this.#targets.pop();
+      const root = this.#edge.root();
+      if (equalBytes(target.root, root)) continue;
+      this.#addFinding(rootMismatchFinding(target.code, target.where, target.root, root));
+    }
+  }
+
+  #addFinding(finding: AuditFinding): void {
+    this.#findings.push(finding);
+  }
+}
+
+async function* inBatches(leaves: ReturnType<RemoteLog['leaves']>): AsyncGenerator<readonly Uint8Array[]> {
+  const batch: Uint8Array[] = [];
+  for await (const { leaf } of leaves) if (batch.push(leaf) === TILE_WIDTH) yield batch.splice(0);
+  if (batch.length > 0) yield batch;
+}

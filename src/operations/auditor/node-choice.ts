@@ -1,0 +1,46 @@
+/** Chooses the node whose log is downloaded, and those that it is compared with. */
+
+import type { Connection, Endpoint } from '../cluster-client/connection.js';
+import { usageError } from '../cluster-client/errors.js';
+import { lacksHistory } from '../cluster-client/history-copies.js';
+import { LogReader } from '../cluster-client/log-reader.js';
+
+interface NodeLog {
+  readonly node: string;
+  readonly reader: LogReader;
+}
+
+/**
+ * The first node that answers is the primary one; the others keep their order.
+ * @param only connects to one node
+ * @throws RpcError when none answers
+ */
+export async function chooseNodes(
+  connection: Connection,
+  only: (endpoint: Endpoint) => Connection,
+): Promise<{ readonly primary: NodeLog; readonly others: readonly NodeLog[] }> {
+  const nodes = (await wholeLogsFirst(connection)).map((endpoint) => ({
+    node: endpoint.node,
+    reader: new LogReader(only(endpoint)),
+  }));
+  let last: unknown = usageError('--endpoints names no node');
+  for (const primary of nodes) {
+    try {
+      await primary.reader.checkpoint();
+      return { primary, others: nodes.filter((other) => other !== primary) };
+    } catch (error) {
+      last = error;
+    }
+  }
+  throw last;
+}
+
+/** The endpoints in their given order, with nodes that are catching up last, because their logs may be incomplete. */
+async function wholeLogsFirst(connection: Connection): Promise<readonly Endpoint[]> {
+  const answers = await connection.callAll('GetStatus', {});
+  const behind = answers.flatMap((answer) =>
+    'value' in answer && lacksHistory(answer.value) ? [answer.node] : [],
+  );
+  const isBehind = ({ node }: Endpoint): number => Number(behind.includes(node));
+  return connection.nodes.map(({ endpoint }) => endpoint).sort((a, b) => isBehind(a) - isBehind(b));
+}

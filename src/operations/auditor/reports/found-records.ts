@@ -1,0 +1,41 @@
+/** Finds records by type through a node's history index. Scanning the whole log would take hours after some years. */
+
+import type { LogReader } from '../../cluster-client/log-reader.js';
+import type { PlacedLeaf, ReportLog } from '../../../reporting/reports/derive.js';
+import { firstAt } from '../../../reporting/reports/scan.js';
+import { RpcError } from '../../../platform/wire/rpc-error.js';
+
+/** Records of one type that are held at a time. The token lists of a month can take gigabytes. */
+const PAGE = 1_000;
+
+/** @param scanned the same log, scanned as a fallback if no node has its history ready */
+export const withIndexedRecords = (scanned: ReportLog, reader: Pick<LogReader, 'find'>): ReportLog => ({
+  ...scanned,
+  records: async function* (types, from) {
+    let start = 'leaf' in from ? from.leaf : await firstAt(scanned.leaf, from.time, scanned.size);
+    // Records of several types are sorted together, and are few.
+    const limit = types.length === 1 ? PAGE : Infinity;
+    for (;;) {
+      const page = await findIndexed(reader, types, { start, end: scanned.size, limit });
+      yield* page ?? scanned.records(types, { leaf: start });
+      const last = page?.length === limit ? page.at(-1) : undefined;
+      if (last === undefined) return;
+      start = last.index + 1;
+    }
+  },
+});
+
+async function findIndexed(
+  reader: Pick<LogReader, 'find'>,
+  types: readonly string[],
+  range: Readonly<{ start: number; end: number; limit: number }>,
+): Promise<readonly PlacedLeaf[] | null> {
+  try {
+    const all: (readonly PlacedLeaf[])[] = [];
+    for (const type of types) all.push(await reader.find({ filter: { type }, ...range, newest: false }));
+    return all.flat().sort((a, b) => a.index - b.index);
+  } catch (error) {
+    if (error instanceof RpcError && ['CATCHING_UP', 'METHOD_UNKNOWN'].includes(error.reason)) return null;
+    throw error;
+  }
+}

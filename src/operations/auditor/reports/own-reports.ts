@@ -1,0 +1,133 @@
+/**
+ * Fetches reports for a subscriber's people. They cannot derive one from the log, so a node sends the file with the receipt that signs it.
+ */
+
+import { decodeDetails } from '../../../state-machine/subscribers/details.js';
+import { equalBytes, hexOf } from '../../../base/bytes.js';
+import { nodeVerifier } from '../../../base/crypto.js';
+import { saltedHash } from '../../../base/salted-hash.js';
+import type { MonthlyReport } from '../../../reporting/reports/core/format.js';
+import type { DeviceNames, ReportNames } from '../../../reporting/reports/rendering/names.js';
+import { formatMonth, parseMonth, type Month } from '../../../base/time/month.js';
+import { trustOfGenesis } from '../../../evidence/certificate/bundle.js';
+import type { Genesis } from '../../../evidence/genesis.js';
+import { parseIdentity } from '../../../evidence/identity.js';
+import { verifyReport, type VerifiedReport } from '../../../evidence/report-receipt.js';
+import { collectReport } from '../../../platform/wire/report-parts.js';
+import { RpcError } from '../../../platform/wire/rpc-error.js';
+import type { ClusterAccess } from '../../cluster-client/connection.js';
+import { CliError, exitCodes } from '../../cluster-client/errors.js';
+import { fetchClients } from '../../cluster-client/answers.js';
+import { fetchUnits } from '../../operator/units.js';
+import type { ReportRecord } from './log.js';
+import type { Language } from '../../../base/language.js';
+import { subjectOf } from '../../../platform/files/certificate-chain.js';
+
+/** @param named the subscriber whom the person asks for, if any @throws CliError if that is not their own */
+export async function ownReports(
+  { connection }: ClusterAccess,
+  named: string | undefined,
+): Promise<readonly Omit<ReportRecord, 'size' | 'document'>[]> {
+  await connection.askNewest();
+  const { subscriber, reports } = (await connection.call('ListReports', {})).value;
+  if (named !== undefined && named !== subscriber)
+    throw new CliError(
+      exitCodes.failed,
+      'NOT_FOUND',
+      `your certificate is for ${subscriber}, not for ${named}`,
+    );
+  return reports.map(({ month, number, hash, leafIndex, node, confirmedBy, confirmedLeafIndex }) => ({
+    ...{ subscriber, month: parseMonth(month) ?? 0, number, hash, node, confirmedBy, disputedBy: null },
+    ...{ leaf: Number(leafIndex), confirmedLeaf: Number(confirmedLeafIndex) },
+  }));
+}
+
+export interface WantedReport {
+  readonly subscriber: string;
+  readonly month: Month;
+  /** Null: the newest. */
+  readonly number: number | null;
+}
+
+interface SignedReport {
+  readonly bytes: Uint8Array;
+  readonly receipt: Uint8Array;
+}
+
+/** @throws CliError verification failed unless the receipt signs this file as the wanted report */
+export function requireSigned(
+  { bytes, receipt }: SignedReport,
+  wanted: WantedReport,
+  genesis: Genesis,
+): VerifiedReport {
+  const refusal = (why: string) => new CliError(exitCodes.verificationFailed, 'REPORT_NOT_SIGNED', why);
+  const verdict = verifyReport(bytes, receipt, trustOfGenesis(genesis), nodeVerifier);
+  if (!verdict.ok) throw refusal(verdict.message);
+  const { subscriber, month, number } = verdict;
+  if (subscriber === wanted.subscriber && month === wanted.month && number === (wanted.number ?? number))
+    return verdict;
+  throw refusal(`this is another report: number ${number} of ${subscriber} on ${formatMonth(month)}`);
+}
+
+/** Fetches a report and verifies its receipt. */
+export async function ownReport(
+  connected: ClusterAccess,
+  wanted: WantedReport,
+  trusted: () => Promise<Genesis>,
+): Promise<SignedReport & VerifiedReport> {
+  const { connection } = connected;
+  await ownReports(connected, wanted.subscriber);
+  const signed = await collectReport(
+    async (request) => (await connection.call('GetReport', request)).value,
+    formatMonth(wanted.month),
+    wanted.number ?? 0,
+  );
+  return { ...signed, ...requireSigned(signed, wanted, await trusted()) };
+}
+
+/** The names that the pages of a report show, as they are now. */
+export async function ownNames(
+  connected: ClusterAccess,
+  report: MonthlyReport,
+): Promise<{ readonly names: ReportNames; readonly language: Language }> {
+  const devices = new Map<string, DeviceNames>();
+  for (const { device, identity, units } of await fetchClients(connected, '')) {
+    const certificates = await fetchUnits(connected, units);
+    devices.set(device, { name: parseIdentity(identity).name, units: certificates.map(subjectOf) });
+  }
+  const notes = new Map<string, string>();
+  for (const { details } of report.content.notes) {
+    const text = await bodyOf(connected, details);
+    if (text !== null) notes.set(hexOf(details), new TextDecoder().decode(text));
+  }
+  const [own] = (await connected.connection.call('ListSubscribers', {})).value.subscribers;
+  const body = own === undefined || own.details.length === 0 ? null : await bodyOf(connected, own.details);
+  const details = body === null ? null : decodeDetails(body);
+  const { reportIssuer } = (await connected.connection.call('GetStatus', {})).value;
+  const names = {
+    issuer: reportIssuer || report.cluster,
+    subscriber: details?.name ?? report.subscriber,
+    devices,
+    notes,
+  };
+  return { names, language: details?.language ?? 'ja' };
+}
+
+/**
+ * Null if the body is no longer kept.
+ * @throws CliError if the body does not match the hash
+ */
+async function bodyOf({ connection }: ClusterAccess, hash: Uint8Array): Promise<Uint8Array | null> {
+  try {
+    const { value, node } = await connection.call('GetBody', { hash });
+    if (equalBytes(saltedHash(value.salt, value.body), hash)) return new Uint8Array(value.body);
+    throw new CliError(
+      exitCodes.verificationFailed,
+      'BODY_DIFFERS',
+      `${node} gave another text than the log names`,
+    );
+  } catch (error) {
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
+    throw error;
+  }
+}

@@ -1,0 +1,93 @@
+/** What the nodes answer about themselves and their devices. */
+
+import { createHash } from 'node:crypto';
+import type { RpcError } from '../../platform/wire/rpc-error.js';
+import type { GetStatusResponse__Output } from '../../platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { Connection, ClusterAccess } from './connection.js';
+import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
+import type { Order } from '../../state-machine/orders/index.js';
+import { CliError, exitCodes } from './errors.js';
+import type { Issuer } from '../../evidence/doubts/key-history.js';
+
+const prefixes = ['RAFT_ROLE_', 'CLOCK_STATE_', 'LEAP_STATE_', 'VERDICT_', 'TIMESCALE_'];
+
+/** `RAFT_ROLE_PRE_CANDIDATE` → `preCandidate`; an unspecified value is null. */
+export function enumLabel(name: string): string | null {
+  const prefix = prefixes.find((candidate) => name.startsWith(candidate));
+  if (prefix === undefined) return name;
+  const bare = name.slice(prefix.length);
+  if (bare === 'UNSPECIFIED') return null;
+  return bare.toLowerCase().replace(/_([a-z])/g, (_match, letter: string) => letter.toUpperCase());
+}
+
+/** The SHA-256 of a public key, as `openssl pkey -pubin -outform DER | sha256sum` prints it. */
+export const fingerprintOf = (spki: Uint8Array): string => createHash('sha256').update(spki).digest('hex');
+
+export type NodeAnswer<T> = { readonly node: string } & (
+  | { readonly value: T }
+  | { readonly error: RpcError }
+);
+
+/** Every node's status. @throws RpcError of the last node when none answers */
+export async function fetchAllStatuses(connection: Connection): Promise<readonly StatusAnswer[]> {
+  const answers = await connection.callAll('GetStatus', {});
+  const last = answers.at(-1);
+  if (last !== undefined && 'error' in last && answers.every((answer) => 'error' in answer)) throw last.error;
+  return answers;
+}
+
+export type StatusAnswer = NodeAnswer<GetStatusResponse__Output>;
+
+/** The leader's view, or else that of the first node that answered. */
+export function bestView(answers: readonly StatusAnswer[]): GetStatusResponse__Output | undefined {
+  const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+  return views.find(isLeader) ?? views[0];
+}
+
+export const isLeader = ({ role }: GetStatusResponse__Output): boolean => enumLabel(role) === 'leader';
+
+/** @param device a device id, or empty for all; resolve typed names with `lookUpDevice` first */
+export async function fetchClients(
+  { connection }: ClusterAccess,
+  device: string,
+): Promise<readonly Client__Output[]> {
+  await connection.askNewest();
+  const { value } = await connection.call('ListClients', { device });
+  return value.clients;
+}
+
+/** Fails with an explanation if the cluster's state machine is too old to read the order. */
+export async function requireVersion(connection: Connection, order: Order): Promise<void> {
+  const { versionFor } = await import('../../state-machine/orders/index.js');
+  const needed = versionFor(order);
+  const { value } = await connection.call('GetStatus', {});
+  if (value.stateMachineVersion >= needed) return;
+  throw new CliError(
+    exitCodes.failed,
+    'STATE_MACHINE_OLDER',
+    `${order.command} needs version ${needed} of the state machine, the cluster is at ${value.stateMachineVersion}; once every member runs a program that knows it: taactl node raise-version ${needed}`,
+  );
+}
+
+/** The members in the genesis, whose issuing keys appear in no record. */
+export async function fetchGenesisMembers(connection: Connection): Promise<readonly Issuer[]> {
+  const { verifyGenesis } = await import('../../evidence/genesis.js');
+  const { nodeVerifier } = await import('../../base/crypto.js');
+  const { value } = await connection.call('GetGenesis', {});
+  return verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis.members;
+}
+
+/** Explains why the leader's answer is missing, and what to do; null if `view` is the leader's, or there is no leader. */
+export function explainMissingLeader(
+  view: GetStatusResponse__Output,
+  answers: readonly StatusAnswer[],
+): string | null {
+  const { leader } = view;
+  if (isLeader(view) || leader === '') return null;
+  const answer = answers.find(({ node }) => node === leader);
+  // The answers are from different moments.
+  if (answer !== undefined && 'value' in answer) return 'leadership is changing; ask again in a few seconds';
+  return answer !== undefined
+    ? `${leader} is the leader, but does not answer; taactl status says why`
+    : `${leader} is the leader, but is not among the endpoints; add ${leader}=HOST:PORT, its administration listener, to --endpoints or the context`;
+}

@@ -1,0 +1,37 @@
+/** Fetches the cluster's leap-second table, which may be newer than the one built into this program. */
+
+import { builtinLeapTable, parseLeapTable, type LeapTable } from '../../base/time/leap-table.js';
+import { recordOf } from '../../evidence/log/audit-records.js';
+import { RpcError } from '../../platform/wire/rpc-error.js';
+import type { Connection } from './connection.js';
+import { LogReader } from './log-reader.js';
+import { commonOf } from '../../state-machine/records/index.js';
+
+/**
+ * Returns the last approved table. Falls back to the built-in one if that is as recent, or if the log cannot be searched (subscribers never
+ * can).
+ */
+export async function approvedLeapTable(connection: Connection): Promise<LeapTable> {
+  if (connection.isOfSubscriber) return builtinLeapTable;
+  const log = new LogReader(connection);
+  try {
+    const question = {
+      filter: { type: 'leapTable' },
+      start: 0,
+      end: await log.size(),
+      limit: 1,
+      newest: true,
+    };
+    const [last] = await log.find(question);
+    const hash = last === undefined ? undefined : commonOf(recordOf(last.leaf)).details;
+    if (hash === undefined) return builtinLeapTable;
+    const approved = parseLeapTable(
+      Buffer.from((await log.body(hash)).body).toString('latin1'),
+      'the cluster',
+    );
+    return approved.entries.length > builtinLeapTable.entries.length ? approved : builtinLeapTable;
+  } catch (error) {
+    if (error instanceof RpcError) return builtinLeapTable;
+    throw error;
+  }
+}

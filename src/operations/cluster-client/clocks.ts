@@ -1,0 +1,39 @@
+/** What the nodes answer about their clocks and their lists of leap seconds. */
+
+import type { GetClockResponse__Output } from '../../platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { LeapStatus__Output } from '../../platform/wire/gen/taa/v1/LeapStatus.js';
+import type { ClusterAccess } from './connection.js';
+import type { NodeAnswer } from './answers.js';
+
+export type ClockAnswer = NodeAnswer<GetClockResponse__Output>;
+
+export const askAll = ({ connection }: ClusterAccess): Promise<readonly ClockAnswer[]> =>
+  connection.callAll('GetClock', {});
+
+/** What a node knows about leap seconds. */
+export type NodeLeap = LeapStatus__Output & { readonly node: string };
+
+/** The leap status of the nodes that answer; a silent node must not prevent an order. */
+export async function fetchLeapStatus(connected: ClusterAccess): Promise<readonly NodeLeap[]> {
+  return (await askAll(connected)).flatMap((answer) =>
+    'value' in answer && answer.value.leapStatus !== null
+      ? [{ ...answer.value.leapStatus, node: answer.node }]
+      : [],
+  );
+}
+
+/** How far the served time may be from the true time, which `taaStop` limits; null while the clock does not know the time. */
+export function boundOf({ now }: Pick<GetClockResponse__Output, 'now'>): bigint | null {
+  if (now === null || now.bestTaiNs === '0') return null;
+  const best = BigInt(now.bestTaiNs);
+  const [below, above] = [best - BigInt(now.earliestTaiNs), BigInt(now.latestTaiNs) - best];
+  return below > above ? below : above;
+}
+
+/** The error bounds of the clocks that answer and know the time. */
+export async function fetchClockBounds(connected: ClusterAccess): Promise<readonly bigint[]> {
+  const bounds = (await askAll(connected)).map((answer) =>
+    'value' in answer ? boundOf(answer.value) : null,
+  );
+  return bounds.filter((bound) => bound !== null);
+}

@@ -1,0 +1,35 @@
+/** Reads the facts of a device's condition from a node's answer. */
+
+import type { ConditionFacts } from '../../state-machine/audits/device-condition.js';
+import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
+
+/** An older node reports the time of an audit only if it was certified. Unit: TAI ns. */
+function lastAuditOf(client: Client__Output): bigint | null {
+  const isCertified = client.certifiedSequence === client.lastSequence;
+  return BigInt(client.lastAuditTaiNs) || (isCertified && BigInt(client.certifiedTaiNs)) || null;
+}
+
+const verdicts = {
+  VERDICT_PASS: 'pass',
+  VERDICT_FAIL: 'fail',
+  VERDICT_INCONCLUSIVE: 'inconclusive',
+  VERDICT_UNSPECIFIED: null,
+} as const;
+
+export function conditionFactsIn(client: Client__Output): ConditionFacts {
+  const { keys, held, stopped, failed, tokenAudit } = client;
+  const [sequence, at] = [Number(client.certifiedSequence), BigInt(client.certifiedTaiNs)];
+  return {
+    keys,
+    held,
+    stopped,
+    failed,
+    byToken: tokenAudit != null,
+    interval: BigInt(client.policy?.intervalNs ?? 0),
+    certified: sequence === 0 ? null : { sequence, at, lease: BigInt(client.leaseEndTaiNs) - at },
+    lastSequence: Number(client.lastSequence),
+    lastVerdict: verdicts[client.lastVerdict],
+    lastReason: tokenAudit?.lastReason ?? '',
+    lastAuditAt: lastAuditOf(client),
+  };
+}

@@ -1,0 +1,23 @@
+/** A device as the console and `taactl client list` show it. The browser's code uses this type, so it stands apart from the calls. */
+
+import type { DeviceCondition, EvidenceGap } from '../../state-machine/audits/conditions.js';
+
+export interface Device {
+  readonly id: string;
+  readonly name: string;
+  readonly subscriber: string;
+  readonly state: DeviceCondition;
+  /** Why its tokens would get no Yes, whatever its state. */
+  readonly evidenceGap: EvidenceGap | null;
+  /** It is audited by its time-stamp tokens, and so has no interlock and no lease. */
+  readonly byToken: boolean;
+  /** Age of its last audit, whatever the verdict. Null if there was none, or the node is too old to tell. */
+  readonly auditAgeS: number | null;
+  readonly certificate: { readonly sequence: number; readonly at: string; readonly ageS: number } | null;
+  /** Null unless it may issue. */
+  readonly leaseLeftS: number | null;
+  /** The hashes in its token lists. Null if it never had a recording unit. */
+  readonly recordedTokens: number | null;
+  /** TSA − UTC(NICT) by the last audit. Unit: ns. */
+  readonly found: { readonly low: number; readonly high: number } | null;
+}

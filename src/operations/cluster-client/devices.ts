@@ -1,0 +1,85 @@
+/** Derives a device's current state from a node's ListClients answer. */
+
+import { asEvidenceGap } from '../../state-machine/audits/conditions.js';
+import { builtinLeapTable } from '../../base/time/leap-table.js';
+import { taiNs } from '../../base/time/types.js';
+import { formatUtc } from '../../base/time/utc-label.js';
+import type { Connection } from './connection.js';
+import { conditionOf } from '../../state-machine/audits/device-condition.js';
+import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
+import { RpcError } from '../../platform/wire/rpc-error.js';
+import type { Device } from './device-summary.js';
+import { SURVEY_TIMEOUT_MS, type Survey } from './survey.js';
+import { conditionFactsIn } from './device-condition.js';
+import { nameOf } from './device-lookup.js';
+
+type Present = Pick<Survey, 'now' | 'isCurrent' | 'isImpaired'>;
+
+const seconds = (ns: bigint): number => Math.max(0, Number(ns) / 1e9);
+
+/** @param isConnected whether it has a session with any node; `client` knows only of the node that listed it */
+export function deviceOf(client: Client__Output, present: Present, isConnected = client.connected): Device {
+  const { now } = present;
+  const facts = conditionFactsIn(client);
+  const condition = conditionOf(facts, now, present.isCurrent);
+  // Missing audits show that a TSA is away only if it has no session, and the cluster could have audited it.
+  const state = condition === 'silent' && (isConnected || present.isImpaired) ? 'expired' : condition;
+  const audited = facts.lastAuditAt;
+  const [sequence, at] = [Number(client.certifiedSequence), taiNs(BigInt(client.certifiedTaiNs))];
+  const found = { low: Number(client.lastLowNs), high: Number(client.lastHighNs) };
+  return {
+    id: client.device,
+    name: nameOf(client),
+    subscriber: client.subscriber,
+    state,
+    evidenceGap: asEvidenceGap(client.evidenceGap),
+    byToken: client.tokenAudit != null,
+    auditAgeS: audited === null ? null : seconds(now - audited),
+    certificate:
+      sequence === 0 ? null : { sequence, at: formatUtc(at, builtinLeapTable), ageS: seconds(now - at) },
+    leaseLeftS: state === 'certified' ? seconds(BigInt(client.leaseEndTaiNs) - now) : null,
+    recordedTokens: client.tokenRate > 0 ? Number(client.recordedTokens) : null,
+    // A real measurement never has zero width, so [0, 0] means that there is none.
+    found: found.low === 0 && found.high === 0 ? null : found,
+  };
+}
+
+/**
+ * Lists devices at the most up-to-date node.
+ * @param device a device id, or empty for all
+ */
+export async function listClients(
+  connection: Connection,
+  { bestNode }: Survey,
+  device = '',
+): Promise<readonly Client__Output[]> {
+  // A call that was in flight during the survey may have changed the preferred node since.
+  connection.preferNode(bestNode);
+  return (await connection.call('ListClients', { device })).value.clients;
+}
+
+/** The states of these devices. Each node knows only its own sessions, so all are asked before a device is called silent. */
+export async function devicesOf(
+  connection: Connection,
+  clients: readonly Client__Output[],
+  present: Present,
+): Promise<readonly Device[]> {
+  const devices = clients.map((client) => deviceOf(client, present));
+  if (!devices.some(({ state }) => state === 'silent')) return devices;
+  const answers = await connection.callAll('ListClients', {}, SURVEY_TIMEOUT_MS);
+  const listed = [
+    ...clients,
+    ...answers.flatMap((answer) => ('value' in answer ? answer.value.clients : [])),
+  ];
+  const connected = new Set(listed.filter((client) => client.connected).map(({ device }) => device));
+  return clients.map((client) => deviceOf(client, present, connected.has(client.device)));
+}
+
+/** @throws RpcError NOT_FOUND */
+export async function clientOf(connection: Connection, device: string): Promise<Client__Output> {
+  const { value } = await connection.call('ListClients', { device });
+  // A node returns all devices for an empty id.
+  const client = value.clients.find((each) => each.device === device);
+  if (client === undefined) throw new RpcError('NOT_FOUND', 'there is no such device');
+  return client;
+}

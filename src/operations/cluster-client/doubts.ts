@@ -1,0 +1,69 @@
+/** Fetches doubts from a running cluster. Staff and a subscriber's users make the same calls. */
+
+import type { Doubt } from '../../evidence/doubts/doubt.js';
+import { doubtOf } from '../../platform/wire/doubts.js';
+import { RpcError } from '../../platform/wire/rpc-error.js';
+import type { Connection } from './connection.js';
+
+/** The node first has a root recorded and published, which takes a round of consensus and one of cosigning. */
+const FILE_DEADLINE_MS = 20_000;
+
+export type FetchedDoubts =
+  | { readonly ok: true; readonly file: Uint8Array }
+  | {
+      readonly ok: false;
+      /** `NOT_KEPT`: the state machine version is below 7. `NO_ROOT`: a copy of the log has no list for the device yet. */
+      readonly reason: 'NOT_KEPT' | 'NO_ROOT';
+      /** A sentence with the remedy. */
+      readonly message: string;
+    };
+
+export const NOT_KEPT: FetchedDoubts = {
+  ok: false,
+  reason: 'NOT_KEPT',
+  message:
+    'The cluster keeps doubts only from state machine version 7 on. Its operator raises the version with taactl node raise-version.',
+};
+
+/** The doubts file of a device, dated about now for staff, and up to a minute ago for subscribers. It is not verified here: give it to `verifyDoubts`. @throws RpcError */
+export async function fetchDoubtsFile(connection: Connection, device: string): Promise<FetchedDoubts> {
+  const answer = await nullIfUnimplemented(connection.call('GetDoubts', { device }, FILE_DEADLINE_MS));
+  const file = new Uint8Array(answer?.value.file ?? []);
+  return file.length === 0 ? NOT_KEPT : { ok: true, file };
+}
+
+export interface ListedDoubts {
+  /** As in doubts files, with proposed, corrected and withdrawn doubts. A subscriber gets only those that concern its devices. */
+  readonly doubts: readonly Doubt[];
+  /** False: earlier doubts are unknown until `taactl doubt enter` has entered them, or a recovery awaits its review. */
+  readonly complete: boolean;
+}
+
+export interface DoubtsOfNode extends ListedDoubts {
+  /** With their whole periods. */
+  readonly proposed: readonly Doubt[];
+  readonly awaitsReview: boolean;
+  readonly lacksClockHistory: boolean;
+}
+
+/** The doubts in the state of a node, without proof. Null while the state machine version is below 7. @throws RpcError */
+export async function listDoubts(connection: Connection): Promise<DoubtsOfNode | null> {
+  const listed = (await nullIfUnimplemented(connection.call('ListDoubts', {})))?.value;
+  if (listed?.kept !== true) return null;
+  const { doubts, proposed, complete, awaitsReview, lacksClockHistory } = listed;
+  const applying = listed.listedProposals.map((one): Doubt => ({ ...doubtOf(one), proposed: true }));
+  return {
+    doubts: [...doubts.map(doubtOf), ...applying],
+    proposed: proposed.map(doubtOf),
+    complete,
+    awaitsReview,
+    lacksClockHistory,
+  };
+}
+
+/** A node whose program lacks the call cannot be part of a cluster at version 7. */
+const nullIfUnimplemented = <T>(call: Promise<T>): Promise<T | null> =>
+  call.catch((error: unknown) => {
+    if (error instanceof RpcError && error.reason === 'METHOD_UNKNOWN') return null;
+    throw error;
+  });

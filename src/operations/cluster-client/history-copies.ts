@@ -1,0 +1,21 @@
+/** Which members hold the whole history, according to the answers of the nodes. */
+
+import type { GetStatusResponse__Output } from '../../platform/wire/gen/taa/v1/GetStatusResponse.js';
+
+type Status = Pick<GetStatusResponse__Output, 'node' | 'nodes' | 'impairments'>;
+
+/** Whether the node that gave this status may lack records. An older program says that only by `CATCHING_UP`. */
+export const lacksHistory = ({ node, nodes, impairments }: Status): boolean =>
+  impairments.includes('CATCHING_UP') ||
+  nodes.some((member) => member.node === node && member.history === 'fetching');
+
+/** A member's own answer counts before what the leader says about it. */
+export function historyOf(member: string, statuses: readonly Status[]): 'complete' | 'fetching' | null {
+  const own = statuses.find(({ node }) => node === member);
+  if (own !== undefined && lacksHistory(own)) return 'fetching';
+  if (own?.impairments.length === 0) return 'complete';
+  const told = statuses.flatMap(({ nodes }) => nodes.filter(({ node }) => node === member));
+  return (
+    (['fetching', 'complete'] as const).find((state) => told.some(({ history }) => history === state)) ?? null
+  );
+}

@@ -1,0 +1,270 @@
+/** The audit log of a running node, read in pages. Nothing is verified here; that is done in ../auditor/node-audit.ts. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Connection } from './connection.js';
+import { pastAuditsOf, type PastAuditMessage } from '../../platform/wire/past-audits.js';
+import { isWorthRepeating } from '../../platform/wire/missing-history.js';
+import { RpcError } from '../../platform/wire/rpc-error.js';
+
+/** Leaves requested per call; the server may send fewer. */
+const LEAVES_PER_CALL = 256;
+
+/** Audits requested per call. */
+const AUDITS_PER_CALL = 10_000;
+
+/** Pause after a node limited the rate, or did not answer in the middle of a log; it grows with each attempt. */
+const PAUSE_MS = 500;
+/** Consecutive attempts, spread over about two minutes: enough for a node to restart. */
+const ATTEMPTS = 20;
+
+const TOKENS_PER_CALL = 256;
+
+const plain = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
+
+export interface IndexedLeaf {
+  readonly index: number;
+  readonly leaf: Uint8Array;
+  /** The inclusion proof: with `tokens` in the tree of `end` leaves, and otherwise in that of `proofSize` leaves. */
+  readonly path?: readonly Uint8Array[];
+}
+
+/** The period in which a token may be dated, in TAI ns, and the token's hash. */
+export interface TokenSearch {
+  readonly from: bigint;
+  readonly to: bigint;
+  readonly hash: Uint8Array;
+}
+
+export interface RecordSearch {
+  /** Older nodes ignore `types`. */
+  readonly filter: { readonly [K in 'type' | 'node' | 'device' | 'person']?: string | undefined } & {
+    readonly types?: readonly string[] | undefined;
+  };
+  /** Selects token lists by the times of their tokens, in TAI ns, and by a hash that they hold. */
+  readonly tokens?: { readonly from: bigint; readonly to: bigint; readonly hash?: Uint8Array } | undefined;
+  readonly start: number;
+  readonly end: number;
+  readonly limit: number;
+  readonly newest: boolean;
+  /** Asks for proofs in the tree of this size, which a node need not give. */
+  readonly proofSize?: number;
+}
+
+/** Waits while the node limits the rate, for calls of which thousands are made in a row. */
+export async function withinRate<T>(call: () => Promise<T>): Promise<T> {
+  for (;;) {
+    try {
+      return await call();
+    } catch (error) {
+      if (RpcError.from(error).reason !== 'RATE_LIMITED') throw error;
+      await delay(PAUSE_MS);
+    }
+  }
+}
+
+/** Returns null if no node has its history ready, or none supports the query. */
+export async function fromHistory<T>(ask: () => Promise<T> | undefined): Promise<T | null> {
+  try {
+    return (await ask()) ?? null;
+  } catch (error) {
+    if (error instanceof RpcError && ['CATCHING_UP', 'METHOD_UNKNOWN'].includes(error.reason)) return null;
+    throw error;
+  }
+}
+
+/** After a change to a node that lags, a recorded token would seem to be missing. */
+function requireSize(size: string, end: number): void {
+  if (Number(size) < end) throw new RpcError('BEYOND_LOG', `this node's log has ${size} leaves, not ${end}`);
+}
+
+export class LogReader {
+  readonly #connection: Connection;
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  /** The newest published checkpoint that covers `minSize` leaves. */
+  async checkpoint(
+    minSize = 0,
+  ): Promise<{ readonly note: Uint8Array; readonly size: number; readonly members: Uint8Array }> {
+    const { value } = await this.#connection.call('GetCheckpoint', { minSize });
+    return { note: plain(value.note), size: Number(value.size), members: plain(value.members) };
+  }
+
+  /** The current number of leaves in the log. */
+  async size(): Promise<number> {
+    const { value } = await this.#connection.call('GetStatus', {});
+    return Number(value.logSize);
+  }
+
+  /** Leaves from `start` on, at least one. */
+  async page(start: number, count: number): Promise<readonly Uint8Array[]> {
+    const { value } = await this.#connection.call('GetEntries', {
+      start,
+      count: Math.min(count, LEAVES_PER_CALL),
+    });
+    return value.leaves.map(plain);
+  }
+
+  /** Yields the leaves `start` … `end − 1` in order. Ten years of log take hours to read, so failed calls are retried. */
+  async *leaves(start: number, end: number): AsyncGenerator<{ index: number; leaf: Uint8Array }> {
+    for (let next = start; next < end;) {
+      const leaves = await this.#pageWithRetries(next, end - next, next === start ? 1 : ATTEMPTS);
+      if (leaves.length === 0) return;
+      for (const leaf of leaves.slice(0, end - next)) yield { index: next++, leaf };
+    }
+  }
+
+  async #pageWithRetries(start: number, count: number, attempts: number): ReturnType<LogReader['page']> {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await this.page(start, count);
+      } catch (error) {
+        if (attempt === attempts || !isWorthRepeating(RpcError.from(error))) throw error;
+        await delay(PAUSE_MS * attempt);
+      }
+    }
+  }
+
+  /** All audits of a device in a period, both ends included: in pages, so that no answer is too long. */
+  async audits({
+    device,
+    period,
+    failed,
+  }: {
+    readonly device: string;
+    readonly period: { readonly from: bigint; readonly to: bigint };
+    readonly failed: boolean;
+  }): Promise<readonly (PastAuditMessage & { readonly device: string })[]> {
+    const found: (PastAuditMessage & { readonly device: string })[] = [];
+    const span = { fromTaiNs: period.from.toString(), toTaiNs: (period.to + 1n).toString() };
+    for (let start: number | null = 0; start !== null;) {
+      const query = { device, ...span, failed, start, count: AUDITS_PER_CALL, partial: true };
+      const { value } = await withinRate(() => this.#connection.call('ListAudits', query));
+      const { audits, next } = pastAuditsOf(value);
+      for (const audit of audits) found.push({ device, ...audit });
+      start = next;
+    }
+    return found;
+  }
+
+  /** Finds the oldest or the newest records that match a filter, and returns them in ascending order. */
+  async find(search: RecordSearch): Promise<readonly IndexedLeaf[]> {
+    const pages: (readonly IndexedLeaf[])[] = [];
+    for (let rest = search; rest.limit > 0 && rest.start < rest.end;) {
+      const { entries, next } = await this.findPage(rest);
+      pages.push(entries);
+      if (next === null) break;
+      rest = {
+        ...rest,
+        ...(search.newest ? { end: next } : { start: next }),
+        limit: rest.limit - entries.length,
+      };
+    }
+    return (search.newest ? pages.reverse() : pages).flat();
+  }
+
+  /** One call of `find`. The page may be short or empty; unless `next` is null, it is the `start`, or with `newest` the `end`, of the rest. */
+  async findPage({
+    filter,
+    tokens,
+    start,
+    end,
+    limit,
+    newest,
+    proofSize = 0,
+  }: RecordSearch): Promise<{ readonly entries: readonly IndexedLeaf[]; readonly next: number | null }> {
+    const { type = '', node = '', device = '', person = '', types = [] } = filter;
+    const request = {
+      ...{ type, node, device, person, types: [...types], start, end, newest, proofSize },
+      count: Math.min(LEAVES_PER_CALL, limit),
+      partial: true,
+      ...(tokens && {
+        withProofs: true,
+        tokensFromTaiNs: String(tokens.from),
+        tokensToTaiNs: String(tokens.to),
+        tokenHash: tokens.hash ?? new Uint8Array(0),
+      }),
+    };
+    const { value } = await withinRate(() => this.#connection.call('FindEntries', request));
+    if (tokens !== undefined) requireSize(value.size, end);
+    const entries = value.entries.map(({ index, leaf, path }) => ({
+      index: Number(index),
+      leaf: plain(leaf),
+      ...((tokens !== undefined || path.length > 0) && { path: path.map(plain) }),
+    }));
+    return { entries, next: Number(value.next) || null };
+  }
+
+  /**
+   * The lists of several tokens, proved in the tree of `end` leaves.
+   * @returns the lists of the first tokens, as many as the node has searched for; none from an older node
+   */
+  async findLists(
+    device: string,
+    tokens: readonly TokenSearch[],
+    end: number,
+  ): Promise<readonly (readonly IndexedLeaf[])[]> {
+    const request = {
+      // An older node ignores the tokens, and sends only the device's first list.
+      ...{ type: 'tokenList', device, end, count: 1, partial: true, withProofs: true },
+      tokens: tokens
+        .slice(0, TOKENS_PER_CALL)
+        .map(({ from, to, hash }) => ({ fromTaiNs: String(from), toTaiNs: String(to), hash })),
+    };
+    const { value } = await withinRate(() => this.#connection.call('FindEntries', request));
+    if (value.tokenMatches.length > 0) requireSize(value.size, end);
+    const lists = new Map(
+      value.entries.map(({ index, leaf, path }) => [
+        index,
+        { index: Number(index), leaf: plain(leaf), path: path.map(plain) },
+      ]),
+    );
+    const listAt = (index: string): IndexedLeaf => {
+      const list = lists.get(index);
+      if (list !== undefined) return list;
+      throw new RpcError('MALFORMED_MESSAGE', `the node names list ${index}, but did not send it`);
+    };
+    return value.tokenMatches.map(({ leaves }) => leaves.map(listAt));
+  }
+
+  /**
+   * The first of `size` leaves that was recorded at or after a time; null if the node is too old to tell, or has no index.
+   * @param device a subscriber must name one of its own
+   */
+  async firstAt(time: bigint, size: number, device = ''): Promise<number | null> {
+    if (device === '' && this.#connection.isOfSubscriber) return null;
+    if (time <= 0n) return 0;
+    // A token can claim a time that the protocol cannot express.
+    if (time !== BigInt.asIntN(64, time)) return size;
+    const request = { device, fromTaiNs: String(time), start: 0, end: 1, count: 1 };
+    const answer = await fromHistory(() => withinRate(() => this.#connection.call('FindEntries', request)));
+    const index = Number(answer?.value.timeIndexPlusOne ?? 0) - 1;
+    return index < 0 ? null : Math.min(index, size);
+  }
+
+  async inclusionProof(
+    leafIndex: number,
+    size: number,
+  ): Promise<{ readonly leaf: Uint8Array; readonly path: readonly Uint8Array[] }> {
+    const { value } = await withinRate(() => this.#connection.call('GetInclusionProof', { leafIndex, size }));
+    return { leaf: plain(value.leaf), path: value.path.map(plain) };
+  }
+
+  async consistencyProof(firstSize: number, secondSize: number): Promise<readonly Uint8Array[]> {
+    const { value } = await this.#connection.call('GetConsistencyProof', { firstSize, secondSize });
+    return value.path.map(plain);
+  }
+
+  /** Fetches a detached body. */
+  async body(hash: Uint8Array): Promise<{ readonly salt: Uint8Array; readonly body: Uint8Array }> {
+    const { value } = await withinRate(() => this.#connection.call('GetBody', { hash }));
+    return { salt: plain(value.salt), body: plain(value.body) };
+  }
+
+  async receipt(device: string, sequence: number): Promise<Uint8Array> {
+    const { value } = await this.#connection.call('GetReceipt', { device, sequence });
+    return plain(value.receipt);
+  }
+}

@@ -1,0 +1,50 @@
+/** The restore drill's test of a safe: unpacks it as `taad unpack-safe` does, and opens the result as a node would. */
+
+import { join } from 'node:path';
+import { hexOf } from '../../../base/bytes.js';
+import { readConfig } from '../../../node/runtime/config/index.js';
+import { openKeys } from '../../../node/runtime/keys/credentials.js';
+import { readLogKey } from '../../operator/recovery-file.js';
+import type { SynchronousSigner } from '../../../platform/pki/signer.js';
+import type { VerifiedGenesis } from '../../../evidence/genesis.js';
+import { SiteError } from '../errors.js';
+import { readSafe } from './format.js';
+import { installSafe, lackingFiles } from './install.js';
+
+export interface SafeTrial {
+  readonly folder: string;
+  readonly passphrase: Uint8Array;
+  readonly genesis: Pick<VerifiedGenesis, 'hash'>;
+  /** An empty private directory, which the caller removes. */
+  readonly scratch: string;
+  readonly isRetired: (spki: Uint8Array) => boolean;
+}
+
+/** @throws SiteError, and the errors of keys and of a configuration */
+export async function trySafe({
+  folder,
+  passphrase,
+  genesis,
+  scratch,
+  isRetired,
+}: SafeTrial): Promise<{ readonly logKey: SynchronousSigner; readonly summary: string }> {
+  const safe = await readSafe(folder, passphrase, hexOf(genesis.hash));
+  const lacks = (what: string): SiteError =>
+    new SiteError('SAFE_INCOMPLETE', `${folder} lacks ${what}; run taad fill-safe at ${safe.node}`);
+  const lacking = lackingFiles(safe.contents);
+  if (lacking.length > 0) throw lacks(lacking.join(', '));
+  await installSafe(scratch, safe, { passphrase, dataDirectory: join(scratch, 'data'), host: null });
+  const config = readConfig(join(scratch, 'taad.yaml'));
+  const keys = openKeys(config);
+  for (const [name, { spki }] of Object.entries({ TLS: keys.signer('tls'), issuing: keys.source('issuing') }))
+    if (spki !== null && isRetired(spki)) throw lacks(`the present ${name} key`);
+  const { files, offsite } = safe.contents;
+  const access =
+    offsite.length > 0
+      ? 'its access to the off-site backup was not tried'
+      : 'it has NO access to an off-site backup';
+  return {
+    logKey: readLogKey(config.keys.directory, config.keys.passphraseFile),
+    summary: `the safe of ${safe.node} was unpacked: keys, genesis, configuration and ${files.size} named files; ${access}`,
+  };
+}

@@ -1,0 +1,47 @@
+/** One finding of the diagnosis that `taactl doctor`, `taactl status` and the console share. src/reporting/diagnosis declares its kind. */
+
+import {
+  catalogue,
+  wordingOf,
+  type Bilingual,
+  type FindingName,
+} from '../../../reporting/diagnosis/catalogue.js';
+import type { Area, Declaration, Severity } from '../../../reporting/diagnosis/declaration.js';
+
+export interface Finding {
+  readonly area: Area;
+  /** Null if it concerns the whole cluster. */
+  readonly node: string | null;
+  readonly state: Severity;
+  /** An error reason, the code or subject of a node's warning, or a word of doctor's own. It never holds data of subscribers. */
+  readonly code: string;
+  /** Cause and remedy in English, for a terminal. It may name subscribers. */
+  readonly message: string;
+  readonly declared: Declaration;
+  readonly title: Bilingual;
+  readonly remedy: Bilingual;
+  /** What the message says beyond title and remedy; empty if nothing. */
+  readonly detail: string;
+  /** The nodes or sites that it is about. */
+  readonly names: readonly string[];
+}
+
+export type State = Exclude<Severity, 'note'> | 'ok';
+
+export const stateOf = (findings: readonly Finding[]): State =>
+  (['problem', 'notChecked'] as const).find((wanted) => findings.some(({ state }) => state === wanted)) ??
+  'ok';
+
+/** A finding whose sentence already has its remedy, as those of the nodes do. */
+export const reported = (declared: Declaration, node: string | null, message: string): Finding => ({
+  ...{ area: declared.area, node, state: declared.severity, code: declared.code, message },
+  ...{ declared, ...wordingOf(declared), detail: message, names: node === null ? [] : [node] },
+});
+
+/** @param detail what was found, without a remedy; if empty, the code and the title say it */
+export function found(kind: FindingName | Declaration, node: string | null, detail = ''): Finding {
+  const finding = reported(typeof kind === 'string' ? catalogue[kind] : kind, node, detail);
+  const { code, title, remedy } = finding;
+  const sentences = [detail || `${code}: ${title.en}`, remedy.en.replaceAll('`', '')];
+  return { ...finding, message: sentences.filter(Boolean).join('. ') };
+}

@@ -1,0 +1,242 @@
+/**
+ * The diagnosis of a cluster, which `taactl doctor`, `taactl status` and the console show. The nodes do the checking; this file probes
+ * nothing. Whatever a node did not report is `notChecked`, and never `ok`.
+ */
+
+import { catalogue, codeIn, declarationOf, type Bilingual } from '../../../reporting/diagnosis/catalogue.js';
+import {
+  areas,
+  type Area,
+  type Declaration,
+  type Severity,
+} from '../../../reporting/diagnosis/declaration.js';
+import { warningLine, type ExpiryWarning } from '../../../state-machine/expiry/texts.js';
+import { DAY_MS } from '../../../base/time/types.js';
+import { hasFeature } from '../../../evidence/features.js';
+import { explainReason } from '../../../platform/wire/reasons.js';
+import {
+  bestView,
+  explainMissingLeader,
+  isLeader,
+  type NodeAnswer,
+  type StatusAnswer,
+} from '../../cluster-client/answers.js';
+import type { Clock, Status } from '../../cluster-client/survey.js';
+import { clockFindings, standardsNotes } from './clocks.js';
+import { found, reported, type Finding } from './finding.js';
+import { tsaFindings } from './tsas.js';
+
+export interface Observations {
+  readonly statuses: readonly StatusAnswer[];
+  readonly clocks: readonly NodeAnswer<Clock>[];
+  /** Null if no node has supplied the list. */
+  readonly expiry: readonly ExpiryWarning[] | null;
+}
+
+export const valuesOf = <T>(answers: readonly NodeAnswer<T>[]): readonly T[] =>
+  answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+
+/** In the order of the areas. */
+export function diagnose({ statuses, clocks, expiry }: Observations): readonly Finding[] {
+  const [views, best] = [valuesOf(statuses), bestView(statuses)];
+  const members = best?.nodes ?? [];
+  const unasked = members.filter(({ node }) => statuses.every((answer) => answer.node !== node));
+  const findings = [
+    ...statuses.flatMap((answer) => {
+      if ('value' in answer) return nodeFindings(answer.value, clocks);
+      const { node, error } = answer;
+      return [
+        { ...reported(catalogue.UNREACHABLE, node, error.message), code: error.reason },
+        ...inAreas(silence(node), areas),
+      ];
+    }),
+    ...unasked.flatMap(({ node }) =>
+      inAreas(found('notAsked', node, `the endpoints lack ${node}=HOST:PORT`), areas),
+    ),
+    ...(best === undefined ? [] : [...tsaFindings(best), ...clusterFindings(best, statuses)]),
+    ...standardsNotes(members, valuesOf(clocks)),
+    ...missingBackup(views, statuses.length + unasked.length),
+    ...mixedVersions(views),
+    ...(expiry?.map(expiryFinding) ??
+      inAreas(found('noAnswer', null, 'no node supplies the list of taactl expiry'), ['expiry'])),
+  ];
+  return areas.flatMap((area) => findings.filter((finding) => finding.area === area));
+}
+
+/** One cause, such as a node that does not answer, may leave many areas unchecked. */
+const inAreas = (finding: Finding, where: readonly Area[]): readonly Finding[] =>
+  where.map((area) => ({ ...finding, area }));
+
+const silence = (node: string): Finding => reported(catalogue.noAnswer, node, 'the node does not answer');
+
+/** A code of a later release is kept. An unknown word may be any text, so it is not repeated. */
+const declaredAs = (subject: string): Declaration =>
+  declarationOf(subject) ?? { ...catalogue.warning, code: /^[A-Z_]+$/.test(subject) ? subject : 'warning' };
+
+/** The subject decides code and area. If the subject is only the word of a monitor, the sentence may name the fault more exactly. */
+function fromNode(node: string, subject: string, message: string, state: Severity): Finding {
+  const general = declaredAs(subject);
+  const exact = declarationOf(codeIn(message) ?? '') ?? general;
+  return { ...reported(exact, node, message), area: general.area, code: general.code, state };
+}
+
+function impairmentFindings({ node, impairments, impairmentDetails }: Status): readonly Finding[] {
+  return impairments.map((reason) => {
+    const details = impairmentDetails.filter((detail) => codeIn(detail) === reason);
+    const declared = declarationOf(reason);
+    return declared !== undefined && details.length === 0
+      ? found(declared, node)
+      : fromNode(node, reason, details.join('; ') || explainReason(reason, []), 'problem');
+  });
+}
+
+/** For how long an alarm that the node has not called off is a problem. Unit: ms. */
+function lifeOfAlarm(code: string): number {
+  const lifetime = declarationOf(code)?.lifetime;
+  if (lifetime?.kind === 'event') return lifetime.durationMs;
+  return lifetime?.kind === 'status' ? 0 : lifetime?.kind === 'check' ? Infinity : DAY_MS;
+}
+
+/** @param shown the node's other findings, which may already say the same */
+const alarmFindings = ({ node, alarms }: Status, shown: readonly Finding[]): readonly Finding[] =>
+  alarms
+    .filter(({ code, ageSeconds }) => 1000 * Number(ageSeconds) < lifeOfAlarm(code))
+    .filter(({ code }) => !shown.some((other) => [other.code, other.declared.code].includes(code)))
+    .map(({ code, ageSeconds }) => {
+      const message = `${code} was raised ${Math.floor(Number(ageSeconds) / 60)} min ago; journalctl -u taad -g ${code} there gives cause and remedy`;
+      return fromNode(node, code, message, 'problem');
+    });
+
+function nodeFindings(status: Status, clocks: Observations['clocks']): readonly Finding[] {
+  const { node, warnings, warningSubjects, notes, links } = status;
+  const clock = clocks.find((answer) => answer.node === node);
+  const problems = [
+    ...impairmentFindings(status),
+    ...warnings.flatMap((message, i) =>
+      links.some((link) => link.problem === message)
+        ? []
+        : fromNode(node, warningSubjects[i] ?? '', message, 'problem'),
+    ),
+  ];
+  return [
+    ...problems,
+    ...alarmFindings(status, problems),
+    ...notes.map(({ subject, message }) => fromNode(node, subject, message, 'note')),
+    // A program before release 0.4.0 reports neither its links, alarms, backups and disk, nor what its warnings are about.
+    ...(status.backups.length === 0
+      ? inAreas(
+          found('tooOld', node, 'its program is too old to report this'),
+          areas.filter((area) => area !== 'versions'),
+        )
+      : [...omittedChecks(status), ...linkFindings(status)]),
+    ...(clock !== undefined && 'value' in clock
+      ? clockFindings(status, clock.value)
+      : inAreas(silence(node), ['clocks'])),
+  ];
+}
+
+function omittedChecks({ node, diskSizeBytes, supportsVersion }: Status): readonly Finding[] {
+  const lacking = (feature: Parameters<typeof hasFeature>[1], area: Area, what: string): readonly Finding[] =>
+    hasFeature(supportsVersion, feature)
+      ? []
+      : inAreas(found('tooOld', node, `its program does not check that ${what}`), [area]);
+  return [
+    ...(diskSizeBytes === '0'
+      ? [found('spaceUnknown', node, 'its volume does not report the free space')]
+      : []),
+    ...lacking('progressChecks', 'disks', 'its writes finish'),
+    ...lacking('nodeFindings', 'backups', 'the keys were copied'),
+  ];
+}
+
+const linkChecks = [
+  ['connection', 'TCP'],
+  ['largeMessages', 'large messages'],
+  ['clockDatagrams', 'UDP'],
+] as const;
+
+/** What a node receives from a peer: `down` if a check has failed, and `unknown` until all have passed. */
+export function linkStateOf({ links }: Status, peer: string): 'up' | 'down' | 'unknown' {
+  const link = links.find((each) => each.peer === peer);
+  const results = linkChecks.map(([check]) => link?.[check]);
+  if (results.includes('LINK_CHECK_FAILED')) return 'down';
+  return results.every((result) => result === 'LINK_CHECK_OK') ? 'up' : 'unknown';
+}
+
+function linkFindings(status: Status): readonly Finding[] {
+  const { node, nodes, links } = status;
+  return nodes.flatMap(({ node: peer }) => {
+    const [state, link] = [linkStateOf(status, peer), links.find((each) => each.peer === peer)];
+    if (peer === node || state === 'up') return [];
+    const untried = linkChecks.flatMap(([check, name]) => (link?.[check] === 'LINK_CHECK_OK' ? [] : [name]));
+    const finding =
+      state === 'down'
+        ? reported(catalogue.link, node, link?.problem ?? '')
+        : found('linkUntried', node, `the link from ${peer} has not been tried with ${untried.join(' or ')}`);
+    return { ...finding, names: [node, peer] };
+  });
+}
+
+function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): readonly Finding[] {
+  const { criticalSites, criticalSitesByDesign, membershipProblem, warningSubjects } = best;
+  const critical = (kind: Declaration, names: readonly string[], when = ''): readonly Finding[] =>
+    names.length === 0
+      ? []
+      : [{ ...found(kind, null, `the loss of ${names.join(' or ')} would stop the service${when}`), names }];
+  const byDesign = critical(
+    catalogue.criticalSitesByDesign,
+    criticalSitesByDesign,
+    ', even while every member works',
+  );
+  if (!isLeader(best)) {
+    const why = explainMissingLeader(best, statuses);
+    return [
+      why === null ? found('NO_QUORUM', null) : reported(catalogue.noLeaderAnswer, null, why),
+      ...byDesign,
+    ];
+  }
+  const waits = membershipProblem !== '' && !warningSubjects.includes('MEMBERSHIP_NOT_POSSIBLE');
+  return [
+    ...critical(
+      catalogue.criticalSites,
+      criticalSites.filter((site) => !criticalSitesByDesign.includes(site)),
+    ),
+    ...(waits ? [found('membership', null, `the change of the members waits: ${membershipProblem}`)] : []),
+    ...byDesign,
+  ];
+}
+
+/** One node's backup covers the whole log, so a backup is missing only if every member says that it has none. */
+function missingBackup(views: readonly Status[], members: number): readonly Finding[] {
+  const without = views.filter(({ backups }) =>
+    backups.some(({ kind, ageSeconds }) => kind === 'local' && Number(ageSeconds) < 0),
+  );
+  if (without.length < members) return [];
+  const finding = views.some(({ laboratory }) => laboratory)
+    ? found('noBackupInLaboratory', null, 'no node has made a backup, which a laboratory does not need')
+    : found('noBackup', null, 'no node has made a backup');
+  return [{ ...finding, detail: '' }];
+}
+
+function mixedVersions(views: readonly Status[]): readonly Finding[] {
+  if (new Set(views.map(({ version }) => version)).size <= 1) return [];
+  const programs = views.map(({ node, version }) => `${node} ${version}`).join(', ');
+  return [found('mixedVersions', null, `the nodes run different programs (${programs})`)];
+}
+
+/** The list of expiries words each of its warnings in both languages. */
+function expiryFinding(warning: ExpiryWarning): Finding {
+  const worded = ({ en, ja }: Bilingual, commands: readonly string[] = []): Bilingual => ({
+    en: [en.charAt(0).toUpperCase() + en.slice(1), ...commands].join(': '),
+    ja: [ja, ...commands].join('：'),
+  });
+  return {
+    ...reported(catalogue.EXPIRY_DUE, null, warningLine(warning)),
+    title: worded(warning.problem),
+    remedy: worded(
+      warning.advice,
+      warning.commands.map((line) => `\`${line}\``),
+    ),
+    detail: '',
+  };
+}

@@ -1,0 +1,76 @@
+/** The consequences of an order about members, before it is signed: which members it needs, and which failures the cluster tolerates after it. */
+
+import { nodeVerifier } from '../../base/crypto.js';
+import { verifyGenesis } from '../../evidence/genesis.js';
+import type { MembershipOrder } from '../../evidence/members/membership-orders.js';
+import {
+  canPublish,
+  changeMembership,
+  criticalSites,
+  memberOf,
+  describeSiteLoss,
+  votersOf,
+  type Membership,
+} from '../../evidence/members/membership.js';
+import { RpcError } from '../../platform/wire/rpc-error.js';
+import type { Connection } from '../cluster-client/connection.js';
+import { LogReader } from '../cluster-client/log-reader.js';
+import { membersOf } from '../cluster-client/checkpoint-members.js';
+
+export interface MembershipChange {
+  readonly before: Membership;
+  readonly after: Membership;
+}
+
+/** Predicts the membership change. Null if the order will be refused, or the current members cannot be determined. */
+export async function predictMembershipChange(
+  connection: Connection,
+  order: MembershipOrder,
+): Promise<MembershipChange | null> {
+  const before = await fetchMembership(connection);
+  const change = before === null ? null : changeMembership(before, order);
+  return before === null || change?.ok !== true ? null : { before, after: change.membership };
+}
+
+/** @returns a warning, or null if the cluster survives the loss of any one site */
+export const siteLossWarning = ({ after }: MembershipChange): string | null =>
+  criticalSites(after).length === 0 ? null : describeSiteLoss(after);
+
+/**
+ * The checkpoint that attests a change must satisfy the policy of the previous members, and those who have left sign nothing.
+ * @param active names of the members that are running
+ * @returns which members must come back first, or null if enough are running
+ */
+export function missingToAttest(
+  { before, after }: MembershipChange,
+  active: readonly string[],
+): string | null {
+  const staying = votersOf(before).filter(({ id }) => memberOf(after, id) !== undefined);
+  const running = staying.filter(({ id }) => active.includes(id));
+  // If those who stay are too few, the nodes refuse the order themselves, whoever is running.
+  if (!canPublish(before, staying) || canPublish(before, running)) return null;
+  return staying
+    .filter((member) => !running.includes(member))
+    .map(({ id }) => id)
+    .join(' or ');
+}
+
+/**
+ * The membership of the newest checkpoint (an order is refused until a checkpoint attests the last change). Null if it cannot be determined
+ * now, which must not prevent an order.
+ */
+async function fetchMembership(connection: Connection): Promise<Membership | null> {
+  try {
+    const { value } = await connection.call('GetGenesis', {});
+    const { members, note } = await new LogReader(connection).checkpoint();
+    const followed = membersOf(
+      verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis,
+      members,
+      note,
+    );
+    return followed.ok ? followed.membership : null;
+  } catch (error) {
+    if (error instanceof RpcError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,66 @@
+/** Asks a node whether the cluster would accept an order, so that its author finds out now instead of the approver days later. */
+
+import type { Order } from '../../../state-machine/orders/index.js';
+import type { Connection } from '../../cluster-client/connection.js';
+import { prepareOrder, type Details } from '../submit-order.js';
+import type { CheckOrderResponse__Output } from '../../../platform/wire/gen/taa/v1/CheckOrderResponse.js';
+import { RpcError } from '../../../platform/wire/rpc-error.js';
+
+export type OrderCheck = CheckOrderResponse__Output;
+
+/** Null if the node runs a program that cannot check orders. */
+export async function checkStatement(
+  connection: Connection,
+  statement: Uint8Array,
+  body: Uint8Array = new Uint8Array(0),
+): Promise<OrderCheck | null> {
+  try {
+    return (await connection.call('CheckOrder', { statement, body })).value;
+  } catch (error) {
+    if (RpcError.from(error).reason === 'METHOD_UNKNOWN') return null;
+    throw error;
+  }
+}
+
+export const checkOrder = async (
+  connection: Connection,
+  order: Order,
+  details: Details | null,
+): Promise<OrderCheck | null> =>
+  checkStatement(connection, (await prepareOrder(connection, order)).statement, details?.bytes);
+
+/** Null if the order would be accepted, or was not checked. */
+export const refusalText = (check: OrderCheck | null): string | null =>
+  check === null || check.refusal === '' ? null : `${check.refusal}: ${check.detail}`;
+
+/** @throws RpcError COMMAND_REFUSED, the same as if the order had been submitted */
+export function requireAccepted(check: OrderCheck | null): void {
+  const refusal = refusalText(check);
+  if (refusal !== null) throw new RpcError('COMMAND_REFUSED', refusal);
+}
+
+/** Refusals that waiting cannot cure. Any other cause may be gone by the time of the approval, for example through an earlier order. */
+const finalRefusals = ['NOTICE_TOO_SHORT', 'PERIOD_NOT_ALLOWED', 'CLUSTER_CLOSED'];
+
+/**
+ * Call before signing. The cluster checks an order that needs approval only when the last approver signs.
+ * @throws RpcError COMMAND_REFUSED if no approval could ever carry it out
+ */
+export async function checkBeforeProposing(
+  connection: Connection,
+  warn: (text: string) => void,
+  order: Order,
+  details: Details | null = null,
+): Promise<void> {
+  // A stop never waits for approval, and must not wait for one more call either.
+  if (order.command === 'stopClient') return;
+  // The check is advice: if it fails, submitting the order reports the cause.
+  const check = await checkOrder(connection, order, details).catch(() => null);
+  if (check?.needsApproval !== true) return;
+  if (finalRefusals.includes(check.refusal)) requireAccepted(check);
+  const refusal = refusalText(check);
+  if (refusal !== null)
+    warn(
+      `the cluster would refuse this order now, and will unless the cause is gone before it is approved: ${refusal}`,
+    );
+}

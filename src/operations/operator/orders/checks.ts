@@ -1,0 +1,56 @@
+/**
+ * Checks what an order would stop. The order's own command does so first; an approver checks again, perhaps days later, because the
+ * approval either carries the order out or has it refused for good.
+ */
+
+import type { Order } from '../../../state-machine/orders/index.js';
+import type { Fields } from './text.js';
+import { requireHarmless, requireHarmlessFor } from './policy-gaps.js';
+import type { ClusterAccess } from '../../cluster-client/connection.js';
+import { checkMembershipOrder } from './membership-checks.js';
+import { fetchLeapStatus } from '../../cluster-client/clocks.js';
+import { checkLeapEntry, checkLeapListApproval } from './leap-checks.js';
+import { parseLeapTable } from '../../../base/time/leap-table.js';
+
+/**
+ * @param file the order's attached file; null if there is none, or no node has it
+ * @param isForced true if the approver accepts that certificates stop
+ * @returns the consequences that do not forbid the order
+ * @throws CliError
+ */
+export async function consequencesOf(
+  connected: ClusterAccess,
+  warn: (text: string) => void,
+  order: Order,
+  file: Uint8Array | null,
+  isForced: boolean,
+): Promise<Fields> {
+  switch (order.command) {
+    case 'addNode':
+    case 'removeNode':
+    case 'replaceNode':
+    case 'promoteNode':
+      await checkMembershipOrder(connected.connection, warn, order, isForced);
+      return [];
+    case 'distrustRoot':
+      return (await import('./root-checks.js')).checkRootDistrust(connected, order.key, isForced);
+    case 'setClusterPolicy':
+      await requireHarmless(connected, order.change);
+      return [];
+    case 'setDevicePolicy':
+      await requireHarmlessFor(connected, order.device, order.policy);
+      return [];
+    case 'registerClient':
+      await requireHarmlessFor(connected, null, order.policy);
+      return [];
+    case 'enterLeap':
+      return checkLeapEntry(order, await fetchLeapStatus(connected));
+    case 'approveLeapTable': {
+      if (file === null) return [];
+      const { hash } = parseLeapTable(Buffer.from(file).toString('latin1'), order.source);
+      return checkLeapListApproval(hash, await fetchLeapStatus(connected), isForced);
+    }
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,96 @@
+/** What an order about leap seconds would do to the clocks of the nodes. */
+
+import { posixLabel } from '../../../base/calendar.js';
+import { monthEndsBetween } from '../../../base/time/leap-renewal.js';
+import type { LeapChange } from '../../../base/time/leap-votes.js';
+import { usageError } from '../../cluster-client/errors.js';
+import type { NodeLeap } from '../../cluster-client/clocks.js';
+
+export const day = (posix: string | undefined): string =>
+  posix === undefined || posix === '0' ? '-' : posixLabel(Number(posix)).slice(0, 10);
+
+/**
+ * Lists the nodes that an approval would stop: those with an older program, which does not take the list from the log.
+ * @param mayStopAll true if the operator accepts that all nodes stop
+ * @throws CliError usage if no node has the list, because an older list cannot be approved again
+ */
+export function checkLeapListApproval(
+  approved: string,
+  nodes: readonly NodeLeap[],
+  mayStopAll = false,
+): readonly (readonly [string, string])[] {
+  const others = nodes
+    .filter(({ tableHash, followsLog }) => !followsLog && tableHash !== approved)
+    .map(({ node }) => node);
+  if (others.length === 0) return [];
+  if (others.length === nodes.length && !mayStopAll) {
+    throw usageError(
+      `--file: no node has this list (clock.leapSeconds), so that all would stop issuing: ${others.join(', ')}; install it first, then approve it`,
+    );
+  }
+  return [
+    [
+      'NOT ISSUING',
+      `${others.join(', ')}, from now on until this list is installed there (clock.leapSeconds)`,
+    ],
+  ];
+}
+
+export const changes = { insert: 1, remove: -1, none: 0 } as const;
+/** The name of each change, by its number in an order. */
+const leapChanges = { 1: 'insert', [-1]: 'remove', 0: 'none' } as const;
+
+/**
+ * Compares an announcement with the nodes' lists that cover the same midnight, and returns the consequences.
+ * @throws CliError usage for a past month that a list covers, where the announcement could no longer settle anything
+ */
+export function checkLeapAnnouncement(
+  midnight: bigint,
+  change: keyof typeof changes,
+  nodes: readonly NodeLeap[],
+): readonly (readonly [string, string])[] {
+  const covering = nodes.filter(({ tableExpiresPosixS }) => midnight <= BigInt(tableExpiresPosixS));
+  if (covering.some(({ midnightPosixS }) => midnight < BigInt(midnightPosixS))) {
+    throw usageError(
+      `--month: the midnight before ${day(midnight.toString())} has passed, and the list of leap seconds says what happened then; enter a future month`,
+    );
+  }
+  const follows = 'nothing is issued from an hour before that midnight until they agree';
+  const other = covering.find(
+    ({ midnightPosixS, list }) => BigInt(midnightPosixS) === midnight && list !== change,
+  );
+  if (other !== undefined) {
+    return [
+      [
+        'CONTRADICTION',
+        `the list says ${other.list}: ${follows}; to take this back, enter --change ${other.list}`,
+      ],
+    ];
+  }
+  const isLater = covering.some(({ midnightPosixS }) => BigInt(midnightPosixS) !== midnight);
+  return isLater ? [['list', `it covers that month too; if it says something else, ${follows}`]] : [];
+}
+
+/** The consequences of an entry for one month or for several. */
+export function checkLeapEntry(
+  {
+    midnight,
+    lastMidnight = midnight,
+    change,
+  }: { readonly midnight: bigint; readonly lastMidnight?: bigint | undefined; readonly change: LeapChange },
+  nodes: readonly NodeLeap[],
+): readonly (readonly [string, string])[] {
+  const midnights = monthEndsBetween(midnight, lastMidnight);
+  const consequences = new Map(
+    midnights.flatMap((each) => checkLeapAnnouncement(each, leapChanges[change], nodes)),
+  );
+  const withdrawn = (nodes[0]?.announcements ?? [])
+    .filter(
+      (entry) =>
+        entry.change !== 0 && entry.change !== change && midnights.includes(BigInt(entry.midnightPosixS)),
+    )
+    .map(({ midnightPosixS }) => day(midnightPosixS));
+  if (withdrawn.length > 0)
+    consequences.set('WITHDRAWN', `the leap second that was entered before ${withdrawn.join(', ')}`);
+  return [...consequences];
+}

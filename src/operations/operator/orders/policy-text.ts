@@ -1,0 +1,92 @@
+/** The cluster's policy in words: for `policy show`, and for whoever approves a change. */
+
+import type { Approval } from '../../../state-machine/model.js';
+import {
+  isGroup,
+  isLength,
+  plainKeys,
+  policyEntries,
+  protoNameOf,
+  type PlainName,
+  type PolicyChange,
+} from '../../../state-machine/policy.js';
+import type { PolicyKey } from '../../../state-machine/policy-keys.js';
+import { formatNs } from '../../../base/time/duration-text.js';
+import { auditPolicyFromProto } from '../../../platform/wire/mapping/common.js';
+import type { GetPolicyResponse__Output as PolicyMessage } from '../../../platform/wire/gen/taa/v1/GetPolicyResponse.js';
+import { formatSpan } from '../time-text.js';
+import type { OrderChange } from './changes.js';
+
+const signaturesText = ({ signatures, roles }: { signatures: number; roles: readonly string[] }): string =>
+  signatures === 1 ? '1' : `${signatures}, approved by ${roles.join(', ')}`;
+
+function valueText({ type }: PolicyKey, value: unknown): string {
+  switch (type.kind) {
+    case 'duration':
+      return formatNs(value as bigint);
+    case 'period':
+      return formatSpan(value as bigint);
+    case 'urls':
+      return (value as readonly string[]).join(' ') || 'none';
+    case 'approval':
+      return signaturesText(value as Approval);
+    case 'number':
+    case 'text':
+      return String(value);
+  }
+}
+
+/** The values in force, in the shape of a policy. A node of an earlier release sends 0 for a key that it does not know. */
+function valuesOf(message: PolicyMessage): Readonly<Record<keyof PolicyChange, unknown>> {
+  const plain = plainKeys.map(([name, key]) => {
+    const value = message[protoNameOf(name)];
+    return [name, isLength(key) ? BigInt(value as string) : value];
+  });
+  return {
+    ...(Object.fromEntries(plain) as Record<PlainName, unknown>),
+    audit: message.audit === null ? {} : auditPolicyFromProto('audit', message.audit),
+    tokenAudit: { maxTokens: message.maxTokens, maxDelay: BigInt(message.tokenMaxDelayNs) },
+    approvals: Object.fromEntries(message.approvals.map((approval) => [approval.orders, approval])),
+    drillDays: Object.fromEntries(message.drillDays.map(({ drill, days }) => [drill, days])),
+  };
+}
+
+/** The rows of `policy show`, apart from the version and the audit policy, which devices have too. */
+export function policyRows(message: PolicyMessage): readonly (readonly [name: string, value: string])[] {
+  const values = valuesOf(message);
+  return policyEntries.flatMap(([name, entry]): (readonly [string, string])[] => {
+    const value = values[name];
+    if (name === 'approvals')
+      return message.approvals.map((one) => [`signatures: ${one.orders}`, signaturesText(one)]);
+    if (name === 'drillDays')
+      return message.drillDays.map(({ drill, days }) => [`drill ${drill}`, `every ${days} days`]);
+    if (name === 'tokenAudit' && message.maxTokens !== 0) {
+      const delay = formatNs(BigInt(message.tokenMaxDelayNs));
+      return [['audits by token', `at most ${message.maxTokens} tokens, maximum delay ${delay}`]];
+    }
+    if (isGroup(entry) || value === 0 || value === 0n) return [];
+    const texts =
+      entry.type.kind === 'urls' ? (value as readonly string[]) : [valueText(entry, value) || '-'];
+    return texts.map((text) => [entry.label, entry.phrase?.(text) ?? text]);
+  });
+}
+
+/** What stands before the name of a key in a group, where that is not the name of the group. */
+const prefixes: Readonly<Record<string, string>> = { audit: '', approvals: 'signatures: ' };
+
+export function policyChanges(now: PolicyMessage, change: PolicyChange): readonly OrderChange[] {
+  const values = valuesOf(now);
+  const changed = (what: string, key: PolicyKey, before: unknown, after: unknown): OrderChange[] => {
+    if (after === undefined) return [];
+    const unset = key.type.kind === 'approval' ? '1' : null;
+    const [from, to] = [before === undefined ? unset : valueText(key, before), valueText(key, after)];
+    return from === to ? [] : [{ what, from, to }];
+  };
+  return policyEntries.flatMap(([name, entry]) => {
+    if (!isGroup(entry)) return changed(name, entry, values[name], change[name]);
+    const [before, after] = [values[name], change[name]] as (Record<string, unknown> | undefined)[];
+    return Object.entries(entry.keys).flatMap(([inner, key]) =>
+      changed(`${prefixes[name] ?? `${name}: `}${inner}`, key, before?.[inner], after?.[inner]),
+    );
+  });
+}

@@ -1,0 +1,24 @@
+/** How many signatures a waiting order lacks, and until when it waits. */
+
+import { taiNs } from '../../../base/time/types.js';
+import type { WaitingOrder__Output } from '../../../platform/wire/gen/taa/v1/WaitingOrder.js';
+import { utc } from '../time-text.js';
+
+export const missingSignatures = ({ signatures, approvedBy }: WaitingOrder__Output): number =>
+  Math.max(0, signatures - 1 - approvedBy.length);
+
+export function missingSignaturesText(waiting: WaitingOrder__Output): string {
+  const missing = missingSignatures(waiting);
+  return `${missing} more ${missing === 1 ? 'signature' : 'signatures'}: taactl approval show ${waiting.leafIndex}`;
+}
+
+/** In TAI ns. A deadline before this was set while the cluster did not know the time. */
+const END_OF_1970 = 365n * 86_400_000_000_000n;
+
+/** The deadline counts from the cluster time, which is zero until the first clock has synchronised. */
+export const isBeforeFirstTime = (until: bigint): boolean => until < END_OF_1970;
+
+export const waitsUntilText = (until: bigint): string =>
+  isBeforeFirstTime(until)
+    ? 'the first clock synchronises; then it lapses, and must be given again'
+    : utc(taiNs(until));

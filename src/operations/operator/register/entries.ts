@@ -1,0 +1,155 @@
+/** Fetches entries of the register from a node, and converts them to the types of src/state-machine/register, with their texts. */
+
+import { drillDaysIn, type DrillDays } from '../../../state-machine/register/drills.js';
+import { type Entry, outcomes, readers, LAST_DAY } from '../../../state-machine/register/entry.js';
+import { entryKindNames } from '../../../state-machine/register/kinds.js';
+import { decodeTexts } from '../../../state-machine/register/texts.js';
+import type { RegisterEntry__Output } from '../../../platform/wire/gen/taa/v1/RegisterEntry.js';
+import { RpcError } from '../../../platform/wire/rpc-error.js';
+import type { ClusterAccess } from '../../cluster-client/connection.js';
+import { CliError, exitCodes, usageError, notFoundError } from '../../cluster-client/errors.js';
+import { dayText, readDay } from '../../../platform/files/written-day.js';
+import { WrittenValueError } from '../../../platform/files/written-value.js';
+
+export interface EntryWithTexts extends Entry {
+  readonly title: string;
+  readonly people: string;
+  readonly note: string;
+  /** The names of the entry's documents, in order; empty for an unknown name. */
+  readonly files: readonly string[];
+  readonly erased: readonly boolean[];
+  /** The documents' sizes in bytes; 0 if the node lacks the document, or its program is too old to report sizes. */
+  readonly sizes: readonly number[];
+  readonly textsMissing: boolean;
+}
+
+/** Today, in days since 1970-01-01. */
+export const today = (): number => Math.floor(Date.now() / 86_400_000);
+
+const orNull = <T extends string | number>(value: T): T | null =>
+  value === '' || value === 0 || value === '0' ? null : value;
+const numberOrNull = (value: string): number | null => (value === '0' ? null : Number(value));
+const instantOrNull = (value: string): bigint | null => (value === '0' ? null : BigInt(value));
+
+/** @throws CliError for an entry that only a newer program understands */
+function entryFromProto(entry: RegisterEntry__Output): EntryWithTexts {
+  const kind = entryKindNames.find((name) => name === entry.kind);
+  const reader = readers.find((name) => name === entry.readers);
+  if (kind === undefined || reader === undefined)
+    throw new CliError(
+      exitCodes.failed,
+      'PROGRAM_OLDER',
+      `this program does not know the kind ${entry.kind}; use the taactl of the nodes`,
+    );
+  return {
+    number: Number(entry.number),
+    kind,
+    stage: entry.stage,
+    of: numberOrNull(entry.of),
+    sites: entry.sites,
+    subscribers: entry.subscribers,
+    responsible: orNull(entry.responsible),
+    from: orNull(entry.fromDay),
+    until: orNull(entry.untilDay),
+    due: orNull(entry.dueDay),
+    since: instantOrNull(entry.sinceTaiNs),
+    expected: instantOrNull(entry.expectedTaiNs),
+    readers: reader,
+    documents: entry.documents.map(({ hash }) => new Uint8Array(hash)),
+    texts: entry.texts.length === 0 ? null : new Uint8Array(entry.texts),
+    opened: Number(entry.openedLeaf),
+    changed: Number(entry.changedLeaf),
+    closed: instantOrNull(entry.closedTaiNs),
+    outcome: outcomes.find((name) => name === entry.outcome) ?? null,
+    title: entry.title,
+    people: entry.people,
+    note: entry.note,
+    files: entry.documents.map(({ name }) => name),
+    erased: entry.documents.map(({ erased }) => erased),
+    sizes: entry.documents.map(({ size }) => Number(size)),
+    textsMissing: entry.textsMissing,
+  };
+}
+
+export async function fetchNewestEntries({ connection }: ClusterAccess): Promise<readonly EntryWithTexts[]> {
+  await connection.askNewest();
+  return fetchEntries(connection);
+}
+
+/** Fetches all entries from the connection's preferred node. */
+export async function fetchEntries(
+  connection: ClusterAccess['connection'],
+  options: { readonly withoutTexts?: boolean } = {},
+): Promise<readonly EntryWithTexts[]> {
+  const entries: EntryWithTexts[] = [];
+  for (let start = 1; start > 0;) {
+    const { value } = await connection.call('ListEntries', { ...options, start });
+    entries.push(...value.entries.map(entryFromProto));
+    start = Number(value.next) > start ? Number(value.next) : 0;
+  }
+  return entries;
+}
+
+/**
+ * Fetches texts that this node still lacks from another node. Call it before rewriting the texts, or they would be replaced by empty ones.
+ * @throws RpcError while no node has them, unless they were erased
+ */
+export async function withTexts(
+  { connection }: ClusterAccess,
+  entry: EntryWithTexts,
+): Promise<EntryWithTexts> {
+  if (!entry.textsMissing || entry.texts === null) return entry;
+  const { fetchDocument } = await import('../../cluster-client/documents.js');
+  const texts = await fetchDocument(connection, entry.texts).then(decodeTexts, (error: unknown) => {
+    if (RpcError.from(error).reason === 'NOT_FOUND') return null;
+    throw error;
+  });
+  if (texts === null) return entry;
+  return {
+    ...entry,
+    ...texts,
+    files: entry.documents.map((_, n) => texts.files[n] ?? ''),
+    textsMissing: false,
+  };
+}
+
+/** The documents that a new list may name. Erased ones are left out, because an order waits until a majority has each document. */
+export const keptDocuments = ({ documents, files, erased }: EntryWithTexts) =>
+  documents.map((hash, n) => ({ hash, name: files[n] ?? '' })).filter((_, n) => erased[n] !== true);
+
+export const fetchDrillDays = async ({ connection }: ClusterAccess): Promise<DrillDays> =>
+  drillDaysIn((await connection.call('GetPolicy', {})).value.drillDays);
+
+/** @throws CliError */
+export async function fetchEntry({ connection }: ClusterAccess, number: number): Promise<EntryWithTexts> {
+  const query = { start: entryNumber('NUMBER', number), count: 1 };
+  await connection.askNewest();
+  const [found] = (await connection.call('ListEntries', query)).value.entries.map(entryFromProto);
+  if (found?.number === number) return found;
+  throw notFoundError(
+    `entry ${number} is not open, nor closed within the last 400 days; the audit log has all earlier entries: taactl audit tail`,
+  );
+}
+
+/** @throws CliError usage */
+export function entryNumber(name: string, number: number): number {
+  if (Number.isSafeInteger(number) && number >= 1) return number;
+  throw usageError(`${name} must be the number of an entry: taactl register list shows them`);
+}
+
+/** @param name the flag or column, for the message @throws CliError usage */
+export function parseDay(name: string, text: string): number {
+  try {
+    const day = readDay(text);
+    if (day >= 1 && day <= LAST_DAY) return day;
+    const remedy = day < 1 ? 'put it into the note' : 'name a nearer day, or none';
+    throw new WrittenValueError(text, `is not between ${dayText(1)} and ${dayText(LAST_DAY)}`, remedy);
+  } catch (cause) {
+    if (!(cause instanceof WrittenValueError)) throw cause;
+    throw usageError(`${name}: ${cause.message}`, { cause });
+  }
+}
+
+/** The fields with which an order names an entry. `after` makes the cluster refuse the order if the entry has changed since. */
+export const nextStepOf = ({ number: entry, kind, changed }: Entry) =>
+  ({ entry, kind, after: changed }) as const;

@@ -1,0 +1,184 @@
+/** Imports a list of entries: opens all of them in one order, or none, with an error that names the line. */
+
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { openEntry, MAX_OPENED } from '../../../state-machine/orders/open-entry.js';
+import type { NewEntry } from '../../../state-machine/entries/register.js';
+import { hexOf } from '../../../base/bytes.js';
+import { encode } from '../../../base/cbor.js';
+import { messageOf } from '../../../base/thrown.js';
+import type { Document, DocumentMaker } from '../../cluster-client/documents.js';
+import type { Entry, EntryFields } from '../../../state-machine/register/entry.js';
+import { entryOf, meansNone, type ListedEntry } from '../../../state-machine/register/entry-list.js';
+import { MAX_STATEMENT } from '../../../evidence/orders.js';
+import {
+  resolveResponsible,
+  resolveSites,
+  resolveSubscribers,
+  type KnownNames,
+  fetchKnownNames,
+} from './entry-names.js';
+import { parseDay, fetchEntries } from './entries.js';
+import { faultAt, type EntryListRow, parseEntryList } from './list-file.js';
+import { usageError } from '../../cluster-client/errors.js';
+import { readDocument, textsDocument, type DocumentFile, sendDocuments } from './entry-documents.js';
+import { readNamedFile, fileKinds } from '../../../platform/files/named-file.js';
+import type { ClusterAccess } from '../../cluster-client/connection.js';
+import type { Order } from '../../../state-machine/orders/index.js';
+
+/** The most bytes that an order needs beside its fields, for example for the cluster id. */
+const ENVELOPE_BYTES = 384;
+
+export interface ParsedRow {
+  readonly line: number;
+  readonly listed: ListedEntry;
+  readonly days: Partial<Record<'from' | 'until' | 'due', number>>;
+  readonly files: readonly DocumentFile[];
+}
+
+/** Tries several spellings: a list from Windows has `\` between folders, and file names from macOS have ガ as two characters. */
+function pathFrom(folder: string, written: string): string {
+  const spellings = [written, written.replaceAll('\\', '/')].flatMap((path) => [
+    path,
+    path.normalize('NFC'),
+    path.normalize('NFD'),
+  ]);
+  return spellings.map((path) => resolve(folder, path)).find(existsSync) ?? resolve(folder, written);
+}
+
+/** @throws CliError usage with the line */
+function parseRow(file: string, { line, cells }: EntryListRow, make: DocumentMaker): ParsedRow {
+  const listed = entryOf(cells);
+  if ('fault' in listed) throw faultAt(file, line, listed.fault);
+  return atLine(file, line, () => {
+    const days = Object.entries(listed.days).flatMap(([name, text]) =>
+      meansNone(text) ? [] : [[name, parseDay(name, text)]],
+    );
+    const files = listed.files.map((path) => readDocument(pathFrom(dirname(file), path), make));
+    return { line, listed, days: Object.fromEntries(days) as ParsedRow['days'], files };
+  });
+}
+
+function atLine<T>(file: string, line: number, read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw faultAt(file, line, messageOf(cause), cause);
+  }
+}
+
+function resolveEntry(
+  file: string,
+  { line, listed, days, files }: ParsedRow,
+  knownNames: KnownNames,
+  isNewSite: boolean,
+  make: DocumentMaker,
+): {
+  readonly line: number;
+  readonly entry: NewEntry;
+  readonly documents: readonly (Document | DocumentFile)[];
+} {
+  const { kind, title, note, fields } = listed;
+  const sites = resolveSites(fields.sites ?? [], knownNames, isNewSite);
+  if ('fault' in sites) throw faultAt(file, line, sites.fault);
+  const subscribers = resolveSubscribers(fields.subscribers ?? [], knownNames, kind);
+  if ('fault' in subscribers) throw faultAt(file, line, subscribers.fault);
+  const { responsible, people } = resolveResponsible(listed.responsible, knownNames);
+  const texts = atLine(file, line, () =>
+    textsDocument({ title, people, note, files: files.map(({ name }) => name) }, make),
+  );
+  const documents = files.map(({ hash }) => hash);
+  return {
+    line,
+    entry: {
+      kind,
+      fields: {
+        ...fields,
+        sites,
+        ...(subscribers.length === 0 ? {} : { subscribers }),
+        ...days,
+        responsible,
+        documents,
+        texts: texts.hash,
+      },
+    },
+    documents: [...files, texts],
+  };
+}
+
+/** A key for finding duplicates, made of all that a list says of an entry. The hash of the texts covers title, note and names. */
+const identityOf = (
+  kind: string,
+  { sites, subscribers, from, until, documents, texts }: Partial<EntryFields>,
+): string =>
+  hexOf(
+    encode([
+      kind,
+      sites ?? [],
+      subscribers ?? [],
+      from ?? null,
+      until ?? null,
+      documents ?? [],
+      texts ?? null,
+    ]),
+  );
+
+/**
+ * Rejects entries that are already open: somebody who missed the response may import the list again.
+ * @throws CliError usage
+ */
+function requireNew(
+  file: string,
+  listed: readonly { readonly line: number; readonly entry: NewEntry }[],
+  known: readonly Entry[],
+): void {
+  const open = known.filter(({ closed }) => closed === null);
+  const numbers = new Map(open.map((entry) => [identityOf(entry.kind, entry), entry.number]));
+  const there = listed.flatMap(({ line, entry }) => {
+    const number = numbers.get(identityOf(entry.kind, entry.fields));
+    return number === undefined ? [] : [`line ${line} is entry ${number}`];
+  });
+  if (there.length === listed.length)
+    throw usageError(`${file} is in the register already: ${there.join(', ')}`);
+  if (there.length > 0)
+    throw usageError(`${file} is partly in the register already: ${there.join(', ')}; take these lines out`);
+}
+
+/**
+ * All entries go into one order, whose length is limited.
+ * @throws CliError usage
+ */
+function requireShort(file: string, entries: readonly NewEntry[]): void {
+  const { length } = encode(openEntry.write({ entries }));
+  if (length > MAX_STATEMENT - ENVELOPE_BYTES)
+    throw usageError(
+      `${file} is too large for one order (${length} of ${MAX_STATEMENT - ENVELOPE_BYTES} bytes); split it into two lists`,
+    );
+}
+
+/** Reads the list, and the files that it names. @throws CliError usage */
+export function readEntryList(file: string, make: DocumentMaker): readonly ParsedRow[] {
+  const rows = parseEntryList(file, readNamedFile(file, fileKinds.table));
+  if (rows.length === 0 || rows.length > MAX_OPENED)
+    throw usageError(`${file} has ${rows.length} entries; 1 to ${MAX_OPENED} are opened at once`);
+  return rows.map((row) => parseRow(file, row, make));
+}
+
+/** Sends the documents of the rows to the nodes. @returns the order that opens their entries @throws CliError usage */
+export async function prepareImport(
+  connected: ClusterAccess,
+  file: string,
+  rows: readonly ParsedRow[],
+  isNewSite: boolean,
+  make: DocumentMaker,
+): Promise<Order> {
+  const subscribers = rows.some(({ listed }) => listed.fields.subscribers !== undefined);
+  const knownNames = await fetchKnownNames(connected, { subscribers });
+  const resolved = rows.map((row) => resolveEntry(file, row, knownNames, isNewSite, make));
+  const entries = resolved.map(({ entry }) => entry);
+  const documents = resolved.flatMap((row) => row.documents);
+  requireNew(file, resolved, await fetchEntries(connected.connection, { withoutTexts: true }));
+  requireShort(file, entries);
+  await sendDocuments(connected, documents);
+  return { command: 'openEntry', entries };
+}

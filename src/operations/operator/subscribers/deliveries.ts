@@ -1,0 +1,77 @@
+/** Whether notices reach subscribers: what is queued for each contact, what never arrived, and the result of a test e-mail. */
+
+import type { Contact } from '../../../state-machine/subscribers/details.js';
+import type { ListNoticesResponse__Output } from '../../../platform/wire/gen/taa/v1/ListNoticesResponse.js';
+import type { NodeStatus__Output } from '../../../platform/wire/gen/taa/v1/NodeStatus.js';
+import type { TestMailResponse__Output } from '../../../platform/wire/gen/taa/v1/TestMailResponse.js';
+import type { RpcError } from '../../../platform/wire/rpc-error.js';
+import type { NodeAnswer } from '../../cluster-client/answers.js';
+import { isDenied } from '../../cluster-client/errors.js';
+
+type Result = Readonly<Record<'notice' | 'outcome' | 'reply', string>>;
+
+export type ContactState = Readonly<Record<keyof Contact, string>> & {
+  /** Newest first. */
+  readonly waiting: readonly string[];
+  /** The newest result on record; null if there is none since the contacts were set. */
+  readonly last: Result | null;
+};
+
+/** `isWaiting`: the notice is still queued for a contact. `canResend`: it is within the 30 days that `--again` reaches. */
+export type Undelivered = Result & Readonly<Record<'isWaiting' | 'canResend', boolean>>;
+
+export const contactStates = (
+  contacts: readonly Contact[],
+  waitingAt: (contact: number) => readonly string[],
+  { deliveries }: ListNoticesResponse__Output,
+): readonly ContactState[] =>
+  contacts.map(({ way, address }, i) => {
+    const found = deliveries?.latest.find(({ contact }) => contact === i);
+    const last =
+      found === undefined ? null : { notice: found.notice, outcome: found.outcome, reply: found.reply };
+    return { way, address, waiting: waitingAt(i), last };
+  });
+
+/** Null if the node's program is too old to report deliveries. */
+export const undeliveredNotices = (
+  { notices, deliveries }: ListNoticesResponse__Output,
+  contacts: readonly ContactState[],
+): readonly Undelivered[] | null =>
+  deliveries?.undelivered.map(({ notice, outcome, reply }) => ({
+    ...{ notice, outcome, reply },
+    isWaiting: contacts.some(({ waiting }) => waiting.includes(notice)),
+    canResend: outcome !== 'lapsed' && notices.some((owed) => owed.notice === notice),
+  })) ?? null;
+
+export type MailTestRow = Readonly<TestMailResponse__Output> & {
+  readonly node: string;
+  readonly result: 'accepted' | 'failed' | 'not tested' | 'not needed';
+};
+
+const nothing = { server: '', recipient: '', reply: '', problem: '', warnings: [] };
+
+/** @throws RpcError if the caller's role may not test */
+export function mailTestRows(
+  members: readonly Pick<NodeStatus__Output, 'node' | 'kind'>[],
+  answers: readonly NodeAnswer<TestMailResponse__Output>[],
+): readonly MailTestRow[] {
+  const names = new Set([...members, ...answers].map(({ node }) => node));
+  return [...names].map((node) => {
+    const answer = answers.find((each) => each.node === node);
+    if (answer === undefined || 'error' in answer)
+      return { node, result: 'not tested', ...nothing, problem: whyNotTested(answer?.error) };
+    const { value } = answer;
+    // A witness needs no mail server, because it leads only until another node can take over.
+    const isWitness = members.some((member) => member.node === node && member.kind === 'witness');
+    if (isWitness && value.server === '') return { node, result: 'not needed', ...nothing };
+    return { node, result: value.problem === '' ? 'accepted' : 'failed', ...value };
+  });
+}
+
+function whyNotTested(error: RpcError | undefined): string {
+  if (error === undefined) return 'its address is not known; add it to --endpoints';
+  if (isDenied(error)) throw error;
+  return error.reason === 'METHOD_UNKNOWN'
+    ? 'its program is too old for this test; upgrade it'
+    : error.message;
+}

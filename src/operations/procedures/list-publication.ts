@@ -1,0 +1,142 @@
+/** Keeps the hourly token lists of a device beside its public evidence file. An hour is written once, when no list can be added to it. */
+
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ListAnchors } from '../auditor/evidence/anchored-lists.js';
+import { checkpointFields, ProofError } from '../auditor/evidence/leaf-proof.js';
+import { timeAt, type FetchedCheckpoint, type LogSource } from '../auditor/evidence/receipt.js';
+import { listFileOfHour, windowStartAfter } from '../auditor/evidence/token-lists.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { cachingVerifier } from '../../base/signature-cache.js';
+import type { LogReader } from '../cluster-client/log-reader.js';
+import { writeFileAtomically } from '../../platform/files/atomic-file.js';
+import { HOUR } from '../../base/time/types.js';
+import { trustOfGenesis, type BundleTrust } from '../../evidence/certificate/bundle.js';
+import type { Genesis } from '../../evidence/genesis.js';
+import { recordOf } from '../../evidence/log/audit-records.js';
+import {
+  decodeTokenListsFile,
+  encodeTokenListsFile,
+  isHourSettled,
+  listFileName,
+  periodOfHour,
+  verifyTokenLists,
+  type TokenListsFile,
+} from '../../evidence/moment/list-file.js';
+import { recordingKeysIn } from '../../evidence/token-lists.js';
+import { commonOf } from '../../state-machine/records/index.js';
+
+export const READABLE_FOR_ALL = 0o644;
+
+export interface PublishedLists {
+  /** The hourly files that this run wrote. */
+  readonly newLists: number;
+  /** Those of them that are empty, because the lists of their hour do not fit into a file. */
+  readonly oversizedLists: readonly string[];
+}
+
+export const isListFileName = (name: string): boolean => name.endsWith('.tokens');
+
+const listFilesOf = async (directory: string, device: string): Promise<readonly string[]> =>
+  (await readdir(directory)).filter((name) => name.startsWith(`${device}.`) && isListFileName(name));
+
+export async function withdrawLists(directory: string, device: string): Promise<PublishedLists> {
+  for (const name of await listFilesOf(directory, device)) await rm(join(directory, name), { force: true });
+  return { newLists: 0, oversizedLists: [] };
+}
+
+/** The hourly list files of the log up to one published checkpoint. */
+export class HourlyLists {
+  readonly #log: Pick<LogReader, 'findPage'>;
+  readonly #trust: BundleTrust;
+  readonly #published: FetchedCheckpoint;
+  readonly #anchors: ListAnchors;
+  readonly #verifier = cachingVerifier(nodeVerifier);
+
+  constructor(log: LogSource & Pick<LogReader, 'findPage'>, genesis: Genesis, published: FetchedCheckpoint) {
+    this.#log = log;
+    this.#trust = trustOfGenesis(genesis);
+    this.#published = published;
+    this.#anchors = new ListAnchors(log);
+  }
+
+  /** @param service the only one whose anchors count @throws RpcError; ProofError */
+  async write(
+    directory: string,
+    device: string,
+    hour: number,
+    service?: string,
+  ): Promise<{ readonly isOversized: boolean }> {
+    const [name, published] = [listFileName(device, hour), this.#published];
+    const whole = await listFileOfHour(this.#log, device, hour, published, this.#anchors, service);
+    // A file that names no hour reads "list not given", and spares later runs the search.
+    const file = whole ?? encodeTokenListsFile({ ...checkpointFields(published), device, records: [] });
+    const verified = verifyTokenLists(decodeTokenListsFile(file), this.#trust, this.#verifier);
+    if (!verified.ok)
+      throw new ProofError(
+        `${name} does not verify with this genesis, and is not published: ${verified.message}`,
+      );
+    await writeFileAtomically(join(directory, name), file, READABLE_FOR_ALL);
+    return { isOversized: whole === null };
+  }
+
+  /** See `ListAnchors.servicesOf`. @throws RpcError */
+  servicesOf(file: TokenListsFile, hour: number): ReturnType<ListAnchors['servicesOf']> {
+    return this.#anchors.servicesOf(file, periodOfHour(hour), this.#published.note);
+  }
+}
+
+/**
+ * Writes every settled hour that has no file, also one without tokens, whose file shows that none is on record.
+ * @param endedAt of a closed cluster, when its service ended. Every hour until then is settled, because no list can follow
+ * @throws RpcError; ProofError
+ */
+export async function publishLists(
+  log: LogReader,
+  directory: string,
+  device: string,
+  genesis: Genesis,
+  endedAt?: bigint,
+): Promise<PublishedLists> {
+  const published = await log.checkpoint();
+  const now = await timeAt(log, published.size - 1);
+  const windowStart =
+    endedAt === undefined
+      ? await windowStartAfter(log, genesis, device, published.size)
+      : endedAt + 2n * HOUR;
+  const existing = new Set(await listFilesOf(directory, device));
+  const lists = new HourlyLists(log, genesis, published);
+  const result = { newLists: 0, oversizedLists: [] as string[] };
+  const since = (await recordingSince(log, device, published.size)) ?? now;
+  // The hour before covers the difference between TAI and UTC.
+  for (let hour = Number(since / HOUR) - 1; isHourSettled(hour, now, windowStart); hour++) {
+    const name = listFileName(device, hour);
+    if (existing.has(name)) continue;
+    const { isOversized } = await lists.write(directory, device, hour);
+    result.newLists += 1;
+    if (isOversized) result.oversizedLists.push(name);
+  }
+  return result;
+}
+
+/** When the device got its first recording unit. Each change of its units is followed by a `standing` record. */
+async function recordingSince(log: LogReader, device: string, end: number): Promise<bigint | undefined> {
+  for (const { index } of await log.find({
+    filter: { type: 'units', device },
+    start: 0,
+    end,
+    limit: Infinity,
+    newest: false,
+  })) {
+    const [deviceState] = await log.find({
+      filter: { type: 'standing', device },
+      start: index,
+      end,
+      limit: 1,
+      newest: false,
+    });
+    const record = deviceState === undefined ? null : recordOf(deviceState.leaf);
+    if (record !== null && recordingKeysIn(record).length > 0) return commonOf(record).time;
+  }
+  return undefined;
+}

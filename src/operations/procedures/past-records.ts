@@ -1,0 +1,31 @@
+/** Reads selected records of the log, for the procedures that apply today's rules to earlier findings. */
+
+import { type pastAudits, pastRecords } from '../auditor/evidence/history-queries.js';
+import { decode, encode, type CborMap, type CborObject } from '../../base/cbor.js';
+import type { LogReader } from '../cluster-client/log-reader.js';
+import { recordOf } from '../../evidence/log/audit-records.js';
+
+export type Log = Parameters<typeof pastAudits>[0] & Pick<LogReader, 'body'>;
+export type AuditRow = Awaited<ReturnType<typeof pastAudits>>[number];
+export type NumberedRecord = readonly [leaf: number, record: CborMap];
+
+export async function recordsOf(
+  log: Log,
+  filter: { readonly type: string; readonly device?: string },
+): Promise<readonly NumberedRecord[]> {
+  const end = await log.size();
+  const found = await pastRecords(log, { filter, start: 0, end, limit: end, newest: false }, () => undefined);
+  return found.map(({ index, leaf }) => [index, recordOf(leaf) ?? new Map()]);
+}
+
+export async function recordsAt(log: Log, audits: Iterable<AuditRow>): Promise<NumberedRecord[]> {
+  const records: NumberedRecord[] = [];
+  for (const audit of audits)
+    for await (const { leaf } of log.leaves(audit.leaf, audit.leaf + 1))
+      records.push([audit.leaf, recordOf(leaf) ?? new Map()]);
+  return records;
+}
+
+/** A record as a later version would have written it. A field that is an object becomes a map. */
+export const withFields = (record: CborMap, fields: CborObject): CborMap =>
+  new Map([...record, ...(decode(encode(fields)) as CborMap)]);

@@ -1,0 +1,129 @@
+/** Reads the TAA policy: its published versions, the cluster's values that it may state, and its source files. */
+
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { hexOf } from '../../base/bytes.js';
+import { sha256 } from '../../base/crypto.js';
+import { readNamedText } from '../../platform/files/named-file.js';
+import { fetchDocument } from '../cluster-client/documents.js';
+import { faultsOf, MAX_SOURCE_BYTES, readSource } from '../../reporting/practice/source.js';
+import type { PracticeTerms } from '../../reporting/practice/terms.js';
+import {
+  decodeVersion,
+  type PracticeText,
+  type RegisteredVersion,
+} from '../../reporting/practice/version.js';
+import { fetchNewestEntries, type EntryWithTexts } from '../operator/register/entries.js';
+import type { ClusterAccess } from '../cluster-client/connection.js';
+import { CliError, exitCodes, usageError, notFoundError } from '../cluster-client/errors.js';
+import type { Language } from '../../base/language.js';
+
+export type PracticeSource = Omit<PracticeText, 'text'>;
+
+export const fileOf = (directory: string, language: Language): string =>
+  join(directory, `policy.${language}.md`);
+
+/** How many faults are listed at most; a file of the wrong kind has one in every line. */
+const MAX_FAULTS_SHOWN = 60;
+
+/**
+ * @param reportFault called with one line for each fault
+ * @throws CliError unless the directory has a policy that can be published
+ */
+export function readPracticeSources(
+  directory: string,
+  reportFault: (fault: string) => void,
+): readonly PracticeSource[] {
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw usageError(`${directory} is not a directory; name the one of taactl practice draft`);
+  const written = (['ja', 'en'] as const)
+    .filter((language) => existsSync(fileOf(directory, language)))
+    .map((language) => ({
+      language,
+      source: readNamedText(fileOf(directory, language), { name: 'a TAA policy', most: MAX_SOURCE_BYTES })
+        .replace(/\r\n?/g, '\n')
+        .replace(/[^\S\n]+$/gm, ''),
+    }));
+  if (written.length === 0)
+    throw usageError(
+      `${directory} has neither policy.ja.md nor policy.en.md; taactl practice draft writes them`,
+    );
+  const faults = written.flatMap(({ language, source }) =>
+    faultsOf(readSource(source)).map(
+      ({ line, problem }) => `${fileOf(directory, language)}${line === 0 ? '' : `:${line}`}: ${problem}`,
+    ),
+  );
+  if (faults.length === 0) return written;
+  for (const fault of faults.slice(0, MAX_FAULTS_SHOWN)) reportFault(fault);
+  const count = faults.length === 1 ? 'one fault' : `${faults.length} faults`;
+  throw new CliError(
+    exitCodes.usage,
+    'PRACTICE_INCOMPLETE',
+    `this policy cannot be published: it has ${count}`,
+  );
+}
+
+export async function fetchPracticeTerms({ connection }: ClusterAccess): Promise<PracticeTerms> {
+  const { value: policy } = await connection.call('GetPolicy', {});
+  const { value: status } = await connection.call('GetStatus', {});
+  const { genesis } = (await connection.call('GetGenesis', {})).value;
+  const { audit } = policy;
+  if (audit === null || policy.reportDay === 0)
+    throw new CliError(exitCodes.failed, 'PROGRAM_OLDER', 'the node runs an older program; upgrade it first');
+  return {
+    cluster: status.cluster,
+    genesis: hexOf(sha256(genesis)),
+    sites: status.nodes.map(({ site }) => site),
+    policyOid: policy.policyOid,
+    sourceName: policy.sourceName,
+    sourceOid: policy.sourceOid,
+    taaAlarm: BigInt(policy.taaAlarmNs),
+    taaStop: BigInt(policy.taaStopNs),
+    limit: BigInt(audit.limitNs),
+    interval: BigInt(audit.intervalNs),
+    maxDelay: BigInt(audit.maxDelayNs),
+    certificateLife: BigInt(audit.certificateLifeNs),
+    lease: BigInt(audit.leaseNs),
+    suspensionNotice: BigInt(policy.suspensionNoticeNs),
+    terminationNotice: BigInt(policy.terminationNoticeNs),
+    reportDay: policy.reportDay,
+    signatures: policy.approvals.find(({ orders }) => orders === 'permits')?.signatures ?? 1,
+  };
+}
+
+export interface PublishedPractice {
+  readonly entry: EntryWithTexts;
+  /** Null if the entry's first document is not a version, or was erased. */
+  readonly newest: RegisteredVersion | null;
+}
+
+/** Null before the first version. */
+export async function fetchPublishedPractice(connected: ClusterAccess): Promise<PublishedPractice | null> {
+  const entry = (await fetchNewestEntries(connected)).find(
+    ({ kind, closed }) => kind === 'taa-policy' && closed === null,
+  );
+  if (entry === undefined) return null;
+  const [first] = entry.documents;
+  const isThere = first !== undefined && entry.erased[0] !== true;
+  return { entry, newest: isThere ? decodeVersion(await fetchDocument(connected.connection, first)) : null };
+}
+
+/**
+ * The versions from the newest down to `oldest`.
+ * @throws CliError if none is published
+ */
+export async function fetchVersions(
+  connected: ClusterAccess,
+  oldest = 1,
+): Promise<readonly [RegisteredVersion, ...RegisteredVersion[]]> {
+  const newest = (await fetchPublishedPractice(connected))?.newest ?? null;
+  if (newest === null) throw notFoundError('no TAA policy is published; begin with taactl practice draft');
+  const versions: [RegisteredVersion, ...RegisteredVersion[]] = [newest];
+  for (let last = newest; last.before !== null && last.number > oldest;) {
+    const earlier = decodeVersion(await fetchDocument(connected.connection, last.before));
+    if (earlier === null || earlier.number >= last.number) break;
+    versions.push(earlier);
+    last = earlier;
+  }
+  return versions;
+}

@@ -1,0 +1,105 @@
+/**
+ * What the recovered cluster has, to be compared with the files that people have kept. It comes from the replicated state, because a
+ * restored node has no index for hours, and may have no old records. Only for a node of release 0.7 or earlier is the log searched.
+ */
+
+import { pastRecords } from '../../auditor/evidence/history-queries.js';
+import type { CborMap } from '../../../base/cbor.js';
+import type { Connection } from '../../cluster-client/connection.js';
+import { fromHistory, LogReader } from '../../cluster-client/log-reader.js';
+import { strictFieldsOf } from '../../../state-machine/records/index.js';
+import { taiNs, type TaiNs } from '../../../base/time/types.js';
+import { recordOf } from '../../../evidence/log/audit-records.js';
+import { decodeRecoveryOrder, orderedAt } from '../../../evidence/members/recovery.js';
+import type { GetRecoveryStateResponse__Output } from '../../../platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
+import type { PastRecovery__Output } from '../../../platform/wire/gen/taa/v1/PastRecovery.js';
+
+const MAX_RECOVERIES = 256;
+
+export interface RecordedRecovery {
+  readonly leaf: number;
+  readonly survivor: string;
+  /** The records from this time until `at` are lost. */
+  readonly lostFrom: TaiNs;
+  /** Before version 7, this is the time at which the recovery was ordered. */
+  readonly at: TaiNs;
+  /** Null before version 7, where audit numbers do not jump and the state machine has no holds. */
+  readonly firstAudit: number | null;
+}
+
+/** A place where this log has left an earlier history. */
+export interface Fork extends Pick<RecordedRecovery, 'leaf' | 'at'> {
+  /** The signed order of the recovery, by which a receipt shows which way its own history went. */
+  readonly statement: Uint8Array;
+  readonly isUnreviewed: boolean;
+}
+
+export interface SurvivingState {
+  /** The newest one. */
+  readonly recovery: RecordedRecovery;
+  /** One for each recovery, oldest first. */
+  readonly forks: readonly Fork[];
+  /** Null for a node of release 0.7 or earlier. */
+  readonly state: GetRecoveryStateResponse__Output | null;
+}
+
+/** Null if the cluster was never recovered. */
+export async function fetchSurvivingState(connection: Connection): Promise<SurvivingState | null> {
+  const log = new LogReader(connection);
+  const state = (await fromHistory(() => connection.call('GetRecoveryState', {})))?.value;
+  if (state === undefined) return searchRecoveries(log, 0, await log.size());
+  const newest = state.recoveries.at(-1);
+  if (newest === undefined) return null;
+  const { leaf, at, statement } = forkOf(newest);
+  const recovery = isBeforeHolds(newest)
+    ? (await searchRecoveries(log, leaf, leaf + 1))?.recovery
+    : {
+        leaf,
+        survivor: decodeRecoveryOrder(statement).act.node,
+        lostFrom: taiNs(BigInt(newest.lostFromTaiNs)),
+        at,
+        firstAudit: Number(newest.firstAudit),
+      };
+  return recovery === undefined
+    ? searchRecoveries(log, 0, await log.size())
+    : { recovery, forks: state.recoveries.map(forkOf), state };
+}
+
+/** Of a recovery before version 7, the state knows only the change of the members, whose record follows that of the recovery. */
+const isBeforeHolds = ({ firstAudit }: PastRecovery__Output): boolean => firstAudit === '0';
+
+const forkOf = (past: PastRecovery__Output): Fork => ({
+  leaf: Number(past.leaf) - (isBeforeHolds(past) ? 1 : 0),
+  at: taiNs(BigInt(past.atTaiNs)),
+  statement: new Uint8Array(past.statement),
+  isUnreviewed: past.unreviewed,
+});
+
+async function searchRecoveries(log: LogReader, start: number, end: number): Promise<SurvivingState | null> {
+  const query = { filter: { type: 'recovery' }, start, end, limit: MAX_RECOVERIES, newest: true };
+  const forks: Fork[] = [];
+  let recovery: RecordedRecovery | null = null;
+  for (const { index: leaf, leaf: bytes } of await pastRecords(log, query, () => undefined)) {
+    const fields = strictFieldsOf('recovery', recordOf(bytes) as CborMap, leaf);
+    const { survivor, statement, firstAudit = null } = fields;
+    const at = taiNs(fields.at ?? orderedAt(decodeRecoveryOrder(statement)));
+    recovery = { leaf, survivor, lostFrom: taiNs(fields.time), at, firstAudit };
+    forks.push({ leaf, at, statement, isUnreviewed: false });
+  }
+  return recovery && { recovery, forks, state: null };
+}
+
+/** The state, if it has to stand in for the index. An index also knows former keys, and stays fast long after the recovery. */
+export async function stateUnlessIndexed(
+  log: LogReader,
+  { state, recovery }: SurvivingState,
+): Promise<SurvivingState['state']> {
+  const probe = {
+    filter: { type: 'recovery' },
+    start: recovery.leaf,
+    end: recovery.leaf + 1,
+    limit: 1,
+    newest: false,
+  };
+  return (await fromHistory(() => log.find(probe)))?.length === 1 ? null : state;
+}

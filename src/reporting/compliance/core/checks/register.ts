@@ -1,0 +1,297 @@
+/** Compliance checks on the register: papers are in force, required work was done, and no case is left open. */
+
+import {
+  UNREGISTERED_PERSON,
+  EVERYBODY,
+  readers,
+  type Day,
+} from '../../../../state-machine/register/entry.js';
+import { isDrill } from '../../../../state-machine/register/drills.js';
+import {
+  entryKinds,
+  firstStage,
+  stagesOf,
+  type EntryKind,
+} from '../../../../state-machine/register/kinds.js';
+import { lastDay, DUE_SOON_DAYS } from '../../../../state-machine/register/entry-status.js';
+import { sitesOf, subscribersOf, type EntryFacts } from '../cluster-facts.js';
+import { dayOf } from '../entry-history.js';
+import {
+  amber,
+  colours,
+  dayText,
+  green,
+  red,
+  type Finding,
+  type CheckContext,
+  type RequiredEntry,
+} from '../finding.js';
+import { closeCommand, completionCommands, isPaper, needsSeveral, openingCommands } from '../remedies.js';
+import { documentFault } from './documents.js';
+import { drillFinding } from './drills.js';
+import { evidenceOf, entryRemedy, signersOf } from './entry-evidence.js';
+
+function requiredEntriesOf({ facts }: CheckContext, kind: EntryKind): readonly RequiredEntry[] {
+  const one = { kind, site: null, subscriber: null };
+  switch (entryKinds[kind].each) {
+    case 'authority':
+      return [one];
+    case 'site':
+      return sitesOf(facts).map((site) => ({ ...one, site }));
+    case 'subscriber':
+      return subscribersOf(facts).map((subscriber) => ({ ...one, subscriber }));
+  }
+}
+
+/** Indexes entries by site or subscriber once, as thousands of subscribers may each have one. Lookups give the oldest first. */
+function indexByRequirement(
+  entries: readonly EntryFacts[],
+  kind: EntryKind,
+): (wanted: RequiredEntry) => readonly EntryFacts[] {
+  const { each } = entryKinds[kind];
+  if (each === 'authority') return () => entries;
+  const byName = new Map<string | null, EntryFacts[]>();
+  for (const entry of entries)
+    for (const name of each === 'site' ? entry.sites : entry.subscribers) {
+      const known = byName.get(name);
+      if (known === undefined) byName.set(name, [entry]);
+      else known.push(entry);
+    }
+  const ofAll = each === 'subscriber' ? (byName.get(EVERYBODY) ?? []) : [];
+  return ({ site, subscriber }) =>
+    [...(byName.get(site ?? subscriber) ?? []), ...ofAll].sort((a, b) => a.number - b.number);
+}
+
+/** @param stage the stage that an entry must have reached; by default `held`, or a paper's only stage */
+export function entryFindings(context: CheckContext, kind: EntryKind, stage?: string): readonly Finding[] {
+  if (isDrill(kind)) return [named(kind, null, drillFinding(context, kind))];
+  const entries = entriesAt(context, kind, firstStage(kind));
+  if (!entryKinds[kind].needed)
+    return openCases(context, kind, entries).map((found) => named(kind, null, found));
+  const reached = stage ?? (isPaper(kind) ? firstStage(kind) : 'held');
+  const entriesFor = indexByRequirement(entries, kind);
+  return requiredEntriesOf(context, kind).map((wanted) => {
+    const best = bestOf(entriesFor(wanted).map((entry) => judge(context, entry, reached))) ?? missing(wanted);
+    return { ...named(kind, wanted.site ?? wanted.subscriber, best), site: wanted.site };
+  });
+}
+
+/** The best finding among a site's papers of a kind that only some sites need; undefined if the site has none. */
+export function paperOf(context: CheckContext, kind: EntryKind, site: string): Finding | undefined {
+  const papers = entriesAt(context, kind, firstStage(kind)).filter(({ sites }) => sites.includes(site));
+  const best = bestOf(papers.map((entry) => judge(context, entry, firstStage(kind))));
+  return best && named(kind, site, best);
+}
+
+/** The best finding among work entries signed after `leaf` and held on or after `day`; undefined if there are none. */
+export function workSince(
+  context: CheckContext,
+  kind: EntryKind,
+  leaf: number,
+  day: Day,
+): Finding | undefined {
+  const later = entriesAt(context, kind, firstStage(kind)).filter(
+    ({ changed, from }) => changed > leaf && (from ?? day) >= day,
+  );
+  const best = bestOf(later.map((entry) => judge(context, entry, 'held')));
+  return best && named(kind, null, best);
+}
+
+/**
+ * The best finding; the newest wins a tie.
+ * @param findings oldest first
+ */
+const bestOf = (findings: readonly Finding[]): Finding | undefined =>
+  findings.toReversed().sort((a, b) => colours.indexOf(a.colour) - colours.indexOf(b.colour))[0];
+
+/** The entries of a kind that have reached `stage` and were not withdrawn. */
+export const entriesAt = (context: CheckContext, kind: EntryKind, stage: string): readonly EntryFacts[] =>
+  context.facts.entries.filter((entry) => entry.kind === kind && hasReached(entry, stage)).filter(counts);
+
+const hasReached = ({ kind, stage }: EntryFacts, wanted: string): boolean =>
+  stagesOf(kind).indexOf(stage) >= stagesOf(kind).indexOf(wanted);
+
+/** A closed paper is no longer in force. Closed work still counts if its outcome is `done`. */
+const counts = ({ kind, closed, outcome }: EntryFacts): boolean =>
+  closed === null || (outcome === 'done' && !isPaper(kind));
+
+function named(kind: EntryKind, of: string | null, found: Finding): Finding {
+  const { en, ja } = entryKinds[kind];
+  const whose = of === null ? '' : ` (${of})`;
+  return { ...found, says: { en: `${en}${whose}: ${found.says.en}`, ja: `${ja}${whose}：${found.says.ja}` } };
+}
+
+const missing = (wanted: RequiredEntry): Finding => ({
+  ...red('not in the register', '台帳にありません', { remedy: openingCommands(wanted) }),
+  ...(isPaper(wanted.kind) && wanted.kind !== 'taa-policy' ? { paper: wanted } : {}),
+});
+
+function judge(context: CheckContext, entry: EntryFacts, stage: string): Finding {
+  const today = dayOf(context.now);
+  const { kind, from } = entry;
+  if (!hasReached(entry, stage)) return unfinishedFinding(context, entry, stage);
+  const last = lastDay(entry);
+  const date = dayText(last ?? 0);
+  const renewal = isPaper(kind)
+    ? entryRemedy(context, entry, renewalOptions(entry))
+    : { ...evidenceOf(context, entry), remedy: openingCommands({ kind }) };
+  const [en, ja] = datedBy(entry);
+  if (last !== null && last < today)
+    return red(`${en}expired on ${date}`, `${ja}${date} に期限が切れました`, renewal);
+  const fault =
+    documentFault(context, entry) ??
+    dateFault(context, entry) ??
+    auditorFault(context, entry) ??
+    responsibilityFault(context, entry) ??
+    signatureFault(context, entry);
+  if (fault !== null) return fault;
+  // The due date is irrelevant for completed work.
+  if (isPaper(kind) && entry.due !== null && entry.due <= today + DUE_SOON_DAYS)
+    return due(entry, today, entryRemedy(context, entry, '--due NEXT_DAY'));
+  if (last !== null && last <= today + DUE_SOON_DAYS)
+    return amber(`${en}expires on ${date}`, `${ja}${date} に期限が切れます`, renewal);
+  if (last !== null)
+    return green(`${en}valid until ${date}`, `${ja}${date} まで有効です`, evidenceOf(context, entry));
+  return isPaper(kind) || from === null
+    ? green('in force', '有効です', evidenceOf(context, entry))
+    : green(`held on ${dayText(from)}`, `${dayText(from)} に実施しました`, evidenceOf(context, entry));
+}
+
+/** Clears an explicit end date, which would otherwise also expire the renewed paper. */
+const renewalOptions = ({ kind, until }: EntryFacts): string =>
+  [
+    '--from DAY',
+    ...(until === null ? [] : ['--until none']),
+    ...(kind === 'taa-policy' ? [] : ['--file NEW_FILE']),
+  ].join(' ');
+
+/** The opening of a finding about an entry's validity, naming the day from which its validity period runs. */
+function datedBy({ kind, from, filed = null }: EntryFacts): readonly [en: string, ja: string] {
+  if (filed !== null && entryKinds[kind].days !== null && (from === null || from > filed + 1))
+    return [`filed on ${dayText(filed)}, `, `${dayText(filed)} 登録、`];
+  if (from === null) return ['', ''];
+  const date = dayText(from);
+  return isPaper(kind) ? [`dated ${date}, `, `${date} 付、`] : [`held on ${date}, `, `${date} 実施、`];
+}
+
+function dateFault(context: CheckContext, entry: EntryFacts): Finding | null {
+  const { kind, from, documents } = entry;
+  const dating = entryRemedy(context, entry, '--from DAY');
+  if (from === null)
+    return !isPaper(kind) || (entryKinds[kind].days !== null && lastDay(entry) === null)
+      ? amber('it has no date, so its age is not known', '日付がなく、いつのものか分かりません', dating)
+      : null;
+  // One day of tolerance, because the local date east of Greenwich can be ahead of the UTC date.
+  if (from <= dayOf(context.now) + 1) return null;
+  const says = [`valid only from ${dayText(from)}`, `${dayText(from)} まで効力がありません`] as const;
+  if (kind !== 'taa-policy') return red(...says, dating);
+  // Each policy version has two documents. With more than two, an earlier version is in force while the new one is announced.
+  return documents.length > 2 ? null : amber(...says, evidenceOf(context, entry));
+}
+
+/** Anyone who can give orders belongs to the audited department, and so cannot be its auditor. */
+function auditorFault(context: CheckContext, entry: EntryFacts): Finding | null {
+  const person = context.facts.people.find(({ name }) => name === entry.responsible);
+  if (entry.kind !== 'business-audit' || person === undefined || person.role === 'auditor') return null;
+  return amber(
+    `${person.name} is responsible for it, and runs the service (role ${person.role}); the audit must come from outside the department`,
+    `責任者 ${person.name} は運用担当者（役割 ${person.role}）です。監査は部署外の人が行う必要があります`,
+    entryRemedy(context, entry, '--responsible AUDITOR'),
+  );
+}
+
+/** Checks that the entry has an active responsible person and that its intended readers may read it. */
+function responsibilityFault(context: CheckContext, entry: EntryFacts): Finding | null {
+  const { kind, responsible } = entry;
+  const { readers: meant, demands } = entryKinds[kind];
+  const somebody = entryRemedy(
+    context,
+    entry,
+    `--responsible ${kind === 'business-audit' ? 'AUDITOR' : 'NAME'}`,
+  );
+  if (responsible === null && demands.includes('responsible'))
+    return amber('nobody is responsible', '責任者がいません', somebody);
+  if (entry.closed !== null) return null;
+  if (readers.indexOf(entry.readers) < readers.indexOf(meant))
+    return amber(
+      'those whom it is for may not read it',
+      '開示先が閲覧できない設定です',
+      entryRemedy(context, entry, `--readers ${meant}`),
+    );
+  const hasLeft =
+    responsible !== UNREGISTERED_PERSON &&
+    context.facts.people.some(({ name, suspended }) => suspended && name === responsible);
+  return hasLeft
+    ? amber(
+        `${responsible} is responsible, and suspended`,
+        `責任者 ${responsible} は権限停止中です`,
+        somebody,
+      )
+    : null;
+}
+
+function signatureFault(context: CheckContext, entry: EntryFacts): Finding | null {
+  const { kind, number, stage, closed } = entry;
+  if (!needsSeveral(kind) || signersOf(context, entry).length > 1) return null;
+  return amber(
+    'declared by one person; it counts once a second person has approved the closing of its entry',
+    '1 人の申告のみです。項目の完了を 2 人目が承認すると有効になります',
+    {
+      ...evidenceOf(context, entry),
+      remedy: closed === null ? completionCommands(kind, number, stage) : openingCommands({ kind }),
+    },
+  );
+}
+
+function due({ due: day }: EntryFacts, today: Day, more: ReturnType<typeof entryRemedy>): Finding {
+  const date = dayText(day ?? 0);
+  return (day ?? today) < today
+    ? red(`its next step was due on ${date}`, `期日 ${date} を過ぎています`, more)
+    : amber(`its next step is due on ${date}`, `期日は ${date} です`, more);
+}
+
+/** The finding for unfinished work. A future due date gives amber, because an applicant for accreditation has no results yet. */
+function unfinishedFinding(context: CheckContext, entry: EntryFacts, stage: string): Finding {
+  const { kind, number } = entry;
+  if (entry.closed !== null) return missing({ kind, site: null, subscriber: null });
+  const more = { ...evidenceOf(context, entry), remedy: completionCommands(kind, number, entry.stage) };
+  if (entry.due !== null) return due(entry, dayOf(context.now), more);
+  return red(`${entry.stage}, not ${stage} yet`, `段階は ${entry.stage} で、${stage} に達していません`, more);
+}
+
+/** Findings for an optional entry kind: green if no entry is open, otherwise one finding per open entry. */
+function openCases(
+  context: CheckContext,
+  kind: EntryKind,
+  entries: readonly EntryFacts[],
+): readonly Finding[] {
+  const open = entries.filter(({ closed }) => closed === null);
+  if (open.length === 0) {
+    const all = context.facts.entries.filter((entry) => entry.kind === kind);
+    const [newest, dismissed] = [all.at(-1), all.length - entries.length];
+    const [en, ja] =
+      dismissed === 0
+        ? ['', '']
+        : [`, ${dismissed} of them as mistaken or replaced`, `（うち誤登録・差し替え ${dismissed} 件）`];
+    return [
+      green(
+        `none is open, ${all.length} closed${en}`,
+        `未了なし、完了 ${all.length} 件${ja}`,
+        newest === undefined ? {} : evidenceOf(context, newest),
+      ),
+    ];
+  }
+  return open.map((entry) => {
+    const { number, stage } = entry;
+    // An incident may be closed at any stage. The others are closed when their work is done.
+    const steps = kind === 'incident' ? [] : completionCommands(kind, number, stage);
+    const more = { ...evidenceOf(context, entry), remedy: [...new Set([...steps, closeCommand(number)])] };
+    return entry.due === null
+      ? amber(
+          `entry ${number} is open, at the stage ${stage}`,
+          `項目 ${number} が未了です（段階 ${stage}）`,
+          more,
+        )
+      : due(entry, dayOf(context.now), more);
+  });
+}

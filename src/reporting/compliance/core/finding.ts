@@ -1,0 +1,177 @@
+/** The input of a compliance check (CheckContext), its output (Finding), and helpers for writing findings. */
+
+import type { PosixSeconds } from '../../../base/calendar.js';
+import type { EntryKind } from '../../../state-machine/register/kinds.js';
+import { civilFromDays } from '../../../base/time/utc-label.js';
+import { hasFeature } from '../../../evidence/features.js';
+import type { ClusterFacts, MemberFacts } from './cluster-facts.js';
+import type { Histories } from './entry-history.js';
+import type { PastRecords, PastRecord } from './past-records.js';
+import { DAY_S } from '../../../base/time/types.js';
+import type { Language } from '../../../base/language.js';
+
+/** From the best to the worst. */
+export const colours = ['green', 'amber', 'red'] as const;
+export type Colour = (typeof colours)[number];
+
+export type LocalisedText = Readonly<Record<Language, string>>;
+
+/**
+ * The kinds of evidence, from the strongest to the weakest: the software saw it itself; several people signed it; one person says so.
+ */
+export const bases = ['observed', 'signed', 'declared'] as const;
+export type Basis = (typeof bases)[number];
+
+export const basisMessages: Readonly<
+  Record<Basis, { readonly name: LocalisedText; readonly meaning: LocalisedText }>
+> = {
+  observed: {
+    name: { en: 'observed', ja: '観測' },
+    meaning: { en: 'observed by the software', ja: 'ソフトウェアが観測' },
+  },
+  signed: {
+    name: { en: 'signed', ja: '複数署名' },
+    meaning: { en: 'signed by several people', ja: '複数人が署名' },
+  },
+  declared: {
+    name: { en: 'declared', ja: '申告' },
+    meaning: { en: 'declared by one person', ja: '1 人が申告' },
+  },
+};
+
+export interface Finding {
+  readonly colour: Colour;
+  /** Null if the finding concerns the whole TAA. */
+  readonly site: string | null;
+  readonly says: LocalisedText;
+  /** The kind of its evidence; null if it has none. */
+  readonly basis: Basis | null;
+  /** The people who vouch for the finding; empty if it was observed. */
+  readonly signers: readonly string[];
+  /** Its evidence: leaves of the log, and numbers of entries of the register. */
+  readonly records: readonly number[];
+  readonly entries: readonly number[];
+  /** Command lines that fix the problem, with placeholders in capitals. Empty if no command does. */
+  readonly remedy: readonly string[];
+  /** Set if the only problem is a missing paper. Missing papers can be imported together. */
+  readonly paper?: RequiredEntry;
+}
+
+/** One entry that the register must have. */
+export interface RequiredEntry {
+  readonly kind: EntryKind;
+  readonly site: string | null;
+  readonly subscriber: string | null;
+}
+
+export interface CheckContext {
+  readonly facts: ClusterFacts;
+  readonly past: PastRecords;
+  readonly histories: Histories;
+  /** Maps a document's hexadecimal hash to the entry kinds that use it. */
+  readonly kindsByDocument: ReadonlyMap<string, ReadonlySet<EntryKind>>;
+  /** The time of the last record, so that no local clock affects the result. */
+  readonly now: PosixSeconds;
+}
+
+export type Check = (context: CheckContext) => readonly Finding[];
+
+interface FindingOptions {
+  /** Defaults to `observed` if there are records. */
+  readonly basis?: Basis;
+  readonly signers?: readonly string[];
+  readonly site?: string | null;
+  readonly records?: readonly (Pick<PastRecord, 'leaf'> | undefined)[];
+  readonly entries?: readonly number[];
+  readonly remedy?: readonly string[];
+}
+
+export function finding(colour: Colour, en: string, ja: string, more: FindingOptions = {}): Finding {
+  const records = (more.records ?? []).flatMap((record) => (record === undefined ? [] : [record.leaf]));
+  return {
+    colour,
+    site: more.site ?? null,
+    says: { en, ja },
+    basis: more.basis ?? (records.length === 0 ? null : 'observed'),
+    signers: more.signers ?? [],
+    records,
+    entries: more.entries ?? [],
+    remedy: colour === 'green' ? [] : (more.remedy ?? []),
+  };
+}
+
+/** The evidence kind and signers of a finding that rests on people's declarations. */
+export const signedBy = (
+  signers: readonly string[],
+): Required<Pick<FindingOptions, 'basis' | 'signers'>> => ({
+  basis: signers.length > 1 ? 'signed' : 'declared',
+  signers,
+});
+
+/** The weakest kind of evidence among the findings, which determines that of their row. */
+export const weakestOf = (findings: readonly Pick<Finding, 'basis'>[]): Basis | null =>
+  bases.findLast((basis) => findings.some((one) => one.basis === basis)) ?? null;
+
+export const green = (en: string, ja: string, more: FindingOptions): Finding =>
+  finding('green', en, ja, more);
+export const amber = (en: string, ja: string, more?: FindingOptions): Finding =>
+  finding('amber', en, ja, more);
+export const red = (en: string, ja: string, more: FindingOptions): Finding => finding('red', en, ja, more);
+
+export const worstOf = (findings: readonly { readonly colour: Colour }[]): Colour =>
+  colours.findLast((colour) => findings.some((one) => one.colour === colour)) ?? 'green';
+
+/** Runs a check for every member, and labels each finding with that node and its site. */
+export const perNodeCheck =
+  (check: (context: CheckContext, member: MemberFacts) => readonly Finding[]): Check =>
+  (context) =>
+    context.facts.members.flatMap((member) =>
+      check(context, member).map(({ says: { en, ja }, ...found }) => ({
+        ...found,
+        site: member.site,
+        says: { en: `${member.id}: ${en}`, ja: `${member.id}：${ja}` },
+      })),
+    );
+
+export const needsVersion6: Finding = red(
+  'the cluster runs version 5 of the state machine, which does not record this',
+  'クラスタの状態機械はバージョン 5 で、この事項を記録しません',
+  { remedy: ['taactl node raise-version 6'] },
+);
+
+export const sinceVersion6 =
+  (check: Check): Check =>
+  (context) =>
+    hasFeature(context.facts.version, 'register') ? check(context) : [needsVersion6];
+
+/** The record of the policy in force. */
+export const policyRecord = ({ past }: CheckContext): Pick<PastRecord, 'leaf'> =>
+  past.newest({ type: 'clusterPolicy' }) ?? { leaf: 0 };
+
+export const policyChange = ({ facts }: CheckContext): string =>
+  `taactl policy change POLICY_FILE --based-on ${facts.policy.version}`;
+
+// ---- lengths and values in sentences -------------------------------------------------------------------------------
+
+/** Unit: s. */
+export const YEAR = 366 * DAY_S;
+
+export function dateOf(time: PosixSeconds): string {
+  const { year, month, day } = civilFromDays(Math.floor(time / DAY_S));
+  return [year, month, day].map((part) => String(part).padStart(2, '0')).join('-');
+}
+
+/** @param day since 1970-01-01 */
+export const dayText = (day: number): string => dateOf(day * DAY_S);
+
+export const millisecondsOf = (ns: bigint): string => `${Number((Number(ns) / 1e6).toFixed(3))} ms`;
+
+/** The most items that one finding names or cites as evidence. */
+export const MAX_NAMED_ITEMS = 5;
+
+export const abbreviatedList = (names: readonly string[]): string =>
+  names.slice(0, MAX_NAMED_ITEMS).join(', ') + (names.length > MAX_NAMED_ITEMS ? ` … (${names.length})` : '');
+
+/** Quotes a name for the shell where necessary. */
+export const shellQuote = (text: string): string =>
+  /^[\p{L}\p{N}._:@/-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

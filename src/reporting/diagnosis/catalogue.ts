@@ -1,0 +1,46 @@
+/**
+ * Every finding, declared once. The nodes, `taactl doctor`, `taactl status`, the console and the tables of the troubleshooting guide all
+ * read this catalogue, and test/quick/reporting/diagnosis holds the alerts and the codes that nodes log against it.
+ */
+
+import type { Language } from '../../base/language.js';
+import { clocks } from './areas/clocks.js';
+import { cluster, links, versions } from './areas/cluster.js';
+import { expiry, signers } from './areas/keys.js';
+import { service } from './areas/service.js';
+import { backups, disks } from './areas/storage.js';
+import { tsas } from './areas/tsas.js';
+import type { Declaration } from './declaration.js';
+
+export const catalogue = {
+  ...{ ...tsas, ...cluster, ...links, ...clocks, ...signers },
+  ...{ ...disks, ...backups, ...versions, ...expiry, ...service },
+};
+export type FindingName = keyof typeof catalogue;
+
+/** Undefined for a code of a later release. */
+export const declarationOf = (code: string): Declaration | undefined =>
+  Object.hasOwn(catalogue, code) ? catalogue[code as FindingName] : undefined;
+
+/** A node's sentence about an alarm or an impairment begins with its code, also where the subject is only the word of a monitor. */
+export const codeIn = (sentence: string): string | undefined => /^([A-Z_]+): /.exec(sentence)?.[1];
+
+export type Bilingual = Readonly<Record<Language, string>>;
+
+const LINK = /\[([^\]]+)\]\(([^)#]*)[^)]*\)/g;
+
+const references: Readonly<Record<Language, (page: string) => string>> = {
+  en: (page) => ` See docs/guides/${page}.`,
+  ja: (page) => `手順は docs/ja/${page} にあります。`,
+};
+
+/** The two parts of the texts, for readers outside the guide. Instead of its link, a remedy ends with the path of that page. */
+export function wordingOf(texts: Bilingual): { readonly title: Bilingual; readonly remedy: Bilingual } {
+  const partsIn = (language: Language): readonly string[] => {
+    const pages = [...texts[language].matchAll(LINK)].map(([, , page]) => page || 'troubleshooting.md');
+    const text = texts[language].replace(LINK, '$1') + pages.map(references[language]).join('');
+    return text.split(/(?:\.(?: |$)|。)(.*)/);
+  };
+  const [[en = '', enRemedy = ''], [ja = '', jaRemedy = '']] = [partsIn('en'), partsIn('ja')];
+  return { title: { en, ja }, remedy: { en: enRemedy, ja: jaRemedy } };
+}

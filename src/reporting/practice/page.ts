@@ -1,0 +1,131 @@
+/** Renders a version of the TAA policy as one self-contained HTML file, with no scripts or external resources and with all text escaped. */
+
+import { colours } from '../reports/rendering/colours.js';
+import { civilFromDays } from '../../base/time/utc-label.js';
+import { readSource, type Section } from './source.js';
+import type { PracticeText, Revision, PracticeVersion } from './version.js';
+import type { Language } from '../../base/language.js';
+import { escapeHtml } from '../../base/safe-text.js';
+
+const messages = {
+  ja: {
+    name: '日本語',
+    contents: '目次',
+    history: '改訂履歴',
+    columns: ['版', '施行日', '内容'],
+    inForce: (number: number, day: string) => `第 ${number} 版・${day} 施行`,
+  },
+  en: {
+    name: 'English',
+    contents: 'Contents',
+    history: 'Revisions',
+    columns: ['Version', 'In force from', 'What changed'],
+    inForce: (number: number, day: string) => `Version ${number}, in force from ${day}`,
+  },
+} as const satisfies Record<Language, unknown>;
+
+const style = `
+body { font-family: "BIZ UDPGothic", "Noto Sans JP", "Noto Sans CJK JP", "Yu Gothic", "Hiragino Sans", Meiryo, Arial, sans-serif;
+  line-height: 1.7; color: ${colours.text}; background: #fff; max-width: 46rem; margin: 0 auto; padding: 1rem 1.25rem 4rem; overflow-wrap: anywhere; }
+a, h1, h2 { color: ${colours.accent}; }
+h1 { font-size: 1.7rem; line-height: 1.3; margin: 2rem 0 .25rem; }
+h2 { font-size: 1.15rem; margin: 2.25rem 0 .5rem; padding-bottom: .2rem; border-bottom: 1px solid ${colours.rule}; break-after: avoid; }
+h3 { font-size: 1rem; margin: 1.25rem 0 .25rem; }
+h1, h2, h3, p, li, td { unicode-bidi: plaintext; }
+header { text-align: right; }
+header a { margin-left: 1rem; }
+article + article { margin-top: 5rem; border-top: 3px double ${colours.accent}; break-before: page; }
+.version { color: ${colours.quiet}; margin-top: 0; }
+nav { background: ${colours.shade}; padding: .75rem 1.25rem; }
+nav ul { list-style: none; margin: 0; padding: 0; columns: 18rem; }
+table { border-collapse: collapse; width: 100%; }
+th, td { text-align: left; vertical-align: top; padding: .3rem 1rem .3rem 0; border-bottom: 1px solid ${colours.rule}; }
+th, td:not(:last-child) { white-space: nowrap; }
+th { font-weight: normal; color: ${colours.quiet}; }
+@media print { header, nav { display: none; } }
+`;
+
+/** The permanent file name of a version's page, in the same folder as the newest page. */
+export const pageName = (number: number): string => `version-${number}.html`;
+
+export function pageOf(version: PracticeVersion): string {
+  const { texts } = version;
+  const links = texts.map(
+    ({ language }) => `<a href="#${language}" lang="${language}">${messages[language].name}</a>`,
+  );
+  return [
+    '<!DOCTYPE html>',
+    `<html lang="${texts[0]?.language ?? 'ja'}">`,
+    '<head>',
+    '<meta charset="utf-8">',
+    '<meta name="viewport" content="width=device-width">',
+    `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">`,
+    `<title>${escapeHtml(readSource(texts[0]?.text ?? '').title)}</title>`,
+    `<style>${style}</style>`,
+    '</head>',
+    '<body>',
+    ...(texts.length > 1 ? [`<header>${links.join(' ')}</header>`] : []),
+    '<main>',
+    ...texts.flatMap((text) => articleOf(text, version)),
+    '</main>',
+    '</body>',
+    '</html>',
+    '',
+  ].join('\n');
+}
+
+function articleOf({ language, text }: PracticeText, version: PracticeVersion): readonly string[] {
+  const { title, sections } = readSource(text);
+  const [preface, ...headed] = sections;
+  const { contents, history, columns, inForce } = messages[language];
+  const idOf = ({ item }: Section, at: number): string => `${language}-${item ?? at + 1}`;
+  const entries = headed.map(
+    (one, at) => `<li><a href="#${idOf(one, at)}">${escapeHtml(one.heading)}</a></li>`,
+  );
+  const rowOf = ({ number, from, summary }: Revision): string => {
+    const name = number === version.number ? number : `<a href="${pageName(number)}">${number}</a>`;
+    return `<tr><td>${name}</td><td>${dayText(from, language)}</td><td>${escapeHtml(summary)}</td></tr>`;
+  };
+  return [
+    `<article id="${language}" lang="${language}">`,
+    `<h1>${escapeHtml(title)}</h1>`,
+    `<p class="version">${inForce(version.number, dayText(version.from, language))}</p>`,
+    ...(preface === undefined ? [] : blocksOf(preface, language)),
+    `<nav aria-label="${contents}"><ul>${entries.join('')}</ul></nav>`,
+    ...headed.flatMap((one, at) => [
+      `<h2 id="${idOf(one, at)}">${escapeHtml(one.heading)}</h2>`,
+      ...blocksOf(one, language),
+    ]),
+    `<h2>${history}</h2>`,
+    `<table><tr>${columns.map((name) => `<th scope="col">${name}</th>`).join('')}</tr>`,
+    ...[version, ...version.earlier].map(rowOf),
+    '</table>',
+    '</article>',
+  ];
+}
+
+function dayText(day: number, language: Language): string {
+  const { year, month, day: ofMonth } = civilFromDays(day);
+  const two = (value: number): string => String(value).padStart(2, '0');
+  return language === 'ja' ? `${year} 年 ${month} 月 ${ofMonth} 日` : `${year}-${two(month)}-${two(ofMonth)}`;
+}
+
+/** A non-empty line continues the preceding paragraph or list item. */
+function blocksOf({ lines }: Section, language: Language): readonly string[] {
+  const blocks: { readonly tag: 'h3' | 'li' | 'p'; text: string }[] = [];
+  let isOpen = false;
+  for (const { text } of lines) {
+    const [, marks, rest = ''] = /^([#＃]{3,}|・|[-*](?=\s))(.*)$/.exec(text) ?? [];
+    const last = blocks.at(-1);
+    if (marks !== undefined) blocks.push({ tag: marks.length > 1 ? 'h3' : 'li', text: rest });
+    else if (isOpen && last !== undefined) last.text += `${language === 'ja' ? '' : ' '}${text}`;
+    else if (text !== '') blocks.push({ tag: 'p', text });
+    isOpen = text !== '' && blocks.at(-1)?.tag !== 'h3';
+  }
+  return blocks.map(({ tag, text }, at) => {
+    const isListed = (other: number): boolean => blocks[other]?.tag === 'li';
+    const begin = isListed(at) && !isListed(at - 1) ? '<ul>' : '';
+    const end = isListed(at) && !isListed(at + 1) ? '</ul>' : '';
+    return `${begin}<${tag}>${escapeHtml(text.trim())}</${tag}>${end}`;
+  });
+}

@@ -1,0 +1,68 @@
+/** Looks up the names with which a report is rendered. They are stored beside the log and may have been erased. */
+
+import { decodeOrderStatement } from '../../state-machine/orders/index.js';
+import { decodeDetails } from '../../state-machine/subscribers/details.js';
+import { hexOf } from '../../base/bytes.js';
+import { orNull } from '../../base/cbor-reader.js';
+import type { CborMap } from '../../base/cbor.js';
+import { recordOf } from '../../evidence/log/audit-records.js';
+import { decodeUnits } from '../../evidence/moment/units.js';
+import type { MonthlyReport } from './core/format.js';
+import type { ReportLog } from './derive.js';
+import type { DeviceNames, ReportNames } from './rendering/names.js';
+import type { Language } from '../../base/language.js';
+import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
+
+/** A detached body by its hash; null if it is not kept any more. */
+export type ReadBody = (hash: Uint8Array) => Promise<Uint8Array | null>;
+
+/** @param subjectOf returns a certificate's distinguished name in readable form */
+export async function readReportNames(
+  log: ReportLog,
+  body: ReadBody,
+  report: MonthlyReport,
+  subjectOf: (certificate: Uint8Array) => string,
+): Promise<{ readonly names: ReportNames; readonly language: Language }> {
+  const reported = new Set(report.content.devices.map(({ device }) => device));
+  const devices = new Map<string, DeviceNames>();
+  let details: Uint8Array | null = null;
+  for await (const { leaf } of log.records(['registration', 'units', 'subscriber'], { leaf: 0 })) {
+    const record = recordOf(leaf) ?? new Map();
+    const { type, device = '' } = commonOf(record);
+    if (type === 'subscriber') {
+      const fields = fieldsOf(type, record);
+      if (fields.subscriber === report.subscriber) details = fields.details ?? null;
+      continue;
+    }
+    if (!reported.has(device)) continue;
+    const known = devices.get(device) ?? { name: device, units: [] };
+    const found = await contentsOf(body, record);
+    if (type === 'registration') devices.set(device, { ...known, name: found.name ?? device });
+    else devices.set(device, { ...known, units: found.certificates.map(subjectOf) });
+  }
+  const subscriber = details === null ? null : decodeDetails((await body(details)) ?? new Uint8Array(0));
+  const notes = new Map<string, string>();
+  for (const { details: hash } of report.content.notes) {
+    const text = await body(hash);
+    if (text !== null) notes.set(hexOf(hash), new TextDecoder().decode(text));
+  }
+  const names = { issuer: report.cluster, subscriber: subscriber?.name ?? report.subscriber, devices, notes };
+  return { names, language: subscriber?.language ?? 'ja' };
+}
+
+/** What the body of a registration or of units holds. */
+async function contentsOf(
+  body: ReadBody,
+  record: CborMap,
+): Promise<{ readonly name: string | null; readonly certificates: readonly Uint8Array[] }> {
+  const isRegistration = commonOf(record).type === 'registration';
+  const hash = isRegistration
+    ? fieldsOf('registration', record).statementHash
+    : fieldsOf('units', record).details;
+  const bytes = hash === undefined ? null : await body(hash);
+  if (bytes === null) return { name: null, certificates: [] };
+  if (!isRegistration) return { name: null, certificates: decodeUnits(bytes) ?? [] };
+  const order = orNull(() => decodeOrderStatement(bytes).order);
+  const identity = order !== null && 'identity' in order ? order.identity : null;
+  return { name: identity && identity.slice(identity.lastIndexOf('/') + 1), certificates: [] };
+}

@@ -1,0 +1,134 @@
+/** The report section of a single device: a plot of its month, and its failures, gaps and stops. */
+
+import { kindTitle } from '../../../state-machine/concerns/titles.js';
+import { HOLD_REASON } from '../../../state-machine/recovery/hold.js';
+import { safeText } from '../../../base/safe-text.js';
+import { daysOf } from '../../../base/time/month.js';
+import type { DeviceReport, Standard } from '../core/format.js';
+import { anomaliesText } from './anomalies.js';
+import { availabilityRows, unservedBlocks } from './availability-blocks.js';
+import { countText, lengthText, rangeText } from './figures.js';
+import { fromTo, listed } from './lists.js';
+import { monthPlot } from './month-plot.js';
+import { nameOf } from './names.js';
+import { isolated, type Block, type ReportColumn } from './page.js';
+import type { RenderContext } from './report-page.js';
+import { formatNs } from '../../../base/time/duration-text.js';
+
+export const hasIncident = ({ failures, gaps, stops, withheldTokens, availability }: DeviceReport): boolean =>
+  failures.length + gaps.length + stops.length + withheldTokens > 0 ||
+  // An outage is listed once for all devices, and must not use up the pages of those with trouble of their own.
+  availability.totals.some(({ cause }) => cause !== 'outage');
+
+export function deviceBlocks(device: DeviceReport, shown: RenderContext): readonly Block[] {
+  const { names, words } = shown;
+  return [
+    { kind: 'heading', text: words.details(isolated(nameOf(names, device.device))), begins: 'device' },
+    { kind: 'facts', rows: factsOf(device, shown) },
+    { kind: 'drawing', drawing: plotOf(device, shown) },
+    ...unservedBlocks(device, shown),
+    ...failures(device, shown),
+    ...gaps(device, shown),
+    ...stops(device, shown),
+  ];
+}
+
+function factsOf(device: DeviceReport, shown: RenderContext): readonly (readonly [string, string])[] {
+  const { names, words, utc } = shown;
+  const units = names.devices.get(device.device)?.units ?? [];
+  return [
+    [words.deviceId, device.device],
+    ...(device.withoutInterlock ? [[words.method, words.byToken] as const] : []),
+    ...units.map((unit, i): readonly [string, string] => [i === 0 ? words.units : '', unit]),
+    [words.registered, `${utc(device.registered)} UTC`],
+    ...(device.removed === null ? [] : [[words.removed, `${utc(device.removed)} UTC`] as const]),
+    ...standardRows(device.standards, words.ownStandard, shown),
+    [words.deviceAudits, words.counted(device.audits)],
+    ...device.ntp.map(({ node, days, responses, bound }, i): readonly [string, string] => [
+      i === 0 ? words.ntp : '',
+      words.ntpOf(node, days, countText(responses), formatNs(bound)),
+    ]),
+    [words.anomalies, anomaliesText([device], shown)],
+    ...recordedTokensRows([device], shown),
+    ...availabilityRows([device], shown),
+  ];
+}
+
+export function recordedTokensRows(
+  devices: readonly DeviceReport[],
+  { words }: RenderContext,
+): readonly (readonly [string, string])[] {
+  const count = devices.reduce((sum, { recordedTokens }) => sum + recordedTokens, 0);
+  return count === 0 ? [] : [[words.recordedTokens, words.recordedTokensOf(countText(count))]];
+}
+
+function plotOf(device: DeviceReport, { report, words, reference }: RenderContext) {
+  const { content, month } = report;
+  return monthPlot({
+    title: words.plotOfDevice(reference),
+    days: daysOf(month),
+    period: content.period,
+    values: device.days.map(({ day, offset, failed }) => ({ day, offset, failed: failed > 0 })),
+    unserved: device.availability.periods,
+    gaps: device.gaps,
+    stops: device.stops,
+    dayName: words.dayOfMonth,
+    legend: [
+      ...(report.version < 4 ? [] : [['unserved', words.legendUnserved] as const]),
+      ['gap', words.legendGap],
+      ['stop', words.legendStop],
+      ['failed', words.legendFailed],
+    ],
+  });
+}
+
+function failures(device: DeviceReport, shown: RenderContext): readonly Block[] {
+  const { words, utc } = shown;
+  const columns: readonly ReportColumn[] = [
+    ...fromTo(shown),
+    { title: words.count, width: 8, right: true },
+    { title: words.reason, width: 23 },
+    { title: words.range(shown.reference), width: 25, right: true },
+  ];
+  const rows = device.failures.map(({ from, to, count, result, reason, offset }) => [
+    utc(from),
+    utc(to),
+    countText(count),
+    words.reasons[result === 'failed' ? result : reason] ?? reason,
+    rangeText(offset, words),
+  ]);
+  return listed(words.failures, columns, rows, device.moreFailures, shown);
+}
+
+function gaps(device: DeviceReport, shown: RenderContext): readonly Block[] {
+  const { words, utc } = shown;
+  const columns = [...fromTo(shown), { title: words.length, width: 56 }];
+  const rows = device.gaps.map(({ from, to }) => [utc(from), utc(to), lengthText(to - from, words)]);
+  return listed(words.gaps, columns, rows, device.moreGaps, shown);
+}
+
+function stops(device: DeviceReport, shown: RenderContext): readonly Block[] {
+  const { words, utc } = shown;
+  const columns = [
+    ...fromTo(shown),
+    { title: words.order, width: 14, right: true },
+    { title: words.why, width: 42 },
+  ];
+  const rows = device.stops.map(({ from, to, order, reason }) => [
+    utc(from),
+    utc(to),
+    order.toString(),
+    reason === HOLD_REASON ? kindTitle('hold', shown.language) : safeText(reason),
+  ]);
+  return listed(words.stops, columns, rows, 0, shown);
+}
+
+export const standardRows = (
+  standards: readonly Standard[],
+  title: string,
+  { words, utc, reference }: RenderContext,
+): readonly (readonly [string, string])[] =>
+  standards.map(({ since, limit, interval }, i) => {
+    const says = words.standardIs(reference, formatNs(limit), lengthText(interval, words));
+    return i === 0 ? [title, says] : ['', `${words.since(`${utc(since)} UTC`)}${says}`];
+  });

@@ -1,0 +1,461 @@
+/** The report's messages in English and Japanese. Unknown codes are shown unchanged. */
+
+import { tsaFailureTitles } from '../../../evidence/answer/token-audit-messages.js';
+import type { Results, UnservedCause } from '../core/format.js';
+import { countText } from './figures.js';
+import type { Language } from '../../../base/language.js';
+
+const english = {
+  title: 'Monthly Time Audit Report',
+  addressee: (name: string): string => name,
+  documentNumber: 'Document no.',
+  asOf: 'As of',
+  correction: (number: number): string =>
+    `Correction: this report replaces no. ${number} on the same month, which is no longer valid.`,
+  result: 'Result',
+  period: 'Period (UTC)',
+  inJst: 'in Japan Standard Time',
+  leapSecond: (inserted: boolean): string =>
+    inserted
+      ? 'ends with an inserted leap second, 23:59:60'
+      : 'ends without its second 23:59:59 (leap second)',
+  source: 'Reference',
+  /** In formulas, for a source that is no national realisation of UTC. */
+  reference: 'reference',
+  standard: 'Audit standard',
+  standardIs: (reference: string, limit: string, interval: string): string =>
+    `difference from ${reference} smaller than ±${limit}, audited every ${interval}`,
+  since: (time: string): string => `from ${time}: `,
+  standardOf: (device: string): string => `Standard of ${device}`,
+  moreStandards: (count: string): string => `Further devices with a standard of their own: ${count}`,
+  standardOfOthers: 'Standard of the others',
+  ownStandard: 'Standard of this device',
+  anomalies: 'Time anomalies',
+  anomaliesOf: (count: number): string => (count === 0 ? 'none' : count.toString()),
+  failedInRuns: (count: string): string => `(${count} failed audits; failures in a row count as one anomaly)`,
+  foundByAudits: (count: string): string => `found by audits: ${count}`,
+  wrongTimeDoubts: (count: string): string => `periods in doubt because the TSA wrote wrong times: ${count}`,
+  clockFaultDoubts: (count: string): string =>
+    `periods in doubt because a clock of the TAA was faulty: ${count}`,
+  proposedDoubts: (count: string): string => `doubts about a clock that await a decision: ${count}`,
+  withheldTokens: (count: string): string => `tokens that the gate withheld for a wrong time: ${count}`,
+  recordedTokens: 'Tokens recorded',
+  recordedTokensOf: (count: string): string => `${count} (a token that was listed twice counts twice)`,
+  audits: 'Audits',
+  auditsOf: (total: string, certified: string): string => `${total}, of which ${certified} were certified`,
+  uncovered: 'Time without a valid certificate',
+  uncoveredUnstopped: 'Time without a valid certificate, not counting stops',
+  uncoveredShort: 'Gaps',
+  availability: 'Availability',
+  availabilityText:
+    'A device is served while it has a lease, which is the permission to issue tokens that each passed audit gives. A device that gets ' +
+    'no lease is served while it passes an audit at least every three intervals. Availability is the share of the time, since the ' +
+    'first audit of the device, in which it was served.',
+  unserved: 'Time without service',
+  unservedSum: 'Time without service, all devices together',
+  uncoveredAndUnserved:
+    'Time without service is time in which a device had no permission to issue tokens. That permission ends soon after the last passed ' +
+    'audit, while the certificate of that audit stays valid for longer. So the time without a valid certificate is usually shorter.',
+  unservedFor: (cause: string, length: string, count: number): string =>
+    `${cause}: ${length}${count === 1 ? '' : ` in ${countText(count)} periods`}`,
+  unservedPeriods: 'Periods without service',
+  outages: 'Outages of the TAA',
+  outagesAre: (count: string, length: string): string =>
+    `Outages of the TAA: ${count}, lasting ${length} in all.`,
+  seeOutages: (alert: string): string => `${alert} The section "Availability" lists them.`,
+  outagesText:
+    'An outage is a period of more than five minutes in which the whole TAA recorded nothing. A device is served until its lease ends, ' +
+    'so its time without service begins later than the outage.',
+  cause: 'Cause',
+  causes: {
+    notStarted: 'before the first audit',
+    stop: 'ordered to stop',
+    hold: 'held after a recovery of the TAA',
+    interruption: 'service suspended or ended',
+    keySuspended: 'key of the device suspended',
+    recordsLost: 'outage of the TAA, with loss of records',
+    outage: 'outage of the TAA',
+    failed: 'clock outside the limit',
+    notCertified: 'the TAA could not certify',
+    noToken: 'no usable token from the TSA',
+    inconclusive: 'audits were inconclusive',
+    noAudit: 'no audit on record (device off, or TAA not reached)',
+  } satisfies Record<UnservedCause, string>,
+  legendUnserved: 'without service',
+  inDoubt: 'In doubt',
+  inDoubtOf: (count: string): string => `${count}, not counted as certified`,
+  inDoubtAre: (count: string): string =>
+    `Audits whose certificate is in doubt: ${count}. They do not count as certified.`,
+  doubtsIncomplete:
+    'The Time Assessment Authority has not yet entered all earlier causes of doubt. If they affect this month, a correction will follow.',
+  concerns: 'Restrictions, stolen keys and incidents',
+  concernsAre: (kinds: readonly string[]): string => `Events of this month: ${kinds.join(', ')}.`,
+  times: (kind: string, count: string): string => `${count} × ${kind.toLowerCase()}`,
+  concernsNotListed:
+    'This report has format 1, which does not list stolen keys, incidents or certificates in doubt. Stops are on the pages of the devices.',
+  event: 'Event',
+  concerned: 'Concerns',
+  numbered: (title: string, number: number): string => `${title} (no. ${number})`,
+  withdrawn: (title: string): string => `Withdrawn: ${title}`,
+  unknown: 'unknown',
+  openEnd: 'no end yet',
+  goesOn: 'beyond the month',
+  deviceCount: (count: string): string => `${count} devices`,
+  ofNode: (node: string): string => `node ${node}`,
+  ofSite: (site: string): string => `site ${site}`,
+  fontNote:
+    'A code such as [U+20BB7] stands for a character that the font of this PDF lacks. The HTML and CSV files show the character.',
+  none: 'none',
+  between: (first: string, last: string): string => `${first} to ${last}`,
+  devices: 'Result for each device',
+  device: 'Device',
+  certified: 'Certified',
+  failed: 'Outside limit',
+  undecided: 'Other',
+  range: (reference: string): string => `TSA - ${reference} [ms]`,
+  undecidedText: 'Other: audits that were inconclusive, given up, or not finished.',
+  method: 'Method',
+  byToken: 'by time-stamp tokens, without interlock',
+  byTokenText:
+    '* Audited by its time-stamp tokens, without interlock: nothing stops this TSA when an audit fails. Even while a certificate is ' +
+    'valid, its clock is vouched for only between two passed audits that are at most three intervals apart.',
+  noValue: 'not measured',
+  clocks: 'Clocks of the Time Assessment Authority',
+  clocksText: (source: string): string =>
+    `The clock at each site is compared with references that are traceable to ${source}. A sample is one such comparison.`,
+  samplesText:
+    'A single sample includes delays in the network, up to its uncertainty, so samples scatter more widely than the clock does. The ' +
+    'stated bound is the widest error that the clock claimed for itself, from many samples. A sample contradicts it only if it lies ' +
+    'beyond the bound and its own uncertainty together.',
+  beyondBound: (clock: string): string =>
+    `A sample of ${clock} lay beyond the stated bound and the uncertainty together. The samples include those taken while a clock ` +
+    'was starting or out of service, when it certifies nothing. A fault of a clock in service is announced to you as an incident.',
+  meanBeyondBound: (clock: string): string =>
+    `The mean of the samples of ${clock} lies beyond the stated bound, but within the uncertainty of the samples. A delay that is ` +
+    'longer in one direction shifts samples to one side, so their mean is not the error of the clock.',
+  uncertainty: 'Largest uncertainty of a sample [ms]',
+  clock: 'Clock',
+  comparisons: 'Samples',
+  taaRange: (reference: string): string => `Single samples:\nTAA - ${reference} [ms]`,
+  mean: 'Mean of the samples [ms]',
+  bound: 'Stated bound of the clock [ms]',
+  exceeded: 'Alarms',
+  referenceOutages: 'Outages of the reference',
+  referenceOutagesText:
+    'While its reference is silent, a clock carries the time on by itself and states a growing bound, which every audit allows for. ' +
+    'When the reference answers again, the carried time is compared with it. A contradiction puts the certificates of that outage in doubt.',
+  carriedBy: 'Carried by',
+  oscillator: 'oscillator of the host',
+  frequencyStandard: (ppb: number): string => `frequency standard, ±${ppb} ppb`,
+  atReturn: (reference: string): string => `TAA - ${reference} at the end [ms]`,
+  outageRuns: 'not ended yet',
+  outageContradicted: 'contradiction',
+  outageNotContradicted: 'no contradiction',
+  noClocks: 'No measurement of a clock is on record for this month.',
+  corrections: 'Values known later',
+  correctionsText:
+    'Published after the month, or measured by satellite. The measurements above stay as they were made.',
+  circularT: (number: string): string => `BIPM Circular T no. ${number}: UTC - UTC(NICT)`,
+  commonView: (node: string): string => `GNSS common view at ${node}: TAA - UTC(NICT)`,
+  what: 'Source',
+  when: 'Time (UTC)',
+  value: 'Value [ns]',
+  notes: 'Special notes',
+  noNotes: 'None.',
+  noteErased: 'The text of this note is not kept any more.',
+  details: (device: string): string => `Device ${device}`,
+  deviceId: 'Device id',
+  units: 'Time-stamping units',
+  registered: 'Registered',
+  removed: 'Registration taken back',
+  deviceAudits: 'Audits',
+  ntp: 'Time distributed by NTP',
+  ntpOf: (node: string, days: number, responses: string, bound: string): string =>
+    `${responses} ${responses === '1' ? 'response' : 'responses'} from ${node} on ${days} ${days === 1 ? 'day' : 'days'}, largest stated error ±${bound}`,
+  counted: ({ certified, inDoubt, failed, inconclusive, voided, waiting }: Results): string =>
+    `certified ${countText(certified)}, outside limit ${countText(failed)}, inconclusive ${countText(inconclusive)}, given up ${countText(voided)}` +
+    (inDoubt === 0 ? '' : `, in doubt ${countText(inDoubt)}`) +
+    (waiting === 0 ? '' : `, without an end yet ${countText(waiting)}`),
+  plotOfDevice: (reference: string): string => `TSA - ${reference} on each day: range and mean`,
+  plotOfClock: (clock: string, reference: string): string =>
+    `${clock}: TAA - ${reference} on each day: range of single samples, and mean`,
+  dayOfMonth: 'day (UTC)',
+  legendGap: 'no valid certificate',
+  legendStop: 'ordered to stop',
+  legendFailed: 'audits outside the limit',
+  failures: 'Audits without a certificate',
+  from: 'From (UTC)',
+  to: 'To (UTC)',
+  count: 'Count',
+  reason: 'Result',
+  gaps: 'Gaps: times without a valid certificate',
+  length: 'Length',
+  stops: 'Ordered to stop',
+  order: 'Record',
+  why: 'Reason',
+  more: (count: string): string => `and ${count} more, which are counted above and not listed.`,
+  about: 'About this report',
+  aboutText:
+    'These pages show a report that is kept as a file of its own. Its SHA-256 is given below and in the audit log. Anybody who has the ' +
+    'log can derive the same file from it.',
+  command: 'To verify it',
+  commandText: 'The SHA-256 that this command prints must be the one above.',
+  lastRecord: 'Hash of the last record',
+  notDetailed: (count: string): string =>
+    `${count} more devices have no page of their own; the CSV file covers all of them.`,
+  hash: 'SHA-256 of the report',
+  replaces: 'Replaces',
+  log: 'Derived from the log',
+  logIs: (size: string): string => `its first ${size} records`,
+  page: (page: number, of: number): string => `Page ${page} of ${of}`,
+  days: (value: string): string => `${value} d`,
+  hours: (value: string): string => `${value} h`,
+  minutes: (value: string): string => `${value} min`,
+  seconds: (value: string): string => `${value} s`,
+  reasons: {
+    failed: 'clock outside the limit',
+    OFFSET_NOT_DECIDED: 'too close to the limit to decide',
+    DELAY_TOO_LONG: 'network delay too long',
+    TOO_FEW_SAMPLES: 'no usable answer of the device',
+    READINGS_INCONSISTENT: 'readings contradict each other',
+    NEAR_LEAP_SECOND: 'too near a leap second',
+    LEAP_TABLE_STALE: 'leap-second information out of date',
+    CLOCK_NOT_SYNCHRONISED: 'clock of the TAA not synchronised',
+    CLOCK_OUT_OF_TOLERANCE: 'clock of the TAA out of tolerance',
+    CLOCK_DISRUPTED: 'clock of the TAA disrupted',
+    CLOCK_QUARANTINED: 'clock of the TAA in quarantine',
+    CLOCK_DISPUTED: 'clocks of the TAA disagreed',
+    CLIENT_STOPPED: 'device ordered to stop',
+    CREDENTIAL_SUSPENDED: 'key of the device suspended',
+    NOT_CONFIRMED: 'clock of the TAA not confirmed in time',
+    NOT_ISSUED_IN_TIME: 'no certificate in time',
+    TOKENS_NOT_RECORDED: 'device does not record its tokens',
+    NODE_REMOVED: 'measuring node left the TAA',
+    ...tsaFailureTitles.en,
+  } as Readonly<Record<string, string>>,
+};
+
+export type ReportMessages = typeof english;
+
+const japanese: ReportMessages = {
+  title: '時刻監査 月次レポート',
+  addressee: (name) => `${name} 御中`,
+  documentNumber: '文書番号',
+  asOf: '作成基準時刻',
+  correction: (number) =>
+    `訂正版：本報告書は、同じ月についての第${number}版を訂正するものです。第${number}版は無効です。`,
+  result: '結果',
+  period: '対象期間（UTC）',
+  inJst: '日本標準時',
+  leapSecond: (inserted) =>
+    inserted
+      ? '期間の最後にうるう秒 23:59:60 を含みます'
+      : '期間の最後の 23:59:59 はうるう秒により削除されました',
+  source: '基準時刻',
+  reference: '基準時刻',
+  standard: '監査規格',
+  standardIs: (reference, limit, interval) =>
+    `${reference}との時刻差が±${limit}未満（${interval}ごとに監査）`,
+  since: (time) => `${time} 以降：`,
+  standardOf: (device) => `${device}の監査規格`,
+  moreStandards: (count) => `ほかに${count}台の機器に個別の監査規格があります`,
+  standardOfOthers: 'その他の機器の監査規格',
+  ownStandard: 'この機器の監査規格',
+  anomalies: '時刻異常',
+  anomaliesOf: (count) => `${count}件`,
+  failedInRuns: (count) => `（不合格の監査は${count}回。連続した不合格は1件と数えます）`,
+  foundByAudits: (count) => `監査で検出した異常：${count}件`,
+  wrongTimeDoubts: (count) => `TSA が誤った時刻を記載したことによる疑義：${count}件`,
+  clockFaultDoubts: (count) => `TAA時計の異常による疑義：${count}件`,
+  proposedDoubts: (count) => `判断待ちの時計の疑義：${count}件`,
+  withheldTokens: (count) => `時刻の誤りによりゲートが差し止めたトークン：${count}件`,
+  recordedTokens: '記録したトークン',
+  recordedTokensOf: (count) => `${count}件（再送分を含む延べ件数）`,
+  audits: '監査回数',
+  auditsOf: (total, certified) => `${total}回（うち証明書発行 ${certified}回）`,
+  uncovered: '有効な証明書のない時間',
+  uncoveredUnstopped: '有効な証明書のない時間（停止指示中を除く）',
+  uncoveredShort: '空白期間',
+  availability: '稼働率',
+  availabilityText:
+    '監査に合格するたびに、機器にはトークンを発行する許可（リース）が与えられます。リースのある時間を稼働時間とします。' +
+    'リースを与えない機器では、監査間隔の3倍以内に合格を続けている時間を稼働時間とします。稼働率は、初回の監査以降の時間に占める稼働時間の割合です。',
+  unserved: '非稼働時間',
+  unservedSum: '非稼働時間（全機器の合計）',
+  uncoveredAndUnserved:
+    '「非稼働時間」は、機器にトークンを発行する許可がなかった時間です。この許可は最後に合格した監査の後まもなく切れますが、' +
+    'その監査の証明書はその後もしばらく有効です。そのため、「有効な証明書のない時間」は通常、非稼働時間より短くなります。',
+  unservedFor: (cause, length, count) =>
+    `${cause}：${length}${count === 1 ? '' : `（${countText(count)}回）`}`,
+  unservedPeriods: '非稼働の期間',
+  outages: 'TAAの停止',
+  outagesAre: (count, length) => `TAAの停止が${count}回、合計${length}ありました。`,
+  seeOutages: (alert) => `${alert}詳細は「稼働率」の欄に記載しています。`,
+  outagesText:
+    'TAA全体で5分を超えて記録が途絶えた期間を、TAAの停止としています。機器はリースが切れるまで稼働するため、非稼働の期間はTAAの停止より遅れて始まります。',
+  cause: '原因',
+  causes: {
+    notStarted: '初回の監査前',
+    stop: '停止指示',
+    hold: 'TAAの復旧後の保留',
+    interruption: 'サービスの停止または終了',
+    keySuspended: '機器の鍵の一時停止',
+    recordsLost: 'TAAの停止（記録の消失あり）',
+    outage: 'TAAの停止',
+    failed: '時刻差が限度を超過',
+    notCertified: 'TAAが証明書を発行できず',
+    noToken: 'TSAから有効なトークンを得られず',
+    inconclusive: '監査が判定不能',
+    noAudit: '監査の記録なし（機器の停止や通信断）',
+  },
+  legendUnserved: '非稼働',
+  inDoubt: '疑義あり',
+  inDoubtOf: (count) => `${count}回（証明書発行の回数には含めていません）`,
+  inDoubtAre: (count) => `疑義のある時刻差証明書が${count}件あります。証明書発行の回数には含めていません。`,
+  doubtsIncomplete: '過去の疑義の登録が完了していません。この月に該当するものがあれば、訂正版を発行します。',
+  concerns: '制限・鍵の危殆化・障害',
+  concernsAre: (kinds) => `この月の事象：${kinds.join('、')}`,
+  times: (kind, count) => `${kind} ${count}件`,
+  concernsNotListed:
+    'この報告書は形式1のため、鍵の危殆化、障害、疑義のある証明書は記載していません。停止指示は機器ごとのページにあります。',
+  event: '事象',
+  concerned: '対象',
+  numbered: (title, number) => `${title} 第${number}号`,
+  withdrawn: (title) => `【取り下げ】${title}`,
+  unknown: '不明',
+  openEnd: '未確定',
+  goesOn: '翌月へ継続',
+  deviceCount: (count) => `機器${count}台`,
+  ofNode: (node) => `ノード ${node}`,
+  ofSite: (site) => `拠点 ${site}`,
+  fontNote:
+    '[U+20BB7] のような表記は、このPDFのフォントにない文字を文字コードで示したものです。HTMLとCSVでは元の文字で表示されます。',
+  none: 'なし',
+  between: (first, last) => `${first} ～ ${last}`,
+  devices: '機器ごとの監査結果',
+  device: '機器',
+  certified: '証明書発行',
+  failed: '不合格',
+  undecided: 'その他',
+  range: (reference) => `TSA－${reference} [ms]`,
+  undecidedText: 'その他：判定不能、取りやめ、結果待ちの監査。',
+  method: '監査の方法',
+  byToken: 'タイムスタンプトークンによる監査（インターロックなし）',
+  byTokenText:
+    '* タイムスタンプトークンによる監査で、インターロックはありません。監査に不合格でも、TSAは自動では停止しません。' +
+    '証明書の有効期間内でも、時計が保証されるのは、監査間隔の3倍以内にある2回の合格の間だけです。',
+  noValue: '測定なし',
+  clocks: 'TAA時計の精度',
+  clocksText: (source) => `各拠点のTAA時計は、${source}にトレーサブルな基準と繰り返し比較しています。`,
+  samplesText:
+    '個々の測定値には、測定の不確かさの範囲でネットワークの遅延が含まれるため、時計そのものの誤差よりも大きくばらつきます。' +
+    '保証限界は、多数の測定から求めた時計の誤差の上限（期間中の最大値）です。' +
+    '測定値が保証限界と矛盾するのは、保証限界に測定の不確かさを加えた範囲を超えた場合だけです。',
+  beyondBound: (clock) =>
+    `${clock} には、保証限界に測定の不確かさを加えた範囲を超える測定値がありました。` +
+    '測定値には、証明書を発行しない起動中や運用停止中のものも含まれます。運用中の時計に異常があった場合は、障害としてお知らせします。',
+  meanBeyondBound: (clock) =>
+    `${clock} の測定値の平均は保証限界を超えていますが、その差は測定の不確かさの範囲内です。` +
+    '往路と復路で遅延が異なると測定値は片側に偏るため、測定値の平均は時計の誤差ではありません。',
+  uncertainty: '測定の不確かさ\n（最大）[ms]',
+  clock: '時計',
+  comparisons: '測定回数',
+  taaRange: (reference) => `個々の測定値\nTAA－${reference} [ms]`,
+  mean: '測定値の\n平均 [ms]',
+  bound: '保証限界 [ms]',
+  exceeded: '警報回数',
+  referenceOutages: '基準時刻源の途絶',
+  referenceOutagesText:
+    '基準時刻源が応答しない間、TAA時計は自力で時刻を保持します。その間に広がる保証限界は、すべての監査に反映しています。' +
+    '応答が戻った時点で、保持していた時刻を基準時刻源と比較します。矛盾があれば、途絶中の時刻差証明書は疑義の対象になります。',
+  carriedBy: '時刻の保持',
+  oscillator: 'ホストの発振器',
+  frequencyStandard: (ppb) => `周波数標準器 ±${ppb} ppb`,
+  atReturn: (reference) => `復帰時の TAA－${reference} [ms]`,
+  outageRuns: '継続中',
+  outageContradicted: '矛盾あり',
+  outageNotContradicted: '矛盾なし',
+  noClocks: 'この月には、TAA時計の測定記録がありません。',
+  corrections: '後日判明した値',
+  correctionsText: '対象期間の後に公表された値、または衛星で比較した値です。上記の測定値は変更していません。',
+  circularT: (number) => `BIPM Circular T 第${number}号：UTC－UTC(NICT)`,
+  commonView: (node) => `GNSSコモンビュー（${node}）：TAA－UTC(NICT)`,
+  what: '内容',
+  when: '時刻（UTC）',
+  value: '値 [ns]',
+  notes: '特記事項',
+  noNotes: '特にありません。',
+  noteErased: 'この特記事項の本文は、すでに保管されていません。',
+  details: (device) => `機器 ${device}`,
+  deviceId: '機器ID',
+  units: 'タイムスタンプ・ユニット',
+  registered: '登録日時',
+  removed: '登録の取り消し',
+  deviceAudits: '監査回数',
+  ntp: 'NTP による時刻配信',
+  ntpOf: (node, days, responses, bound) =>
+    `${node} から ${days}日間で ${responses}回、誤差の上限は最大 ±${bound}`,
+  counted: ({ certified, inDoubt, failed, inconclusive, voided, waiting }) =>
+    `証明書発行 ${countText(certified)}、不合格 ${countText(failed)}、判定不能 ${countText(inconclusive)}、取りやめ ${countText(voided)}` +
+    (inDoubt === 0 ? '' : `、疑義あり ${countText(inDoubt)}`) +
+    (waiting === 0 ? '' : `、結果待ち ${countText(waiting)}`),
+  plotOfDevice: (reference) => `日ごとの TSA－${reference}：範囲と平均`,
+  plotOfClock: (clock, reference) => `${clock}：日ごとの TAA－${reference}、個々の測定値の範囲と平均`,
+  dayOfMonth: '日（UTC）',
+  legendGap: '有効な証明書なし',
+  legendStop: '停止指示中',
+  legendFailed: '不合格の監査',
+  failures: '証明書を発行しなかった監査',
+  from: '開始（UTC）',
+  to: '終了（UTC）',
+  count: '回数',
+  reason: '結果',
+  gaps: '空白期間（有効な証明書のない時間）',
+  length: '長さ',
+  stops: '停止指示',
+  order: '記録番号',
+  why: '理由',
+  more: (count) => `ほか${count}件（件数には含めています）。`,
+  about: 'この報告書について',
+  aboutText:
+    'この書面は、単独のファイルとして保管している報告書を表示したものです。報告書のSHA-256を下に示します。同じ値が監査ログに記録されています。' +
+    '監査ログがあれば、だれでも同じファイルを導き出して確認できます。',
+  command: '検証コマンド',
+  commandText: '表示されるSHA-256が上の値と一致することを確認してください。',
+  lastRecord: '最後の記録のハッシュ値',
+  notDetailed: (count) =>
+    `ほか${count}台の機器は、個別のページを省略しています。CSVファイルにはすべて記載しています。`,
+  hash: '報告書のSHA-256',
+  replaces: '訂正前の報告書',
+  log: '根拠とした監査ログ',
+  logIs: (size) => `先頭から${size}件の記録`,
+  page: (page, of) => `${page} / ${of} ページ`,
+  days: (value) => `${value}日`,
+  hours: (value) => `${value}時間`,
+  minutes: (value) => `${value}分`,
+  seconds: (value) => `${value}秒`,
+  reasons: {
+    failed: '時刻差が限度を超過',
+    OFFSET_NOT_DECIDED: '規格値に近く判定できない',
+    DELAY_TOO_LONG: '通信の遅延が大きい',
+    TOO_FEW_SAMPLES: '機器から有効な応答がない',
+    READINGS_INCONSISTENT: '時計の読みが互いに矛盾',
+    NEAR_LEAP_SECOND: 'うるう秒の直近',
+    LEAP_TABLE_STALE: 'うるう秒情報の期限切れ',
+    CLOCK_NOT_SYNCHRONISED: 'TAA時計が未同期',
+    CLOCK_OUT_OF_TOLERANCE: 'TAA時計が許容差を超過',
+    CLOCK_DISRUPTED: 'TAA時計の乱れ',
+    CLOCK_QUARANTINED: 'TAA時計を隔離中',
+    CLOCK_DISPUTED: 'TAA時計どうしが不一致',
+    CLIENT_STOPPED: '機器に停止指示',
+    CREDENTIAL_SUSPENDED: '機器の鍵を一時停止中',
+    NOT_CONFIRMED: 'TAA時計の確認が間に合わず',
+    NOT_ISSUED_IN_TIME: '証明書の発行が間に合わず',
+    TOKENS_NOT_RECORDED: '機器がトークンを記録していない',
+    NODE_REMOVED: '測定したノードがTAAから離脱',
+    ...tsaFailureTitles.ja,
+  },
+};
+
+export const reportMessagesIn = (language: Language): ReportMessages =>
+  language === 'ja' ? japanese : english;

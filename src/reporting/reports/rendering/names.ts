@@ -1,0 +1,45 @@
+/** What a rendering may show beside the report: names and texts that are kept apart from it, and can be erased. */
+
+import { hexOf } from '../../../base/bytes.js';
+import { safeLines, safeText } from '../../../base/safe-text.js';
+import type { MonthlyReport } from '../core/format.js';
+import { formatMonth } from '../../../base/time/month.js';
+
+export interface DeviceNames {
+  readonly name: string;
+  /** Distinguished names of its time-stamping units. */
+  readonly units: readonly string[];
+}
+
+export interface ReportNames {
+  /** The name of the Time Assessment Authority. */
+  readonly issuer: string;
+  readonly subscriber: string;
+  /** By device id. A device without a name appears by its id. */
+  readonly devices: ReadonlyMap<string, DeviceNames>;
+  /** Special notes by the hash that the report holds, hexadecimal. */
+  readonly notes: ReadonlyMap<string, string>;
+}
+
+/** Sanitises the texts: each name becomes one line, and nothing can change the display order of characters. */
+export const safeNames = ({ issuer, subscriber, devices, notes }: ReportNames): ReportNames => ({
+  issuer: safeText(issuer),
+  subscriber: safeText(subscriber),
+  devices: new Map(
+    Array.from(devices, ([id, { name, units }]) => [
+      id,
+      { name: safeText(name), units: units.map(safeText) },
+    ]),
+  ),
+  notes: new Map(Array.from(notes, ([hash, text]) => [hash, safeLines(text)])),
+});
+
+export const nameOf = ({ devices }: ReportNames, device: string): string =>
+  devices.get(device)?.name ?? device;
+
+export const noteOf = ({ notes }: ReportNames, details: Uint8Array): string | null =>
+  notes.get(hexOf(details)) ?? null;
+
+/** The report's number for people; it is unique within a cluster. */
+export const documentNumber = ({ month, subscriber, number }: MonthlyReport): string =>
+  `${formatMonth(month)}/${subscriber}/${number}`;

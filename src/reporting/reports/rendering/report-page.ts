@@ -1,0 +1,311 @@
+/** Lays out a report as blocks, from its content and the separately stored names. */
+
+import { hexOf } from '../../../base/bytes.js';
+import { safeText } from '../../../base/safe-text.js';
+import { formatMonth, daysOf } from '../../../base/time/month.js';
+import type { ClockReport, MonthlyReport, Results } from '../core/format.js';
+import { anomaliesText } from './anomalies.js';
+import { availabilityBlocks, availabilityRows } from './availability-blocks.js';
+import { concernAlerts, concernBlocks } from './concern-blocks.js';
+import { deviceBlocks, hasIncident, recordedTokensRows, standardRows } from './device-blocks.js';
+import {
+  countText,
+  lengthText,
+  msText,
+  plusMinus,
+  nsOfPs,
+  periodText,
+  posixText,
+  rangeText,
+  utcLabels,
+} from './figures.js';
+import { referenceOutageBlocks } from './reference-outage-blocks.js';
+import { monthPlot } from './month-plot.js';
+import { documentNumber, nameOf, noteOf, safeNames, type ReportNames } from './names.js';
+import { isolated, type Block, type Page } from './page.js';
+import { reportMessagesIn, type ReportMessages } from './messages.js';
+import type { Language } from '../../../base/language.js';
+
+/** The most devices with their own section. If there are more, only those with failures, gaps or stops get one. */
+const MAX_DETAILED = 60;
+/** The summary names this many devices that have a standard of their own. */
+const MAX_OWN_STANDARDS = 3;
+
+export interface RenderContext {
+  readonly report: MonthlyReport;
+  /** SHA-256 of its bytes. */
+  readonly hash: Uint8Array;
+  readonly names: ReportNames;
+  readonly language: Language;
+  readonly words: ReportMessages;
+  /** The short name of the time source, for formulas such as TSA - UTC(NICT). */
+  readonly reference: string;
+  readonly utc: ReturnType<typeof utcLabels>;
+}
+
+export function reportPage(
+  report: MonthlyReport,
+  hash: Uint8Array,
+  given: ReportNames,
+  language: Language,
+): Page {
+  const names = safeNames(given);
+  const words = reportMessagesIn(language);
+  const { name } = report.content.source;
+  const reference = /^UTC\(\w+\)$/.test(name) ? name : words.reference;
+  const shown: RenderContext = { report, hash, names, language, words, reference, utc: utcLabels(report) };
+  const number = documentNumber(report);
+  return {
+    language,
+    title: words.title,
+    addressee: words.addressee(isolated(names.subscriber)),
+    issuer: names.issuer,
+    head: [
+      [words.documentNumber, number],
+      [words.asOf, `${shown.utc(report.log.time)} UTC`],
+    ],
+    blocks: [
+      ...correction(shown),
+      ...concernAlerts(shown),
+      ...summary(shown),
+      ...concernBlocks(shown),
+      ...results(shown),
+      ...availabilityBlocks(shown),
+      ...clocks(shown),
+      ...referenceOutageBlocks(shown),
+      ...laterCorrections(shown),
+      ...notes(shown),
+      ...about(shown),
+      ...details(shown),
+    ],
+    foot: `${number}   SHA-256 ${hexOf(hash)}`,
+    pageNumber: words.page,
+    fontNote: words.fontNote,
+  };
+}
+
+const part = (text: string): Block => ({ kind: 'heading', text, begins: 'part' });
+const paragraph = (text: string): Block => ({ kind: 'text', text });
+
+const correction = ({ report, words }: RenderContext): readonly Block[] =>
+  report.replaces === null ? [] : [{ kind: 'notice', text: words.correction(report.number - 1) }];
+
+function summary(shown: RenderContext): readonly Block[] {
+  const { report, words } = shown;
+  const { content } = report;
+  const { period, devices } = content;
+  const sum = (of: (device: (typeof devices)[number]) => number | bigint): bigint =>
+    devices.reduce((total, device) => total + BigInt(of(device)), 0n);
+  const all = sum(({ audits }) => Object.values(audits).reduce((total, count) => total + count, 0));
+  const uncovered = sum((device) => device.uncovered);
+  const inDoubt = sum(({ audits }) => audits.inDoubt);
+  const leap = period.offsetTo - period.offsetFrom;
+  return [
+    part(words.result),
+    {
+      kind: 'facts',
+      rows: [
+        [words.period, periodText(report, 'utc', words)],
+        ['', `${words.inJst}: ${periodText(report, 'jst', words)}`],
+        ...(leap === 0 ? [] : [['', words.leapSecond(leap > 0)] as const]),
+        ...(shown.reference === content.source.name
+          ? []
+          : [[words.source, safeText(content.source.name)] as const]),
+        ...summaryStandards(shown),
+        [words.anomalies, anomaliesText(devices, shown)],
+        [words.audits, words.auditsOf(countText(all), countText(sum(({ audits }) => audits.certified)))],
+        ...(inDoubt === 0n ? [] : [[words.inDoubt, words.inDoubtOf(countText(inDoubt))] as const]),
+        ...recordedTokensRows(devices, shown),
+        [
+          report.version === 1 ? words.uncoveredUnstopped : words.uncovered,
+          uncovered === 0n ? words.none : lengthText(uncovered, words),
+        ],
+        ...availabilityRows(devices, shown),
+      ],
+    },
+    ...(report.version < 4 ? [] : [paragraph(words.uncoveredAndUnserved)]),
+  ];
+}
+
+/** States only standards by which this subscriber's devices were audited. */
+function summaryStandards(shown: RenderContext): ReturnType<typeof standardRows> {
+  const {
+    words,
+    report: { content },
+  } = shown;
+  const ofDevices = content.devices.map(({ standards }) =>
+    standardRows(standards.length === 0 ? content.standards : standards, words.standard, shown),
+  );
+  const [first = []] = ofDevices;
+  if (ofDevices.every((rows) => rows.join() === first.join())) return first;
+  const own = content.devices.filter(({ standards }) => standards.length > 0);
+  return [
+    ...own
+      .slice(0, MAX_OWN_STANDARDS)
+      .flatMap(({ device, standards }) =>
+        standardRows(standards, words.standardOf(nameOf(shown.names, device)), shown),
+      ),
+    ...(own.length > MAX_OWN_STANDARDS
+      ? [['', words.moreStandards(countText(own.length - MAX_OWN_STANDARDS))] as const]
+      : []),
+    ...(own.length < content.devices.length
+      ? standardRows(content.standards, words.standardOfOthers, shown)
+      : []),
+  ];
+}
+
+function results({ report, names, words, reference }: RenderContext): readonly Block[] {
+  const { devices } = report.content;
+  const hasDoubts = devices.some(({ audits }) => audits.inDoubt > 0);
+  return [
+    part(words.devices),
+    {
+      kind: 'table',
+      columns: [
+        { title: words.device, width: 24 },
+        { title: words.certified, width: 13, right: true },
+        ...(hasDoubts ? [{ title: words.inDoubt, width: 11, right: true }] : []),
+        { title: words.failed, width: 11, right: true },
+        { title: words.undecided, width: 10, right: true },
+        { title: words.range(reference), width: 27, right: true },
+        { title: words.uncoveredShort, width: 15, right: true },
+      ],
+      rows: devices.map(({ device, withoutInterlock, audits, offset, uncovered }) => [
+        `${withoutInterlock ? '* ' : ''}${nameOf(names, device)}`,
+        countText(audits.certified),
+        ...(hasDoubts ? [countText(audits.inDoubt)] : []),
+        countText(audits.failed),
+        countText(othersOf(audits)),
+        rangeText(offset, words),
+        uncovered === 0n ? words.none : lengthText(uncovered, words),
+      ]),
+    },
+    ...(devices.some(({ audits }) => othersOf(audits) > 0) ? [paragraph(words.undecidedText)] : []),
+    ...(devices.some(({ withoutInterlock }) => withoutInterlock) ? [paragraph(words.byTokenText)] : []),
+  ];
+}
+
+const othersOf = ({ inconclusive, voided, waiting }: Results): number => inconclusive + voided + waiting;
+
+/** Whether a sample lies further out than the largest bound and the largest uncertainty together can explain. */
+const hasOutlier = ({ offset, bound, uncertainty }: ClockReport): boolean =>
+  offset !== null && (offset.highest > bound + uncertainty || offset.lowest < -(bound + uncertainty));
+
+const hasMeanBeyondBound = ({ offset, bound }: ClockReport): boolean =>
+  offset !== null && (offset.mean > bound || offset.mean + bound < 0n);
+
+/** Explains figures that seem to contradict the stated bound. */
+function remarksOn(clock: ClockReport, words: ReportMessages): readonly Block[] {
+  const name = `${clock.site} / ${clock.node}`;
+  if (hasOutlier(clock)) return [paragraph(words.beyondBound(name))];
+  return hasMeanBeyondBound(clock) ? [paragraph(words.meanBeyondBound(name))] : [];
+}
+
+function clocks({ report, words, reference }: RenderContext): readonly Block[] {
+  const { content, month } = report;
+  const title = part(words.clocks);
+  if (content.clocks.length === 0) return [title, paragraph(words.noClocks)];
+  return [
+    title,
+    paragraph(words.clocksText(safeText(content.source.name))),
+    {
+      kind: 'table',
+      columns: [
+        { title: words.clock, width: 15 },
+        { title: words.bound, width: 14, right: true },
+        { title: words.exceeded, width: 10, right: true },
+        { title: words.comparisons, width: 11, right: true },
+        { title: words.mean, width: 11, right: true },
+        { title: words.taaRange(reference), width: 22, right: true },
+        { title: words.uncertainty, width: 17, right: true },
+      ],
+      rows: content.clocks.map(({ site, node, comparisons, offset, uncertainty, bound, exceeded }) => [
+        `${site} / ${node}`,
+        plusMinus(bound),
+        countText(exceeded),
+        countText(comparisons),
+        offset === null ? '' : msText(offset.mean),
+        rangeText(offset, words),
+        plusMinus(uncertainty),
+      ]),
+    },
+    paragraph(words.samplesText),
+    ...content.clocks.flatMap((clock) => remarksOn(clock, words)),
+    ...content.clocks.map(({ site, node, days }): Block => {
+      const plot = {
+        title: words.plotOfClock(`${site} / ${node}`, reference),
+        days: daysOf(month),
+        period: content.period,
+        values: days.map(({ day, offset }) => ({ day, offset, failed: false })),
+        ...{ unserved: [], gaps: [], stops: [], legend: [] },
+        dayName: words.dayOfMonth,
+      };
+      return { kind: 'drawing', drawing: monthPlot(plot) };
+    }),
+  ];
+}
+
+function laterCorrections({ report, words }: RenderContext): readonly Block[] {
+  const { corrections } = report.content;
+  if (corrections.length === 0) return [];
+  return [
+    part(words.corrections),
+    paragraph(words.correctionsText),
+    {
+      kind: 'table',
+      columns: [
+        { title: words.what, width: 46 },
+        { title: words.when, width: 39 },
+        { title: words.value, width: 15, right: true },
+      ],
+      rows: corrections.map(({ what, number, node, from, to, value, uncertainty }) => [
+        what === 'circularT' ? words.circularT(number.toString()) : words.commonView(node),
+        from === to ? posixText(from) : words.between(posixText(from), posixText(to)),
+        `${nsOfPs(value)}${uncertainty === null ? '' : ` ± ${nsOfPs(uncertainty).replace('+', '')}`}`,
+      ]),
+    },
+  ];
+}
+
+function notes({ report, names, words }: RenderContext): readonly Block[] {
+  const all = report.content.notes.map(({ details }) => noteOf(names, details) ?? words.noteErased);
+  return [part(words.notes), ...(all.length === 0 ? [words.noNotes] : all).map(paragraph)];
+}
+
+function details(shown: RenderContext): readonly Block[] {
+  const { devices } = shown.report.content;
+  const detailed = (devices.length <= MAX_DETAILED ? devices : devices.filter(hasIncident)).slice(
+    0,
+    MAX_DETAILED,
+  );
+  const others = devices.length - detailed.length;
+  return [
+    ...(others === 0 ? [] : [paragraph(shown.words.notDetailed(countText(others)))]),
+    ...detailed.flatMap((device) => deviceBlocks(device, shown)),
+  ];
+}
+
+/** Splits a hash over two lines, because it is too wide for one. */
+const halves = (hash: Uint8Array): string => `${hexOf(hash.subarray(0, 16))}\n${hexOf(hash.subarray(16))}`;
+
+const shellWord = (text: string): string =>
+  /^[\p{L}\p{N}_.@-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+
+function about({ report, hash, words }: RenderContext): readonly Block[] {
+  const { replaces, log, subscriber, month, number } = report;
+  const command = `taactl report verify ${shellWord(subscriber)} ${formatMonth(month)} --number ${number}`;
+  return [
+    part(words.about),
+    paragraph(words.aboutText),
+    {
+      kind: 'facts',
+      rows: [
+        [words.hash, halves(hash)],
+        ...(replaces === null ? [] : [[words.replaces, halves(replaces.hash)] as const]),
+        [words.log, words.logIs(countText(log.size))],
+        [words.lastRecord, halves(log.last)],
+        [words.command, `${command}\n${words.commandText}`],
+      ],
+    },
+  ];
+}

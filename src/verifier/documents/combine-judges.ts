@@ -1,0 +1,84 @@
+/** Makes one judge of several. */
+
+import {
+  combineAnswers,
+  hasWeight,
+  keyAtStake,
+  type TaaAnswer,
+  type Theft,
+} from '../../evidence/answer/several-taas.js';
+import {
+  byPrecedence,
+  type TaaName,
+  type TokenJudge,
+  type TokenVerdict,
+} from '../../evidence/answer/token-verdict.js';
+import type { TimeStampToken } from '../../evidence/time-stamp-token.js';
+import { inHolderTerms } from './holder-terms.js';
+
+/** Makes one judge of several, for evidence about several TSAs. To add up evidence about one TSA, use an `EvidencePool`. */
+export const combineJudges =
+  (judges: readonly TokenJudge[]): TokenJudge =>
+  async (token, bytes) => {
+    let chosen: TokenVerdict | null = null;
+    for (const judge of judges) {
+      const verdict = await judge(token, bytes);
+      if (verdict !== null && (chosen === null || byPrecedence(verdict, chosen) < 0)) chosen = verdict;
+    }
+    return chosen;
+  };
+
+export interface TokenEvidence {
+  readonly judge: TokenJudge;
+  /** What a proof file must hold to give the same verdict. */
+  readonly partsFor: (token: TimeStampToken, bytes: Uint8Array) => Promise<readonly Uint8Array[]>;
+}
+
+/** All the evidence of one TAA, from whatever source. */
+export interface TaaEvidence extends TokenEvidence {
+  readonly taa: TaaName;
+  /** @param key SHA-256 of the key of a unit */
+  readonly theftOf: (key: Uint8Array) => Promise<Theft | null>;
+}
+
+/** Asks each TAA about each token. Every verdict names its TAA. */
+export function combineTaas(taas: readonly TaaEvidence[]): TokenEvidence {
+  const answersOf = async (token: TimeStampToken, bytes: Uint8Array) => {
+    const verdicts: (TokenVerdict | null)[] = [];
+    for (const { judge } of taas) verdicts.push(await judge(token, bytes));
+    const key = keyAtStake(verdicts);
+    const answers: (TaaAnswer & TaaEvidence)[] = [];
+    for (const [i, one] of taas.entries())
+      answers.push({ ...one, verdict: verdicts[i] ?? null, theft: key && (await one.theftOf(key)) });
+    return answers;
+  };
+  const judge: TokenJudge = async (token, bytes) => {
+    const verdict = combineAnswers(await answersOf(token, bytes));
+    // Even a yes may quote the reason of another TAA.
+    return verdict?.otherTaas === undefined ? verdict : { ...verdict, reason: inHolderTerms(verdict.reason) };
+  };
+  const logs = taas.map((one) => one.judge).filter(({ knowsSigner }) => knowsSigner !== undefined);
+  const hints: Pick<TokenJudge, 'knowsSigner' | 'expect'> = {
+    knowsSigner: async (token) =>
+      (await Promise.all(logs.map(async (log) => log.knowsSigner?.(token)))).includes(true),
+    expect: (tokens) => {
+      for (const log of logs) log.expect?.(tokens);
+    },
+  };
+  const partsFor: TokenEvidence['partsFor'] = async (token, bytes) => {
+    const answers = await answersOf(token, bytes);
+    const deciding = combineAnswers(answers)?.taa;
+    const parts: Uint8Array[] = [];
+    // A verifier that lacks one of the geneses warns about its parts, so a TAA that has no say is left out.
+    for (const answer of answers) {
+      if (answer.taa === deciding || hasWeight(answer)) parts.push(...(await answer.partsFor(token, bytes)));
+      parts.push(...(answer.theft?.files ?? []));
+    }
+    return parts;
+  };
+  const [only] = taas.length === 1 ? taas : [];
+  return {
+    judge: logs.length === 0 ? judge : Object.assign(judge, hints),
+    partsFor: only?.partsFor ?? partsFor,
+  };
+}

@@ -1,0 +1,34 @@
+/**
+ * The demand for confirmed stamps. An unconfirmed token then dates no document, but says nothing against one either: a supplier's
+ * unconfirmed stamp must not fail an invoice that its holder has had stamped again.
+ *
+ * Invariant: the demand makes no answer better, and leaves every answer that speaks against a token.
+ */
+
+import { shownAnswer } from '../../evidence/answer/plain-yes.js';
+import { bilingual } from '../../evidence/answer/text.js';
+import type { TokenVerdict } from '../../evidence/answer/token-verdict.js';
+import { isCovered } from './rows.js';
+import { headwords } from './table.js';
+
+export interface DemandedVerdict extends TokenVerdict {
+  /** Without the demand, the answer would be a yes or provisional. */
+  readonly lacksConfirmation?: true;
+}
+
+/** No later evidence confirms a token, so there is no time at which to ask again. */
+const withoutGrounds = ({ basis: _basis, askAgainAt: _at, ...rest }: TokenVerdict): TokenVerdict => rest;
+
+export function demandConfirmed(verdict: TokenVerdict): DemandedVerdict {
+  if (!isCovered(verdict.answer) || verdict.isConfirmed === true) return verdict;
+  const [{ reason }, [, word]] = [verdict, headwords[shownAnswer(verdict.answer, false)]];
+  return {
+    ...withoutGrounds(verdict),
+    answer: 'notShown',
+    reason: bilingual(
+      `the stamp is not confirmed, which this check demands (otherwise "${word.en}": ${reason.en})`,
+      `確認済みのタイムスタンプではないため、この検証では採用しません（要求しない場合の判定は「${word.ja}」：${reason.ja}）`,
+    ),
+    lacksConfirmation: true,
+  };
+}

@@ -1,0 +1,216 @@
+/** Finds the time-stamps in and beside one document, and compares them with it. No evidence is needed for that. */
+
+import { hexOf, latin1Of } from '../../base/bytes.js';
+import type { Bilingual } from '../../evidence/answer/text.js';
+import { revisionComparer } from './pdf/revisions.js';
+import { examineLink, examineStampFile, type Link } from './pairing/detached.js';
+import type { CopyFinder } from './pairing/copies.js';
+import type { Digests } from './pairing/digests.js';
+import { requireFewSignatures } from './limits.js';
+import { isPdfName, withoutExtension } from './names.js';
+import { containerNotOpened, outcomeOfError, outcomes, unlessUnreadable, unsupported } from './outcomes.js';
+import { examinePdf, hasPdfHeader } from './pdf/stamps.js';
+import type { DocumentWarning, Outcome } from './rows.js';
+import {
+  bytesSource,
+  CHUNK_BYTES,
+  readBetween,
+  ReadError,
+  withSource,
+  type ByteSource,
+  type DocumentFile,
+} from './source.js';
+import { readStampFile, type StampFile } from './stamp-file.js';
+import {
+  faultOf,
+  isBareSignature,
+  isFinding,
+  isStamp,
+  type BareSignature,
+  type Finding,
+  type Found,
+} from './stamp.js';
+import { notSearched, warningsOfSignature } from './warnings.js';
+
+/** A PDF has its header within this many bytes. */
+const HEAD_BYTES = 1_024;
+
+export interface Examination {
+  readonly file: DocumentFile;
+  readonly links: readonly Link[];
+  /** Detached signatures without a stamp. They can only cause warnings. */
+  readonly bareLinks?: readonly Link[] | undefined;
+  /** Asked if there are no `links`. */
+  readonly linksOfCopy?: CopyFinder;
+  /** False if the stamps in the file itself belong to another line. */
+  readonly isSearched: boolean;
+  readonly withHash: boolean;
+}
+
+export interface Examined {
+  readonly findings: readonly Finding[];
+  readonly signatures?: readonly BareSignature[];
+  /** Those that do not come from `findings`. */
+  readonly warnings?: readonly DocumentWarning[];
+  readonly sha256: string | null;
+  /** The bytes of the document could not be read. */
+  readonly isUnread?: boolean;
+}
+
+/** Never throws, whatever the files hold. */
+export async function examineDocument(
+  { file, links, bareLinks = [], linksOfCopy, isSearched, withHash }: Examination,
+  digests: Digests,
+): Promise<Examined> {
+  const examineLinks = async (
+    found: readonly Link[],
+    document: Parameters<typeof examineLink>[1],
+  ): Promise<readonly Found[]> => {
+    const findings: Found[] = [];
+    for (const link of found) findings.push(...(await examineLink(link, document)));
+    return findings;
+  };
+  try {
+    requireFewSignatures(links.length);
+    return await withSource(file, async (source) => {
+      const found = links.length > 0 ? links : ((await linksOfCopy?.(file, source)) ?? []);
+      const beside = await examineLinks(found, { file, source, digests });
+      const inside: readonly Found[] = isSearched
+        ? await examineSource(file.name, source).catch((error: unknown) => [outcomeOfError(error)])
+        : [];
+      const [outer, inner] = [beside.filter(isFinding), inside.filter(isFinding)];
+      const isMoot = (finding: Finding): boolean =>
+        outer.some(isStamp) ? lacksOnlyStamp(finding) : isUnopened(finding) && inner.length > 1;
+      const bare = (await examineLinks(bareLinks, { file, source, digests })).flatMap(asBareSignature);
+      const signedEnds = inside.filter(isOfSignature).map(({ revisionEnd = source.size }) => revisionEnd);
+      const compare = revisionComparer(source, new Set(signedEnds));
+      // The stamps come first, so that signatures cannot use up the limits of the comparison.
+      const findings = await withLaterRevisions([...outer, ...inner.filter((one) => !isMoot(one))], compare);
+      const signatures = await withLaterRevisions(
+        [...beside, ...inside, ...bare].filter(isBareSignature),
+        compare,
+      );
+      return {
+        findings,
+        signatures,
+        warnings: [...signatures.flatMap(warningsOfSignature), ...inner.flatMap(unopenedOf).map(notSearched)],
+        sha256: withHash ? hexOf(await digests.contentOf(file, source).digest('sha256')) : null,
+      };
+    });
+  } catch (error) {
+    const outcome = outcomeOfError(error);
+    return {
+      findings:
+        links.length > 0 && error instanceof ReadError
+          ? (await examineLinks(links, outcome)).filter(isFinding)
+          : [outcome],
+      sha256: null,
+      isUnread: error instanceof ReadError,
+    };
+  }
+}
+
+const isOfSignature = (found: Found): boolean =>
+  isBareSignature(found) || (isStamp(found) && found.kind !== 'document');
+
+const asBareSignature = (found: Found): readonly BareSignature[] =>
+  isBareSignature(found) ? [found] : isStamp(found) ? [] : [{ comparison: 'impossible' }];
+
+/** Such a finding does not matter if a stamp covers the file from outside. */
+export const lacksOnlyStamp = (finding: Finding): boolean =>
+  isUnopened(finding) ||
+  finding === outcomes.notPdf ||
+  (!isStamp(finding) && finding.answer === 'unstampedBytes');
+
+const isUnopened = (finding: Finding): boolean => !isStamp(finding) && finding.answer === 'notOpened';
+
+const unopenedOf = (finding: Finding): readonly Bilingual[] =>
+  isStamp(finding) || finding.unopened === undefined ? [] : [finding.unopened];
+
+/** Also for a stamp that cannot be read, since damaging a stamp must not hide an edit after it. */
+async function withLaterRevisions<T extends Found>(
+  found: readonly T[],
+  compare: ReturnType<typeof revisionComparer>,
+): Promise<readonly T[]> {
+  const compared: T[] = [];
+  for (const one of found) {
+    const isAltered = isFinding(one) ? faultOf(one)?.answer === 'altered' : one.comparison === 'differs';
+    compared.push(
+      one.revisionEnd === undefined || isAltered ? one : { ...one, later: await compare(one.revisionEnd) },
+    );
+  }
+  return compared;
+}
+
+const containers: readonly (readonly [RegExp, Outcome])[] = [
+  [/\.(eml|emlx|msg|mbox|pst)$/i, containerNotOpened('this e-mail', 'この電子メール')],
+  [/\.zip$/i, containerNotOpened('this ZIP file within another', 'ZIP ファイルの中の ZIP ファイル')],
+  [/\.(7z|rar|lzh|cab|tar|t?gz|bz2|xz|zst|iso)$/i, containerNotOpened('this archive', 'この圧縮ファイル')],
+  [
+    /\.(tsd|m7m)$/i,
+    containerNotOpened('this envelope of a document and its token', '文書とトークンをまとめたこのファイル'),
+  ],
+];
+
+const signedFileNotOpened = containerNotOpened('the file within this signature', 'この署名の中のファイル');
+
+/** The file in a CAdES signature may have stamps and signatures of its own, which get no rows. */
+async function examineEnclosed(name: string, file: StampFile): Promise<readonly Outcome[]> {
+  if (file.is !== 'cades' || file.data.content === null) return [];
+  const found = await unlessUnreadable(
+    examineSource(withoutExtension(name), bytesSource(file.data.content), true),
+  );
+  return found?.every((one) => one === outcomes.notPdf || one === outcomes.plainAttachment) === true
+    ? []
+    : [signedFileNotOpened];
+}
+
+async function examineSource(
+  name: string,
+  source: ByteSource,
+  isEnclosed = false,
+): Promise<readonly Found[]> {
+  if (isPdfName(name) && (await hasPdfHeader(source))) return examinePdf(source, 0);
+  const stampFile = await readStampFile(name, source);
+  if (stampFile !== null)
+    return isEnclosed
+      ? [signedFileNotOpened]
+      : [
+          ...(await examineStampFile(stampFile, outcomes.contentMissing)),
+          ...(await examineEnclosed(name, stampFile)),
+        ];
+  const text = latin1Of(await readBetween(source, 0, HEAD_BYTES));
+  // Containers, such as tar, may begin with a PDF whose ranges do not count from their start.
+  const headerAt = text.indexOf('%PDF-');
+  if (headerAt === 0 || (headerAt > 0 && isPdfName(name))) return examinePdf(source, headerAt);
+  if (isPdfName(name)) {
+    // The header is stamped too, so damage to it is an alteration.
+    const findings = await examinePdf(source, 0);
+    return findings.filter(isFinding).every(lacksOnlyStamp)
+      ? [outcomes.notPdf, ...findings.filter(isBareSignature)]
+      : findings;
+  }
+  if (
+    text.startsWith('PK\x03\x04') &&
+    (/\.(asic[es]?|sc[es])$/i.test(name) || text.includes('vnd.etsi.asic'))
+  )
+    return [unsupported('ASiC')];
+  if (text.startsWith('PK\x03\x04') && (await isSignedOfficeFile(source))) return [outcomes.officeSignature];
+  if (/^(\xef\xbb\xbf)?\s*</.test(text)) return examineXml(source);
+  return containers.flatMap(([pattern, outcome]) => (pattern.test(name) ? [outcome] : []));
+}
+
+/** OOXML and OpenDocument are ZIP files, which end with the names of their parts. */
+const isSignedOfficeFile = async (source: ByteSource): Promise<boolean> =>
+  /_xmlsignatures\/sig|META-INF\/documentsignatures\.xml/.test(
+    new TextDecoder('latin1').decode(await readBetween(source, source.size - CHUNK_BYTES, source.size)),
+  );
+
+/** A signature stands at the beginning or at the end of its XML file. */
+async function examineXml(source: ByteSource): Promise<readonly Outcome[]> {
+  for (const start of [0, source.size - CHUNK_BYTES]) {
+    const text = new TextDecoder().decode(await readBetween(source, start, start + CHUNK_BYTES));
+    if (/uri\.etsi\.org\/01903|www\.w3\.org\/2000\/09\/xmldsig/.test(text)) return [unsupported('XAdES')];
+  }
+  return [];
+}

@@ -1,0 +1,29 @@
+/** Examines documents ahead of their judgement, so that a judge that asks a cluster can fetch the evidence of many tokens at once. */
+
+import type { TokenJudge } from '../../evidence/answer/token-verdict.js';
+import type { ExaminedFile } from './examine-folder.js';
+import { isStamp, type FoundStamp } from './stamp.js';
+
+/** The judge knows of two batches, so that it can fetch for the second while it judges the first. */
+const BATCH_DOCUMENTS = 256;
+
+/** Yields the same documents in the same order. @param isWanted whether a stamp is likely to be judged */
+export async function* lookAhead(
+  documents: AsyncIterable<ExaminedFile>,
+  { expect }: TokenJudge,
+  isWanted: (stamp: FoundStamp) => boolean,
+): AsyncGenerator<ExaminedFile, void> {
+  if (expect === undefined) {
+    yield* documents;
+    return;
+  }
+  const waiting: ExaminedFile[] = [];
+  const release = (count: number): readonly ExaminedFile[] => {
+    const stamps = waiting.flatMap(({ findings }) => findings.filter(isStamp)).filter(isWanted);
+    expect(stamps.map(({ token }) => token));
+    return waiting.splice(0, count);
+  };
+  for await (const document of documents)
+    if (waiting.push(document) === 2 * BATCH_DOCUMENTS) yield* release(BATCH_DOCUMENTS);
+  yield* release(waiting.length);
+}

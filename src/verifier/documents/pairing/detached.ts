@@ -1,0 +1,177 @@
+/** Compares a token file or a detached signature with the document that it was paired with. */
+
+import { bilingual, type Bilingual } from '../../../evidence/answer/text.js';
+import { examineSignatures } from '../signatures/cades.js';
+import type { Digests } from './digests.js';
+import { gravest, outcomeOfError, outcomes, unstampedBytes } from '../outcomes.js';
+import { canonicalText, matchingLineEnd } from './parts.js';
+import type { Outcome } from '../rows.js';
+import { signatureFault } from '../signatures/signature.js';
+import { readSignerInfo, type SignedData } from '../signatures/signed-data.js';
+import { Content, sliceOf, withSource, type ByteSource, type DocumentFile } from '../source.js';
+import { imprintOf, readStampFile, type StampFile } from '../stamp-file.js';
+import {
+  compareDigest,
+  examineToken,
+  isFinding,
+  weakHash,
+  type Found,
+  type Imprint,
+  type Subject,
+} from '../stamp.js';
+
+export interface Link {
+  readonly stampFile: DocumentFile;
+  /** The detached signature or the older token that it covers, and that in turn covers the document. */
+  readonly via?: DocumentFile;
+  /** Absent if only the names speak for the pair. */
+  readonly isMatched?: true;
+  readonly remark?: Bilingual | undefined;
+}
+
+export interface OpenDocument {
+  readonly file: DocumentFile;
+  readonly source: ByteSource;
+  readonly digests: Digests;
+}
+
+interface Comparison {
+  readonly fault: Outcome | null;
+  readonly revisionEnd?: number | undefined;
+  readonly remark?: Bilingual | undefined;
+}
+
+const read = async (file: DocumentFile): Promise<StampFile> =>
+  (await withSource(file, (source) => readStampFile(file.name, source))) ?? {
+    is: 'unreadable',
+    outcome: outcomes.notCades,
+  };
+
+/** Never throws, whatever the files hold. @param document or why it cannot be read */
+export async function examineLink(link: Link, document: OpenDocument | Outcome): Promise<readonly Found[]> {
+  const findings = await read(link.stampFile)
+    .then((file) =>
+      'answer' in document ? examineStampFile(file, document) : examinePair(file, link, document),
+    )
+    .catch((error: unknown): readonly Found[] => [outcomeOfError(error)]);
+  return findings.map((finding) => ({
+    ...finding,
+    stampFile: link.stampFile.name,
+    remark: finding.remark ?? link.remark,
+  }));
+}
+
+/** @param subject is used unless the file holds its document @throws DerError, LimitError, ReadError */
+export async function examineStampFile(
+  file: StampFile,
+  subject: Subject,
+  fault: Outcome | null = null,
+): Promise<readonly Found[]> {
+  if (file.is === 'unreadable') return [file.outcome];
+  if (file.is === 'token')
+    return [await examineToken('token', file.bytes, (imprint) => compareDigest(imprint, subject))];
+  const { data, trailingBytes } = file;
+  const findings = await examineSignatures(
+    data,
+    data.content === null ? subject : new Content([data.content]),
+    fault,
+  );
+  return !findings.some(isFinding) || trailingBytes === 0
+    ? findings
+    : [...findings, unstampedBytes(trailingBytes)];
+}
+
+async function examinePair(
+  file: StampFile,
+  { via }: Link,
+  document: OpenDocument,
+): Promise<readonly Found[]> {
+  if (file.is === 'unreadable') return [file.outcome];
+  if (file.is === 'cades') {
+    const { content, fault, revisionEnd, remark } =
+      (await signedContent(file.data, document)) ?? wholeOf(document);
+    return (await examineStampFile(file, content, fault)).map((finding) => ({
+      ...finding,
+      revisionEnd,
+      remark,
+    }));
+  }
+  let comparison: Comparison = { fault: null };
+  const finding = await examineToken('token', file.bytes, async (imprint) => {
+    comparison = await (via === undefined
+      ? compareToken(imprint, document)
+      : compareVia(imprint, via, document));
+    return comparison.fault;
+  });
+  return [{ ...finding, ...comparison }];
+}
+
+async function compareToken(imprint: Imprint, document: OpenDocument): Promise<Comparison> {
+  const part = await document.digests.match(imprint, document.file);
+  if (part !== undefined) return { fault: part.fault ?? weakHash(imprint), revisionEnd: part.revisionEnd };
+  const fault = await compareDigest(imprint, wholeOf(document).content);
+  const lineEnd = await matchingLineEnd(imprint, document.source);
+  return lineEnd === null ? { fault } : { fault, remark: otherLineEnds(lineEnd) };
+}
+
+const otherLineEnds = (lineEnd: string): Bilingual =>
+  bilingual(
+    `only its line ends differ, which Git or a transfer as text may have changed; the stamped file has ${lineEnd}`,
+    `異なるのは改行コードだけです。Git やテキストモードの転送で変換された可能性があります。付与時の改行コードは ${lineEnd} です`,
+  );
+
+async function compareVia(imprint: Imprint, via: DocumentFile, document: OpenDocument): Promise<Comparison> {
+  const [part, file] = [await document.digests.match(imprint, via), await read(via)];
+  if (part === undefined) return { fault: outcomes.documentChanged };
+  if (file.is === 'cades') {
+    const { content, fault, ...rest } = (await signedContent(file.data, document)) ?? wholeOf(document);
+    const ofSignature = await signatureFault(
+      file.data,
+      readSignerInfo(file.data.signers[part.signer ?? 0]),
+      content,
+    );
+    // A token over the whole file covers the signer's certificate too, so the key cannot be replaced.
+    const isExcused = part.kind === 'whole' && ofSignature === outcomes.keyReplaceable;
+    return { ...rest, fault: gravest(isExcused ? null : ofSignature, fault, weakHash(imprint)) };
+  }
+  const inner = imprintOf(file);
+  const comparison =
+    inner === null ? { fault: outcomes.documentChanged } : await compareToken(inner, document);
+  return { ...comparison, fault: comparison.fault ?? weakHash(imprint) };
+}
+
+interface SignedContent extends Comparison {
+  readonly content: Content;
+}
+
+const wholeOf = ({ file, source, digests }: OpenDocument): SignedContent => ({
+  content: digests.contentOf(file, source),
+  fault: null,
+});
+
+const asText = bilingual(
+  'it was signed as text, so LF and CR LF count as the same',
+  'テキストとして署名されているため、改行コード（LF と CR LF）の違いは区別しません',
+);
+
+/** The form of the document that a detached signature signs; null if there is none. @throws DerError, LimitError, ReadError */
+export async function signedContent(data: SignedData, document: OpenDocument): Promise<SignedContent | null> {
+  const { file, source, digests } = document;
+  const imprint = imprintOf({ is: 'cades', data, trailingBytes: 0 });
+  const isSigned = async ({ content }: Pick<SignedContent, 'content'>): Promise<boolean> =>
+    (
+      await (imprint
+        ? compareDigest(imprint, content)
+        : signatureFault(data, readSignerInfo(data.signers[0]), content))
+    )?.answer !== 'altered';
+  if (await isSigned(wholeOf(document))) return wholeOf(document);
+  const { kind, revisionEnd = 0 } = (imprint && (await digests.match(imprint, file))) ?? {};
+  if (kind === 'revision')
+    return { content: new Content([sliceOf(source, 0, revisionEnd)]), fault: null, revisionEnd };
+  const text = await canonicalText(source);
+  if (text === null || !(await isSigned(text))) return null;
+  return {
+    content: text.content,
+    ...(text.isText ? { fault: null, remark: asText } : { fault: outcomes.signedAsText }),
+  };
+}

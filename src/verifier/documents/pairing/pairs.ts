@@ -1,0 +1,278 @@
+/**
+ * Decides with which document each token file and detached signature is compared. The first rule that applies counts:
+ *
+ * 1. A file after which it is named, and which matches it.
+ * 2. A file whose full name it bears, although it does not match. Otherwise a copy of the original would hide an alteration.
+ * 3. Any file that matches it.
+ * 4. A file after which it is named, beside it or one folder up, and which no other stamp file matches.
+ *
+ * A token file that holds no token, such as a TSA's refusal, belongs to the file after which it is named.
+ *
+ * Pairing proves nothing. Every pair is compared when its document is examined.
+ */
+
+import { bilingual, type Bilingual } from '../../../evidence/answer/text.js';
+import { hasStamps } from '../signatures/cades.js';
+import { signedContent, type Link } from './detached.js';
+import type { Digests, FileSearch } from './digests.js';
+import { isAsked } from '../folder.js';
+import {
+  addTo,
+  baseName,
+  folderOf,
+  isCadesName,
+  isPdfName,
+  isSkippedName,
+  isTokenName,
+  mayBeStampName,
+  namesakeFinder,
+  type Namesakes,
+} from '../names.js';
+import { unlessUnreadable } from '../outcomes.js';
+import { withOpenFile, type DocumentFile } from '../source.js';
+import { imprintOf, readStampFile } from '../stamp-file.js';
+import type { Imprint } from '../stamp.js';
+
+export interface Pairs {
+  /** By document. */
+  readonly links: ReadonlyMap<DocumentFile, readonly Link[]>;
+  /** By document, the detached signatures that have no stamp or cannot be read. They date nothing, but may show an edit. */
+  readonly bareLinks: ReadonlyMap<DocumentFile, readonly Link[]>;
+  /** For a file that is named like a token which matches another file: a clause that says so. */
+  readonly remarks: ReadonlyMap<DocumentFile, Bilingual>;
+  /** For a stamp file that matches no file: the document after which it is named, and which another stamp file matches. */
+  readonly namedAfter: ReadonlyMap<DocumentFile, DocumentFile>;
+}
+
+interface Detached {
+  readonly file: DocumentFile;
+  readonly imprint: Imprint | null;
+  readonly isSignature: boolean;
+  readonly hasStamps: boolean;
+}
+
+/** Never throws, whatever the files hold. @param onStep is called now and then, since this may read all files */
+export async function pairFiles(
+  files: readonly DocumentFile[],
+  digests: Digests,
+  onStep: (stampFiles: number) => void,
+): Promise<Pairs> {
+  const pairing = new Pairing(files, digests);
+  const stamps: Detached[] = [];
+  const unmatched: Detached[] = [];
+  for await (const stamp of detachedAmong(files.filter(isAsked))) {
+    if (!(await pairing.byName(stamp))) unmatched.push(stamp);
+    onStep(stamps.push(stamp));
+  }
+  const left: Detached[] = [];
+  for (const stamp of unmatched) if (!(await pairing.byHash(stamp))) left.push(stamp);
+  pairing.withTwins(stamps);
+  const stampFiles = new Set(stamps.map(({ file }) => file));
+  pairing.byGuess(left, stampFiles);
+  await pairing.withNeighbours(stampFiles);
+  pairing.withBrokenTokens(stampFiles);
+  return {
+    links: followChains(pairing.links, stamps),
+    bareLinks: pairing.bareLinks(stamps),
+    remarks: pairing.remarks,
+    namedAfter: pairing.namedAfter,
+  };
+}
+
+async function* detachedAmong(files: readonly DocumentFile[]): AsyncGenerator<Detached, void> {
+  for (const file of files.filter(({ name }) => !isPdfName(name))) {
+    const found = await unlessUnreadable(
+      withOpenFile(file, async (source): Promise<Detached | null> => {
+        const read = await readStampFile(file.name, source);
+        const imprint = read && imprintOf(read);
+        if (read?.is === 'cades')
+          return read.data.content === null
+            ? { file, imprint, isSignature: true, hasStamps: hasStamps(read.data) }
+            : null;
+        return imprint && { file, imprint, isSignature: false, hasStamps: true };
+      }),
+    );
+    if (found) yield found;
+  }
+}
+
+class Pairing {
+  readonly links = new Map<DocumentFile, Link[]>();
+  readonly remarks = new Map<DocumentFile, Bilingual>();
+  readonly namedAfter = new Map<DocumentFile, DocumentFile>();
+  readonly #files: readonly DocumentFile[];
+  readonly #digests: Digests;
+  readonly #namesakesOf: (stampName: string) => Namesakes<DocumentFile>;
+  readonly #searchWhole: FileSearch;
+  readonly #searchParts: FileSearch;
+  /** The documents that a stamp matches. */
+  readonly #matched = new Set<DocumentFile>();
+
+  constructor(files: readonly DocumentFile[], digests: Digests) {
+    this.#files = files;
+    this.#digests = digests;
+    this.#namesakesOf = namesakeFinder(files);
+    this.#searchWhole = digests.searchAmong(files, 'whole');
+    this.#searchParts = digests.searchAmong(files, 'parts');
+  }
+
+  /** Rule 1. */
+  async byName(stamp: Detached): Promise<boolean> {
+    const matches: DocumentFile[] = [];
+    for (const file of this.#namesakesOf(stamp.file.name).files)
+      if (await this.#isMatch(stamp, file)) matches.push(file);
+    const asked = matches.filter(isAsked);
+    for (const file of asked.length > 0 ? asked : matches.slice(0, 1)) this.#link(stamp, file);
+    return matches.length > 0;
+  }
+
+  /** Rules 2 and 3. */
+  async byHash(stamp: Detached): Promise<boolean> {
+    const { files: namesakes, isFullName } = this.#namesakesOf(stamp.file.name);
+    const { file: stampFile, imprint } = stamp;
+    let matches = imprint === null ? [] : await this.#searchWhole(imprint);
+    if (matches.length === 0 && imprint !== null && !isFullName && !stamp.isSignature)
+      matches = await this.#searchParts(imprint);
+    const match = matches.find((file) => isAsked(file) && !this.#matched.has(file)) ?? matches[0];
+    if (isFullName) {
+      const remark =
+        match && bilingual(`${match.name} matches the stamp`, `${match.name} はタイムスタンプと一致します`);
+      for (const file of namesakes) addTo(this.links, file, { stampFile, remark });
+    }
+    if (match !== undefined && (!isFullName || isAsked(match))) this.#link(stamp, match);
+    return isFullName || match !== undefined;
+  }
+
+  /** Rule 2 for a name that occurs twice, as in two encodings or in a ZIP file, unless each file has a stamp of its own. */
+  withTwins(stamps: readonly Detached[]): void {
+    for (const { file: stampFile } of stamps) {
+      const { files, isFullName } = this.#namesakesOf(stampFile.name);
+      for (const file of isFullName ? files : [])
+        if (isAsked(file) && !this.links.has(file)) addTo(this.links, file, { stampFile });
+    }
+  }
+
+  /** Rule 4. */
+  byGuess(stamps: readonly Detached[], stampFiles: ReadonlySet<DocumentFile>): void {
+    const isDocument = (file: DocumentFile): boolean =>
+      !stampFiles.has(file) && !isTokenName(file.name) && !isCadesName(file.name);
+    for (const { file: stampFile } of stamps) {
+      const above = this.#namesakesOf(
+        folderOf(folderOf(stampFile.name).slice(0, -1)) + baseName(stampFile.name),
+      );
+      const named = [
+        ...this.#namesakesOf(stampFile.name).files,
+        ...(above.isFullName ? above.files : []),
+      ].filter(isDocument);
+      const free = named.filter((file) => !this.#matched.has(file));
+      const document = free.find(isAsked) ?? free[0];
+      if (document !== undefined) addTo(this.links, document, { stampFile });
+      else if (named[0] !== undefined) this.namedAfter.set(stampFile, named[0]);
+    }
+  }
+
+  /** A document that was renamed finds its token among the files that nobody asked about. */
+  async withNeighbours(stampFiles: ReadonlySet<DocumentFile>): Promise<void> {
+    const alone = this.#files.filter(
+      (file) => isAsked(file) && !this.links.has(file) && !stampFiles.has(file),
+    );
+    if (alone.length === 0) return;
+    const search = this.#digests.searchAmong(alone, 'whole');
+    for await (const stamp of detachedAmong(
+      this.#files.filter((file) => !isAsked(file) && mayBeStampName(file.name)),
+    ))
+      if (stamp.hasStamps && stamp.imprint !== null)
+        for (const file of await search(stamp.imprint)) this.#link(stamp, file);
+  }
+
+  /** Without the full name, only a file that has no other stamp file is meant. */
+  withBrokenTokens(stampFiles: ReadonlySet<DocumentFile>): void {
+    const isBroken = (file: DocumentFile): boolean =>
+      isAsked(file) &&
+      isTokenName(file.name) &&
+      !isSkippedName(file.name) &&
+      !stampFiles.has(file) &&
+      !this.links.has(file);
+    for (const stampFile of this.#files.filter(isBroken)) {
+      const { files, isFullName } = this.#namesakesOf(stampFile.name);
+      const document = files.find(
+        (file) =>
+          isAsked(file) &&
+          !mayBeStampName(file.name) &&
+          !stampFiles.has(file) &&
+          (isFullName || !this.links.has(file)),
+      );
+      if (document !== undefined) addTo(this.links, document, { stampFile });
+    }
+  }
+
+  /** Unlike rule 4, this includes a document that a stamp matches: it may have been stamped after an edit. */
+  bareLinks(stamps: readonly Detached[]): Pairs['bareLinks'] {
+    const isStamped = new Map(stamps.map((stamp) => [stamp.file, stamp.hasStamps]));
+    const bare = new Map<DocumentFile, Link[]>();
+    const add = (document: DocumentFile, stampFile: DocumentFile): void => {
+      if (isStamped.get(stampFile) === false) addTo(bare, document, { stampFile });
+    };
+    for (const [document, links] of this.links) for (const { stampFile } of links) add(document, stampFile);
+    for (const [stampFile, document] of this.namedAfter) add(document, stampFile);
+    for (const stampFile of this.#files) {
+      if (!isAsked(stampFile) || isStamped.has(stampFile) || !/\.p7s$/i.test(stampFile.name)) continue;
+      const { files, isFullName } = this.#namesakesOf(stampFile.name);
+      for (const document of isFullName ? files : []) addTo(bare, document, { stampFile });
+    }
+    return bare;
+  }
+
+  async #isMatch({ file: stampFile, imprint, isSignature }: Detached, file: DocumentFile): Promise<boolean> {
+    if (imprint !== null && (await this.#digests.match(imprint, file)) !== undefined) return true;
+    if (!isSignature) return false;
+    const isSigned = async (): Promise<boolean> => {
+      const read = await withOpenFile(stampFile, (source) => readStampFile(stampFile.name, source));
+      if (read?.is !== 'cades') return false;
+      return (
+        (await withOpenFile(file, (source) =>
+          signedContent(read.data, { file, source, digests: this.#digests }),
+        )) !== null
+      );
+    };
+    return (await unlessUnreadable(isSigned())) === true;
+  }
+
+  #link({ file: stampFile, hasStamps }: Detached, document: DocumentFile): void {
+    addTo(this.links, document, { stampFile, isMatched: true });
+    if (!hasStamps) return;
+    this.#matched.add(document);
+    for (const other of this.#namesakesOf(stampFile.name).files.filter((file) => file !== document))
+      this.remarks.set(
+        other,
+        bilingual(
+          `${baseName(stampFile.name)} is not for this file, but for ${document.name}`,
+          `${baseName(stampFile.name)} の対象は、このファイルではなく ${document.name} です`,
+        ),
+      );
+  }
+}
+
+/** A token over a detached signature, or over another token, is a stamp of that file's document. A signature without any stamp is none. */
+function followChains(
+  links: ReadonlyMap<DocumentFile, readonly Link[]>,
+  stamps: readonly Detached[],
+): Pairs['links'] {
+  const stampOf = new Map(stamps.map((stamp) => [stamp.file, stamp]));
+  const result = new Map<DocumentFile, Link[]>();
+  const followed = new Set<Link>();
+  const isStamped = ({ stampFile }: Link): boolean => stampOf.get(stampFile)?.hasStamps !== false;
+  for (const [document, direct] of links)
+    for (const link of stampOf.has(document) ? [] : direct) {
+      if (isStamped(link)) addTo(result, document, link);
+      for (const outer of links.get(link.stampFile) ?? []) {
+        if (outer.isMatched !== true || stampOf.get(outer.stampFile)?.isSignature !== false) continue;
+        addTo(result, document, { ...link, stampFile: outer.stampFile, via: link.stampFile });
+        followed.add(outer);
+      }
+    }
+  for (const { file } of stamps)
+    for (const link of links.get(file) ?? [])
+      if (!followed.has(link) && isStamped(link)) addTo(result, file, link);
+  return result;
+}

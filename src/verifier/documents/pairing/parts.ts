@@ -1,0 +1,138 @@
+/** What a token or a signature beside a file may cover instead of the whole file. */
+
+import { equalBytes, hexOf } from '../../../base/bytes.js';
+import { createHasher, type HashName } from '../../../base/crypto.js';
+import { revisionEnds } from '../pdf/revisions.js';
+import { hashNameOf } from '../../../evidence/token/algorithms.js';
+import { unlessMalformed } from '../../../evidence/token/tst-info.js';
+import { MAX_CADES_BYTES, requireFewSignatures } from '../limits.js';
+import { outcomes, unstampedBytes } from '../outcomes.js';
+import { hasPdfHeader, signedRevisions } from '../pdf/stamps.js';
+import type { Outcome } from '../rows.js';
+import { signatureFault } from '../signatures/signature.js';
+import { readSignedData, readSignerInfo, type SignedData } from '../signatures/signed-data.js';
+import { CHUNK_BYTES, Content, readBetween, type ByteSource } from '../source.js';
+import { readStampFile } from '../stamp-file.js';
+import type { Imprint, Subject } from '../stamp.js';
+
+export interface Part {
+  /** An earlier revision of a PDF, the byte range of one of its signatures, or the value of a signature. */
+  readonly kind: 'whole' | 'revision' | 'range' | 'signature';
+  /** The length of the PDF's revision that it covers, if bytes follow. */
+  readonly revisionEnd?: number | undefined;
+  /** Why the value of the signature does not stand for the document. */
+  readonly fault?: Outcome | null;
+  /** The place of that signature among the signers. */
+  readonly signer?: number;
+}
+
+type HashedParts = AsyncGenerator<readonly [digest: string, part: Part], void>;
+
+/** @throws DerError, LimitError, ReadError */
+export async function* partsOf(name: string, source: ByteSource, hash: HashName): HashedParts {
+  const file = await readStampFile(name, source);
+  if (file?.is === 'cades') {
+    const { data, trailingBytes } = file;
+    const subject = data.content === null ? outcomes.contentMissing : new Content([data.content]);
+    yield* signatureValues(data, trailingBytes > 0 ? unstampedBytes(trailingBytes) : subject, hash);
+  }
+  if (file !== null || !(await hasPdfHeader(source))) return;
+  yield* earlierRevisions(source, hash);
+  for await (const { contents, content, end } of signedRevisions(source)) {
+    const revisionEnd = end < source.size ? end : undefined;
+    yield [hexOf(await content.digest(hash)), { kind: 'range', revisionEnd }];
+    const data = unlessMalformed(() => readSignedData(contents));
+    if (data && (data.content?.length ?? 0) === 0) yield* signatureValues(data, content, hash, revisionEnd);
+  }
+}
+
+/** One pass gives the digests of all. */
+async function* earlierRevisions(source: ByteSource, hash: HashName): HashedParts {
+  const hasher = createHasher(hash);
+  let at = 0;
+  for (const revisionEnd of await revisionEnds(source)) {
+    while (at < revisionEnd) {
+      const chunk = await source.read(at, Math.min(CHUNK_BYTES, revisionEnd - at));
+      hasher.update(chunk);
+      at += chunk.length;
+    }
+    yield [hexOf(hasher.copy().digest()), { kind: 'revision', revisionEnd }];
+  }
+}
+
+async function* signatureValues(
+  data: SignedData,
+  subject: Subject,
+  hash: HashName,
+  revisionEnd?: number,
+): HashedParts {
+  requireFewSignatures(data.signers.length);
+  for (const [signer, info] of data.signers.map(readSignerInfo).entries()) {
+    const fault = await signatureFault(data, info, subject);
+    yield [
+      hexOf(await new Content([info.signature]).digest(hash)),
+      { kind: 'signature', revisionEnd, fault, signer },
+    ];
+  }
+}
+
+const [TAB, LF, CR, ESCAPE, SPACE] = [0x09, 0x0a, 0x0d, 0x1b, 0x20];
+
+/** The line end with which a text file would match the imprint; null if there is none. @throws ReadError */
+export async function matchingLineEnd(
+  { hashOid, digest }: Imprint,
+  source: ByteSource,
+): Promise<'LF' | 'CR LF' | null> {
+  const hash = hashNameOf(hashOid);
+  if (hash === undefined) return null;
+  const [withLf, withCrLf] = [createHasher(hash), createHasher(hash)];
+  for (let at = 0; at < source.size; at += CHUNK_BYTES) {
+    // One more byte shows whether a CR at the end of the chunk begins a line end.
+    const bytes = await readBetween(source, at, at + CHUNK_BYTES + 1);
+    if (bytes.includes(0)) return null;
+    const lf = bytes.subarray(0, CHUNK_BYTES).filter((byte, i) => byte !== CR || bytes[i + 1] !== LF);
+    const crLf = new Uint8Array(2 * lf.length);
+    let length = 0;
+    for (const byte of lf) {
+      if (byte === LF) crLf[length++] = CR;
+      crLf[length++] = byte;
+    }
+    withLf.update(lf);
+    withCrLf.update(crLf.subarray(0, length));
+  }
+  if (equalBytes(withLf.digest(), digest)) return 'LF';
+  return equalBytes(withCrLf.digest(), digest) ? 'CR LF' : null;
+}
+
+/** OpenSSL reads a line in pieces of this length, and takes each as a string that ends at its first NUL. */
+const PIECE_BYTES = 1_023;
+
+/**
+ * The file with CR LF at the end of each line, which is what S/MIME and `openssl cms` without `-binary` sign (RFC 8551 §3.1.1).
+ * In anything but text, other line ends would be other data, so the signature then proves too little.
+ */
+export async function canonicalText(
+  source: ByteSource,
+): Promise<{ readonly content: Content; readonly isText: boolean } | null> {
+  if (source.size > MAX_CADES_BYTES) return null;
+  const bytes = await source.read(0, source.size);
+  const text = new Uint8Array(2 * bytes.length);
+  let length = 0;
+  for (let at = 0; at < bytes.length && bytes[at] !== 0;) {
+    const window = bytes.subarray(at, at + PIECE_BYTES);
+    const piece = window.subarray(0, window.indexOf(LF) + 1 || window.length);
+    const string = piece.includes(0) ? piece.subarray(0, piece.indexOf(0)) : piece;
+    const line = string.subarray(0, string.findLastIndex((byte) => byte !== CR && byte !== LF) + 1);
+    for (const part of string.at(-1) === LF ? [line, [CR, LF]] : [line]) {
+      text.set(part, length);
+      length += part.length;
+    }
+    at += piece.length;
+  }
+  const isText =
+    !(await hasPdfHeader(source)) &&
+    bytes.every((byte, i) =>
+      byte === CR ? bytes[i + 1] === LF : byte >= SPACE || (byte >= TAB && byte < CR) || byte === ESCAPE,
+    );
+  return { content: new Content([text.subarray(0, length)]), isText };
+}

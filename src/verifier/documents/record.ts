@@ -1,0 +1,254 @@
+/** The record of one check: its results and its circumstances. The table, the CSV file, the report and the page are made from it. */
+
+import { hexOf } from '../../base/bytes.js';
+import { safeText } from '../../base/safe-text.js';
+import type { TaiNs } from '../../base/time/types.js';
+import {
+  bilingual,
+  instant,
+  joinSentences,
+  laboratoryCaveat,
+  type Bilingual,
+} from '../../evidence/answer/text.js';
+import type { VerifiedGenesis } from '../../evidence/genesis.js';
+import type { CheckedDocument } from './check.js';
+import type { Folder } from './folder.js';
+import {
+  countRow,
+  isCovered,
+  shownResult,
+  type CheckRow,
+  type DocumentResult,
+  type Outcome,
+  type ShownTotals,
+  type Totals,
+} from './rows.js';
+import { counted, isExpired, timeText, totalsAfter } from './table.js';
+import { closingSentences } from '../../evidence/answer/closing-messages.js';
+import { contradictionWarning } from '../../evidence/answer/contradiction-messages.js';
+
+/** A TAA whose evidence was trusted. */
+export interface TrustedTaa {
+  readonly name: string;
+  /** Of its genesis, in hexadecimal. People know it as the fingerprint of the TAA. */
+  readonly hash: string;
+  readonly laboratory: boolean;
+  /** Unless the user has pinned the genesis, it came with the evidence. */
+  readonly pinned: boolean;
+}
+
+export const trustedTaa = ({ genesis, hash }: VerifiedGenesis, pinned: boolean): TrustedTaa => ({
+  name: genesis.clusterId,
+  hash: hexOf(hash),
+  laboratory: genesis.lab,
+  pinned,
+});
+
+/** Why a file or a log was not used as evidence. */
+export interface RefusedEvidence {
+  readonly reason: string;
+  /** It is a proof file, and its parts of trusted TAAs were used. */
+  readonly isPartlyUsed: boolean;
+}
+
+export interface Circumstances {
+  readonly checkedAt: TaiNs;
+  readonly from: TaiNs | null;
+  /** The period ends before this. */
+  readonly until: TaiNs | null;
+  /** Empty without evidence. */
+  readonly geneses: readonly TrustedTaa[];
+  /** By name. */
+  readonly refusedEvidence: ReadonlyMap<string, RefusedEvidence>;
+  readonly demandsOutsideDate?: boolean;
+  readonly demandsConfirmed?: boolean;
+}
+
+export interface CheckRecord extends Circumstances {
+  readonly documents: readonly DocumentResult[];
+  /** What lies outside the period. */
+  readonly hidden: { readonly documents: number; readonly stamps: number };
+  /** The names of the files that are neither documents nor evidence. */
+  readonly skipped: readonly string[];
+}
+
+export async function recordCheck(
+  folder: Folder,
+  checked: AsyncIterable<CheckedDocument>,
+  circumstances: Circumstances,
+): Promise<CheckRecord> {
+  const documents: DocumentResult[] = [];
+  const [hidden, skipped] = [{ documents: 0, stamps: 0 }, new Set(folder.skipped)];
+  for (const file of folder.evidence) skipped.delete(file);
+  for await (const { file, stamps, result } of checked) {
+    skipped.delete(file);
+    if (result !== null) documents.push(result);
+    else {
+      hidden.documents++;
+      hidden.stamps += stamps.length;
+    }
+  }
+  return { ...circumstances, documents, hidden, skipped: [...skipped].map(({ name }) => name) };
+}
+
+export function totalsOf(outcomes: readonly Outcome[]): Totals {
+  const totals: Totals = {};
+  for (const outcome of outcomes) countRow(totals, outcome);
+  return totals;
+}
+
+export function shownTotalsOf(documents: readonly DocumentResult[]): ShownTotals {
+  const totals: ShownTotals = {};
+  for (const shown of documents.map(shownResult)) totals[shown] = (totals[shown] ?? 0) + 1;
+  return totals;
+}
+
+export const hasSeveralTaas = ({ geneses }: CheckRecord): boolean => geneses.length > 1;
+
+export const laboratoryLine = ({ geneses }: CheckRecord): Bilingual | null =>
+  geneses.some(({ laboratory }) => laboratory) ? laboratoryCaveat : null;
+
+export const byName = (a: DocumentResult, b: DocumentResult): number =>
+  a.file < b.file ? -1 : Number(a.file > b.file);
+
+export const documentCount = ({ documents }: CheckRecord): Bilingual =>
+  bilingual(counted(documents.length, 'document'), `文書 ${documents.length} 件`);
+
+/** A sentence with the date of the oldest evidence; null without evidence. */
+export function knownOnLine({ documents }: CheckRecord): Bilingual | null {
+  const dates = documents.flatMap(({ rows }) => rows.flatMap(({ knownAt }) => knownAt ?? []));
+  if (dates.length === 0) return null;
+  const { en, ja } = timeText(dates.reduce((a, b) => (a < b ? a : b)));
+  return bilingual(`As known on ${en}.`, `${ja}時点の情報に基づきます。`);
+}
+
+export const withWarnings = ({ documents }: CheckRecord): readonly DocumentResult[] =>
+  documents.filter(({ warnings }) => warnings.length > 0);
+
+export function warningsLine(record: CheckRecord): Bilingual | null {
+  const { length } = withWarnings(record);
+  if (length === 0) return null;
+  return bilingual(
+    `${counted(length, 'document')} ${length === 1 ? 'has' : 'have'} a warning.`,
+    `警告のある文書は ${length} 件です。`,
+  );
+}
+
+export const totalsLine = (record: CheckRecord): Bilingual =>
+  joinSentences(
+    totalsAfter(documentCount(record), shownTotalsOf(record.documents)),
+    warningsLine(record),
+    knownOnLine(record),
+  );
+
+export const hiddenLine = ({ hidden }: CheckRecord): Bilingual | null =>
+  hidden.documents === 0
+    ? null
+    : bilingual(
+        `Outside the period, and not listed: ${counted(hidden.documents, 'document')} with ${counted(hidden.stamps, 'stamp')}.`,
+        `期間外のため表示していない文書は ${hidden.documents} 件（タイムスタンプ ${hidden.stamps} 個）です。`,
+      );
+
+/** No sentence if there is no period. */
+export function periodLines(record: CheckRecord): readonly Bilingual[] {
+  const [first, end] = [record.from, record.until].map((time) => (time === null ? null : instant(time)));
+  return [
+    first && bilingual(`The period begins at ${first.en}.`, `対象期間は ${first.ja}からです。`),
+    end && bilingual(`The period ends before ${end.en}.`, `対象期間は ${end.ja}の直前までです。`),
+    hiddenLine(record),
+  ].filter((line) => line != null);
+}
+
+export const missingListsOf = (rows: readonly CheckRow[]): readonly string[] =>
+  [...new Set(rows.flatMap(({ missingLists }) => missingLists ?? []))].sort();
+
+const MAX_NAMES = 10;
+
+export const abridged = (names: readonly string[]): string =>
+  safeText(names.slice(0, MAX_NAMES).join(', ')) + (names.length > MAX_NAMES ? ', …' : '');
+
+/** A TAA whose files are left out cannot object, so the reader must learn for which good documents it was not heard. */
+function unheardLines(documents: readonly DocumentResult[]): readonly Bilingual[] {
+  const unheard = documents
+    .filter(({ answer }) => isCovered(answer))
+    .flatMap(({ rows }) => {
+      // No theft takes the yes from a token that is on record.
+      const others = rows.flatMap(({ recordedAt, otherTaas }) => (recordedAt === null ? otherTaas : []));
+      return [...new Set(others.filter(({ answer }) => answer === 'noEvidence').map(({ name }) => name))];
+    });
+  return [...new Set(unheard)].sort().map((name) => {
+    const { length } = unheard.filter((one) => one === name);
+    return bilingual(
+      `There is no evidence from ${name} about ${counted(length, 'good document')}. If that TAA has ever served the same TSA, add its evidence, because it may know of a stolen key.`,
+      `問題のない文書のうち ${length} 件について、${name} の証拠がありません。この TAA が同じ TSA を監査したことがある場合は、鍵の盗難が報告されている可能性があるため、その証拠も追加してください。`,
+    );
+  });
+}
+
+function closingLines(documents: readonly DocumentResult[]): readonly Bilingual[] {
+  const closings = documents.flatMap(({ rows }) => rows.flatMap(({ closed }) => closed ?? []));
+  return [...new Map(closings.map((closed) => [closed.at, closed])).values()].map(closingSentences);
+}
+
+export const contradictionLine = ({ documents }: CheckRecord): Bilingual | null =>
+  documents.some(({ rows }) => rows.some(({ contradiction }) => contradiction !== null))
+    ? joinSentences(bilingual('Warning:', '注意：'), contradictionWarning)
+    : null;
+
+/** People take the option for the roots of the documents' own TSA, and would otherwise read only that every Yes is gone. */
+function outsideDateLines({ demandsOutsideDate, documents }: CheckRecord): readonly Bilingual[] {
+  if (demandsOutsideDate !== true) return [];
+  const demand = bilingual(
+    "An outside date was demanded: a Yes needs an outside service's time-stamp on the token's record within two days.",
+    '外部による日付の証明を要求しています。「はい」には、トークンの記録に対する 2 日以内の外部タイムスタンプが必要です。',
+  );
+  const rows = documents.flatMap((result) => result.rows);
+  if (rows.some(({ outsideDate }) => outsideDate !== null)) return [demand];
+  if (!rows.some(({ clock, device }) => clock === 'notShown' && device !== null)) return [demand];
+  return [
+    demand,
+    bilingual(
+      "No stamp has an outside date under the given roots. These must be the roots of the TAA's outside time-stamping services, not those of the TSA that stamped the documents. For an ordinary check, give no roots.",
+      '指定されたルート証明書では、どのタイムスタンプにも外部による日付の証明がありません。指定するのは、文書にタイムスタンプを付与した TSA のものではなく、TAA が利用する外部のタイムスタンプサービスのルート証明書です。通常の検証では、ルート証明書は指定しません。',
+    ),
+  ];
+}
+
+export function noteLines(record: CheckRecord): readonly Bilingual[] {
+  const { documents, skipped, checkedAt, refusedEvidence } = record;
+  const expired = documents.filter((result) => isExpired(result, checkedAt)).length;
+  const lists = abridged(missingListsOf(documents.flatMap(({ rows }) => rows)));
+  return [
+    contradictionLine(record) ?? false,
+    record.demandsConfirmed === true &&
+      bilingual(
+        'Confirmed stamps were demanded: each document is dated by its earliest confirmed stamp, and gets no Yes without one.',
+        '確認済みのタイムスタンプを要求しています。文書の日付は最も早い確認済みのタイムスタンプによるもので、それがない文書は「はい」になりません。',
+      ),
+    ...outsideDateLines(record),
+    lists !== '' &&
+      bilingual(
+        `Lists not given: ${lists}. If the TSA publishes them, they are beside its evidence file; otherwise ask it for a proof file.`,
+        `指定されていない一覧：${lists}。公開されていれば、証拠ファイルと同じ場所にあります。なければ、TSA に証明ファイルを請求してください。`,
+      ),
+    expired > 0 &&
+      bilingual(
+        `Warning: for ${counted(expired, 'document')}, the certificate of the newest stamp has expired. Other validators may refuse such a stamp.`,
+        `注意：${expired} 件の文書で、最新のタイムスタンプの証明書が期限切れです。ほかの検証ツールでは無効とされることがあります。`,
+      ),
+    ...closingLines(documents),
+    ...unheardLines(documents),
+    ...[...refusedEvidence].map(([file, { reason, isPartlyUsed }]) => {
+      const [name, cause] = [file, reason].map(safeText);
+      return bilingual(
+        `Warning: ${isPartlyUsed ? 'a part of ' : ''}${name} was not used as evidence: ${cause}.`,
+        `注意：${name} ${isPartlyUsed ? 'の一部' : ''}は、破損しているか別の TAA のものであるため、証拠として使っていません（${cause}）。`,
+      );
+    }),
+    skipped.length > 0 &&
+      bilingual(
+        `Skipped ${counted(skipped.length, 'file')}, since system files, requests and the like are not documents: ${abridged(skipped)}`,
+        `文書ではない ${skipped.length} ファイル（システムファイル、タイムスタンプ要求など）は対象外としました：${abridged(skipped)}`,
+      ),
+  ].filter((line) => typeof line !== 'boolean');
+}

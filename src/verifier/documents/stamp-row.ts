@@ -1,0 +1,176 @@
+/** Joins the two answers about one stamp into its row: what became of the document, and what the evidence says of the token. */
+
+import { taiFromDate } from '../../base/time/leap-table.js';
+import { bilingual, joinClauses, type Bilingual } from '../../evidence/answer/text.js';
+import { unitName } from '../../evidence/answer/tsa-name.js';
+import type { Addition } from './pdf/revisions.js';
+import {
+  carriedCertificates,
+  checkSignature,
+  isNamed,
+  type TimeStampToken,
+} from '../../evidence/time-stamp-token.js';
+import { demandConfirmed, type DemandedVerdict } from './confirmed.js';
+import { inHolderTerms } from './holder-terms.js';
+import { forgedToken, type TokenJudge } from '../../evidence/answer/token-verdict.js';
+import { algorithmNotJudged, outcomes } from './outcomes.js';
+import { isCovered, type CheckRow, type Integrity, type Outcome, type RowAnswer } from './rows.js';
+import { faultOf, isStamp, type Finding } from './stamp.js';
+
+export interface JudgedFinding {
+  readonly row: Required<CheckRow>;
+  /** The reason of the row, without the words that only repeat its integrity. */
+  readonly remarks: readonly Bilingual[];
+  /**
+   * Its TSA is not in the evidence, its algorithm or format is not judged, it cannot be read, or it lacks a demanded confirmation; and
+   * nothing speaks against its token.
+   */
+  readonly isUnjudged: boolean;
+}
+
+type ClockVerdict = Partial<Omit<DemandedVerdict, 'answer'>> & {
+  readonly answer: NonNullable<CheckRow['clock']>;
+  readonly reason: Bilingual;
+};
+
+/** Null if the time does not matter, because the finding is no stamp of this document. */
+export async function judgeClock(
+  finding: Finding,
+  judge: TokenJudge,
+  demandsConfirmed: boolean,
+): Promise<ClockVerdict | null> {
+  if (!isStamp(finding) || (finding.fault !== null && finding.fault.answer !== 'notShown')) return null;
+  const judged = await judge(finding.token, finding.bytes);
+  if (judged === null) return withoutEvidence(finding.token);
+  const verdict = demandsConfirmed ? demandConfirmed(judged) : judged;
+  return isCovered(verdict.answer) ? verdict : { ...verdict, reason: inHolderTerms(verdict.reason) };
+}
+
+function isUnjudged(finding: Finding, clock: ClockVerdict | null): boolean {
+  if (clock?.answer === 'noEvidence') return true;
+  if (clock !== null && speaksAgainst(clock)) return false;
+  if (faultOf(finding)?.isUnjudged === true) return true;
+  if (clock?.lacksConfirmation === true) return faultOf(finding) === null;
+  return (
+    isStamp(finding) && clock?.answer === 'notShown' && typeof checkSignature(finding.token, []) === 'object'
+  );
+}
+
+const speaksAgainst = ({ answer }: ClockVerdict): boolean => ['altered', 'no', 'inDoubt'].includes(answer);
+
+function withoutEvidence(token: TimeStampToken): ClockVerdict {
+  const signature = checkSignature(token, []);
+  if (signature === 'wrong') return forgedToken;
+  return typeof signature === 'object'
+    ? { ...algorithmNotJudged(signature.notJudged), answer: 'notShown' }
+    : { ...outcomes.noEvidence, answer: 'noEvidence' };
+}
+
+const additionNames: Readonly<Record<Addition, Bilingual>> = {
+  stamp: bilingual('a time-stamp', 'タイムスタンプ'),
+  signature: bilingual('a signature', '署名'),
+  visibleSignature: bilingual('a visible signature', '可視署名'),
+  visibleStamp: bilingual('a visible time-stamp', '可視タイムスタンプ'),
+  visibleField: bilingual('a visible signature field', '表示のある署名欄'),
+  signatureField: bilingual('a signature field', '署名欄'),
+  validationData: bilingual('validation data', '検証情報'),
+  metadata: bilingual('metadata', 'メタデータ'),
+};
+
+function additionsOf({ later }: Finding): Bilingual | undefined {
+  const names = later?.verdict === 'unchanged' ? later.additions.map((one) => additionNames[one]) : [];
+  if (names.length === 0) return undefined;
+  return bilingual(
+    `added later: ${names.map(({ en }) => en).join(', ')}`,
+    `後から追加：${names.map(({ ja }) => ja).join('、')}`,
+  );
+}
+
+/** What speaks against the document that people see; null if it is the stamped one. */
+function documentFault(finding: Finding, hasGoodStamp: boolean): Outcome | null {
+  const [fault, { later }] = [faultOf(finding), finding];
+  if (later === undefined || later.verdict === 'unchanged') return fault;
+  if ('reason' in later) return { answer: later.verdict, reason: later.reason };
+  if (!hasGoodStamp) return outcomes.visibleSignature;
+  if (later.additions.includes('visibleField')) return fault ?? outcomes.fieldDraws;
+  return fault ?? (later.additions.includes('visibleStamp') ? outcomes.stampedVisibly : outcomes.signedLater);
+}
+
+const integrityOfFault: Partial<Record<RowAnswer, Integrity>> = {
+  altered: 'altered',
+  changed: 'changed',
+  visibleSignature: 'visibleSignature',
+  signedLater: 'visibleSignature',
+  cannotTell: 'cannotTell',
+  notShown: 'cannotTell',
+  unstampedBytes: 'cannotTell',
+};
+
+/** What the evidence holds against a token outranks the document's fault, and the lack of evidence does not. */
+function answerOf(fault: Outcome | null, clock: ClockVerdict | null): RowAnswer {
+  if (fault === null || clock === null) return (fault ?? clock ?? outcomes.noStamp).answer;
+  const isAgainst = fault.answer === 'signedLater' ? !isCovered(clock.answer) : speaksAgainst(clock);
+  return (isAgainst ? clock : fault).answer;
+}
+
+function integrityOf(fault: Outcome | null, clock: ClockVerdict | null): Integrity {
+  if (clock?.answer === 'altered') return 'altered';
+  if (fault !== null) return integrityOfFault[fault.answer] ?? 'unchecked';
+  return clock !== null && isCovered(clock.answer) ? 'unchanged' : 'matches';
+}
+
+const leads: Partial<Record<Integrity, Bilingual>> = {
+  unchanged: bilingual('unchanged', '変更はありません'),
+  matches: bilingual('the document matches its stamp', '文書はタイムスタンプと一致します'),
+  changed: bilingual('changed after the stamp', '付与後に変更されています'),
+};
+
+/** @param hasGoodStamp whether any stamp with a yes covers the document as it is now */
+export function rowOf(
+  document: string,
+  finding: Finding,
+  clock: ClockVerdict | null,
+  hasGoodStamp: boolean,
+): JudgedFinding {
+  const [stamp, fault] = [isStamp(finding) ? finding : undefined, documentFault(finding, hasGoodStamp)];
+  const integrity = integrityOf(fault, clock);
+  const remarks = [fault?.reason, finding.remark, clock?.reason, stamp && additionsOf(stamp)].filter(
+    (one) => one !== undefined,
+  );
+  const isDescribed = clock?.tsa != null && clock.certificateEnds !== undefined;
+  const carried = isDescribed
+    ? undefined
+    : stamp && carriedCertificates(stamp.token).find((one) => isNamed(stamp.token.signer, one));
+  const certificateEnds = clock?.certificateEnds ?? carried?.notAfter;
+  const row = {
+    file: finding.stampFile ?? document,
+    document: finding.stampFile === undefined ? null : document,
+    kind: stamp?.kind ?? null,
+    time: stamp?.time ?? null,
+    tsa: clock?.tsa ?? unitName(carried),
+    device: clock?.device ?? null,
+    knownAt: clock?.knownAt ?? null,
+    answer: answerOf(fault, clock),
+    reason: joinClauses(...[leads[integrity], ...remarks].filter((one) => one !== undefined)),
+    isExtended: stamp?.revisionEnd !== undefined,
+    integrity,
+    clock: clock?.answer ?? null,
+    isConfirmed: clock?.isConfirmed === true,
+    serial: stamp?.token.serial.toString(16) ?? null,
+    certificateEnds: certificateEnds === undefined ? null : taiFromDate(1000 * certificateEnds),
+    basis: clock?.basis ?? null,
+    recordedAt: clock?.recordedAt ?? null,
+    askAgainAt: clock?.askAgainAt ?? null,
+    awaitsDecision: clock?.awaitsDecision === true,
+    wrongClockReportedAt: clock?.wrongClockReportedAt ?? null,
+    isAccuracyDisproved: clock?.isAccuracyDisproved === true,
+    isAccuracyUnchecked: clock?.isAccuracyUnchecked === true,
+    missingLists: clock?.missingLists ?? null,
+    closed: clock?.closed ?? null,
+    contradiction: clock?.contradiction ?? null,
+    outsideDate: clock?.outsideDate ?? null,
+    taa: clock?.taa ?? null,
+    otherTaas: clock?.otherTaas ?? [],
+  };
+  return { row, remarks, isUnjudged: isUnjudged(finding, clock) };
+}

@@ -1,0 +1,106 @@
+/** A time-stamp that was found in a file, and the comparison of its imprint with the bytes that it should cover. */
+
+import { equalBytes } from '../../base/bytes.js';
+import type { TaiNs } from '../../base/time/types.js';
+import type { Bilingual } from '../../evidence/answer/text.js';
+import type { LaterRevisions } from './pdf/revisions.js';
+import { readToken, type TimeStampToken } from '../../evidence/time-stamp-token.js';
+import {
+  hashNameOf,
+  mlDsaNamedBy,
+  notJudged,
+  SHAKE_256,
+  tokenHashes,
+} from '../../evidence/token/algorithms.js';
+import { readTstInfo } from '../../evidence/token/tst-info.js';
+import { algorithmNotJudged, outcomeOfFault, outcomes } from './outcomes.js';
+import type { Fault, Outcome, StampKind } from './rows.js';
+import type { Content } from './source.js';
+import type { HashName } from '../../base/crypto.js';
+import { oids } from '../../base/oids.js';
+import { octetsOf, valuesOf, type SignerInfo } from './signatures/signed-data.js';
+
+export interface Imprint {
+  readonly hashOid: string;
+  readonly digest: Uint8Array;
+  /** SHAKE256 is judged only under an ML-DSA signature, for which RFC 9882 fixes its length. */
+  readonly isShakeOfMlDsa?: boolean;
+}
+
+/** The digest of the document among the signed attributes. @throws DerError */
+export const imprintOfSigner = ({ digestOid, algorithm, signed }: SignerInfo): Imprint => ({
+  hashOid: digestOid,
+  digest: octetsOf(valuesOf(signed, oids.messageDigest)[0]),
+  isShakeOfMlDsa: digestOid === SHAKE_256 && mlDsaNamedBy(algorithm.content) !== undefined,
+});
+
+/** Undefined if the hash function cannot be computed here. */
+export const hashOfImprint = ({ hashOid, isShakeOfMlDsa }: Imprint): HashName | undefined =>
+  isShakeOfMlDsa === true ? 'shake256' : hashNameOf(hashOid);
+
+export interface FoundStamp {
+  readonly kind: StampKind;
+  readonly bytes: Uint8Array;
+  readonly token: TimeStampToken;
+  readonly time: TaiNs;
+  /** Why the token is not shown to be for this document; null if it is. */
+  readonly fault: Fault | null;
+}
+
+interface Place {
+  /** The length of the PDF's revision that the stamp covers, if bytes follow it. */
+  readonly revisionEnd?: number | undefined;
+  /** What those bytes did. */
+  readonly later?: LaterRevisions;
+  /** The token file or detached signature in which it was found; absent if that was the document itself. */
+  readonly stampFile?: string;
+  /** A clause on how that file was matched with the document. */
+  readonly remark?: Bilingual | undefined;
+}
+
+export type Finding = (FoundStamp | Fault) & Place;
+
+/** A signature without a time-stamp. It dates nothing, and so gets no row, but it may show an edit. */
+export interface BareSignature extends Place {
+  readonly comparison: 'matches' | 'differs' | 'impossible';
+}
+
+export type Found = Finding | BareSignature;
+
+export const isBareSignature = (found: Found): found is BareSignature => 'comparison' in found;
+export const isFinding = (found: Found): found is Finding => !isBareSignature(found);
+
+export const isStamp = (finding: Finding): finding is Finding & FoundStamp => 'token' in finding;
+
+/** Why the finding is no stamp of this document; null if it is one. */
+export const faultOf = (finding: Finding): Fault | null => (isStamp(finding) ? finding.fault : finding);
+
+/** The bytes of the document, or why there are none to compare. */
+export type Subject = Content | Outcome;
+
+/** A hash function that is not judged can show a change, but not that there was none. */
+export async function compareDigest(
+  imprint: Imprint,
+  subject: Subject,
+  mismatch: Outcome = outcomes.documentChanged,
+): Promise<Fault | null> {
+  if ('answer' in subject) return subject;
+  const name = hashOfImprint(imprint);
+  if (name !== undefined && !equalBytes(imprint.digest, await subject.digest(name))) return mismatch;
+  return weakHash(imprint);
+}
+
+export const weakHash = ({ hashOid, isShakeOfMlDsa }: Imprint): Fault | null =>
+  hashOid in tokenHashes || isShakeOfMlDsa === true
+    ? null
+    : { ...algorithmNotJudged(notJudged(hashOid).notJudged), hidesNoEdit: hashNameOf(hashOid) !== undefined };
+
+export async function examineToken(
+  kind: StampKind,
+  bytes: Uint8Array,
+  compare: (imprint: Imprint) => Promise<Outcome | null>,
+): Promise<Finding> {
+  const token = readToken(bytes);
+  if ('fault' in token) return outcomeOfFault(token);
+  return { kind, bytes, token, time: token.time, fault: await compare(readTstInfo(token.info)) };
+}

@@ -1,0 +1,207 @@
+/** The results of a check as text, for the terminal, the report and the page alike. */
+
+import type { Language } from '../../base/language.js';
+import { safeText } from '../../base/safe-text.js';
+import { builtinLeapTable } from '../../base/time/leap-table.js';
+import type { TaiNs } from '../../base/time/types.js';
+import { answers, type AnswerWords } from '../../evidence/answer/messages.js';
+import { shownAnswer, type Shown } from '../../evidence/answer/plain-yes.js';
+import {
+  bilingual,
+  joinClauses,
+  wholeSecond,
+  type Bilingual,
+  type Tone,
+} from '../../evidence/answer/text.js';
+import { baseName, withoutExtension } from './names.js';
+import {
+  isCovered,
+  type CheckRow,
+  type DocumentResult,
+  type Integrity,
+  type RowAnswer,
+  type ShownTotals,
+  type Totals,
+} from './rows.js';
+
+/** From the least to the most grave. */
+export const headwords: Readonly<Record<Shown<RowAnswer>, readonly [AnswerWords['tone'], Bilingual]>> = {
+  signedLater: ['good', bilingual('Signed later', '後から署名')],
+  yes: answers.yes,
+  yesByAudits: answers.yesByAudits,
+  // The holder of a document knows nothing of interlocks.
+  yesWithoutInterlock: ['good', bilingual('Yes, by spot checks', 'はい（抜き取り検査）')],
+  provisional: answers.provisional,
+  noStamp: ['doubt', bilingual('No stamp', 'タイムスタンプなし')],
+  noEvidence: ['doubt', bilingual('No evidence', '証拠なし')],
+  notShown: answers.notShown,
+  notOpened: ['doubt', bilingual('Not opened', '未展開')],
+  unsupported: ['doubt', bilingual('Not supported', '未対応')],
+  contentMissing: ['doubt', bilingual('No document', '文書なし')],
+  unreadable: ['doubt', bilingual('Unreadable', '読み取り不可')],
+  unstampedBytes: ['doubt', bilingual('Unstamped bytes', '追記あり')],
+  cannotTell: ['doubt', bilingual('Cannot tell', '判別不能')],
+  visibleSignature: ['doubt', bilingual('Visible signature added', '可視署名の追加あり')],
+  inDoubt: answers.inDoubt,
+  no: answers.no,
+  changed: ['bad', bilingual('Changed after the stamp', '付与後に変更あり')],
+  altered: answers.altered,
+};
+
+const gravity = Object.keys(headwords) as readonly Shown<RowAnswer>[];
+
+export const gravestFirst = (a: RowAnswer, b: RowAnswer): number => gravity.indexOf(b) - gravity.indexOf(a);
+
+export const integrityWords: Readonly<Record<Integrity, readonly [AnswerWords['tone'], Bilingual]>> = {
+  unchanged: ['good', bilingual('Unchanged', '変更なし')],
+  matches: ['doubt', bilingual('Matches its stamp', 'タイムスタンプと一致')],
+  changed: headwords.changed,
+  visibleSignature: headwords.visibleSignature,
+  altered: headwords.altered,
+  cannotTell: headwords.cannotTell,
+  unchecked: ['doubt', bilingual('Not checked', '未検証')],
+};
+
+/** The titles of the columns that `rowCells` fills, in English and Japanese. */
+export const columnTitles: readonly Bilingual[] = [
+  bilingual('File', 'ファイル'),
+  bilingual('Time', '時刻'),
+  bilingual('TSA', 'TSA'),
+  bilingual('Answer', '判定'),
+  bilingual('Reason', '理由'),
+];
+
+/** The sentence for a table of results that says what `checkDocuments` does not judge. */
+export const notJudgedNote = bilingual(
+  'Not judged: who signed a document, and whether a certificate was revoked.',
+  '署名者が誰であるか、証明書が失効していないかは判定しません。',
+);
+
+export const timeText = (time: TaiNs): Bilingual => wholeSecond(time, builtinLeapTable);
+
+/** A token that is named after its document is shown by its extension alone. */
+function stampFileText({ file, document }: CheckRow): string {
+  const stem = withoutExtension(file);
+  return document !== null && [document, withoutExtension(document)].includes(stem)
+    ? file.slice(stem.length)
+    : baseName(file);
+}
+
+/** In the order of `columnTitles`. A detached stamp is shown as its document with its own extension: `invoice.xml (.tsr)`. */
+export function rowCells(row: CheckRow, language: Language): readonly string[] {
+  const { file, document, time, tsa, answer } = row;
+  return [
+    document === null ? file : `${document} (${stampFileText(row)})`,
+    time === null ? '-' : timeText(time)[language],
+    tsa ?? '-',
+    headwords[answer][1][language],
+    row.reason[language],
+  ].map(safeText);
+}
+
+/** The titles of the columns that `documentCells` fills. */
+export const documentTitles = (withTaa: boolean): readonly Bilingual[] => [
+  bilingual('File', 'ファイル'),
+  bilingual('Document', '文書の状態'),
+  bilingual('Clock right?', '時計は正確か'),
+  bilingual('TSA', 'TSA'),
+  bilingual('Certificate ends', '証明書の期限'),
+  ...(withTaa ? [bilingual('TAA', 'TAA')] : []),
+  bilingual('Reason', '理由'),
+];
+
+export interface Cell {
+  /** The answers with which the cell begins. Pages colour them. */
+  readonly answers: readonly (readonly [Tone, string])[];
+  /** With the space, comma or colon that joins it to them. */
+  readonly text: string;
+}
+
+export const cellText = ({ answers, text }: Cell): string =>
+  answers.map(([, word]) => word).join('; ') + text;
+
+function integrityDetail({ integrity, time }: DocumentResult): Bilingual | undefined {
+  if (time === null) return undefined;
+  const { en, ja } = timeText(time);
+  if (integrity === 'unchanged') return bilingual(` since ${en}`, ` ${ja}以降`);
+  if (integrity === 'matches') return bilingual(`, which claims ${en}`, ` 記載の時刻は ${ja}`);
+  return integrity === 'changed' ? bilingual(` of ${en}`, ` 付与は ${ja}`) : undefined;
+}
+
+export const isExpired = (
+  { certificateEnds }: Pick<DocumentResult, 'certificateEnds'>,
+  now: TaiNs,
+): boolean => certificateEnds !== null && certificateEnds < now;
+
+export const expired = ['doubt', bilingual('Expired', '期限切れ')] as const;
+export const warned = ['doubt', bilingual('Warning', '警告')] as const;
+
+/** Empty without warnings. */
+export const warningsText = ({ warnings }: DocumentResult): Bilingual =>
+  joinClauses(...warnings.map(({ text }) => text));
+
+/** The line of one document. Its result is the answer about the clock if the document matches its stamp, and otherwise its state. */
+export function documentCells(
+  result: DocumentResult,
+  language: Language,
+  now: TaiNs,
+  withTaa = false,
+): readonly Cell[] {
+  const { file, answer, integrity, tsa, certificateEnds, reason, rows } = result;
+  const cell = (text: string, ...words: readonly (readonly [Tone, Bilingual])[]): Cell => ({
+    answers: words.map(([tone, word]) => [tone, word[language]]),
+    text: safeText(text),
+  });
+  const beside = [...new Set(rows.filter(({ document }) => document !== null).map(stampFileText))];
+  const isMatching = integrity === 'unchanged' || integrity === 'matches';
+  // Where the document itself fails, the clock of a later stamp may be the cause.
+  const shown = [result, ...(isMatching ? [] : rows)].map((one) => shownAnswer(one.clock, one.isConfirmed));
+  const clocks = [...new Set(shown)].filter((one) => one !== null);
+  // A right clock must not make a failing document look good.
+  const clockWord = (one: Shown<RowAnswer>): readonly [Tone, Bilingual] =>
+    headwords[one][0] === 'good' && !isCovered(answer) ? ['plain', headwords[one][1]] : headwords[one];
+  const lastDay = certificateEnds === null ? '-' : timeText(certificateEnds)[language].replace(/ .*/, '');
+  return [
+    cell(beside.length === 0 ? file : `${file} (${beside.join(', ')})`),
+    cell(
+      integrityDetail(result)?.[language] ?? '',
+      isMatching ? integrityWords[integrity] : headwords[answer],
+    ),
+    clocks.length === 0 || integrity === 'altered' ? cell('-') : cell('', ...clocks.map(clockWord)),
+    cell(tsa ?? '-'),
+    isExpired(result, now) ? cell(` ${lastDay}`, expired) : cell(lastDay),
+    ...(withTaa ? [cell(result.taa?.name ?? '-')] : []),
+    result.warnings.length === 0
+      ? cell(reason[language])
+      : cell(bilingual(': ', '：')[language] + joinClauses(warningsText(result), reason)[language], warned),
+  ];
+}
+
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/** Sums up a check of documents in one line, in English and Japanese. */
+export const totalsText = (totals: Totals, fileCount: number): Bilingual =>
+  totalsAfter(bilingual(counted(fileCount, 'file'), `${fileCount} ファイル`), totals);
+
+/** The word of a result where no question stands before it, which はい would need. */
+export function resultWord(answer: Shown<RowAnswer>): Bilingual {
+  const { en, ja } = headwords[answer][1];
+  return bilingual(en, ja.replace('はい', '問題なし'));
+}
+
+/** The answers that occur, from the least to the most grave. */
+export const countsOf = (totals: ShownTotals): readonly (readonly [Shown<RowAnswer>, number])[] =>
+  gravity.flatMap((answer) => (totals[answer] === undefined ? [] : [[answer, totals[answer]] as const]));
+
+export function totalsAfter(subject: Bilingual, totals: ShownTotals): Bilingual {
+  const counts = countsOf(totals).map(([answer, count]) => {
+    const { en, ja } = resultWord(answer);
+    return bilingual(`${count} ${en}`, `${ja} ${count} 件`);
+  });
+  const parts =
+    counts.length > 0 ? counts : [bilingual('no stamps to show', '該当するタイムスタンプはありません')];
+  return bilingual(
+    `${subject.en}: ${parts.map(({ en }) => en).join('; ')}.`,
+    `${subject.ja}：${parts.map(({ ja }) => ja).join('、')}。`,
+  );
+}

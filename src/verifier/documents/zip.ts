@@ -1,0 +1,173 @@
+/** Lists the files in a ZIP file (PKWARE's APPNOTE 6.3, with ZIP64). Each is unpacked in memory when it is opened, and never written. */
+
+import { equalBytes } from '../../base/bytes.js';
+import { inflate } from '../../base/inflate.js';
+import { LimitError, ZIP_LIMITS } from './limits.js';
+import { decodeName, isSkippedName } from './names.js';
+import {
+  bytesSource,
+  readBetween,
+  ReadError,
+  withOpenFile,
+  type ByteSource,
+  type DocumentFile,
+} from './source.js';
+
+/** The signature of each kind of record, and the length of its fixed part. */
+const LOCAL = { signature: 0x04034b50, length: 30 };
+const CENTRAL = { signature: 0x02014b50, length: 46 };
+const END = { signature: 0x06054b50, length: 22 };
+const END_64 = { signature: 0x06064b50, length: 56 };
+const LOCATOR_64 = { signature: 0x07064b50, length: 20 };
+const MAX_COMMENT = 0xffff;
+/** A field with this value has its real one in the extra field of ZIP64. */
+const IN_EXTRA = 0xffffffff;
+/** The identifiers of extra fields. */
+const [ZIP_64, UNICODE_PATH] = [0x0001, 0x7075];
+const [STORED, DEFLATED] = [0, 8];
+
+interface Entry {
+  readonly name: Uint8Array;
+  readonly extra: Uint8Array;
+  readonly isEncrypted: boolean;
+  readonly method: number;
+  readonly crc: number;
+  readonly size: number;
+  readonly packedSize: number;
+  readonly offset: number;
+}
+
+const damaged = (): ReadError => new ReadError('the ZIP file is damaged or incomplete');
+
+/** Little-endian. @throws ReadError */
+function numberAt(bytes: Uint8Array, at: number, length: 2 | 4 | 8): number {
+  if (at < 0 || at + length > bytes.length) throw damaged();
+  return bytes.subarray(at, at + length).reduceRight((value, byte) => value * 256 + byte, 0);
+}
+
+const isRecord = (bytes: Uint8Array, at: number, { signature, length }: typeof END): boolean =>
+  at >= 0 && at + length <= bytes.length && numberAt(bytes, at, 4) === signature;
+
+/** Their names continue that of the ZIP file, as if it were a folder. @throws ReadError, LimitError */
+export async function filesInZip(zip: DocumentFile): Promise<readonly DocumentFile[]> {
+  const entries = await withOpenFile(zip, async (source) => readEntries(await readDirectory(source)));
+  if (
+    entries.reduce((sum, { size, packedSize }) => sum + Math.max(size, packedSize), 0) > ZIP_LIMITS.totalBytes
+  )
+    throw new LimitError(`${ZIP_LIMITS.totalBytes / 1e9} GB in a ZIP file`);
+  return entries.flatMap((entry) => {
+    // Only after decoding, because the second byte of 表 or ソ in Shift_JIS is that of a backslash.
+    const name = `${zip.name}/${nameOf(entry).replaceAll('\\', '/')}`;
+    const open = (): Promise<ByteSource> =>
+      withOpenFile(zip, (source) => unpack(source, entry)).then(bytesSource);
+    return name.endsWith('/') && entry.size === 0 ? [] : [{ name, open }];
+  });
+}
+
+/** APPNOTE §4.6.9: an extra field may give the name in UTF-8. Its checksum shows whether a program has renamed the file since. */
+function nameOf({ name, extra }: Entry): string {
+  const [plain, field] = [decodeName(name), extraField(extra, UNICODE_PATH)];
+  if (field.length <= 5 || field[0] !== 1 || numberAt(field, 1, 4) !== crc32(name)) return plain;
+  const unicode = new TextDecoder().decode(field.subarray(5));
+  // Many programs ignore the field, so it must not hide a file that they unpack as a document.
+  const hidesFile = isSkippedName(unicode) && !isSkippedName(plain);
+  return hidesFile || unicode.includes('\ufffd') ? plain : unicode;
+}
+
+async function readDirectory(source: ByteSource): Promise<Uint8Array> {
+  const tail = await readBetween(
+    source,
+    source.size - MAX_COMMENT - END.length - LOCATOR_64.length,
+    source.size,
+  );
+  const at = tail.findLastIndex((_, i) => isRecord(tail, i, END));
+  if (at === -1) throw damaged();
+  let [length, start, end] = [
+    numberAt(tail, at + 12, 4),
+    numberAt(tail, at + 16, 4),
+    source.size - tail.length + at,
+  ];
+  if (isRecord(tail, at - LOCATOR_64.length, LOCATOR_64)) {
+    end = numberAt(tail, at - LOCATOR_64.length + 8, 8);
+    const record = await readBetween(source, end, end + END_64.length);
+    if (!isRecord(record, 0, END_64)) throw damaged();
+    [length, start] = [numberAt(record, 40, 8), numberAt(record, 48, 8)];
+  }
+  // Programs differ in whether they find the directory by its start or by its end, and all must see the same files.
+  if (start + length !== end) throw damaged();
+  if (length > ZIP_LIMITS.directoryBytes)
+    throw new LimitError(`${ZIP_LIMITS.directoryBytes / 1e6} MB of names in a ZIP file`);
+  return readBetween(source, start, end);
+}
+
+function readEntries(directory: Uint8Array): readonly Entry[] {
+  const entries: Entry[] = [];
+  for (let at = 0; at < directory.length;) {
+    if (!isRecord(directory, at, CENTRAL)) throw damaged();
+    if (entries.length === ZIP_LIMITS.entries)
+      throw new LimitError(`${ZIP_LIMITS.entries} files in a ZIP file`);
+    const field = (offset: number, length: 2 | 4): number => numberAt(directory, at + offset, length);
+    const nameEnd = at + CENTRAL.length + field(28, 2);
+    const extra = directory.subarray(nameEnd, nameEnd + field(30, 2));
+    let widened = 0;
+    const wideField = (offset: number): number =>
+      field(offset, 4) === IN_EXTRA
+        ? numberAt(extraField(extra, ZIP_64), 8 * widened++, 8)
+        : field(offset, 4);
+    entries.push({
+      name: directory.subarray(at + CENTRAL.length, nameEnd),
+      extra,
+      isEncrypted: (field(8, 2) & 1) === 1,
+      method: field(10, 2),
+      crc: field(16, 4),
+      // These three are read in the order of the extra field.
+      size: wideField(24),
+      packedSize: wideField(20),
+      offset: wideField(42),
+    });
+    at = nameEnd + field(30, 2) + field(32, 2);
+    if (at > directory.length) throw damaged();
+  }
+  return entries;
+}
+
+/** A missing field is an empty one. */
+function extraField(extra: Uint8Array, id: number): Uint8Array {
+  for (let at = 0; at + 4 <= extra.length;) {
+    const end = at + 4 + numberAt(extra, at + 2, 2);
+    if (numberAt(extra, at, 2) === id) return extra.subarray(at + 4, end);
+    at = end;
+  }
+  return extra.subarray(0, 0);
+}
+
+async function unpack(
+  source: ByteSource,
+  { name, isEncrypted, method, crc, size, packedSize, offset }: Entry,
+): Promise<Uint8Array> {
+  const refusal = (cause: string): ReadError => new ReadError(`${cause}; unpack the ZIP file first`);
+  if (isEncrypted) throw refusal('it has a password');
+  if (method !== STORED && method !== DEFLATED) throw refusal('it is not compressed with Deflate');
+  if (Math.max(size, packedSize) > ZIP_LIMITS.entryBytes)
+    throw refusal(`it is larger than ${ZIP_LIMITS.entryBytes / 1e6} MB`);
+  const header = await readBetween(source, offset, offset + LOCAL.length + name.length);
+  if (!isRecord(header, 0, LOCAL) || !equalBytes(header.subarray(LOCAL.length), name)) throw damaged();
+  const start = offset + LOCAL.length + numberAt(header, 26, 2) + numberAt(header, 28, 2);
+  const packed = await readBetween(source, start, start + packedSize);
+  const bytes = method === STORED ? packed : inflate(packed, size);
+  // Without the checksum, a damaged download would be reported as an altered document.
+  if (typeof bytes === 'string' || bytes.length !== size || crc32(bytes) !== crc) throw damaged();
+  return bytes;
+}
+
+const crcTable = Int32Array.from({ length: 256 }, (_, value) => {
+  for (let bit = 0; bit < 8; bit++) value = (value >>> 1) ^ (value & 1 ? 0xedb88320 : 0);
+  return value;
+});
+
+function crc32(bytes: Uint8Array): number {
+  let crc = -1;
+  for (let i = 0; i < bytes.length; i++)
+    crc = (crc >>> 8) ^ (crcTable[(crc ^ (bytes[i] as number)) & 0xff] as number);
+  return ~crc >>> 0;
+}

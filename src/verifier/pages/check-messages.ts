@@ -1,0 +1,207 @@
+/** The messages of the page that checks time-stamped documents. */
+
+import { hexOf } from '../../base/bytes.js';
+import { safeText } from '../../base/safe-text.js';
+import type { TaiNs } from '../../base/time/types.js';
+import {
+  bilingual,
+  joinSentences,
+  untranslated,
+  type Bilingual,
+  type Section,
+} from '../../evidence/answer/text.js';
+import { MAX_DOUBTS_AGE } from '../../evidence/answer/findings.js';
+import type { EvidenceSummary } from '../../evidence/coverage/judge.js';
+import { abridged } from '../documents/record.js';
+import { counted, timeText } from '../documents/table.js';
+import type { VerifiedGenesis } from '../../evidence/genesis.js';
+import { reportTitle } from './check-report.js';
+import type { Headline } from './markup.js';
+import { closingLines } from '../../evidence/answer/closing-messages.js';
+
+export const checkWords = {
+  title: bilingual('Check time-stamped documents', 'タイムスタンプ付き文書の検証'),
+  reportTitle,
+  about: bilingual(
+    'This page works without a network. Your files stay on this computer.',
+    'このページはネットワークなしで動作します。ファイルがこの端末の外に送られることはありません。',
+  ),
+  aboutLists: bilingual(
+    'Your files stay on this computer. This page uses the network only when you ask it to.',
+    'ファイルがこの端末の外に送られることはありません。通信は、取得のボタンを押したときにだけ行います。',
+  ),
+  drop: bilingual(
+    'Drop documents, folders or ZIP files here, with their proof files (.proof) and stamp files (.tsr, .tst, .p7s) if they have any. Other evidence from the TAA works too.',
+    '文書、フォルダ、ZIP ファイルをここにドロップしてください。証明ファイル（.proof）やタイムスタンプのファイル（.tsr、.tst、.p7s）があれば添えてください。TAA から受け取ったほかの証拠も検証できます。',
+  ),
+  choose: bilingual('Choose files', 'ファイルを選択'),
+  chooseFolder: bilingual('Choose a folder', 'フォルダを選択'),
+  from: bilingual('First day (UTC, optional)', '開始日（日本時間、任意）'),
+  until: bilingual('Last day (UTC, optional)', '終了日（日本時間、任意）'),
+  at: bilingual('Moment (optional)', '調べる時点（任意）'),
+  atHint: bilingual(
+    'For example 2026-11-24 21:00:00 JST. Without a zone it is UTC.',
+    '例: 2026-11-24 21:00:00 JST。タイムゾーンを省くと UTC です。',
+  ),
+  published: bilingual('Fingerprint of the TAA (optional)', 'TAA の識別値（任意）'),
+  publishedHint: bilingual(
+    'Take it from the TAA, not from whoever gave you the files. For several TAAs, type each one.',
+    'ファイルの提供者からではなく、TAA の公表資料から転記してください。TAA が複数あれば、すべて入力します。',
+  ),
+  confirmed: bilingual('Demand confirmed stamps', '確認済みのタイムスタンプを要求'),
+  confirmedHint: bilingual(
+    'A document is then dated by its earliest stamp with a plain Yes. “Yes, by audits” is not enough.',
+    '「はい（監査による）」などは採用せず、最も早い確認済みのタイムスタンプを文書の日付とします。',
+  ),
+  outside: bilingual('Demand an outside date (optional)', '外部による日付の証明を要求（任意）'),
+  outsideHint: bilingual(
+    'Choose the root certificates of the TAA’s outside time-stamping services, not those of the documents’ TSA. A Yes then needs their time-stamp within two days.',
+    '文書の TSA ではなく、TAA が利用する外部のタイムスタンプサービスのルート証明書を選択します。「はい」には、そのサービスによる 2 日以内のタイムスタンプが必要になります。',
+  ),
+  verify: bilingual('Verify', '検証する'),
+  files: bilingual('Your files', '選択したファイル'),
+  remove: bilingual('Remove', '外す'),
+  save: bilingual('Save as CSV', 'CSV で保存'),
+  print: bilingual('Print the report', '報告書を印刷'),
+  clear: bilingual('Start again', '選択を解除'),
+  fetchLists: bilingual('Fetch the lists', '一覧を取得'),
+} as const;
+
+/** @param state `onDisk` if the page was saved, and so has no server to ask */
+export function listsRequest(names: readonly string[], state: 'new' | 'asked' | 'onDisk'): Bilingual {
+  const listed = abridged(names);
+  return joinSentences(
+    bilingual(
+      `This TSA puts every stamp on an hourly list. Your stamps need ${counted(names.length, 'list')}: ${listed}.`,
+      `この TSA は、すべてのタイムスタンプを 1 時間ごとの一覧に記録しています。検証には ${names.length} 個の一覧が必要です（${listed}）。`,
+    ),
+    state === 'asked'
+      ? bilingual(
+          'The server did not give them. A list is published some days after its hour.',
+          'サーバから取得できませんでした。一覧の公開には数日かかります。',
+        )
+      : null,
+    state === 'onDisk'
+      ? bilingual(
+          'Download them from the folder where this page is published, and add them here.',
+          'このページの公開元のフォルダからダウンロードして、ここに追加してください。',
+        )
+      : bilingual(
+          'Fetching them shows the server of this page the hours of your stamps. Your files and their names are not sent.',
+          '取得すると、タイムスタンプの時間帯がこのページのサーバに伝わります。ファイルやその名前は送信されません。',
+        ),
+  );
+}
+
+export const headlines = {
+  waiting: {
+    tone: 'plain',
+    title: bilingual('No files yet', 'ファイルが選択されていません'),
+    lead: bilingual(
+      'For each document, this page says whether it is unchanged and since when, and whether the clock of its time-stamping service (TSA) was right.',
+      '文書ごとに、いつから変更されていないかと、タイムスタンプの発行元（TSA）の時計が正確だったかを判定します。',
+    ),
+  },
+  wrongPeriod: {
+    tone: 'doubt',
+    title: bilingual('The period ends before it begins', '終了日が開始日より前です'),
+    lead: bilingual('Correct or clear one of the two days.', 'どちらかの日付を直すか、消してください。'),
+  },
+  folderRefused: {
+    tone: 'doubt',
+    title: bilingual(
+      'The browser does not open this dropped folder',
+      'ドロップされたフォルダをブラウザが開けません',
+    ),
+    lead: bilingual(
+      'Use the button “Choose a folder” instead.',
+      '「フォルダを選択」ボタンを使ってください。',
+    ),
+  },
+  damaged: {
+    tone: 'bad',
+    title: bilingual('The evidence in this page does not verify', 'このページに含まれる証拠を検証できません'),
+    lead: bilingual(
+      'The page was damaged or altered. Get it again from the TAA.',
+      'ページが破損または改変されています。TAA から入手し直してください。',
+    ),
+  },
+  failed: {
+    tone: 'doubt',
+    title: bilingual('This page has failed', 'このページでエラーが発生しました'),
+    lead: bilingual(
+      'That says nothing about your files. Check them with taactl check or taactl cert verify.',
+      'ファイルの真偽とは関係ありません。taactl check か taactl cert verify で検証してください。',
+    ),
+  },
+} as const satisfies Record<string, Headline>;
+
+export const progressHeadline = (done: number, total: number): Headline => ({
+  tone: 'plain',
+  title: bilingual('Checking …', '検証しています…'),
+  lead: bilingual(`${done} of ${total} files`, `${total} ファイル中 ${done} ファイル`),
+});
+
+function spanText({ span }: EvidenceSummary): Bilingual {
+  if (span === null)
+    return bilingual(
+      'None yet. A time-stamp is covered within four days.',
+      'まだありません。タイムスタンプは 4 日以内に対象になります。',
+    );
+  const [from, to] = [timeText(span.earliest), timeText(span.latest)];
+  return bilingual(`${from.en} to ${to.en}`, `${from.ja} から ${to.ja} まで`);
+}
+
+export function evidenceSection(evidence: EvidenceSummary, now: TaiNs, isBuiltIn = false): Section {
+  const { tsa, device, knownAt, closed } = evidence;
+  const isOld = closed === undefined && now - knownAt > MAX_DOUBTS_AGE;
+  const old = bilingual(
+    '(more than seven days ago; get it again)',
+    '（7 日以上前です。入手し直してください）',
+  );
+  return {
+    heading: isBuiltIn
+      ? bilingual('The evidence in this page', 'このページに含まれる証拠')
+      : bilingual('Evidence that you added', '追加された証拠'),
+    lines: [
+      { label: untranslated('TSA'), text: untranslated(safeText(tsa ?? '-')), exact: device },
+      { label: bilingual('Published days', '公開済みの期間'), text: spanText(evidence) },
+      {
+        label: bilingual('Faults and thefts as known on', '異常や盗難の情報の基準時点'),
+        text: joinSentences(timeText(knownAt), isOld ? old : null),
+        tone: isOld ? 'doubt' : 'plain',
+      },
+      ...closingLines(closed),
+    ],
+  };
+}
+
+export function taaSection(geneses: readonly VerifiedGenesis[]): Section {
+  const names = [...new Set(geneses.map(({ genesis }) => genesis.clusterId))];
+  const isOne = geneses.length === 1;
+  return {
+    heading: bilingual(`The ${isOne ? 'TAA' : 'TAAs'} of this page`, 'このページの TAA'),
+    lines: [
+      {
+        label: untranslated('TAA'),
+        text: bilingual(
+          `This page trusts only ${names.join(' and ')}, which ${names.length === 1 ? 'measures' : 'measure'} the clocks of TSAs. Take the page from there, not from whoever gave you the documents.`,
+          `このページは、TSA の時計を測定している ${names.join(' と ')} だけを信頼します。ページは、文書の提供者からではなく TAA から入手してください。`,
+        ),
+      },
+      ...geneses.map(({ genesis, hash }) => ({
+        label: bilingual('Fingerprint', '識別値'),
+        text: untranslated(isOne ? '' : genesis.clusterId),
+        exact: hexOf(hash),
+      })),
+    ],
+  };
+}
+
+/** For a page without a genesis, which needs one more file than the others. */
+export const needsGenesis = bilingual(
+  'For the clock, it needs the proof file and the file “genesis” of the TAA.',
+  '時計の判定には、証明ファイルと、TAA のファイル「genesis」が必要です。',
+);
+
+export const moreFiles = (count: number): Bilingual => bilingual(`and ${count} more`, `ほか ${count} 個`);

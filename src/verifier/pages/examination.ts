@@ -1,0 +1,367 @@
+/**
+ * Decides what the files that a visitor gave to the page ask, and answers for certificates and moments with the same calls as
+ * `taactl cert verify`. No flags say which file is which, so each is recognised by its contents.
+ */
+
+import { withoutArmour } from '../../base/base64.js';
+import { bytesOf, equalBytes, hexOf } from '../../base/bytes.js';
+import { orNull } from '../../base/cbor-reader.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import type { CheckOptions } from '../documents/check.js';
+import { demandConfirmed } from '../documents/confirmed.js';
+import { readInstant } from '../../platform/files/written-instant.js';
+import { WrittenValueError } from '../../platform/files/written-value.js';
+import { builtinLeapTable, taiFromDate } from '../../base/time/leap-table.js';
+import type { TaiNs } from '../../base/time/types.js';
+import {
+  trustOfGenesis,
+  verifyCertificateBundle,
+  type VerifiedBundle,
+} from '../../evidence/certificate/bundle.js';
+import { answerOfRefusal } from '../../evidence/answer/answer.js';
+import { judgeCertificate, type JudgedCertificate } from '../../evidence/answer/certificate.js';
+import { parseTypedMoment } from '../../evidence/answer/leap-seconds.js';
+import type { Refusal } from '../../evidence/answer/refusal-messages.js';
+import {
+  isBracket,
+  isSignedData,
+  isSupplement,
+  kindOfEvidence,
+  looksLikeToken,
+} from '../../evidence/file-kinds.js';
+import {
+  decodeSignedGenesis,
+  GenesisError,
+  verifyGenesis,
+  type VerifiedGenesis,
+} from '../../evidence/genesis.js';
+import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '../../evidence/moment/index.js';
+import { decodeReceipt } from '../../evidence/log/receipt.js';
+import type { OutsideEvidence } from '../../evidence/answer/anchor-messages.js';
+import { readAnchorsFile } from '../../evidence/moment/anchors.js';
+import { verdictOfMoment, type TokenVerdict } from '../../evidence/answer/token-verdict.js';
+import type { PoolOptions } from '../../evidence/proof/pool.js';
+import { distinctGeneses, TaaPools } from '../../evidence/proof/taa-pools.js';
+import { readToken, readUnitCertificate } from '../../evidence/time-stamp-token.js';
+import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
+
+export type FileKind =
+  | 'genesis'
+  | 'receipt'
+  | 'bracket'
+  | 'supplement'
+  | 'doubts'
+  | 'proof'
+  | 'evidence'
+  | 'lists'
+  | 'document'
+  | 'anchors'
+  | 'roots'
+  | 'certificate'
+  | 'token'
+  | 'status'
+  | 'unknown'
+  | 'tooLarge'
+  | 'unreadable';
+
+export interface GivenFile {
+  readonly kind: FileKind;
+  readonly bytes: Uint8Array;
+}
+
+/** What the maker of the page put into it. */
+export interface BuiltIn {
+  /** One or several. If there is any, the page trusts no other. */
+  readonly genesis?: Uint8Array | readonly Uint8Array[] | undefined;
+  /** The evidence file of one TSA. */
+  readonly evidence?: Uint8Array | undefined;
+}
+
+export const genesesIn = (builtIn: BuiltIn | undefined): readonly Uint8Array[] =>
+  [builtIn?.genesis ?? []].flat();
+
+export interface VerifyRequest extends PoolOptions, Pick<CheckOptions, 'confirmed'> {
+  readonly builtIn?: BuiltIn;
+  readonly files: readonly GivenFile[];
+  /** A moment as it was typed; empty for none. */
+  readonly at: string;
+  /** The fingerprints that the TAAs published, as they were typed; empty for none. */
+  readonly published: string;
+}
+
+/** What the visitor must add, remove or correct. It is no verdict on the evidence. */
+export type InputProblem =
+  | 'knownFiles'
+  | 'evidence'
+  | 'genesis'
+  | 'ownGenesis'
+  | 'fingerprints'
+  | 'moment'
+  | 'document'
+  | 'oneKind'
+  | 'oneQuestion'
+  | 'oneOfEach'
+  | 'readableMoment'
+  | 'readableHash'
+  | 'readableRoots'
+  | 'proofForOutsideDate'
+  | 'tokenForConfirmed';
+
+export interface TrustedGenesis extends VerifiedGenesis {
+  /** Null if the genesis only came with the other files. */
+  readonly pinnedBy: 'typedHash' | 'page' | 'pageOfSeveral' | null;
+}
+
+export type VerifyOutcome =
+  | { readonly is: 'lacking'; readonly lack: InputProblem }
+  | ({ readonly is: 'refused' } & Refusal)
+  /** The caller checks the documents, which takes asynchronous reads. Without a genesis it finds only changes. */
+  | { readonly is: 'documents'; readonly trusted: readonly TrustedGenesis[] }
+  /** A token that coverage statements or several TAAs decide, or that lacks a demanded confirmation, so that there are no audits to show. */
+  | {
+      readonly is: 'token';
+      readonly trusted: TrustedGenesis;
+      readonly genTime: TaiNs;
+      readonly verdict: TokenVerdict | null;
+    }
+  | { readonly is: 'status'; readonly trusted: TrustedGenesis; readonly status: VerifiedStatus }
+  | { readonly is: 'certificate'; readonly trusted: TrustedGenesis; readonly judged: JudgedCertificate }
+  | {
+      readonly is: 'moment';
+      readonly trusted: TrustedGenesis;
+      readonly judged: JudgedMoment;
+      readonly audit: VerifiedBundle | null;
+      readonly outside: OutsideEvidence;
+    };
+
+export function recognise(file: Uint8Array): GivenFile {
+  if (isGenesis(file)) return { kind: 'genesis', bytes: file };
+  if (isStatusFile(file)) return { kind: 'status', bytes: file };
+  const bytes = withoutArmour(file);
+  if (isBracket(bytes)) return { kind: 'bracket', bytes };
+  if (isSupplement(bytes)) return { kind: 'supplement', bytes };
+  if (orNull(() => decodeReceipt(bytes)) !== null) return { kind: 'receipt', bytes };
+  if (isDoubtsFile(bytes)) return { kind: 'doubts', bytes };
+  const kind = kindOfEvidence(bytes);
+  if (kind !== null) return { kind, bytes };
+  if (readAnchorsFile(bytes) !== null) return { kind: 'anchors', bytes };
+  if (certificatesIn(file).length > 0) return { kind: 'roots', bytes: file };
+  if (looksLikeToken(file)) return { kind: 'token', bytes: file };
+  return { kind: isSignedData(bytes) ? 'certificate' : 'unknown', bytes };
+}
+
+/** The X.509 certificates of a PEM file, or the one of a DER file. */
+export function certificatesIn(file: Uint8Array): readonly Uint8Array[] {
+  const blocks = new TextDecoder().decode(file).match(/-----BEGIN CERTIFICATE-----[^-]+-----END/g);
+  const all = blocks?.map((block) => withoutArmour(bytesOf(block))) ?? [file];
+  return all.filter((der) => readUnitCertificate(der) !== null);
+}
+
+function isGenesis(bytes: Uint8Array): boolean {
+  try {
+    decodeSignedGenesis(bytes);
+    return true;
+  } catch (error) {
+    if (error instanceof GenesisError) return false;
+    throw error;
+  }
+}
+
+const lacking = (lack: InputProblem): VerifyOutcome => ({ is: 'lacking', lack });
+
+const refused = (refusal: Refusal): VerifyOutcome => ({ ...refusal, is: 'refused' });
+
+const filesOf = ({ files }: VerifyRequest, ...kinds: readonly FileKind[]): readonly Uint8Array[] =>
+  files.filter(({ kind }) => kinds.includes(kind)).map(({ bytes }) => bytes);
+
+const hasKind = (files: readonly GivenFile[], ...kinds: readonly FileKind[]): boolean =>
+  files.some(({ kind }) => kinds.includes(kind));
+
+/** Whether the files ask about a certificate, a moment or a status. */
+const hasAudits = (files: readonly GivenFile[]): boolean =>
+  hasKind(files, 'receipt', 'bracket', 'supplement', 'certificate', 'status', 'anchors');
+
+/** A PDF or a signature passes for a token, so that beside a bracket the visitor learns why it is none. */
+export const isDocument = ({ kind, bytes }: GivenFile): boolean =>
+  kind === 'document' || (kind === 'token' && 'fault' in readToken(bytes));
+
+/** What the visitor asks about. With evidence for documents, the audits among them are only what `taactl cert get` left there. */
+export function subjectOf({
+  files,
+  builtIn,
+}: Pick<VerifyRequest, 'files' | 'builtIn'>): 'documents' | 'token' | 'audits' {
+  const [hasProof, hasOwnEvidence] = [hasKind(files, 'proof', 'evidence'), builtIn?.evidence !== undefined];
+  if (files.some(isDocument) && (hasProof || hasOwnEvidence || !hasAudits(files))) return 'documents';
+  return hasProof || (hasOwnEvidence && !hasAudits(files)) ? 'token' : 'audits';
+}
+
+function examineDocuments(request: VerifyRequest): VerifyOutcome {
+  const hasGenesis = genesesIn(request.builtIn).length > 0 || hasKind(request.files, 'genesis');
+  if (!hasGenesis && !hasKind(request.files, 'proof', 'evidence')) return { is: 'documents', trusted: [] };
+  const trusted = trustOf(request);
+  return 'is' in trusted ? trusted : { is: 'documents', trusted };
+}
+
+function examineToken(request: VerifyRequest, now: TaiNs): VerifyOutcome {
+  if (hasKind(request.files, 'unreadable', 'unknown', 'tooLarge')) return lacking('knownFiles');
+  if (hasAudits(request.files) || hasKind(request.files, 'roots')) return lacking('oneKind');
+  const trusted = trustOf(request);
+  if ('is' in trusted) return trusted;
+  const pools = new TaaPools(trusted, nodeVerifier, now, request);
+  for (const file of [
+    request.builtIn?.evidence,
+    ...filesOf(request, 'proof', 'evidence', 'lists', 'doubts'),
+  ]) {
+    const refusal = file && pools.add(file).refusal;
+    if (refusal) return refused({ codes: [refusal.code], message: refusal.message });
+  }
+  const [token, second] = filesOf(request, 'token');
+  return token === undefined || second !== undefined || request.at.trim() !== ''
+    ? lacking('document')
+    : examineProvenToken(token, pools, trusted);
+}
+
+function examineProvenToken(bytes: Uint8Array, pools: TaaPools, taas: TrustedGeneses): VerifyOutcome {
+  const token = readToken(bytes);
+  if ('fault' in token) return lacking('document');
+  const verdict = pools.judge(token);
+  const trusted = taas.find(({ hash }) => hexOf(hash) === verdict?.taa?.hash) ?? taas[0];
+  const judged = taas.length === 1 ? (pools.all[0]?.pool.judgeMoment(bytes) ?? null) : null;
+  if (judged === null) return { is: 'token', trusted, genTime: token.time, verdict };
+  return judged.ok
+    ? { is: 'moment', trusted, judged, audit: null, outside: { anchors: null, roots: null } }
+    : refused(judged);
+}
+
+/** Never throws, whatever the files hold. */
+export function examine(request: VerifyRequest, now: TaiNs = taiFromDate(Date.now())): VerifyOutcome {
+  const outcome = examineSubject(request, now);
+  return request.confirmed === true ? withConfirmation(outcome, request) : outcome;
+}
+
+/** While the box is ticked, no green answer may stand for anything but a confirmed token. */
+function withConfirmation(outcome: VerifyOutcome, request: VerifyRequest): VerifyOutcome {
+  if (outcome.is === 'token')
+    return { ...outcome, verdict: outcome.verdict && demandConfirmed(outcome.verdict) };
+  if (outcome.is === 'lacking' || outcome.is === 'refused' || outcome.is === 'documents') return outcome;
+  const [token] = filesOf(request, 'token').map(readToken);
+  if (outcome.is !== 'moment' || token === undefined || 'fault' in token) return lacking('tokenForConfirmed');
+  const verdict = demandConfirmed(verdictOfMoment(outcome.judged));
+  return verdict.lacksConfirmation
+    ? { is: 'token', trusted: outcome.trusted, genTime: token.time, verdict }
+    : outcome;
+}
+
+function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
+  if (request.outsideDateRoots?.length === 0) return lacking('readableRoots');
+  const subject = subjectOf(request);
+  if (subject === 'documents') return examineDocuments(request);
+  if (subject === 'token') return examineToken(request, now);
+  const count = (...kinds: readonly FileKind[]): number => filesOf(request, ...kinds).length;
+  const audits = count('receipt', 'bracket', 'supplement', 'certificate');
+  // An unrecognised file may be the one that the visitor meant, and a yes for the other files would seem to apply to it.
+  if (count('document', 'unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
+  if (audits + count('status') === 0) return lacking('evidence');
+  if (request.outsideDateRoots !== undefined) return lacking('proofForOutsideDate');
+  const isCrowded = count('status') > 0 && audits + count('token', 'doubts', 'lists', 'anchors', 'roots') > 0;
+  if (isCrowded || (['certificate', 'token', 'status'] as const).some((kind) => count(kind) > 1))
+    return lacking('oneOfEach');
+  const trusted = trustOf(request);
+  if ('is' in trusted) return trusted;
+  // These files are all of one TAA, and every other TAA refuses them.
+  const outcomes = trusted.map((one) => examineUnder(request, one));
+  const rankOf = (outcome: VerifyOutcome): number =>
+    outcome.is !== 'refused' ? 0 : answerOfRefusal(outcome.codes) === null ? 2 : 1;
+  return outcomes.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
+}
+
+function examineUnder(request: VerifyRequest, trusted: TrustedGenesis): VerifyOutcome {
+  const [statusFile] = filesOf(request, 'status');
+  if (statusFile === undefined) return examineAudits(request, trusted);
+  const status = verifyStatus(statusFile, trusted);
+  return status.ok ? { is: 'status', trusted, status } : refused({ ...status, codes: ['STATUS_NOT_SIGNED'] });
+}
+
+type TrustedGeneses = readonly [TrustedGenesis, ...TrustedGenesis[]];
+
+/**
+ * A forger can put a genesis among the documents, and nothing shows which of two files the visitor got from a TAA. So of several geneses,
+ * each needs its typed fingerprint.
+ */
+function trustOf(request: VerifyRequest): TrustedGeneses | VerifyOutcome {
+  const published = request.published
+    .normalize('NFKC')
+    .toLowerCase()
+    .replace(/[\s:,;、-]/g, '');
+  const typed: readonly string[] = published.match(/[0-9a-f]{64}/g) ?? [];
+  const verified = (files: readonly Uint8Array[]) =>
+    distinctGeneses(files.map((file) => verifyGenesis(file, nodeVerifier)));
+  try {
+    const own = verified(genesesIn(request.builtIn));
+    const all = distinctGeneses([...own, ...verified(filesOf(request, 'genesis'))]);
+    const [[first, ...further], hashes] = [all, all.map(({ hash }) => hexOf(hash))];
+    if (first === undefined) return lacking('genesis');
+    if (typed.join('') !== published) return lacking('readableHash');
+    if (own.length > 0 && all.length > own.length) return lacking('ownGenesis');
+    if (own.length === 0 && all.length > 1 && !hashes.every((hash) => typed.includes(hash)))
+      return lacking('fingerprints');
+    if (typed.length > 0 && !typed.includes(hexOf(first.hash)))
+      return refused({ codes: ['OTHER_GENESIS'], message: `its hash is ${hexOf(first.hash)}` });
+    // The visitor means a further TAA, which could object.
+    if (!typed.every((hash) => hashes.includes(hash))) return lacking('genesis');
+    const byPage = own.length === 0 ? null : own.length === 1 ? 'page' : 'pageOfSeveral';
+    const pinnedBy = typed.length > 0 ? 'typedHash' : byPage;
+    return [{ ...first, pinnedBy }, ...further.map((one): TrustedGenesis => ({ ...one, pinnedBy }))];
+  } catch (error) {
+    if (error instanceof GenesisError) return refused({ codes: [error.code], message: error.message });
+    throw error;
+  }
+}
+
+function readAskedMoment(request: VerifyRequest): Asked | VerifyOutcome | null {
+  const [token] = filesOf(request, 'token');
+  if (request.at.trim() === '') return token === undefined ? null : { token };
+  if (token !== undefined) return lacking('oneQuestion');
+  try {
+    return parseTypedMoment(request.at, (text) => readInstant(text, builtinLeapTable));
+  } catch (error) {
+    if (error instanceof WrittenValueError) return lacking('readableMoment');
+    throw error;
+  }
+}
+
+function examineAudits(request: VerifyRequest, trusted: TrustedGenesis): VerifyOutcome {
+  const asked = readAskedMoment(request);
+  if (asked !== null && 'is' in asked) return asked;
+  const [certificate = null] = filesOf(request, 'certificate');
+  const receipts = filesOf(request, 'receipt');
+  const evidence = filesOf(request, 'receipt', 'bracket', 'supplement');
+  const doubts = filesOf(request, 'doubts');
+  const trust = trustOfGenesis(trusted.genesis);
+  const isOne = evidence.length <= 1 && evidence.length === receipts.length;
+  const isOwn = (receipt: Uint8Array): boolean =>
+    certificate !== null && equalBytes(decodeReceipt(receipt).certificate, certificate);
+  // A certificate that is given is always verified itself, also beside other evidence.
+  const audit =
+    isOne || certificate !== null
+      ? verifyCertificateBundle(certificate, receipts.find(isOwn) ?? receipts[0] ?? null, trust, nodeVerifier)
+      : null;
+  if (audit?.ok === false) return refused(audit);
+  if (asked === null) {
+    if (!isOne || audit === null || filesOf(request, 'anchors', 'roots').length > 0) return lacking('moment');
+    const judged = judgeCertificate(audit, doubts, trust, nodeVerifier);
+    return judged.ok ? { is: 'certificate', trusted, judged } : refused(judged);
+  }
+  const judged = judgeMoment(
+    [...evidence, ...doubts, ...filesOf(request, 'lists')],
+    asked,
+    trust,
+    nodeVerifier,
+  );
+  const [anchors, roots] = [filesOf(request, 'anchors'), filesOf(request, 'roots')];
+  const outside = {
+    anchors: anchors.length === 0 ? null : anchors.flatMap((file) => readAnchorsFile(file) ?? []),
+    roots: roots.length === 0 ? null : roots.flatMap(certificatesIn),
+  };
+  return judged.ok ? { is: 'moment', trusted, judged, audit, outside } : refused(judged);
+}

@@ -1,0 +1,53 @@
+/** The files that a visitor gives to the page. They may be thousands of large documents, so only what may be evidence is read here. */
+
+import { equalBytes, latin1Of } from '../../base/bytes.js';
+import { baseName, isEvidenceName, isSkippedName } from '../documents/names.js';
+import { unlessUnreadable } from '../documents/outcomes.js';
+import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
+import { MAX_PROOF_BYTES } from '../../evidence/proof/file.js';
+import { certificatesIn, recognise, type FileKind, type GivenFile } from './examination.js';
+
+/** The same limit as `taactl` sets for a genesis and for evidence. */
+const MAX_FILE_BYTES = 10_000_000;
+/** Enough to recognise a PDF or a ZIP file, whatever its size. */
+const HEAD_BYTES = 1_024;
+
+export type PageFile = DocumentFile & GivenFile;
+
+const withoutBytes = (kind: FileKind): GivenFile => ({ kind, bytes: new Uint8Array(0) });
+
+export const isInFolder = ({ name }: DocumentFile): boolean => name.includes('/');
+
+/** Never throws. A folder is checked as a whole, so of its files only a genesis is sought. */
+export async function readGivenFile(file: DocumentFile): Promise<PageFile> {
+  const { name } = file;
+  if (isInFolder(file) && !/genesis/i.test(baseName(name))) return { ...file, ...withoutBytes('document') };
+  const read =
+    (await unlessUnreadable(withOpenFile(file, (source) => recogniseIn(name, source)))) ??
+    withoutBytes('unreadable');
+  const isForeign = ['unknown', 'tooLarge', 'unreadable'].includes(read.kind) && !isSkippedName(name);
+  return { ...file, ...(isForeign ? withoutBytes('document') : read) };
+}
+
+async function recogniseIn(name: string, source: ByteSource): Promise<GivenFile> {
+  const head = await readBetween(source, 0, HEAD_BYTES);
+  if (['%PDF-', 'PK\x03\x04'].some((start) => latin1Of(head).startsWith(start))) return recognise(head);
+  return source.size > (isEvidenceName(name) ? MAX_PROOF_BYTES : MAX_FILE_BYTES)
+    ? withoutBytes('tooLarge')
+    : recognise(await source.read(0, source.size));
+}
+
+/** The certificates in the files that were chosen for an outside date. Empty if one of them has none, so that no file is silently ignored. */
+export async function readRoots(files: readonly DocumentFile[]): Promise<readonly Uint8Array[]> {
+  const read = await Promise.all(files.map(readGivenFile));
+  return read.every(({ kind }) => kind === 'roots') ? read.flatMap(({ bytes }) => certificatesIn(bytes)) : [];
+}
+
+/** A file that is given again replaces itself, and a certificate or a status counts once under whatever name. */
+export function withFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
+  const all = [...new Map([...files, ...added].map((file) => [file.name, file])).values()];
+  const single = all.filter(({ kind }) => ['certificate', 'receipt', 'status'].includes(kind));
+  const isRepeated = (file: PageFile): boolean =>
+    single.includes(file) && single.find(({ bytes }) => equalBytes(bytes, file.bytes)) !== file;
+  return all.filter((file) => !isRepeated(file)).sort((a, b) => (a.name < b.name ? -1 : 1));
+}

@@ -1,0 +1,140 @@
+/** Messages that explain to a lay reader why the page cannot answer yet. */
+
+import { bilingual, type Bilingual } from '../../evidence/answer/text.js';
+import type { FileKind, InputProblem } from './examination.js';
+
+export const kindWords: Readonly<Record<FileKind, Bilingual>> = {
+  genesis: bilingual('Genesis', 'ジェネシス'),
+  receipt: bilingual('Receipt', '受領証'),
+  bracket: bilingual('Bracket', 'ブラケット'),
+  supplement: bilingual('Supplement', '補足ファイル'),
+  doubts: bilingual('Doubts file', '疑義ファイル'),
+  proof: bilingual('Proof file', '証明ファイル'),
+  evidence: bilingual('Evidence file', '証拠ファイル'),
+  lists: bilingual('Lists of tokens', 'トークンの一覧'),
+  document: bilingual('Document', '文書'),
+  anchors: bilingual('Anchors file', 'アンカーファイル'),
+  roots: bilingual('Root certificates', 'ルート証明書'),
+  certificate: bilingual('Certificate', '時刻差証明書'),
+  token: bilingual('Time-stamp token', 'タイムスタンプトークン'),
+  status: bilingual('Status of a TAA', 'TAA の稼働状況'),
+  unknown: bilingual('Not recognised', '種類を判別できません'),
+  tooLarge: bilingual('Larger than 10 MB', '10 MB を超えています'),
+  unreadable: bilingual('Cannot be read', '読み込めません'),
+};
+
+export const inputProblemMessages: Readonly<
+  Record<InputProblem, readonly [title: Bilingual, remedy: Bilingual]>
+> = {
+  readableRoots: [
+    bilingual('The file of roots holds no certificate', 'ルート証明書のファイルに証明書がありません'),
+    bilingual(
+      'For an outside date, choose the root certificates of the outside time-stamping services, in PEM or DER.',
+      '外部による日付の証明には、外部のタイムスタンプサービスのルート証明書（PEM または DER）を選択してください。',
+    ),
+  ],
+  proofForOutsideDate: [
+    bilingual(
+      'These files cannot meet the demand for an outside date',
+      'これらのファイルでは、外部による日付の証明を確認できません',
+    ),
+    bilingual(
+      'Give the document with its proof file, or start again without the demand.',
+      '文書とその証明ファイルを指定するか、選択を解除して、証明を要求せずにやり直してください。',
+    ),
+  ],
+  tokenForConfirmed: [
+    bilingual(
+      'Only a time-stamp can be confirmed',
+      '確認済みかどうかを判定できるのは、タイムスタンプだけです',
+    ),
+    bilingual(
+      'Add the document or its time-stamp token, or clear the box “Demand confirmed stamps”.',
+      '文書かそのタイムスタンプトークンを追加するか、「確認済みのタイムスタンプを要求」のチェックを外してください。',
+    ),
+  ],
+  knownFiles: [
+    bilingual('A file is not understood', '扱えないファイルがあります'),
+    bilingual(
+      'The marked file is damaged, of a newer version, or no evidence of a TAA. Remove it to verify the others. If it is a document, add its proof file.',
+      '印の付いたファイルは、破損しているか、新しい版の形式であるか、TAA の証拠ではありません。一覧から外すと、残りを検証します。文書の場合は、その証明ファイルを追加してください。',
+    ),
+  ],
+  evidence: [
+    bilingual('Nothing to verify yet', '検証するものがまだありません'),
+    bilingual(
+      'Add the document with its proof file, or the evidence that you got from the TAA.',
+      '文書とその証明ファイル、または TAA から受け取った証拠を追加してください。',
+    ),
+  ],
+  genesis: [
+    bilingual('The genesis is missing', 'ジェネシスがありません'),
+    bilingual(
+      'Add the file “genesis”, which names the keys of the TAA. Take it from the TAA, not from whoever gave you the documents.',
+      'TAA の鍵が記載されたファイル「genesis」を追加してください。文書の提供者からではなく、TAA から入手してください。',
+    ),
+  ],
+  ownGenesis: [
+    bilingual('This page trusts another TAA', 'このページが信頼する TAA とは別のものです'),
+    bilingual(
+      'The genesis file that you added is not that of the TAA of this page. Remove it, or use the page of its TAA.',
+      '追加されたジェネシスは、このページの TAA のものではありません。一覧から外すか、その TAA のページを使ってください。',
+    ),
+  ],
+  fingerprints: [
+    bilingual('Type the fingerprint of each TAA', 'TAA ごとに識別値を入力してください'),
+    bilingual(
+      'Your files hold more than one genesis, and anybody can make one. Type the fingerprint that each TAA publishes, with a space between them, or remove the genesis that you do not know.',
+      'ジェネシスが複数あります。ジェネシスは誰でも作成できるため、各 TAA が公表している識別値を、空白で区切ってすべて入力してください。心当たりのないジェネシスは、一覧から外してください。',
+    ),
+  ],
+  moment: [
+    bilingual('Which moment?', '時点を指定してください'),
+    bilingual(
+      'This evidence answers for a moment. Add the time-stamp token, or type the moment.',
+      'この証拠は、ある時点についての判定に使います。タイムスタンプトークンを追加するか、時点を入力してください。',
+    ),
+  ],
+  document: [
+    bilingual('Which document?', '文書を指定してください'),
+    bilingual(
+      'Add the time-stamped document, or one time-stamp token.',
+      'タイムスタンプ付きの文書か、タイムスタンプトークンを 1 つ追加してください。',
+    ),
+  ],
+  oneKind: [
+    bilingual('These files do not go together', 'この組み合わせは検証できません'),
+    bilingual(
+      'A proof file holds all that is needed. Verify the other evidence without it.',
+      '証明ファイルには、必要な証拠がすべて入っています。ほかの証拠は、証明ファイルを外して検証してください。',
+    ),
+  ],
+  oneQuestion: [
+    bilingual('A token or a moment, not both', 'トークンと時点は、どちらか一方です'),
+    bilingual(
+      'A token says itself when it was made. Remove it, or clear the moment.',
+      'トークンには作成時刻が含まれています。トークンを外すか、時点の入力を消してください。',
+    ),
+  ],
+  oneOfEach: [
+    bilingual('Too many files', 'ファイルが多すぎます'),
+    bilingual(
+      'Give at most one certificate and one token; and a status with the genesis alone.',
+      '時刻差証明書とトークンは、それぞれ 1 つまでです。稼働状況は、ジェネシスとだけ組み合わせてください。',
+    ),
+  ],
+  readableMoment: [
+    bilingual('The moment is not understood', '時点を解釈できません'),
+    bilingual(
+      'Write a date that exists, the year first: 2026-11-24 21:00:00 JST. Without a zone it is UTC.',
+      '実在する日時を、2026-11-24 21:00:00 JST のように年から書いてください。タイムゾーンを省くと UTC とみなします。',
+    ),
+  ],
+  readableHash: [
+    bilingual('The fingerprint is not understood', '識別値を解釈できません'),
+    bilingual(
+      'Each fingerprint has 64 characters: digits, and letters from a to f.',
+      '識別値は、数字と a〜f からなる 64 文字です。',
+    ),
+  ],
+};

@@ -1,0 +1,50 @@
+/** Elements as data, so that a page and a saved report show the same. A string in them only ever becomes text. */
+
+import type { Language } from '../../base/language.js';
+import { escapeHtml } from '../../base/safe-text.js';
+import type { Line, Presentation, Section, Tone } from '../../evidence/answer/text.js';
+import { toneMarks } from './page-messages.js';
+
+export interface Tag {
+  readonly name: string;
+  readonly attributes: Readonly<Record<string, string>>;
+  readonly children: readonly Markup[];
+}
+
+export type Markup = string | Tag;
+
+export const tag = (
+  name: string,
+  attributes: Tag['attributes'],
+  ...children: readonly (Markup | readonly Markup[])[]
+): Tag => ({
+  name,
+  attributes,
+  children: children.flat(),
+});
+
+export function htmlOf(markup: Markup): string {
+  if (typeof markup === 'string') return escapeHtml(markup);
+  const attributes = Object.entries(markup.attributes).map(
+    ([key, value]) => ` ${key}="${escapeHtml(value)}"`,
+  );
+  return `<${markup.name}${attributes.join('')}>${markup.children.map(htmlOf).join('')}</${markup.name}>`;
+}
+
+const mark = (tone: Tone): readonly Tag[] =>
+  tone === 'plain' ? [] : [tag('span', { class: 'mark', 'aria-hidden': 'true' }, toneMarks[tone])];
+
+export type Headline = Omit<Presentation, 'sections'>;
+
+export const headlineMarkup = ({ tone, title, lead }: Headline, language: Language): readonly Tag[] => [
+  ...mark(tone),
+  tag('div', {}, tag('h2', {}, title[language]), tag('p', {}, lead[language])),
+];
+
+export function sectionMarkup({ heading, lines }: Section, language: Language): Tag {
+  const lineMarkup = ({ label, text, tone = 'plain', exact }: Line): Tag => {
+    const words = tag('span', {}, text[language], exact === undefined ? [] : tag('code', {}, exact));
+    return tag('div', {}, tag('dt', {}, label[language]), tag('dd', { class: tone }, mark(tone), words));
+  };
+  return tag('section', {}, tag('h3', {}, heading[language]), tag('dl', {}, lines.map(lineMarkup)));
+}

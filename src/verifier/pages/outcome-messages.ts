@@ -1,0 +1,278 @@
+/** Turns a verification outcome into text: the answer first, then the evidence for it. */
+
+import { hexOf } from '../../base/bytes.js';
+import { taiNs, type TaiNs } from '../../base/time/types.js';
+import type { VerifiedBundle } from '../../evidence/certificate/bundle.js';
+import type { RecoveredBoundary } from '../../evidence/members/membership-chain.js';
+import type { TimeAuditStatement } from '../../evidence/certificate/statement.js';
+import {
+  instant,
+  bidiIsolate,
+  joinSentences,
+  length,
+  laboratoryCaveat,
+  bilingual,
+  untranslated,
+  type Presentation,
+  type Line,
+  type Bilingual,
+  type Section,
+} from '../../evidence/answer/text.js';
+import { describeOutsideEvidence } from '../../evidence/answer/anchor-messages.js';
+import { methodLine } from '../../evidence/answer/token-audit-messages.js';
+import type { JudgedCertificate } from '../../evidence/answer/certificate.js';
+import { leapTableOf } from '../../evidence/answer/leap-seconds.js';
+import type { Refusal } from '../../evidence/answer/refusal-messages.js';
+import {
+  describeCertificate,
+  describeMoment,
+  describeRefusal,
+  type AnswerWords,
+} from '../../evidence/answer/messages.js';
+import { inHolderTerms } from '../documents/holder-terms.js';
+import { outcomes } from '../documents/outcomes.js';
+import { shownAnswer } from '../../evidence/answer/plain-yes.js';
+import { headwords, timeText } from '../documents/table.js';
+import type { VerifyOutcome, TrustedGenesis } from './examination.js';
+import { inputProblemMessages } from './input-messages.js';
+import { statusAnswer } from './status-messages.js';
+
+export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
+  switch (finding.is) {
+    case 'lacking': {
+      const [title, lead] = inputProblemMessages[finding.lack];
+      return { tone: 'plain', title, lead, sections: [] };
+    }
+    case 'refused':
+      return refusalOf(finding);
+    case 'documents':
+      return {
+        tone: 'plain',
+        title: bilingual('Checking …', '検証しています…'),
+        lead: untranslated(''),
+        sections: [],
+      };
+    case 'token':
+      return withGenesisCaveat(tokenAnswer(finding), finding.trusted);
+    case 'status':
+      return withGenesisCaveat(statusAnswer(finding.status, now), finding.trusted, false);
+    case 'certificate':
+      return withGenesisCaveat(certificateAnswer(finding.judged), finding.trusted);
+    case 'moment':
+      return withGenesisCaveat(momentAnswer(finding), finding.trusted);
+  }
+}
+
+export function refusalOf(refusal: Refusal): Presentation {
+  const { codes, message } = refusal;
+  const { tone, title } = describeRefusal(refusal);
+  const detail = {
+    label: bilingual('In detail', '詳細（英語）'),
+    text: untranslated(bidiIsolate(message)),
+    exact: codes.join(' '),
+  };
+  return {
+    tone,
+    title,
+    lead: untranslated(''),
+    sections: [{ heading: bilingual('For an expert', '専門家向けの情報'), lines: [detail] }],
+  };
+}
+
+const fingerprintSources = {
+  typedHash: bilingual('It is the one that you typed.', '入力された値と一致します。'),
+  page: bilingual('This page trusts this TAA only.', 'このページは、この TAA だけを信頼します。'),
+  pageOfSeveral: bilingual('This page trusts this TAA.', 'このページは、この TAA を信頼します。'),
+  files: bilingual(
+    'Anybody can make a genesis file. Compare this fingerprint with the one that the TAA publishes:',
+    'ジェネシスは誰でも作成できます。次の識別値を、TAA の公表値と照合してください。',
+  ),
+} as const;
+
+/** Adds the caveat that anybody can create a genesis and evidence under it. Every answer gets it; one about evidence has it in its lead. */
+function withGenesisCaveat(
+  answer: Presentation,
+  { genesis, hash, pinnedBy }: TrustedGenesis,
+  isEvidence = true,
+): Presentation {
+  const ofHash: Line = {
+    label: bilingual('Fingerprint', '識別値'),
+    tone: pinnedBy === null ? 'doubt' : 'good',
+    text: fingerprintSources[pinnedBy ?? 'files'],
+    exact: hexOf(hash),
+  };
+  const condition = bilingual(
+    'All this holds if the fingerprint of the TAA, below, is the published one.',
+    'いずれも、下記の TAA の識別値が、公表されたものと一致することが前提です。',
+  );
+  const lines = [{ label: untranslated('TAA'), text: untranslated(genesis.clusterId) }, ofHash];
+  return {
+    ...answer,
+    lead: joinSentences(
+      answer.lead,
+      isEvidence && pinnedBy === null ? condition : null,
+      genesis.lab ? laboratoryCaveat : null,
+    ),
+    sections: [...answer.sections, { heading: bilingual('Where trust starts', '信頼の起点'), lines }],
+  };
+}
+
+const verdictMessages = {
+  pass: bilingual('the audit was passed', '監査は合格です'),
+  fail: bilingual('the audit FAILED', '監査は不合格です'),
+  inconclusive: bilingual('the audit decided nothing', '監査は判定不能です'),
+} as const;
+
+const toPresentation = (
+  { tone, title, scope, lines }: AnswerWords,
+  audits: readonly VerifiedBundle[],
+): Presentation => ({
+  tone,
+  title,
+  lead: scope ?? untranslated(''),
+  sections: [{ heading: bilingual('The answer', '判定'), lines }, ...audits.map(auditSection)],
+});
+
+function certificateAnswer(judged: JudgedCertificate): Presentation {
+  const shown = toPresentation(describeCertificate(judged), [judged.audit]);
+  const hint = bilingual(
+    'It proves one measurement. To ask about another moment, type it, or add a time-stamp token.',
+    '証明されるのは 1 回の測定です。別の時点について調べるには、時点を入力するか、タイムスタンプトークンを追加してください。',
+  );
+  return { ...shown, lead: joinSentences(shown.lead, hint) };
+}
+
+function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' }>): Presentation {
+  const found = verdict ?? outcomes.noEvidence;
+  const [tone, word] = headwords[shownAnswer(found.answer, verdict?.isConfirmed)];
+  const reason = inHolderTerms(found.reason);
+  const lines = [
+    { label: bilingual('Time in the token', 'トークンに記載の時刻'), text: instant(genTime) },
+    { label: untranslated('TSA'), text: untranslated(bidiIsolate(verdict?.tsa ?? '-')) },
+    ...(verdict?.knownAt == null
+      ? []
+      : [{ label: bilingual('As known on', '情報の基準時点'), text: timeText(verdict.knownAt) }]),
+  ];
+  return {
+    tone,
+    title: bilingual(`${word.en}: ${reason.en}.`, `${word.ja}：${reason.ja}。`),
+    lead: bilingual(
+      'This is about the token alone. Add its document to check that too.',
+      'トークンだけについての判定です。文書も検証するには、追加してください。',
+    ),
+    sections: [{ heading: bilingual('The answer', '判定'), lines }],
+  };
+}
+
+function momentAnswer({
+  judged,
+  audit: given,
+  outside,
+}: Extract<VerifyOutcome, { is: 'moment' }>): Presentation {
+  const words = describeMoment(judged);
+  const { inForce, before, after } = judged;
+  const audits = new Map(
+    [given, inForce, before, after].filter((one) => one !== null).map((one) => [one.statement.sequence, one]),
+  );
+  return toPresentation(
+    { ...words, lines: [...words.lines, ...describeOutsideEvidence(judged, outside).lines] },
+    [...audits].sort(([a], [b]) => a - b).map(([, audit]) => audit),
+  );
+}
+
+function auditSection({ statement, checkpoint, lines, recoveries }: VerifiedBundle): Section {
+  const { sequence, audited, auditor, measuredAt, result, limits, source, validity, verdict } = statement;
+  const leapTable = leapTableOf([statement]);
+  const at = instant(taiNs((measuredAt.earliest + measuredAt.latest) / 2n), leapTable);
+  const [from, to] = [instant(validity.from.tai, leapTable), instant(validity.to.tai, leapTable)];
+  const [low, high, limit] = [length(result.low, true), length(result.high, true), length(limits.offset)];
+  const [scale, site, signers] = [
+    bidiIsolate(source.name),
+    bidiIsolate(auditor.site),
+    lines.plain.join(', '),
+  ];
+  const named = audited.distinguishedName === null ? '' : ` (${bidiIsolate(audited.distinguishedName)})`;
+  return {
+    heading: bilingual(`Audit ${sequence}`, `監査 ${sequence}`),
+    lines: [
+      { label: bilingual('Device', '機器'), text: untranslated(`${bidiIsolate(audited.device)}${named}`) },
+      {
+        label: bilingual('Measured', '測定'),
+        text: bilingual(
+          `${at.en}, by node ${auditor.node} at ${site}.`,
+          `${at.ja}、拠点 ${site} のノード ${auditor.node} による。`,
+        ),
+      },
+      {
+        label: bilingual('Result', '結果'),
+        tone: verdict === 'pass' ? 'good' : 'bad',
+        text: bilingual(
+          `The clock of the TSA differed from ${scale} by between ${low} and ${high}. The limit is ±${limit}: ${verdictMessages[verdict].en}.`,
+          `TSA の時計と ${scale} との差は ${low} から ${high} の間でした。許容差は ±${limit} で、${verdictMessages[verdict].ja}。`,
+        ),
+      },
+      ...(statement.tokenAudit ? [methodLine(statement.tokenAudit, statement.legs.tsaMinusTaa.samples)] : []),
+      { label: bilingual('The clock that measured', '測定に使った時計'), text: confirmationOf(statement) },
+      {
+        label: bilingual('Evidence', '証拠の有効期間'),
+        text: bilingual(`From ${from.en} until ${to.en}.`, `${from.ja}から ${to.ja}まで。`),
+      },
+      {
+        label: bilingual('Log', 'ログ'),
+        text: bilingual(
+          `It is among the ${checkpoint.size} records that these nodes have signed: ${signers}.`,
+          `ノード ${signers} が署名した ${checkpoint.size} 件の記録に含まれています。`,
+        ),
+      },
+      ...recoveries.map(recoveryLine),
+    ],
+  };
+}
+
+const confirmations = {
+  reference: bilingual(
+    'A later sample of the reference confirmed it.',
+    'その後の基準時刻源のサンプルで確認されました。',
+  ),
+  peers: bilingual(
+    'Two later rounds among the nodes confirmed it.',
+    'その後 2 回のノード間の比較で確認されました。',
+  ),
+  agree: bilingual('A majority of the nodes agreed with it.', '過半数のノードと一致しました。'),
+  disagree: bilingual('The other nodes disagreed with it.', 'ほかのノードと一致しませんでした。'),
+  unknown: bilingual(
+    'Too few other nodes answered to compare it.',
+    '応答したノードが少なく、比較できませんでした。',
+  ),
+  unmonitored: bilingual('No monitor source was heard.', '監視用時刻源からの応答はありませんでした。'),
+  none: bilingual(
+    'No monitor source contradicted the reference.',
+    '基準時刻源と矛盾する監視用時刻源はありませんでした。',
+  ),
+  suspected: bilingual(
+    'A monitor source found the reference wrong.',
+    '監視用時刻源の 1 つが、基準時刻源の誤りを示しました。',
+  ),
+  confirmed: bilingual(
+    'The monitor sources found the reference wrong.',
+    '複数の監視用時刻源が、基準時刻源の誤りを示しました。',
+  ),
+} as const;
+
+const confirmationOf = ({ clock, confirmation }: TimeAuditStatement): Bilingual =>
+  confirmation === null
+    ? bilingual('What confirmed it is not stated.', '確認方法は記載されていません。')
+    : joinSentences(
+        confirmations[confirmation.by],
+        confirmations[confirmation.peers],
+        confirmations[clock.unmonitored ? 'unmonitored' : confirmation.anomaly],
+      );
+
+export const recoveryLine = ({ node, reason, orderedBy, allowedBy }: RecoveredBoundary): Line => ({
+  label: bilingual('Recovery', '復旧'),
+  tone: 'doubt',
+  text: bilingual(
+    `Before this, most nodes were lost and ${node} went on alone: ${bidiIsolate(reason)}. ${orderedBy} ordered it, with the keys of ${allowedBy.join(', ')}. What only the lost nodes held is not in this log.`,
+    `これより前に過半数のノードが失われ、${node} が単独で継続しました（${bidiIsolate(reason)}）。${orderedBy} が ${allowedBy.join(', ')} の鍵とともに指示したものです。失われたノードだけが持っていた記録は、このログにありません。`,
+  ),
+});

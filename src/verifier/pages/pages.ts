@@ -1,0 +1,132 @@
+/** Builds the public pages as self-contained HTML files, whose content security policy forbids network access, except for lists of tokens. */
+
+import { readFileSync } from 'node:fs';
+import { toBase64 } from '../../base/base64.js';
+import { bytesOf } from '../../base/bytes.js';
+import { sha256 } from '../../base/crypto.js';
+import type { Language } from '../../base/language.js';
+import { packageVersion } from '../../platform/program/version.js';
+import { joinSentences } from '../../evidence/answer/text.js';
+import type { CheckRecord } from '../documents/record.js';
+import { checkWords } from './check-messages.js';
+import { reportMarkup, reportTitle, resultHeadline } from './check-report.js';
+import { genesesIn, type BuiltIn } from './examination.js';
+import { headlineMarkup, htmlOf, tag } from './markup.js';
+import { statusWords } from './page-messages.js';
+import { statusSentences } from './status-messages.js';
+import type { PublicStatus } from './status.js';
+
+const readBundle = (name: string): string =>
+  readFileSync(new URL(`bundles/${name}`, import.meta.url), 'utf8');
+
+const cspHash = (text: string): string => `'sha256-${toBase64(sha256(bytesOf(text)))}'`;
+
+const needsScript =
+  '<noscript><div><p>Allow this page to run its script.</p><p lang="ja">このページのスクリプトの実行を許可してください。</p></div></noscript>';
+const answer = '<div id="verdict" role="status"></div>\n<div id="sections"></div>';
+
+const head = (language: Language, title: string, policy: string, style: string): string => `<!DOCTYPE html>
+<html lang="${language}">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta name="viewport" content="width=device-width">
+<title>${title}</title>
+<style>${style}</style>
+</head>`;
+
+/** @param body markup from this file; external data may be included only as Base64 */
+function page(title: string, scriptName: string, about: string, body: string, mayFetch = false): string {
+  const [script, style] = [readBundle(scriptName), readBundle('page.css')];
+  const policy = `default-src 'none'; ${mayFetch ? "connect-src 'self'; " : ''}script-src ${cspHash(script)}; style-src ${cspHash(style)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;
+  return `${head('en', title, policy, style)}
+<body>
+<header>
+<h1 data-words="title">${title}</h1>
+<nav><a href="#en" lang="en">English</a> <a href="#ja" lang="ja">日本語</a></nav>
+${about}
+</header>
+${body}
+<script type="module">${script}</script>
+</body>
+</html>
+`;
+}
+
+/**
+ * @param signed the signed status file
+ * @param genesis the signed genesis file
+ */
+export function statusPage(status: PublicStatus, signed: string, genesis: Uint8Array): string {
+  const [state, age] = statusSentences(status);
+  const rest = joinSentences(age, statusWords.unchecked);
+  const plain = (['en', 'ja'] as const).map(
+    (one) => `<div lang="${one}"><h2>${state[one]}</h2><p>${rest[one]}</p></div>`,
+  );
+  return page(
+    statusWords.title.en,
+    'status-page.js',
+    '',
+    `<main data-status="${toBase64(bytesOf(signed))}" data-genesis="${toBase64(genesis)}">
+<noscript>${plain.join('')}</noscript>
+${answer}
+</main>
+<footer hidden><p data-words="check"></p><a href="status.json" download>status.json</a> <a href="verify.html" download>verify.html</a></footer>`,
+  );
+}
+
+const dayField = (name: 'from' | 'until'): string =>
+  `<div><label for="${name}" data-words="${name}"></label><input id="${name}" type="date" max="2200-01-01"></div>`;
+
+const textField = (name: 'at' | 'published'): string =>
+  `<label for="${name}" data-words="${name}"></label><input id="${name}" aria-describedby="${name}-hint" autocomplete="off" spellcheck="false"><small id="${name}-hint" data-words="${name}Hint"></small>`;
+
+const dataAttribute = (name: keyof BuiltIn, files: readonly Uint8Array[]): string =>
+  files.length === 0
+    ? ''
+    : ` data-${name}="${files.map((bytes) => Buffer.from(bytes).toString('base64')).join(' ')}"`;
+
+export interface CheckPageOptions extends BuiltIn {
+  /** Whether the TSA's lists of tokens are published in the folder of the page. */
+  readonly hasLists?: boolean;
+}
+
+/** The page on which anybody checks documents, certificates and moments. Without options it is the same for all who have this version. */
+export const checkPage = ({ genesis, evidence, hasLists = false }: CheckPageOptions = {}): string =>
+  page(
+    checkWords.title.en,
+    'check-page.js',
+    `<p data-words="${hasLists ? 'aboutLists' : 'about'}"></p>\n<h1 class="printed" data-words="reportTitle"></h1>`,
+    `<main data-version="${packageVersion()}"${dataAttribute('evidence', evidence ? [evidence] : [])}${dataAttribute('genesis', genesesIn({ genesis }))}>
+${needsScript}
+<div id="verdict" role="status"></div>
+${hasLists ? '<section id="lists" hidden><p></p><button data-words="fetchLists"></button></section>' : ''}
+<form>
+<div class="drop"><p data-words="drop"></p><label class="choose"><span data-words="choose"></span><input id="chosen" type="file" multiple></label>
+<label class="choose"><span data-words="chooseFolder"></span><input id="folder" type="file" webkitdirectory></label>
+<button id="clear" type="button" data-words="clear" hidden></button></div>
+<div class="fields">${dayField('from')}${dayField('until')}
+<div id="moment" hidden>${textField('at')}<button data-words="verify"></button></div>
+${genesesIn({ genesis }).length === 0 ? `<div>${textField('published')}</div>` : ''}
+<div><label><input id="confirmed" type="checkbox" aria-describedby="confirmed-hint"><span data-words="confirmed"></span></label><small id="confirmed-hint" data-words="confirmedHint"></small></div>
+<div><label for="outside" data-words="outside"></label><input id="outside" type="file" multiple aria-describedby="outside-hint"><small id="outside-hint" data-words="outsideHint"></small></div></div>
+</form>
+<div id="result" hidden><p class="actions"><button id="print" data-words="print"></button> <button id="save" data-words="save"></button></p><div id="report"></div></div>
+<div id="sections"></div>
+<section id="given" hidden><h3 data-words="files"></h3><ul id="files"></ul></section>
+</main>`,
+    hasLists,
+  );
+
+/** The report of `taactl check`. It has no script, and loads nothing. */
+export function reportPage(record: CheckRecord, language: Language): string {
+  const [style, title, headline] = [readBundle('page.css'), reportTitle[language], resultHeadline(record)];
+  const verdict = tag('div', { id: 'verdict', class: headline.tone }, headlineMarkup(headline, language));
+  return `${head(language, title, `default-src 'none'; style-src ${cspHash(style)}`, style)}
+<body>
+<header><h1>${title}</h1></header>
+${htmlOf(tag('main', {}, verdict, reportMarkup(record, language, { version: packageVersion() })))}
+</body>
+</html>
+`;
+}

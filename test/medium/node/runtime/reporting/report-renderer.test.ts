@@ -1,0 +1,21 @@
+/** Reports are laid out in a thread of their own: what goes wrong there stays there. */
+
+import test from 'ava';
+import { ReportRenderer } from '../../../../../src/node/runtime/reporting/report-renderer.js';
+import { exampleReport } from '../../../../support/reporting/reports/example.js';
+
+test('a report that cannot be laid out does not hold up the next, and closing ends what is under way', async (t) => {
+  const { derived, names } = await exampleReport();
+  const renderer = new ReportRenderer();
+  const render = (file: Uint8Array) =>
+    renderer.render({ file, language: 'en' }, () => Promise.resolve(names));
+  const [damaged, whole] = [render(derived.file.subarray(1)), render(derived.file)];
+  await t.throwsAsync(damaged, { any: true, message: /^CBOR / });
+  const { pdf, csv } = await whole;
+  t.regex(Buffer.from(pdf).toString('latin1'), /^%PDF.*%%EOF\s*$/s);
+  t.true(Buffer.from(csv).toString().includes('二号機'));
+  const late = render(derived.file);
+  renderer.close();
+  // Under Node 20 a DOMException is no native error.
+  await t.throwsAsync(late, { any: true, name: 'AbortError' });
+});

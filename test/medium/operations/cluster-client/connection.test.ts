@@ -1,0 +1,225 @@
+/** Several endpoints, one answer: what an operator is told when none of them could do what was asked. */
+
+import { once } from 'node:events';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { Readable } from 'node:stream';
+import test from 'ava';
+import { followLog } from '../../../../cmd/taactl/cli/follow.js';
+import { signAndSubmit } from '../../../../src/operations/operator/submit-order.js';
+import { Connection } from '../../../../src/operations/cluster-client/connection.js';
+import { LogReader } from '../../../../src/operations/cluster-client/log-reader.js';
+import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
+import { builtinLeapTable, taiFromPosixNs } from '../../../../src/base/time/leap-table.js';
+import { NS_PER_S } from '../../../../src/base/time/types.js';
+import { decode, type CborMap } from '../../../../src/base/cbor.js';
+import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { clusterId, testCluster } from '../../../support/platform/pki/material.js';
+
+test('only the first call waits for a lost node; later calls go to the node that answered', async (t) => {
+  const endpoints = ['n0', 'n1', 'n2'].map((node) => ({ node, address: '127.0.0.1:1' }));
+  const connection = new Connection({ cluster: clusterId, endpoints, tls });
+  t.teardown(() => connection.close());
+  const lost = new Set(['n0']);
+  const asked: string[] = [];
+  for (const { endpoint, log } of connection.nodes) {
+    log.GetEntries = ((...args: readonly unknown[]) => {
+      asked.push(endpoint.node);
+      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
+      if (lost.has(endpoint.node)) done(new RpcError('DEADLINE_EXCEEDED'));
+      else done(null, { leaves: [Buffer.of(1)], size: '2' });
+    }) as never;
+    log.Tail = (() => {
+      asked.push(`${endpoint.node} tail`);
+      return Object.assign(Readable.from([]), { cancel: () => undefined });
+    }) as never;
+  }
+  const reader = new LogReader(connection);
+  for await (const { index } of reader.leaves(0, 2)) t.true(index < 2);
+  await followLog(connection, 2, new AbortController().signal, () => undefined);
+  t.deepEqual(asked.splice(0), ['n0', 'n1', 'n1', 'n1 tail']);
+  lost.add('n1').delete('n0');
+  await reader.page(0, 1);
+  t.deepEqual(asked, ['n1', 'n0']);
+});
+
+test('several questions to all nodes wait only once for a site that never answers', async (t) => {
+  const sockets: Socket[] = [];
+  const silent = createServer((socket) => sockets.push(socket)).listen(0, '127.0.0.1');
+  await once(silent, 'listening');
+  const address = `127.0.0.1:${(silent.address() as AddressInfo).port}`;
+  const connection = new Connection({ cluster: clusterId, endpoints: [{ node: 'n0', address }], tls });
+  t.teardown(() => connection.close());
+  const failure = async (deadlineMs: number): Promise<RpcError | undefined> => {
+    const [answer] = await connection.callAll('GetStatus', {}, deadlineMs);
+    return answer !== undefined && 'error' in answer ? answer.error : undefined;
+  };
+  const [first] = await Promise.all([failure(50), once(silent, 'connection')]);
+  t.is(first?.reason, 'DEADLINE_EXCEEDED');
+  t.is(await failure(50), first);
+  t.not(await failure(60), first, 'a question with more time is asked');
+
+  silent.close();
+  for (const socket of sockets) socket.destroy();
+  await t.throwsAsync(connection.call('GetStatus', {}, 60_000));
+  t.is((await failure(60))?.reason, 'UNREACHABLE', 'the node is asked again once its connection has changed');
+});
+
+test('a log is followed from a record that the first node is still fetching', async (t) => {
+  const endpoints = ['n0', 'n1'].map((node) => ({ node, address: '127.0.0.1:1' }));
+  const connection = new Connection({ cluster: clusterId, endpoints, tls });
+  t.teardown(() => connection.close());
+  const answers = [new RpcError('CATCHING_UP'), { index: '7', leaf: Buffer.of(1) }];
+  for (const { log } of connection.nodes) {
+    const answer = answers.shift();
+    const stream = new Readable({ objectMode: true, read: () => undefined });
+    if (answer instanceof RpcError) stream.destroy(answer);
+    else for (const message of [answer, null]) stream.push(message);
+    log.Tail = (() => Object.assign(stream, { cancel: () => undefined })) as never;
+  }
+  const followed: number[] = [];
+  await followLog(connection, 7, new AbortController().signal, ({ index }) => followed.push(index));
+  t.deepEqual(followed, [7]);
+});
+
+test('the reading of a log goes on after a lost answer', async (t) => {
+  const endpoints = [{ node: 'n0', address: '127.0.0.1:1' }];
+  const connection = new Connection({ cluster: clusterId, endpoints, tls });
+  t.teardown(() => connection.close());
+  const answers = [null, new RpcError('DEADLINE_EXCEEDED'), null, new RpcError('NOT_FOUND')];
+  for (const { log } of connection.nodes)
+    log.GetEntries = ((...args: readonly unknown[]) => {
+      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
+      done(answers.shift() ?? null, { leaves: [Buffer.of(1)], size: '3' });
+    }) as never;
+  const read: number[] = [];
+  const reading = async (): Promise<void> => {
+    for await (const { index } of new LogReader(connection).leaves(0, 3)) read.push(index);
+  };
+  await t.throwsAsync(reading, { code: 'NOT_FOUND' });
+  t.deepEqual(read, [0, 1]);
+  answers.push(new RpcError('DEADLINE_EXCEEDED'));
+  await t.throwsAsync(reading, { code: 'DEADLINE_EXCEEDED' }, 'whoever never answered is not waited for');
+});
+
+test('a receipt that a cut-off node lacks is fetched from another node', async (t) => {
+  const sizes = [7, null, 9];
+  const endpoints = sizes.map((_, i) => ({ node: `n${i}`, address: '127.0.0.1:1' }));
+  const connection = new Connection({ cluster: clusterId, endpoints, tls });
+  t.teardown(() => connection.close());
+  connection.nodes.forEach(({ admin, log }, i) => {
+    admin.GetStatus = ((...args: readonly unknown[]) => {
+      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
+      if (sizes[i] === null) done(new RpcError('UNREACHABLE'));
+      else done(null, { logSize: String(sizes[i]) });
+    }) as never;
+    log.GetReceipt = ((...args: readonly unknown[]) => {
+      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
+      if (i === 2) done(null, { receipt: Buffer.of(1) });
+      else done(new RpcError('NOT_FOUND'));
+    }) as never;
+  });
+  await connection.askNewest();
+  t.deepEqual(await new LogReader(connection).receipt('d-0', 1), Uint8Array.of(1));
+});
+
+test('bodies are fetched within the node’s rate limit', async (t) => {
+  const connection = new Connection({
+    cluster: clusterId,
+    endpoints: [{ node: 'n0', address: '127.0.0.1:1' }],
+    tls,
+  });
+  t.teardown(() => connection.close());
+  const answers = [new RpcError('RATE_LIMITED'), null, new RpcError('NOT_FOUND')];
+  for (const { log } of connection.nodes)
+    log.GetBody = ((...args: readonly unknown[]) => {
+      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
+      done(answers.shift() ?? null, { salt: Buffer.of(1), body: Buffer.of(2) });
+    }) as never;
+  const reader = new LogReader(connection);
+  t.deepEqual(await reader.body(new Uint8Array(32)), { salt: Uint8Array.of(1), body: Uint8Array.of(2) });
+  await t.throwsAsync(reader.body(new Uint8Array(32)), { code: 'NOT_FOUND' });
+});
+
+const refused = new RpcError('UNREACHABLE', 'No connection established. Last error: connect ECONNREFUSED');
+const administrator = { name: 'admin', signer: softwareSigner(generateKey('ecdsa-p256')) };
+const tls = testCluster().material('admin', 'admin');
+
+/** What an order comes to when each endpoint fails like this, in this order. */
+async function orderWhere(...failures: readonly RpcError[]): Promise<string> {
+  const endpoints = failures.map((_, i) => ({ node: `n${i}`, address: '127.0.0.1:1' }));
+  const connection = new Connection({ cluster: clusterId, endpoints, tls });
+  connection.nodes.forEach(({ admin }, i) => {
+    admin.GetStatus = ((...args: readonly unknown[]) =>
+      (args.at(-1) as (error: null, value: object) => void)(null, { clusterTimeTaiNs: '0' })) as never;
+    admin.SubmitCommand = ((...args: readonly unknown[]) =>
+      (args.at(-1) as (error?: RpcError) => void)(failures[i])) as never;
+  });
+  const order = signAndSubmit(connection, administrator, {
+    command: 'stopClient',
+    device: 'd-0',
+    reason: 'x',
+  });
+  const failed = await order.then(
+    () => 'committed',
+    (error: unknown) => RpcError.from(error).reason,
+  );
+  connection.close();
+  return failed;
+}
+
+test('an order that one node may have taken has an unknown outcome, whatever the others say after it', async (t) => {
+  const unknown = new RpcError('OUTCOME_UNKNOWN');
+  t.is(await orderWhere(unknown, refused, refused), 'OUTCOME_UNKNOWN');
+  t.is(await orderWhere(refused, unknown, refused), 'OUTCOME_UNKNOWN');
+  t.is(await orderWhere(new RpcError('DEADLINE_EXCEEDED'), refused), 'OUTCOME_UNKNOWN');
+  t.is(await orderWhere(new RpcError('UNREACHABLE', 'Connection dropped'), refused), 'OUTCOME_UNKNOWN');
+  t.is(await orderWhere(refused, new RpcError('NO_QUORUM')), 'NO_QUORUM');
+  t.is(await orderWhere(refused, refused), 'UNREACHABLE');
+  t.is(await orderWhere(unknown, new RpcError('COMMAND_REFUSED')), 'COMMAND_REFUSED');
+  const suspended = new RpcError('CREDENTIAL_SUSPENDED');
+  t.is(await orderWhere(unknown, suspended), 'OUTCOME_UNKNOWN', 'the order may have been the suspension');
+  t.is(await orderWhere(refused, suspended), 'CREDENTIAL_SUSPENDED');
+});
+
+test('an order whose outcome is unknown is sent again, unchanged, and its result is reported', async (t) => {
+  const connection = new Connection({
+    cluster: clusterId,
+    endpoints: [{ node: 'n0', address: '127.0.0.1:1' }],
+    tls,
+  });
+  t.teardown(() => connection.close());
+  const sent: unknown[] = [];
+  for (const { admin } of connection.nodes) {
+    admin.GetStatus = ((...args: readonly unknown[]) =>
+      (args.at(-1) as (error: null, value: object) => void)(null, { clusterTimeTaiNs: '0' })) as never;
+    admin.SubmitCommand = ((request: unknown, ...args: readonly unknown[]) => {
+      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
+      done(sent.push(request) < 3 ? new RpcError('OUTCOME_UNKNOWN') : null, { leafIndex: '7' });
+    }) as never;
+  }
+  const order = { command: 'stopClient', device: 'd-0', reason: 'x' } as const;
+  t.like(await signAndSubmit(connection, administrator, order), { leaf: 7 });
+  t.deepEqual(sent, [sent[0], sent[0], sent[0]]);
+});
+
+test('an order does not expire at once when cluster time has stood still for a day', async (t) => {
+  const now = taiFromPosixNs(BigInt(Date.now()) * 1_000_000n, builtinLeapTable);
+  const day = 86_400n * NS_PER_S;
+  const times = [now - 3n * day, now - NS_PER_S, now - 2n * NS_PER_S];
+  const endpoints = times.map((_, i) => ({ node: `n${i}`, address: '127.0.0.1:1' }));
+  const connection = new Connection({ cluster: clusterId, endpoints, tls });
+  t.teardown(() => connection.close());
+  let expires = 0n;
+  connection.nodes.forEach(({ admin }, i) => {
+    admin.GetStatus = ((...args: readonly unknown[]) =>
+      (args.at(-1) as (error: null, value: object) => void)(null, {
+        clusterTimeTaiNs: String(times[i]),
+      })) as never;
+    admin.SubmitCommand = (({ statement }: { statement: Uint8Array }, ...args: readonly unknown[]) => {
+      expires = (decode(statement) as CborMap).get('expires') as bigint;
+      (args.at(-1) as (error: null, value: object) => void)(null, { leafIndex: '1', raftIndex: '1' });
+    }) as never;
+  });
+  await signAndSubmit(connection, administrator, { command: 'stopClient', device: 'd-0', reason: 'x' });
+  t.true(expires > now && expires < now + day, `${expires - now} ns from now`);
+});

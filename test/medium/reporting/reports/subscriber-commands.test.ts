@@ -1,0 +1,82 @@
+/** What a report's pages tell a subscriber to do works for a subscriber, as printed. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
+import { encodePem } from '../../../../src/platform/pki/pem.js';
+import { nodeOf } from '../../../support/console/world.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { cluster as pki } from '../../../support/rpc/fake-node.js';
+import { MONTH, TwoSubscribers } from '../../../support/rpc/two-subscribers.js';
+import { taactl } from '../../../support/taactl/run.js';
+import { DAY } from '../../../support/evidence/audited-device.js';
+import { exampleReport } from '../../../support/reporting/reports/example.js';
+
+const example = exampleReport();
+
+/** A node that has the example on record, and taactl as a person of its subscriber has set it up. */
+async function subscriberWithReport(t: ExecutionContext) {
+  const { derived } = await example;
+  const world = new TwoSubscribers();
+  world.wait(32n * DAY);
+  world.report('s-1', derived.file);
+  const { node, servers } = await nodeOf(t, world);
+  const status = node.backend.admin.status();
+  node.backend.admin.status = () => ({ ...status, laboratory: true, reportIssuer: 'Midori Time Audit' });
+  node.backend.admin.subscribers = () => [];
+  const directory = directoryFor(t, 'taa-own-report-');
+  const file = (name: string, contents?: string | Uint8Array): string => {
+    if (contents !== undefined) writeFileSync(join(directory, name), contents, { mode: 0o600 });
+    return join(directory, name);
+  };
+  const settings = [
+    ...['--endpoints', `n1=127.0.0.1:${servers.ports.clients}`],
+    ...['--ca', file('ca.crt', encodePem('CERTIFICATE', pki.rootDer))],
+    ...['--cert', file('own.crt', encodePem('CERTIFICATE', world.person.chain[0] as Uint8Array))],
+    ...['--key', file('own.key', world.person.key)],
+    ...['--genesis', file('genesis', world.genesisFile)],
+  ];
+  const run = (...args: string[]) => taactl([...args, ...settings]);
+  const got = await run('report', 'get', 's-1', MONTH, '--format', 'html', '--out', file('report.html'));
+  t.is(got.code, 0, got.err);
+  return { derived, world, run, file, page: readFileSync(file('report.html'), 'utf8') };
+}
+
+test('the command under "To verify it" works for a subscriber, and tells of a correction', async (t) => {
+  const { derived, world, run, file, page } = await subscriberWithReport(t);
+  const printed = /taactl (report verify [^\n<]+)/.exec(page)?.[1]?.split(' ') ?? [];
+  const verified = await run(...printed);
+  t.is(verified.code, 0, verified.err);
+  t.true(verified.out.includes(hexOf(derived.hash)));
+  t.notRegex(verified.out, /no longer valid/);
+
+  t.is((await run(...printed, '--file', file('same.cbor', derived.file))).code, 0);
+  const altered = Buffer.from(
+    Buffer.from(derived.file).toString('latin1').replace('tokyo', 'kyoto'),
+    'latin1',
+  );
+  const refused = await run(...printed, '--file', file('altered.cbor', altered));
+  t.is(refused.code, 4);
+  t.regex(refused.err, /is not the report on record/);
+
+  world.report('s-1', bytesOf('a correction'), 2);
+  t.regex((await run(...printed)).out, /no longer valid: report number 2 corrects it/);
+});
+
+test('a downloaded report names the issuer under which the node mails it, and warns of what its PDF cannot print', async (t) => {
+  const { page, run, file } = await subscriberWithReport(t);
+  t.true(page.includes('Midori Time Audit'));
+  const got = await run(
+    'report',
+    'get',
+    's-1',
+    MONTH,
+    '--issuer',
+    '𠮷田時刻監査',
+    '--out',
+    file('report.pdf'),
+  );
+  t.is(got.code, 0, got.err);
+  t.regex(got.err, /lacks 𠮷 \(U\+20BB7\)/);
+});

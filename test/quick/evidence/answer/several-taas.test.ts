@@ -1,0 +1,96 @@
+/** The rule that makes one answer of those of two TAAs, as a table. test/quick/verifier/documents/several-taas.test.ts has real evidence. */
+
+import test from 'ava';
+import { DAY, taiNs } from '../../../../src/base/time/types.js';
+import type { Answer } from '../../../../src/evidence/answer/answer.js';
+import { combineAnswers, type TaaAnswer } from '../../../../src/evidence/answer/several-taas.js';
+import { untranslated } from '../../../../src/evidence/answer/text.js';
+import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
+
+const [key, time] = [new Uint8Array(32), taiNs(1_800_000_000n * 10n ** 9n)];
+const doubt: Doubt = {
+  ...{ id: 1, cause: 'unitKey', devices: ['d-1'], node: null, key },
+  ...{ since: null, until: time, reported: time, amendment: null },
+};
+
+/**
+ * @param words the answer, or `silent`. It served the TSA unless `unserved` follows; `recorded`, `confirmed`, `unrecorded`, `doubted` and
+ *   `theft` say what else its evidence shows, and `old` and `undated` describe its doubts file
+ */
+function answerOf(name: string, words: string): TaaAnswer {
+  const [answer = '', ...facts] = words.split(' ');
+  const verdict = {
+    ...{
+      answer: answer as Answer,
+      reason: untranslated(name === 'A' ? 'so' : 'why'),
+      tsa: 'TSA',
+      device: 'd-1',
+      knownAt: time,
+    },
+    ...(facts.includes('recorded') && { recordedAt: time }),
+    ...(facts.includes('confirmed') && { isConfirmed: true as const }),
+    stance: {
+      key,
+      isServed: !facts.includes('unserved'),
+      needsRecord: facts.includes('unrecorded'),
+      objection: answer === 'no' || facts.includes('doubted') ? untranslated('why') : null,
+      doubtsAsOf: facts.includes('undated') ? null : taiNs(time - (facts.includes('old') ? 8n * DAY : 0n)),
+    },
+  };
+  return {
+    taa: { name, hash: name },
+    verdict: answer === 'silent' ? null : verdict,
+    theft: facts.includes('theft') ? { doubt, knownAt: time, files: [] } : null,
+  };
+}
+
+const UNSERVED = 'but no evidence shows that it served the TSA then';
+
+/** What A and B say; the answer and who gives it; the end of its reason. */
+const table: readonly (readonly [a: string, b: string, result: string, reasonEnd: string])[] = [
+  ['yes', 'silent', 'yes A', 'no evidence from B'],
+  ['yes', 'provisional', 'yes A', 'B answers Provisional (why)'],
+  ['yes', 'yesWithoutInterlock', 'yes A', 'B answers Yes'],
+  ['yes', 'notShown', 'yes A', 'B answers Not shown (why)'],
+  ['yes', 'notShown unserved', 'yes A', 'no evidence shows that B served the TSA then'],
+  ['yes', 'notShown unserved old', 'yes A', 'reported to B after 2027-01-07 07:59:23 UTC is not seen'],
+  ['yes', 'notShown unserved undated', 'yes A', 'the list of doubts of B is missing'],
+  ['yes recorded', 'notShown unserved old', 'yes A', 'served the TSA then'],
+  ['yes recorded', 'yes recorded confirmed', 'yes B', 'A answers Yes'],
+  ['yes', 'no', 'no B', 'A answers Yes'],
+  ['yes recorded', 'no unrecorded', 'no B', 'A answers Yes'],
+  ['yes', 'no unserved', 'yes A', `B answers No, ${UNSERVED}`],
+  ['provisional', 'no unserved', 'provisional A', UNSERVED],
+  ['yes recorded', 'inDoubt doubted', 'inDoubt B', 'A answers Yes'],
+  ['yes', 'inDoubt doubted unserved', 'yes A', `B answers In doubt, ${UNSERVED}`],
+  ['yes', 'notShown doubted', 'notShown B', 'A answers Yes'],
+  ['inDoubt doubted', 'no', 'no B', 'A answers In doubt (so)'],
+  ['yes', 'notShown unrecorded', 'notShown B', 'A answers Yes'],
+  ['yes', 'notShown unrecorded unserved', 'yes A', 'served the TSA then'],
+  ['yes recorded', 'notShown unrecorded', 'yes A', 'the record counts for B too'],
+  ['yes recorded', 'inDoubt unrecorded theft', 'yes A', 'the record counts for B too'],
+  ['yes recorded', 'silent theft', 'yes A', 'no evidence from B'],
+  ['yes', 'silent theft', 'inDoubt B', "no TAA shows the token's record; A answers Yes"],
+  ['yes', 'no unserved theft', 'inDoubt B', 'A answers Yes'],
+  ['notShown unrecorded', 'notShown unserved theft', 'inDoubt B', 'A answers Not shown (so)'],
+  ['no', 'silent theft', 'no A', 'no evidence from B'],
+  ['notShown', 'no unserved', 'notShown A', UNSERVED],
+  ['notShown unserved', 'no unserved', 'notShown A', UNSERVED],
+  ['no unserved', 'silent', 'no A', 'no evidence from B'],
+  ['yes recorded', 'altered unserved', 'altered B', 'A answers Yes'],
+];
+
+for (const [a, b, result, reasonEnd] of table)
+  test(`if TAA A says "${a}" and TAA B "${b}", the answer is "${result}" in either order`, (t) => {
+    const answers = [answerOf('A', a), answerOf('B', b)];
+    for (const verdict of [answers, answers.toReversed()].map(combineAnswers)) {
+      t.is(`${verdict?.answer} ${verdict?.taa?.name}`, result);
+      t.is(verdict?.reason.en.slice(-reasonEnd.length), reasonEnd);
+    }
+  });
+
+test('the answer of a single TAA stays as it is, and two TAAs that do not know the signer give none', (t) => {
+  const only = answerOf('A', 'no unserved');
+  t.deepEqual(combineAnswers([only]), { ...only.verdict, taa: only.taa });
+  t.is(combineAnswers([answerOf('A', 'silent'), answerOf('B', 'silent')]), null);
+});

@@ -1,0 +1,26 @@
+/** Since when a device has not had a key decides whether it inherits a doubt about that key. */
+
+import test from 'ava';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
+import { holdersAfter, type KeyHolder } from '../../../../src/evidence/doubts/key-holders.js';
+
+const keyOf = (number: number): Uint8Array => new Uint8Array(32).fill(number);
+
+/** For each key of a device that held one key after the other, the time of its removal. */
+function removalsAfter(...records: readonly (readonly [time: number, key: number])[]) {
+  const holders = records.reduce<readonly KeyHolder[]>((before, [time, key]) => {
+    const record = encode({ type: 'heldKeys', time, device: 'a', subscriber: 's', keys: [keyOf(key)] });
+    return holdersAfter(before, decode(record) as CborMap);
+  }, []);
+  const removals = new Map(holders[0]?.keys.map(({ key, removed }) => [key, removed]));
+  return (key: number): bigint | undefined => removals.get(hexOf(keyOf(key)));
+}
+
+test('the time at which a key was removed stays the same when the device changes its keys again', (t) => {
+  t.deepEqual([1, 2, 3].map(removalsAfter([100, 1], [200, 2], [300, 3])), [200n, 300n, undefined]);
+});
+
+test('a key that a device held twice counts as removed since the second removal', (t) => {
+  t.deepEqual([1, 2].map(removalsAfter([100, 1], [200, 2], [300, 1], [400, 2])), [400n, undefined]);
+});

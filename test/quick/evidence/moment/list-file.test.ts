@@ -1,0 +1,16 @@
+/** The name of the device in a list file is signed by nobody, so the records in the file must bear it out. */
+
+import test from 'ava';
+import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { decodeTokenListsFile, verifyTokenLists } from '../../../../src/evidence/moment/list-file.js';
+import { RecordingScene } from '../../../support/evidence/recording-stories.js';
+
+test('a list file is refused if it holds the token list of another device', async (t) => {
+  const scene = new RecordingScene();
+  const partner = scene.partner();
+  const [bytes = new Uint8Array(0)] = await scene.recorded().lists([scene.tsa]);
+  const verifiedAs = (device: string) =>
+    verifyTokenLists({ ...decodeTokenListsFile(bytes), device }, scene.tsa.trust, nodeVerifier);
+  t.like(verifiedAs(scene.device), { ok: true, lists: [{ device: scene.device }] });
+  t.like(verifiedAs(partner.device), { ok: false, codes: ['OTHER_RECORDS'] });
+});

@@ -1,0 +1,36 @@
+/** A backup or a restore trusts a snapshot only because a published record names its digest. */
+
+import test from 'ava';
+import type { RecordedState } from '../../../../../src/audit/kept-snapshot.js';
+import { Ledger } from '../../../../../src/audit/ledger.js';
+import { nodeVerifier } from '../../../../../src/base/crypto.js';
+import { provePublished } from '../../../../../src/node/core/catch-up/published-state.js';
+import { statementCodec } from '../../../../../src/state-machine/audits/statements.js';
+import { MemoryLedgerStore } from '../../../../support/audit/memory-ledger-store.js';
+import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
+
+test('a snapshot is proven only by a checkpoint that covers the record of its digest', async (t) => {
+  const tsa = new AuditedDevice();
+  const { cluster, genesis } = tsa.keyed;
+  const store = new MemoryLedgerStore();
+  const ledger = Ledger.restore(null, store);
+  for (const leaf of cluster.leaves) ledger.append(leaf);
+  const { index } = cluster;
+  const image = ledger.image(index, cluster.now, cluster.authority.snapshot());
+
+  const before = await tsa.log().checkpoint(0);
+  const [leaf = new Uint8Array(0)] = cluster.propose('n1', { kind: 'stateDigest' }).leaves;
+  const after = await tsa.log().checkpoint(0);
+
+  const kept: RecordedState = { ...image, index, term: 1, leaf, leafIndex: image.size };
+  const provenBy = (checkpoint: Uint8Array) =>
+    provePublished({ kept, entries: cluster.entries.slice(index), checkpoint }, genesis, store, {
+      verifier: nodeVerifier,
+      statements: statementCodec,
+    });
+  t.like(provenBy(after.note), { ok: true });
+  t.deepEqual(provenBy(before.note), {
+    ok: false,
+    fault: 'no published record has the digest of its snapshot',
+  });
+});

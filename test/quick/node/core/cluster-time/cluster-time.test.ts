@@ -1,0 +1,124 @@
+/** What a leader may stamp entries with: deadlines are judged by it, so that one wrong clock must not bring them about. */
+
+import test from 'ava';
+import { ClusterTime } from '../../../../../src/node/core/cluster-time/cluster-time.js';
+import {
+  monoNs,
+  NS_PER_S,
+  taiNs,
+  type ClockReading,
+  type ClockState,
+} from '../../../../../src/base/time/types.js';
+
+const NOON = 1_795_478_437n;
+
+/** A leader and its clock; all times are seconds, those of TAI counted from noon. */
+class Leader {
+  tai = 0n;
+  mono = 100n;
+  state: ClockState = 'synchronised';
+  isAlone = false;
+  #previous = 0n;
+  readonly #time = new ClusterTime(
+    () =>
+      ({
+        earliest: taiNs((NOON + this.tai) * NS_PER_S),
+        mono: monoNs(this.mono * NS_PER_S),
+        state: this.state,
+      }) as ClockReading,
+    () => this.isAlone,
+  );
+
+  pass(seconds: bigint): void {
+    this.tai += seconds;
+    this.mono += seconds;
+  }
+
+  /** n2 says what time it is. */
+  hears(tai: bigint, certain = true): void {
+    const now = taiNs((NOON + tai) * NS_PER_S);
+    this.#time.heard('n2', { earliest: now, latest: now, certain }, monoNs(this.mono * NS_PER_S));
+  }
+
+  /** The stamp of an entry appended now, which the cluster applies at once; null if there is none. */
+  stamp(): bigint | null {
+    const stamp = this.#time.stamp(this.#previous);
+    if (stamp === null) return null;
+    this.#previous = stamp;
+    this.#time.observed(stamp, monoNs(this.mono * NS_PER_S));
+    return stamp / NS_PER_S - NOON;
+  }
+}
+
+test('the time of the cluster jumps only if a second node’s clock says the same', (t) => {
+  const leader = new Leader();
+  t.is(leader.stamp(), null, 'what came before is unknown to a leader that has just started: a jump, too');
+  leader.hears(0n);
+  t.is(leader.stamp(), 0n);
+  leader.pass(3600n);
+  t.is(leader.stamp(), 3600n, 'its oscillator accounts for the hour');
+  leader.tai += 60n;
+  t.is(leader.stamp(), null, 'but not for another minute at once');
+  leader.hears(3600n);
+  t.is(leader.stamp(), null, 'a second clock contradicts');
+  leader.hears(3660n, false);
+  t.is(leader.stamp(), null, 'a second clock that is not sure itself is none');
+  leader.hears(3660n);
+  leader.pass(4n);
+  t.is(leader.stamp(), 3664n);
+});
+
+test('a second node’s confirmation of the time expires after five seconds', (t) => {
+  const leader = new Leader();
+  leader.hears(0n);
+  leader.pass(6n);
+  t.is(leader.stamp(), null);
+});
+
+test('many small unconfirmed jumps do not add up to a large one', (t) => {
+  const leader = new Leader();
+  leader.hears(0n);
+  t.is(leader.stamp(), 0n);
+  leader.pass(6n);
+  const stamps: (bigint | null)[] = [];
+  for (let jump = 0; jump < 60; jump++) {
+    leader.tai += 1n;
+    stamps.push(leader.stamp());
+  }
+  t.deepEqual(new Set(stamps), new Set([7n, null]), 'a second beyond what its oscillator counted');
+  leader.hears(66n);
+  t.is(leader.stamp(), 66n);
+});
+
+test('a leader that no second clock confirms for weeks goes on at the rate of its oscillator', (t) => {
+  const leader = new Leader();
+  leader.hears(0n);
+  t.is(leader.stamp(), 0n);
+  for (let hours = 3n; hours < 1000n; hours += 3n) {
+    leader.pass(10_000n);
+    // 100 ppm slow.
+    leader.tai += 1n;
+    t.is(leader.stamp(), leader.tai);
+  }
+});
+
+test('a single-node cluster needs no second clock to confirm a jump', (t) => {
+  const leader = new Leader();
+  leader.isAlone = true;
+  t.is(leader.stamp(), 0n);
+  leader.tai += 60n;
+  t.is(leader.stamp(), 60n);
+});
+
+test('cluster time never goes back, and stands still while the leader’s clock serves no time', (t) => {
+  const leader = new Leader();
+  leader.hears(0n);
+  t.is(leader.stamp(), 0n);
+  leader.tai -= 60n;
+  t.is(leader.stamp(), 0n);
+  leader.pass(61n);
+  t.is(leader.stamp(), 1n);
+  leader.state = 'disrupted';
+  leader.pass(1n);
+  t.is(leader.stamp(), null);
+});

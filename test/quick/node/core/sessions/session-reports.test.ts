@@ -1,0 +1,74 @@
+/** What a node tells a device: its units, by which the agent decides whether today's tokens would get a Yes, and the end of its service. */
+
+import test from 'ava';
+import { equalBytes } from '../../../../../src/base/bytes.js';
+import { createUnit } from '../../../../../src/lab/rfc3161/unit.js';
+import { SessionReports, type ReportsNode } from '../../../../../src/node/core/sessions/session-reports.js';
+import { spkiOf } from '../../../../../src/platform/pki/signer.js';
+import type { Order } from '../../../../../src/state-machine/orders/index.js';
+import type { ServiceScope } from '../../../../../src/state-machine/subscribers/interruption-state.js';
+import { DAY, taiNs, type TaiNs } from '../../../../../src/base/time/types.js';
+import { encodeUnits } from '../../../../../src/evidence/moment/units.js';
+import { Cluster } from '../../../../support/state-machine/cluster.js';
+import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
+
+test('the units of a device include neither the authorities of their chain nor a stolen key', (t) => {
+  const [tsa, first, second] = [new AuditedDevice(), createUnit('First'), createUnit('Second')];
+  const list = [first.certificate, first.root, second.certificate];
+  tsa.units(list);
+  const readBody = (_hash: Uint8Array, done: (error: null, body: object) => void): void =>
+    done(null, { bytes: encodeUnits(list) });
+  const node = { authority: tsa.cluster.authority, env: { storage: { ledger: { readBody } } } };
+  const positions: number[][] = [];
+  const reports = new SessionReports(node as unknown as ReportsNode, tsa.device, (message) => {
+    if (message.kind === 'deviceState')
+      positions.push(message.registered.map((der) => list.findIndex((one) => equalBytes(one, der))));
+  });
+  reports.update();
+  tsa.order({ command: 'compromiseKey', spki: spkiOf(first.key), since: null, reason: 'stolen' });
+  reports.update();
+  reports.update();
+  t.deepEqual(positions, [[0, 2], [2]]);
+});
+
+test('a device hears when its service will end, that the order was cancelled, and that the end has come', (t) => {
+  const cluster = new Cluster();
+  cluster.configure(['n1', 'n2', 'w1']);
+  const [device, other] = [cluster.device('tsa'), cluster.device('other')];
+  const heard: (readonly [bigint | undefined, boolean | undefined])[] = [];
+  const reports = new SessionReports(
+    { authority: cluster.authority } as unknown as ReportsNode,
+    device,
+    (message) => {
+      if (message.kind === 'deviceState') heard.push([message.serviceEnd, message.serviceEnded]);
+    },
+  );
+  const give = (order: Order): number => {
+    const { leaf, reason } = cluster.order('ada', order);
+    t.not(leaf, null, reason);
+    reports.update();
+    return leaf ?? 0;
+  };
+  const inDays = (days: bigint): TaiNs => taiNs(cluster.now + days * DAY);
+  const terminate = (scope: ServiceScope, from: TaiNs): number =>
+    give({ command: 'terminateService', scope, from, reason: 'closed' });
+  const [early, late] = [inDays(100n), inDays(200n)];
+  const all = { of: 'all', name: '' } as const;
+
+  terminate({ of: 'device', name: other }, early);
+  give({ command: 'suspendService', scope: all, from: inDays(8n), until: inDays(9n), reason: 'repairs' });
+  terminate(all, late);
+  const service = terminate({ of: 'device', name: device }, early);
+  give({ command: 'resumeService', service, reason: 'a new contract' });
+  cluster.now = late;
+  // The next entry of the log begins what is due.
+  cluster.device('last');
+  reports.update();
+  t.deepEqual(heard, [
+    [undefined, undefined],
+    [late, false],
+    [early, false],
+    [late, false],
+    [late, true],
+  ]);
+});

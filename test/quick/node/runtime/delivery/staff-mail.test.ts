@@ -1,0 +1,68 @@
+/** Who is responsible for an entry that is due gets a letter, through an SMTP server on loopback. */
+
+import test from 'ava';
+import { ComplianceMonitor } from '../../../../../src/node/runtime/monitors/compliance.js';
+import { rootSection } from '../../../../../src/platform/program/config-section.js';
+import { readNotices } from '../../../../../src/node/runtime/config/notices.js';
+import { StaffReminders } from '../../../../../src/node/runtime/delivery/staff-mail.js';
+import { newExpiry } from '../../../../../src/state-machine/expiry/expiry.js';
+import { warningsOf } from '../../../../../src/state-machine/expiry/texts.js';
+import { freePorts } from '../../../../../src/lab/ports.js';
+import { Story } from '../../../../support/reporting/compliance/story.js';
+import { readMail } from '../../../../support/node/runtime/read-mail.js';
+import { SmtpServer } from '../../../../support/node/runtime/delivery/smtp-server.js';
+
+const read = (text: string) => readNotices(rootSection('/etc/taad.yaml', text));
+
+test('staff mail is refused without a mail server, or with an invalid address', (t) => {
+  t.throws(() => read('staff: [{ email: a@b.example }]'), { message: /staff: needs a mail server/ });
+  t.throws(() => read('smtp: { server: "mail:25", sender: a@b.example }\nstaff: [{ email: olga }]'), {
+    message: /2: staff.*email: is not a plain e-mail address/,
+  });
+});
+
+test('staff get an e-mail for each change and each week, also after an outage of the mail server', async (t) => {
+  const [port = 0] = await freePorts(1);
+  const config = read(`
+smtp: { server: "127.0.0.1:${port}", tls: none, sender: notices@taa.example }
+staff: [{ name: olga, email: ops@taa.example }, { email: desk@taa.example }]`);
+  const story = new Story();
+  story.open('fire-alarm', { sites: ['osaka'], until: story.today + 10 });
+  story.open('training', { responsible: '-', until: story.today + 10 });
+  const told: string[] = [];
+  const logger = { notify: ({ message }: { readonly message: string }) => told.push(message) };
+  const mail = new StaffReminders(config, logger);
+  const watch = new ComplianceMonitor(story.look, logger, (compliance) => mail.remind(compliance));
+  t.teardown(() => watch.close());
+  await watch.refresh();
+  t.regex(told.join('\n'), /ops@taa\.example cannot be told/);
+  const server = await SmtpServer.start({ port });
+  t.teardown(() => server.close());
+  for (const days of [0, 1, 6, 1, 3]) {
+    story.passDays(days);
+    await watch.refresh();
+  }
+  const letters = (await server.messages(3, 'ops@taa.example')).map(({ raw }) => readMail(raw).text);
+  t.deepEqual(letters.map((text) => /expire[sd]/.exec(text)?.[0]).sort(), ['expired', 'expires', 'expires']);
+  t.regex(letters.join(), /台帳 1.*火災報知.*\nEntry 1 .*\n +taactl register change 1 --from DAY/);
+  t.notRegex(letters.join(), /Training/);
+  t.regex(readMail((await server.messages(3, 'desk@taa.example'))[0]?.raw ?? '').text, /Entry 2 +Training/);
+});
+
+test('staff are told of what fills up, and again when it becomes urgent', async (t) => {
+  const [port = 0] = await freePorts(1);
+  const server = await SmtpServer.start({ port });
+  t.teardown(() => server.close());
+  const config = read(`
+smtp: { server: "127.0.0.1:${port}", tls: none, sender: notices@taa.example }
+staff: [{ name: olga, email: ops@taa.example }]`);
+  const mail = new StaffReminders(config, { notify: ({ message }) => t.fail(message) });
+  const compliance = { table: await new Story().table(), due: [] };
+  for (const used of [79, 80, 81, 95])
+    await mail.remind(compliance, warningsOf([newExpiry('cap', 'devices', { used, limit: 100 })], 0));
+  const letters = await server.messages(2, 'ops@taa.example');
+  t.deepEqual(
+    letters.map(({ raw }) => /has (\d+) of/.exec(readMail(raw).text)?.[1]),
+    ['80', '95'],
+  );
+});

@@ -1,0 +1,55 @@
+import test from 'ava';
+import { countDevices } from '../../../../../src/node/runtime/metrics/device-counts.js';
+import { Cluster, factsOf, MS, S } from '../../../../support/state-machine/cluster.js';
+import { FULL_LIST, ListingDevice } from '../../../../support/state-machine/recording.js';
+
+/** An audit of a clock that is `offset` off, as far as it goes. */
+function audited(cluster: Cluster, name: string, device: string, request: number, offset: bigint): void {
+  cluster.measure('n1', factsOf(device, name, request, offset));
+  const audit = cluster.audit(device, request);
+  if (audit.outcome !== null) return;
+  cluster.confirm(audit);
+  cluster.issue(cluster.audit(device, request));
+}
+
+test('TSAs are counted by whether they may issue', (t) => {
+  const cluster = new Cluster();
+  const [right, wrong, stopped, keyless] = ['right', 'wrong', 'stopped', 'keyless'].map((name) =>
+    cluster.device(name),
+  ) as [string, string, string, string];
+  cluster.device('never');
+  t.deepEqual(countDevices(cluster.authority, cluster.now), {
+    states: { certified: 0, expired: 0, failed: 0, stopped: 0, new: 5 },
+    recordedTokens: {},
+    oldestCertificate: null,
+  });
+
+  audited(cluster, 'right', right, 1, 0n);
+  audited(cluster, 'wrong', wrong, 1, 0n);
+  audited(cluster, 'wrong', wrong, 2, 700n * MS);
+  audited(cluster, 'stopped', stopped, 1, 0n);
+  cluster.order('ada', { command: 'stopClient', device: stopped, reason: 'maintenance' });
+  const { spki } = cluster.authority.device(keyless)?.credentials[0] ?? { spki: new Uint8Array(0) };
+  cluster.order('ada', { command: 'suspendCredential', device: keyless, spki, reason: 'stolen' });
+  // One that is under way says nothing yet.
+  cluster.measure('n1', factsOf(right, 'right', 2, 0n));
+
+  const { lease } = cluster.audit(right, 1).policy;
+  t.deepEqual(countDevices(cluster.authority, cluster.now + 61n * S), {
+    states: { certified: 1, expired: 0, failed: 1, stopped: 2, new: 1 },
+    recordedTokens: {},
+    oldestCertificate: 61n * S,
+  });
+  t.deepEqual(countDevices(cluster.authority, cluster.now + lease + 1n), {
+    states: { certified: 0, expired: 1, failed: 1, stopped: 2, new: 1 },
+    recordedTokens: {},
+    oldestCertificate: null,
+  });
+});
+
+test('recorded tokens are counted for each TSA that has had a recording unit', (t) => {
+  const tsa = ListingDevice.recording();
+  tsa.cluster.device('other');
+  tsa.list({ hashes: FULL_LIST });
+  t.deepEqual(countDevices(tsa.cluster.authority, tsa.cluster.now).recordedTokens, { [tsa.id]: 256 });
+});

@@ -1,0 +1,81 @@
+/** The garbage collector's settings, which V8 takes or ignores without a word, and which mean something else in each of its versions. */
+
+import { spawnSync } from 'node:child_process';
+import test, { type ExecutionContext } from 'ava';
+import {
+  GcPhaseWatch,
+  heavyLoad,
+  ledgerTransfer,
+  messageGcFlags,
+  threadGcFlags,
+  usualGcFlags,
+  type GcPhase,
+} from '../../../../../src/node/runtime/process/gc-flags.js';
+
+test('this version of Node knows every setting of the collector', (t) => {
+  const flags = [threadGcFlags, messageGcFlags, usualGcFlags].flatMap((of) => of(process.versions.node));
+  t.true(flags.length > 3);
+  const { status, stderr } = spawnSync(process.execPath, [...flags, '-e', ''], { encoding: 'utf8' });
+  t.is(status, 0, stderr);
+});
+
+test('with the usual flags the young generation does not grow, and with those for a heavy load it does again', (t) => {
+  const script = `
+    const { getHeapSpaceStatistics, setFlagsFromString } = require('node:v8');
+    const young = () => getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space').space_size;
+    const sizes = JSON.parse(process.argv[1]).map((flags) => {
+      for (const flag of flags) setFlagsFromString(flag);
+      const surviving = [];
+      let most = 0;
+      for (let n = 0; n < 2e6; n++) {
+        surviving[n % 1e5] = { n };
+        if (n % 1e5 === 0) most = Math.max(most, young());
+      }
+      return most;
+    });
+    console.log(JSON.stringify(sizes));`;
+  const phases = [usualGcFlags, messageGcFlags].map((of) => of(process.versions.node));
+  const { stdout, stderr } = spawnSync(process.execPath, ['-e', script, JSON.stringify(phases)], {
+    encoding: 'utf8',
+  });
+  const [usual, heavy] = JSON.parse(stdout) as [number, number];
+  t.true(4 * usual <= heavy, stdout + stderr);
+});
+
+/** @returns a function that lets seconds pass in which the phase's counter grows at this rate, and tells which flags were set */
+function watch(t: ExecutionContext, phaseOf: (counter: () => number) => GcPhase, start = 0) {
+  let counter = start;
+  const flags: string[] = [];
+  const watching = new GcPhaseWatch(
+    phaseOf(() => counter),
+    (flag) => flags.push(flag),
+  );
+  t.teardown(() => watching.close());
+  return (seconds: number, perSecond: number): readonly string[] => {
+    for (let second = 0; second < seconds; second++) {
+      counter += perSecond;
+      watching.check();
+    }
+    return flags.splice(0);
+  };
+}
+
+test('heaps may grow from the first second of a heavy load until it has ended, but not for audits', (t) => {
+  const flagsAfter = watch(t, heavyLoad, 50_000_000);
+  t.deepEqual(flagsAfter(1, 500), [], '100 TSAs connect');
+  t.deepEqual(flagsAfter(500, 60), [], 'and are audited every 5 s');
+  t.deepEqual(flagsAfter(1, 5_000), messageGcFlags('20.0.0'));
+  t.deepEqual(flagsAfter(100, 5_000), []);
+  t.deepEqual(flagsAfter(10, 60), []);
+  t.deepEqual(flagsAfter(30, 60), usualGcFlags('20.0.0'));
+  t.deepEqual(flagsAfter(15, 150), messageGcFlags('20.0.0'), '50 audits a second are a heavy load');
+});
+
+test('garbage is collected early from the first second of a transfer until it has ended', (t) => {
+  const flagsAfter = watch(t, ledgerTransfer);
+  const flag = 'external-memory-accounted-in-global-limit';
+  t.deepEqual(
+    [flagsAfter(500, 1_000), flagsAfter(1, 1e6), flagsAfter(100, 1e6), flagsAfter(10, 0), flagsAfter(100, 0)],
+    [[], [`--no-${flag}`], [], [], [`--${flag}`]],
+  );
+});

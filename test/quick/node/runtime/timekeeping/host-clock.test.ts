@@ -1,0 +1,75 @@
+/** The discipline of the host's clock is on record from the start, in order or not, and so is each change of it. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkHostClock } from '../../../../../src/clock/index.js';
+import type { ClockService } from '../../../../../src/clock/index.js';
+import type { NodeCore } from '../../../../../src/node/core/node.js';
+import type { ClockConfig } from '../../../../../src/node/runtime/config/clock.js';
+import { HostClockMonitor } from '../../../../../src/node/runtime/timekeeping/host-clock.js';
+import { HOUR_MS } from '../../../../../src/base/time/types.js';
+import {
+  chronydClient,
+  chronydServer,
+  chronydWith,
+  chronyTest,
+} from '../../../../support/clock/chronyd-process.js';
+import { until } from '../../../../support/cluster/until.js';
+import { directoryFor } from '../../../../support/directory-for.js';
+
+chronyTest('a healthy host clock is recorded at the start, and after each problem', async (t) => {
+  const directory = directoryFor(t, 'taa-host-');
+  const configuration = join(directory, 'chrony.conf');
+  const bounded = (): void => writeFileSync(configuration, 'maxslewrate 5\n');
+  const chronyd = await chronydClient(t, (await chronydServer(t)).port);
+  const command = { host: '127.0.0.1', port: chronyd.commandPort };
+  bounded();
+  const asked = { address: command.host, port: command.port, configuration, rhoFloorPpb: 15_000 };
+  await until('chronyd is synchronised', async () => (await checkHostClock(asked)).length === 0);
+
+  const told: string[] = [];
+  const watch = (): HostClockMonitor => {
+    const started = new HostClockMonitor(
+      { nodeCommands: { clockAnomaly: (code: string) => told.push(code) } } as unknown as NodeCore,
+      // After five seconds the monitor reads the TAA clock; without a time there it compares nothing.
+      { reading: () => ({ state: 'unsynchronised' }) } as unknown as ClockService,
+      { hostClock: { chronyd: command, configuration }, rhoFloorPpb: 15_000 } as unknown as ClockConfig,
+      { notify: ({ severity, code }) => told.push(`${severity} ${code}`) },
+    );
+    t.teardown(() => started.close());
+    return started;
+  };
+  watch();
+  await until('the first look', () => told.length > 0);
+  t.deepEqual(told.splice(0), ['info HOST_CLOCK', 'hostClockInOrder']);
+
+  writeFileSync(configuration, '');
+  const host = watch();
+  await until('the first look at another', () => told.length > 0);
+  await host.check();
+  bounded();
+  await host.check();
+  await host.check();
+  t.deepEqual(told, ['warning HOST_CLOCK', 'hostSlewUnbounded', 'info HOST_CLOCK', 'hostClockInOrder']);
+});
+
+chronyTest('a chronyd without a source is a note for three hours, and then a warning', async (t) => {
+  const configuration = join(directoryFor(t, 'taa-host-'), 'chrony.conf');
+  writeFileSync(configuration, '');
+  const chronyd = { host: '127.0.0.1', port: (await chronydWith(t)).commandPort };
+  const host = new HostClockMonitor(
+    { nodeCommands: { clockAnomaly: () => undefined } } as unknown as NodeCore,
+    { reading: () => ({ state: 'unsynchronised' }) } as unknown as ClockService,
+    { hostClock: { chronyd, configuration }, rhoFloorPpb: 15_000 } as unknown as ClockConfig,
+    { notify: () => undefined },
+  );
+  t.teardown(() => host.close());
+  await until('an answer of chronyd', async () => {
+    await host.check();
+    return host.sentences().notes.length > 0;
+  });
+  t.regex(host.sentences().notes.join(), /^chronyd runs, but has no source/);
+  t.regex(host.sentences().warnings.join(), /^\S+ lets chronyd slew/);
+  const later = host.sentences(performance.now() + 3 * HOUR_MS);
+  t.deepEqual([later.notes.length, later.warnings.length], [0, 2]);
+});

@@ -1,0 +1,118 @@
+/** Documents on a real disk. */
+
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import {
+  promisifyCall,
+  DocumentFiles,
+  MAX_DOCUMENT,
+  type DocumentPiece,
+} from '../../../../src/node/store/index.js';
+import { concat, equalBytes } from '../../../../src/base/bytes.js';
+import type { Document } from '../../../../src/node/core/environment.js';
+import { documentOf } from '../../../support/node/core/memory-documents.js';
+import { hex } from '../../../support/evidence/random.js';
+
+async function storeIn(t: ExecutionContext) {
+  const directory = mkdtempSync(join(tmpdir(), 'taa-documents-'));
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  return { directory, store: await DocumentFiles.open(directory) };
+}
+
+const add = (store: DocumentFiles, hash: Uint8Array, piece: DocumentPiece): Promise<number> =>
+  promisifyCall((done) => store.add(hash, piece, done));
+
+test('a document’s upload resumes after a restart, and ends as an ordinary file', async (t) => {
+  const { directory, store } = await storeIn(t);
+  const { hash, salt, bytes } = documentOf('plan', 2_500_000);
+  const piece = (at: number, to: number): DocumentPiece => ({
+    salt,
+    size: bytes.length,
+    at,
+    bytes: bytes.slice(at, to),
+  });
+  t.is(await add(store, hash, piece(0, 1_000_000)), 1_000_000);
+  t.is(await add(store, hash, piece(1_500_000, 2_000_000)), 1_000_000, 'a piece was lost before this one');
+  const next = await DocumentFiles.open(directory);
+  t.false(next.has(hash));
+  t.is(await add(next, hash, piece(0, 0)), 1_000_000, 'asked where to go on');
+  t.is(await add(next, hash, piece(1_000_000, 2_500_000)), 2_500_000);
+  t.deepEqual(readdirSync(directory), [`${hex(hash)}.${hex(salt)}`]);
+  t.true(equalBytes(readFileSync(join(directory, `${hex(hash)}.${hex(salt)}`)), bytes));
+  const last = await DocumentFiles.open(directory);
+  t.true(last.has(hash));
+  const whole = await promisifyCall<Document | null>((done) => last.get(hash, done));
+  t.true(whole !== null && equalBytes(concat([whole.salt, whole.bytes]), concat([salt, bytes])));
+  const read = await promisifyCall<DocumentPiece | null>((done) => last.read(hash, 2_499_990, 100, done));
+  t.is(read?.bytes.length, 10);
+});
+
+test('a document that does not match its hash is refused, and can be sent again', async (t) => {
+  const { directory, store } = await storeIn(t);
+  const { hash, salt, bytes } = documentOf('plan', 1000);
+  const wrong = { salt, size: 1000, at: 0, bytes: new Uint8Array(1000) };
+  await t.throwsAsync(add(store, hash, wrong), { message: /contents are not what its hash says/ });
+  t.deepEqual(readdirSync(directory), []);
+  t.is(await add(store, hash, { ...wrong, bytes }), 1000);
+  await t.throwsAsync(add(store, new Uint8Array(32), { ...wrong, size: MAX_DOCUMENT + 1 }), {
+    message: /has 1 to 20000000/,
+  });
+});
+
+test('a file that was damaged on disk counts as missing, and stays until it is erased', async (t) => {
+  const { directory, store } = await storeIn(t);
+  const { hash, ...document } = documentOf('plan', 1000);
+  await promisifyCall((done) => store.put(hash, document, done));
+  writeFileSync(join(directory, readdirSync(directory)[0] ?? ''), 'x');
+  t.is(await promisifyCall((done) => store.get(hash, done)), null);
+  t.false(store.has(hash));
+  t.is(readdirSync(directory).length, 1, 'it may be the last copy');
+  await promisifyCall((done) => store.erase(hash, done));
+  t.deepEqual(readdirSync(directory), []);
+});
+
+test('an erased document leaves no file, and one that no order names is removed after two weeks', async (t) => {
+  const { directory, store } = await storeIn(t);
+  const documents = ['erased', 'named', 'old', 'new'].map((name) => documentOf(name, 10));
+  for (const { hash, ...document } of documents)
+    await promisifyCall((done) => store.put(hash, document, done));
+  const [erased, named, old, fresh] = documents.map(({ hash }) => hash) as [
+    Uint8Array,
+    Uint8Array,
+    Uint8Array,
+    Uint8Array,
+  ];
+  await promisifyCall((done) => store.erase(erased, done));
+  const longAgo = Date.now() / 1000 - 15 * 86_400;
+  for (const file of readdirSync(directory))
+    if (!file.startsWith(hex(fresh))) utimesSync(join(directory, file), longAgo, longAgo);
+  await promisifyCall((done) => store.tidy((name) => name === hex(named), done));
+  t.deepEqual(
+    [erased, named, old, fresh].map((hash) => store.has(hash)),
+    [false, true, false, true],
+  );
+  t.is(readdirSync(directory).length, 2);
+});
+
+test('whoever sends documents that no order names cannot fill the disk', async (t) => {
+  const { directory, store } = await storeIn(t);
+  await promisifyCall((done) => store.tidy(() => false, done));
+  const waiting = join(directory, `${'ab'.repeat(32)}.${'cd'.repeat(16)}`);
+  writeFileSync(waiting, '');
+  truncateSync(waiting, 2_000_000_000);
+  const { hash, salt, bytes } = documentOf('one more', 100);
+  const piece = { salt, size: bytes.length, at: 0, bytes };
+  await t.throwsAsync(add(store, hash, piece), { message: /wait for an order that names them/ });
+  await promisifyCall((done) => store.tidy(() => true, done));
+  t.is(await add(store, hash, piece), 100);
+});

@@ -1,0 +1,38 @@
+/** A node moves its ledger to LevelDB if the probe of RocksDB fails, so only the binary itself may make the probe fail. */
+
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { probeModule } from '../../../../src/node/store/engines/engine.js';
+import { directoryFor } from '../../../support/directory-for.js';
+
+for (const [module, source, loads] of [
+  ['loads', '', true],
+  ['throws', 'throw new Error("no binary")', false],
+  ['kills its process', 'process.kill(process.pid, "SIGKILL")', false],
+  ['ends its process without an error', 'process.exit(0)', false],
+] as const)
+  test(`the probe of a module that ${module} answers ${loads}`, async (t) => {
+    const entry = join(directoryFor(t), 'engine.cjs');
+    writeFileSync(entry, source);
+    t.is(await probeModule(process.execPath, entry), loads);
+  });
+
+test('a probe that cannot be started does not count against the engine', async (t) => {
+  t.true(await probeModule(join(directoryFor(t), 'no-node'), 'rocksdb'));
+});
+
+test('the probe does not depend on the directory in which a command was typed', (t) => {
+  const [entry, cwd] = [join(directoryFor(t), 'engine.cjs'), directoryFor(t)];
+  writeFileSync(entry, '');
+  const program = join(directoryFor(t), 'probe.mjs');
+  const engine = new URL('../../../../src/node/store/engines/engine.js', import.meta.url).href;
+  writeFileSync(
+    program,
+    `import { probeModule } from '${engine}'; console.log(await probeModule(process.execPath, process.argv[2]));`,
+  );
+  // Node takes this as it takes a directory that it may not enter, which root cannot set up for itself.
+  writeFileSync(join(cwd, 'package.json'), '{');
+  t.regex(execFileSync(process.execPath, [program, entry], { cwd, encoding: 'utf8' }), /true/);
+});

@@ -1,0 +1,129 @@
+/** The history beside the ledger: kept, made again, and never short of a part that is missing. */
+
+import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { encodeLabItems } from '../../../../../src/state-machine/records.js';
+import { resultOf, type AuditRow } from '../../../../../src/reporting/history/audit-row.js';
+import { queryAudits } from '../../../../../src/reporting/history/past-audits.js';
+import { History } from '../../../../../src/node/store/history-files/history.js';
+import { leafHash } from '../../../../../src/evidence/log/merkle.js';
+import { taiNs } from '../../../../../src/base/time/types.js';
+import { S } from '../../../../support/state-machine/cluster.js';
+import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
+import { harms } from '../../../../support/node/store/bit-flips.js';
+import { temporaryDirectory } from '../../../../support/node/store/harness.js';
+
+const BUNDLE = 256;
+const STRETCH = 2 * BUNDLE;
+
+/** An audit at the end of the first stretch, whose certificate stands in the second one; two more in the third. */
+function longLog(): { readonly device: string; readonly leaves: readonly Uint8Array[] } {
+  const story = new AuditedDevice();
+  story.audit();
+  story.wait(60n * S);
+  story.audit();
+  story.wait(60n * S);
+  story.audit();
+  const { leaves } = story.cluster;
+  const cut = leaves.length - 7;
+  const item = Uint8Array.of(1);
+  const lab = (count: number): readonly Uint8Array[] =>
+    encodeLabItems(
+      { time: taiNs(1n), index: 1, node: 'n1' },
+      new Uint8Array(32),
+      0,
+      Array.from({ length: count }, () => item),
+    );
+  const first = [...lab(STRETCH - cut), ...leaves.slice(0, cut)];
+  return { device: story.device, leaves: [...first, ...lab(STRETCH), ...leaves.slice(cut)] };
+}
+
+const { device, leaves } = longLog();
+
+/** Gives it what it wants, as a node does. @returns how many leaves it took */
+function follow(history: History): number {
+  let taken = 0;
+  while (history.wanted + BUNDLE <= leaves.length) {
+    history.add(leaves.slice(history.wanted, history.wanted + BUNDLE));
+    taken += BUNDLE;
+  }
+  return taken;
+}
+
+const ask = (history: History): readonly AuditRow[] | null =>
+  history.query(leaves.slice(history.wanted), (stretches) => {
+    const period = { from: 0n, to: 1n << 62n };
+    return queryAudits(stretches, { device, period, from: 0, failed: false, limit: 100 }).audits;
+  });
+
+const results = (rows: readonly AuditRow[] | null): string | undefined => rows?.map(resultOf).join(' ');
+
+test('the history is kept in files, found again, and made again where one is missing or damaged', (t) => {
+  const directory = join(temporaryDirectory(), 'history');
+  const history = new History(directory, STRETCH);
+  t.is(results(ask(history)), 'passed passed passed', 'from the leaves alone');
+  t.is(follow(history), 2 * STRETCH);
+  const rows = ask(history);
+  t.is(results(rows), 'passed passed passed');
+  t.deepEqual(history.newest, {
+    ...history.newest,
+    end: 2 * STRETCH,
+    lastHash: leafHash(leaves[2 * STRETCH - 1] as Uint8Array),
+  });
+  history.close();
+
+  const again = new History(directory, STRETCH);
+  t.is(again.wanted, 2 * STRETCH, 'nothing is read twice');
+  t.deepEqual(ask(again), rows);
+  again.close();
+
+  const [first = '', second = ''] = readdirSync(directory).sort();
+  rmSync(join(directory, first));
+  const without = new History(directory, STRETCH);
+  t.is(ask(without), null, 'an answer without the first stretch would be short');
+  t.is(follow(without), STRETCH, 'only what is missing is read');
+  t.deepEqual(ask(without), rows);
+
+  // While it runs: found by the question that needs it.
+  const bytes = readFileSync(join(directory, first));
+  bytes[bytes.length - 20] = (bytes[bytes.length - 20] as number) ^ 1;
+  writeFileSync(join(directory, first), bytes);
+  truncateSync(join(directory, second), 100);
+  const damaged = new History(directory, STRETCH);
+  t.is(follow(damaged), STRETCH, 'half a file counts as none');
+  t.is(ask(damaged), null);
+  t.is(follow(damaged), STRETCH);
+  t.deepEqual(ask(damaged), rows);
+
+  damaged.reset();
+  t.deepEqual([damaged.wanted, damaged.newest, readdirSync(directory)], [0, null, []]);
+});
+
+test('each query is answered from its own leaves, independently of the previous one', (t) => {
+  const history = new History(join(temporaryDirectory(), 'history'), STRETCH);
+  const seen = (end: number): number | undefined =>
+    history.query(leaves.slice(history.wanted, end), (stretches) =>
+      stretches.flatMap((one) => one.leavesAbout({})),
+    )?.length;
+  t.deepEqual([300, 400, 280].map(seen), [300, 400, 280]);
+  history.add(leaves.slice(0, BUNDLE));
+  t.deepEqual([290, 600].map(seen), [290, 600]);
+});
+
+for (const [how, harm] of harms)
+  test(`the history gives the right answer or none while a file is ${how}, and then the right one`, (t) => {
+    for (const number of [0, 1]) {
+      const directory = join(temporaryDirectory(), 'history');
+      const sound = new History(directory, STRETCH);
+      const rows = ask(sound);
+      follow(sound);
+      sound.close();
+      harm(join(directory, readdirSync(directory).sort()[number] as string));
+      const history = new History(directory, STRETCH);
+      t.deepEqual(ask(history) ?? rows, rows);
+      follow(history);
+      t.deepEqual(ask(history), rows);
+      history.close();
+    }
+  });

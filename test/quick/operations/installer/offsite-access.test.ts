@@ -1,0 +1,82 @@
+/** What `taad up` makes of the file of --offsite before it changes anything. */
+
+import { mkdirSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import {
+  checkOffsite,
+  readOffsiteAccess,
+  variablesOf,
+} from '../../../../src/operations/installer/offsite-setup.js';
+import { ENVIRONMENT_LINES } from '../../../support/operations/installer/environment-lines.js';
+import { FakeMachine, put } from '../../../support/operations/installer/machine.js';
+
+test('variables are read as systemd reads them', (t) => {
+  for (const [text, value] of ENVIRONMENT_LINES) t.is(variablesOf(`${text}\n`).get('V'), value, text);
+});
+
+const REMOTE = 'RESTIC_REPOSITORY=s3:https://storage.example.jp/taa-osaka\n';
+
+/** Its unit hides the node's directory. */
+function newMachine(t: ExecutionContext) {
+  const fake = new FakeMachine(t);
+  const { attempt } = fake;
+  fake.attempt = async (program, ...args) =>
+    args.includes('--property=InaccessiblePaths')
+      ? { isOk: true, stdout: `-${fake.paths.node} -/var/lib/taad/keys\n`, stderr: '' }
+      : attempt(program, ...args);
+  const check = async (text: string): Promise<string> => {
+    fake.output = '';
+    await checkOffsite(fake, readOffsiteAccess(put(join(fake.root, 'offsite.env'), text)));
+    return fake.output;
+  };
+  return { fake, check };
+}
+
+test('an access file that cannot do what it seems to say is refused', async (t) => {
+  const { fake, check } = newMachine(t);
+  const mountPoint = join(fake.root, 'mnt/nas');
+  mkdirSync(mountPoint, { recursive: true });
+  const password = put(join(fake.paths.node, 'restic.pass'), 'secret');
+  for (const [text, message] of [
+    ['RESTIC_REPOSITORY=s3:https://storage.example.jp/taa-$HOSTNAME', /systemd does not replace/],
+    ['RESTIC_REPOSITORY="sftp:nas:/taa/${HOSTNAME}"', /systemd does not replace/],
+    ['RESTIC_REPOSITORY=sftp:nas:/taa/osaka # the NAS', /a # comment/],
+    ['RESTIC_REPOSITORY="sftp:nas:/taa/osaka" # the NAS', /a # comment/],
+    ['RESTIC_REPOSITORY="sftp:nas:/taa/osaka', /RESTIC_REPOSITORY lacks its closing quotation mark/],
+    ['RESTIC_REPOSITORY=offsite/osaka', /relative path/],
+    [`${REMOTE}KEEP_DAYS=58 # two months`, /KEEP_DAYS .* whole number/],
+    [`${REMOTE}RESTIC_PASSWORD_FILE=${password}`, /RESTIC_PASSWORD_FILE .* the unit taad-offsite cannot see/],
+    [`RESTIC_REPOSITORY=${mountPoint}/osaka`, /would be on a disk of this machine/],
+    [`RESTIC_REPOSITORY=local:${mountPoint}/a/b`, /would be on a disk of this machine/],
+    [`RESTIC_REPOSITORY_FILE=${put(join(fake.root, 'address'), `${mountPoint}\n`)}`, /would be on a disk/],
+  ] as const)
+    await t.throwsAsync(check(text), { message }, text);
+  t.deepEqual(readdirSync(mountPoint), []);
+});
+
+test('a surprise in a secret is named without the secret, and what is meant literally passes', async (t) => {
+  const { fake, check } = newMachine(t);
+  for (const [value, surprise] of [
+    ['secret # new', /a # comment/],
+    ['secret$word', /single quotes/],
+    ['secret\\word', /backslash/],
+  ] as const) {
+    const said = await check(`${REMOTE}RESTIC_PASSWORD=${value}`);
+    t.regex(said, surprise);
+    t.notRegex(said, /secret/);
+  }
+  for (const text of [
+    `${REMOTE}RESTIC_PASSWORD='secret$word # \\'`,
+    `${REMOTE}RESTIC_PASSWORD=#se#cret$\nKEEP_DAYS="58"\nTMPDIR=${fake.paths.node}`,
+    'RESTIC_REPOSITORY=rest:https://osaka:pass$word@storage.example.jp/osaka',
+  ])
+    t.is(await check(text), '', text);
+});
+
+test('an access file that is in use gets warnings, and is never refused', async (t) => {
+  const { fake, check } = newMachine(t);
+  put(fake.paths.offsite, `RESTIC_REPOSITORY=${fake.root}/$HOSTNAME\n`);
+  put(join(fake.paths.data, 'last-backups/offsite'), '{}');
+  t.regex(await check(REMOTE), /^warning: RESTIC_REPOSITORY in \S+taad-offsite\.env has a \$NAME/);
+});

@@ -1,0 +1,68 @@
+/** YAML as people and templates write it: what would exhaust the process is refused, and faults name their line. */
+
+import test from 'ava';
+import { readYaml, YamlError } from '../../../../src/platform/files/yaml-text.js';
+import { relativeCost } from '../../../support/relative-cost.js';
+
+const fault = (text: string): string => {
+  try {
+    readYaml(text);
+  } catch (error) {
+    if (error instanceof YamlError) return `${error.line}: ${error.message}`;
+    throw error;
+  }
+  return 'none';
+};
+
+test('YAML values are read with their line numbers', (t) => {
+  const { value, lineOf } = readYaml('# title\nnode: tokyo\npeers:\n  - { node: osaka }\n');
+  t.deepEqual(value, { node: 'tokyo', peers: [{ node: 'osaka' }] });
+  t.is(lineOf(['peers', 0, 'node']), 4);
+  t.is(lineOf(['peers', 0, 'absent']), 4);
+  t.is(lineOf([]), 2);
+  for (const end of ['\r\n', '\r'])
+    t.deepEqual(readYaml(`a: 1${end}b: |${end}  x${end}`).value, { a: 1, b: 'x\n' });
+});
+
+test('YAML aliases that expand to too many values are refused with a message', (t) => {
+  const nine = (word: string): string => `[${Array(9).fill(word).join(', ')}]`;
+  const lines = Array.from({ length: 9 }, (_, i) => `a${i}: &a${i} ${nine(i === 0 ? 'x' : `*a${i - 1}`)}`);
+  t.regex(fault(lines.join('\n')), /aliases \(\*name\) expand to too many values/);
+  t.deepEqual(readYaml('a: &a { x: 1 }\nb: *a\n').value, { a: { x: 1 }, b: { x: 1 } });
+  t.regex(fault('a: *nobody\n'), /nobody/);
+});
+
+test('YAML with twenty thousand nested brackets is refused with its line', (t) => {
+  for (const text of ['['.repeat(20_000), '{a: '.repeat(20_000), '- '.repeat(20_000)])
+    t.is(fault(`# title\n\nkey:\n  ${text}`), '4: more than 100 levels are nested; close the brackets');
+  t.is(fault(`- x\n`.repeat(1_000)), 'none');
+  t.is(fault(`- "${'['.repeat(1_000)}" # ${'['.repeat(1_000)}\n`), 'none');
+});
+
+test('a YAML map of many keys is read quickly', (t) => {
+  const cost = relativeCost(() => {
+    t.is(fault(Array.from({ length: 20_000 }, (_, i) => `key${i}: value`).join('\n')), 'none');
+  });
+  t.true(cost < 200, String(cost));
+});
+
+test('a YAML error is one sentence with its line', (t) => {
+  t.is(fault('node: tokyo\nsite: x\nnode: osaka\n'), '3: node appears twice; remove one');
+  t.is(
+    fault('node: tokyo\n---\nnode: osaka\n'),
+    '2: a second document begins here (---); leave one in the file',
+  );
+  t.is(fault('- a: 1\n\tb: 2\n'), '2: the line is indented with a tab; YAML takes only spaces there');
+  t.is(fault('a: 1\nname: \ufffd\ufffd\n'), '2: the text is not in UTF-8; save the file as UTF-8');
+  t.is(fault('a: 1\nb:\u00a0c\n'), '2: the line holds a special space (U+00A0); write a plain one');
+  t.regex(fault('# x\na:\u00a0b\n# y\u00a0z\n\nc: 1\n'), /^2: the line holds a special space/);
+  for (const text of ['a:\n \u00a0b: 1\n', 'a: 1\nb: { c:\u00a0d }\n', 'a:\n\u3000b: 1\n'])
+    t.regex(fault(text), /^2: the line holds a special space/);
+  t.notThrows(() => readYaml('- \u3000name: a\n', 'normalised'));
+  t.regex(fault('a：b\n# y\nc: 1\n'), /^1: the line holds a full-width colon/);
+  t.regex(fault('a: 東京\u3000本社\nb: 1\n\tc: 2\n'), /^3: /, 'a name may hold such a space');
+  t.is(fault('a: 1\nb：c\n'), '2: the line holds a full-width colon (U+FF1A); write a plain one');
+  t.is(fault('```yaml\na: 1\n```\n'), '1: the line with ``` belongs to a web page; remove it');
+  t.is(fault('a: 1 # \ufffd\n'), 'none', 'nothing depends on a comment');
+  t.regex(fault('a: [1,\nb: 2\n'), /^\d: [^\n]+$/);
+});

@@ -1,0 +1,138 @@
+/** The declarations of the findings, against the alerts for Prometheus, the guide, and what was released. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { parse } from 'yaml';
+import { catalogue, declarationOf, wordingOf } from '../../../../src/reporting/diagnosis/catalogue.js';
+import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
+
+const read = (path: string): string => readFileSync(join(findPackageRoot(), path), 'utf8');
+
+interface Rule {
+  readonly alert?: string;
+  readonly expr: string;
+  readonly annotations?: { readonly runbook: string };
+}
+
+const { groups } = parse(read('deploy/prometheus/taa.rules.yml')) as {
+  readonly groups: readonly { readonly rules: readonly Rule[] }[];
+};
+const alerts = groups
+  .flatMap(({ rules }) => rules)
+  .flatMap(({ alert, ...rule }) => (alert === undefined ? [] : { alert, ...rule }));
+const declarations = Object.values(catalogue);
+
+/** The first two watch every finding and impairment without an alert of its own. doctor does not check the others. */
+const GENERAL = [
+  'TaaFindingStands',
+  'TaaNodeImpaired',
+  'TaaNotWatched',
+  'TaaOrderWaits',
+  'TaaPublicEvidenceStale',
+];
+
+test('every alert belongs to a declared finding, and every declared alert exists', (t) => {
+  const declared = new Set([...GENERAL, ...declarations.flatMap((each) => each.alerts ?? [])]);
+  t.deepEqual(alerts.map(({ alert }) => alert).sort(), [...declared].sort());
+});
+
+test('a code that an alert selects names that alert, and a code that a general alert leaves out has an alert of its own', (t) => {
+  let checked = 0;
+  for (const { alert, expr } of alerts)
+    for (const [, operator = '', choices = ''] of expr.matchAll(/\b(?:code|reason)(=~|!~|=)"([^"]+)"/g))
+      for (const choice of choices.split('|')) {
+        checked += 1;
+        const matching = declarations.filter(({ code }) => new RegExp(`^${choice}$`).test(code));
+        const named = matching.map((each) => each.alerts ?? []);
+        const isWatched = (names: readonly string[]): boolean =>
+          operator === '!~' ? names.length > 0 : names.includes(alert);
+        t.true(named.some(isWatched), `${alert}: ${choice}`);
+      }
+  t.true(checked > 20);
+});
+
+test('a problem that only doctor finds has an alert, because no general alert would see it', (t) => {
+  const rules = ['findings', 'clocks', 'tsas']
+    .map((name) => read(`src/operations/operator/doctor/${name}.ts`))
+    .join();
+  const own = Object.entries(catalogue).filter(([name]) => new RegExp(`found\\(\\s*'${name}'`).test(rules));
+  t.true(own.length > 15);
+  t.deepEqual(
+    own.flatMap(([name, { severity, alerts: named }]) =>
+      severity === 'problem' && named === undefined ? name : [],
+    ),
+    // The first is the node's MEMBERSHIP_NOT_POSSIBLE once it lasts. A source that matters ends in holdover or CLOCK_MONITOR_SILENT.
+    ['membership', 'sourceUnusable'],
+  );
+});
+
+const anchorOf = (title: string): string =>
+  title
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N} -]/gu, '')
+    .replaceAll(' ', '-');
+
+/** By anchor, the text up to the next heading. */
+const sectionsOf = (page: string): ReadonlyMap<string, string> =>
+  new Map(
+    read(page)
+      .replaceAll(/^```[^]*?^```/gm, '')
+      .split(/^#+ /m)
+      .map((text) => [anchorOf(text.split('\n')[0] ?? ''), text]),
+  );
+
+test('the section of the guide to which an alert leads explains that alert', (t) => {
+  for (const { alert, annotations } of alerts) {
+    const [page = '', anchor = ''] = annotations?.runbook.split('#') ?? [];
+    t.true(sectionsOf(page).get(anchor)?.includes(`\`${alert}\``), `${alert}: ${anchor}`);
+  }
+});
+
+for (const [language, folder] of [
+  ['en', 'docs/guides'],
+  ['ja', 'docs/ja'],
+] as const)
+  test(`${folder}/troubleshooting.md has every finding with its remedy, whose links lead somewhere`, (t) => {
+    const guide = read(`${folder}/troubleshooting.md`);
+    for (const declared of declarations) {
+      const { code, severity, [language]: text } = declared;
+      t.true(
+        guide.split('\n').some((row) => row.includes(`\`${code}\``) && row.includes(text)),
+        code,
+      );
+      const { title, remedy } = wordingOf(declared);
+      t.regex(
+        title[language],
+        language === 'en' ? /^[A-Z][^`[]+$/ : /^[^`[]*\p{Script=Hiragana}[^`[]*$/u,
+        code,
+      );
+      t.true(severity === 'note' || remedy[language] !== '', code);
+      for (const [, page = '', anchor = ''] of text.matchAll(/\]\(([^)#]*)#?([^)]*)\)/g))
+        t.true(
+          sectionsOf(`${folder}/${page || 'troubleshooting.md'}`).has(anchor),
+          `${code}: ${page}#${anchor}`,
+        );
+    }
+  });
+
+test('released codes keep their areas', (t) => {
+  const released = {
+    tsas: 'SERVICE_LOST SERVICE_LOSS_DISMISSED unreachable withoutLease',
+    cluster:
+      'member membership criticalSites warning NO_QUORUM CATCHING_UP WORK_STALLED START_BLOCKED MEMBER_SUSPECT NAME_SHARED NODE_REPORT SERVICE_SUSPENDED',
+    links: 'link LINK_BROKEN',
+    clocks:
+      'clock clockState peerDisagrees sourceUnusable holdover standard monitors fewMonitors sharedStandard fewStandards CLOCK_MEMORY LEAP_TABLE_NOT_APPROVED',
+    signers: 'logKey SIGNER_UNAVAILABLE SIGNING_FAILED NO_ISSUING_KEY ISSUING_CERTIFICATE_EXPIRED',
+    disks:
+      'disk spaceUnknown DISK_STALLED FINDINGS_LOST LEDGER_DAMAGED LOG_SUSPECT SCRUB_FAILED SPOOL_FAILED STORAGE_WRITE_FAILED',
+    backups: 'backup noBackup BACKUP_KEYS_MISSING',
+    versions: 'mixedVersions',
+    expiry: 'certificate root EXPIRY_DUE CERTIFICATE_NOT_RENEWED',
+    service:
+      'notice register criteria doubt index ntp ANCHOR_OVERDUE FAILURE_NOT_RECORDED HISTORY_STALLED PRACTICE_PAGE STOP_NOT_ON_RECORD TSA_TIMEOUT',
+  };
+  for (const [area, codes] of Object.entries(released))
+    for (const code of codes.split(' ')) t.like(declarationOf(code), { area, code }, code);
+});

@@ -1,0 +1,161 @@
+/** What subscribers read: built-in texts, those of operators, and names that are no part of them. */
+
+import test from 'ava';
+import { noticeKinds, type NoticeKind } from '../../../../src/state-machine/subscribers/notice-kinds.js';
+import { languages } from '../../../../src/state-machine/subscribers/details.js';
+import type { CborMap } from '../../../../src/base/cbor.js';
+import { builtinText, messageOf } from '../../../../src/reporting/notices/index.js';
+import { TemplateError, fill, parseTemplate } from '../../../../src/reporting/notices/template.js';
+import { readNoticeRecord, plainValuesOf, valuesOf } from '../../../../src/reporting/notices/values.js';
+import { variablesOf } from '../../../../src/reporting/notices/variables.js';
+import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
+import { parseUtc } from '../../../../src/base/time/utc-label.js';
+
+const at = (utc: string): bigint => parseUtc(utc, builtinLeapTable) as bigint;
+
+const record = (kind: NoticeKind, facts: readonly (readonly [string, unknown])[]): CborMap =>
+  new Map<string, unknown>([
+    ['type', 'notice'],
+    ['kind', kind],
+    ['about', 41],
+    ['time', at('2026-12-23T20:00:00Z')],
+    ['facts', new Map(facts)],
+  ]) as CborMap;
+
+function read(
+  kind: NoticeKind,
+  facts: readonly (readonly [string, unknown])[],
+  behind: CborMap | null,
+  language: 'ja' | 'en',
+  name = 'tsa1',
+) {
+  const notice = readNoticeRecord(42, record(kind, facts));
+  if (notice === null) throw new Error('no notice');
+  const reader = { language, leapTable: builtinLeapTable, nameOf: () => name };
+  return messageOf(kind, language, null, {
+    ...valuesOf(notice, behind, reader),
+    service: 'taa.example',
+    subscriber: 'Yamada',
+  });
+}
+
+test('every kind of notice has a text in both languages, for any values', (t) => {
+  for (const kind of noticeKinds) {
+    const all = Object.fromEntries(variablesOf(kind).map((name) => [name, `<${name}>`]));
+    for (const language of languages) {
+      const full = messageOf(kind, language, null, all);
+      for (const name of variablesOf(kind).filter((one) => one !== 'at'))
+        t.true(full.text.includes(`<${name}>`), `${kind} ${language} ${name}`);
+      const least = messageOf(kind, language, null, { number: '1' });
+      t.true(least.subject.length > 5);
+      t.notRegex(`${full.subject}${least.subject}${least.text}`, /[{}]|undefined/);
+    }
+  }
+});
+
+test('a notice says what happened, since when in JST and UTC, what it means and what to do', (t) => {
+  const since = at('2026-12-23T20:00:00Z');
+  const { subject, text } = read(
+    'deviceFailing',
+    [
+      ['device', 'd-12'],
+      ['since', since],
+    ],
+    null,
+    'ja',
+  );
+  t.is(subject, '【時刻監査】時刻監査の不合格');
+  t.is(
+    text,
+    `Yamada 様
+
+tsa1 (d-12) が時刻監査に不合格となりました。
+発生日時: 2026-12-24 05:00:00 JST (2026-12-23 20:00:00 UTC)
+
+合格するまで、この機器はタイムスタンプを発行できません。
+機器の時刻と、その同期元をご確認ください。続く場合は 1 日 1 回お知らせし、回復したときにもお知らせします。
+
+taa.example（通知番号 42）
+`,
+  );
+  const terms = (limit: bigint) => new Map([['limit', limit]]);
+  const cut = read(
+    'termsChanged',
+    [
+      ['was', terms(500_000_000n)],
+      ['now', terms(100_000_000n)],
+    ],
+    null,
+    'en',
+  );
+  t.regex(cut.text, /\n- limit of the time difference: 500 ms → 100 ms\n/);
+  t.notRegex(cut.text, /Device:/, 'a line without its value is left out');
+});
+
+test('line breaks, quotes and direction marks in names cannot change the layout of a notice', (t) => {
+  const reason = 'drill\r\nBcc: all@example.org\n\u202Eevil\u2066 "=1+1", {device}';
+  const behind = new Map([['reason', reason]]) as CborMap;
+  const { text } = read('deviceStopped', [['device', 'd-1']], behind, 'en', 'שרת\u200F1\n');
+  t.true(text.includes('\nReason: drill Bcc: all@example.org evil "=1+1", {device}\n'));
+  t.true(text.includes('שרת\u200F1 (d-1) was ordered'));
+  const template = parseTemplate('deviceStopped', 'Stop: {reason}\nText');
+  t.is(
+    fill(template, { reason: 'a\r\nBcc: b\u2028c' }).subject,
+    'Stop: a Bcc: b c',
+    'a subject is one line, whoever makes the values',
+  );
+});
+
+test('a text with a variable that does not exist is refused when it is given, with its line', (t) => {
+  const fault = (text: string): string => {
+    const error = t.throws(() => parseTemplate('deviceStopped', text), { instanceOf: TemplateError });
+    return error.message;
+  };
+  t.is(
+    fault('Stopped\r\nSince {since}'),
+    'line 2: there is no {since} in a notice of this kind; use one of {subscriber}, {service}, {number}, {at}, {contact}, {device}, {reason}, {interlock}',
+  );
+  t.regex(fault('Stopped\n{device'), /line 2: a single "\{"/);
+  t.regex(fault('\uFEFF\n\n'), /line 1: the first line is the subject/);
+  const own = '\uFEFF{{Halt}} { device }\r\n\r\nReason: {reason}\r\n';
+  const message = messageOf('deviceStopped', 'en', own, { device: 'tsa1' });
+  t.deepEqual(message, { subject: '{Halt} tsa1', text: '\n' });
+  t.notThrows(() => parseTemplate('deviceStopped', builtinText('deviceStopped', 'ja')));
+});
+
+test('the machine-readable form of a notice has plain values', (t) => {
+  const facts = [
+    ['device', 'd-1'],
+    ['since', at('2026-12-23T20:00:00Z')],
+    ['failures', 3],
+  ] as const;
+  const notice = readNoticeRecord(1, record('deviceRecovered', facts));
+  t.deepEqual(notice && plainValuesOf(notice, builtinLeapTable), {
+    device: 'd-1',
+    since: '2026-12-23T20:00:00.000000000Z',
+    failures: '3',
+  });
+  t.is(
+    readNoticeRecord(
+      1,
+      new Map([
+        ['type', 'notice'],
+        ['kind', 'ofLater'],
+      ]) as CborMap,
+    ),
+    null,
+  );
+});
+
+test('the notice of a termination says when the gate closes, how to move, and which answers last', (t) => {
+  const text = (language: 'en' | 'ja'): string =>
+    read('serviceTerminated', [['from', at('2027-06-30T15:00:00Z')]], null, language).text;
+  t.regex(
+    text('en'),
+    /2027-07-01 00:00:00 JST.*gate of taa-agent .* close for good.*in front of your present gate.*stamped again.*keeps its Yes for ever.*becomes Provisional/s,
+  );
+  t.regex(
+    text('ja'),
+    /2027-07-01 00:00:00 JST.*ゲート.*閉じたまま.*手前に置く.*付け直す.*「はい」のまま.*「暫定」/s,
+  );
+});

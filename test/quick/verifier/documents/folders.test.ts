@@ -1,0 +1,394 @@
+/** Folders as people have them: which token belongs to which document, what is opened, and what is skipped. */
+
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
+import { readSignedData, readSignerInfo } from '../../../../src/verifier/documents/signatures/signed-data.js';
+import { CHUNK_BYTES } from '../../../../src/verifier/documents/source.js';
+import {
+  bytesSource,
+  checkDocuments,
+  type DocumentFile,
+  type TokenJudge,
+} from '../../../../src/verifier/index.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { needs } from '../../../support/needs.js';
+import {
+  april,
+  askOn,
+  recordOf,
+  replaced,
+  sample,
+  tokenOver,
+  trustingJudge,
+  type Files,
+} from '../../../support/verifier/documents/documents.js';
+import {
+  newPdf,
+  withAmountChanged,
+  withValidationData,
+} from '../../../support/verifier/documents/pdf-updates.js';
+import { zipOf } from '../../../support/verifier/documents/zip.js';
+
+/** Each document with the answers of its rows. */
+const linesOf = async (files: Files): Promise<string> =>
+  (await recordOf(files)).documents
+    .map(({ file, rows }) => [file, ...rows.map(({ answer }) => answer)].join(' '))
+    .sort()
+    .join(', ');
+const reasonOf = async (files: Files, name: string): Promise<string> =>
+  (await recordOf(files)).documents.find(({ file }) => file === name)?.reason.en ?? '';
+
+const edited = (bytes: Uint8Array): Buffer => replaced(bytes, '10000 yen', '90000 yen');
+const contentsOf = (file: Uint8Array): Buffer =>
+  Buffer.from(/\/Contents <(\w+)>/.exec(Buffer.from(file).toString('latin1'))?.[1] ?? '', 'hex');
+const overSignature = (cms: Uint8Array): Uint8Array =>
+  tokenOver(readSignerInfo(readSignedData(cms).signers[0]).signature);
+
+const [invoice, tsr, p7s] = [sample('invoice.txt'), sample('invoice.txt.tsr'), sample('invoice.txt.p7s')];
+const [pdf, signed, other] = [sample('stamped.pdf'), sample('signed.pdf'), Buffer.from('other')];
+const zip = zipOf([
+  ['a.pdf', pdf],
+  ['b.txt', other],
+]);
+/** A response with the status "rejection". */
+const refusal = Buffer.from('30053003020102', 'hex');
+const catalog = (entries: string): string => `<< /Type /Catalog ${entries} >>`;
+
+const folders: readonly (readonly [string, Files, string])[] = [
+  ['a PDF with its exported token', { 'a.pdf': pdf, 'a.pdf.tst': contentsOf(pdf) }, 'a.pdf yes yes'],
+  ['an exported token of another name', { 'a.pdf': pdf, 'export.tst': contentsOf(pdf) }, 'a.pdf yes yes'],
+  [
+    'a token over the signature in a PDF',
+    { 'a.pdf': signed, 'a.tst': overSignature(contentsOf(signed)) },
+    'a.pdf yes yes',
+  ],
+  [
+    'a token over the signature in an edited PDF',
+    { 'a.pdf': edited(signed), 'a.tst': overSignature(contentsOf(signed)) },
+    'a.pdf altered altered',
+  ],
+  [
+    'a renamed document, and another of its old name',
+    { 'a.csv': other, 'a.tsr': tsr, 'b.txt': invoice },
+    'a.csv noStamp, b.txt yes',
+  ],
+  [
+    'swapped names',
+    { 'a.txt': other, 'a.tsr': tsr, 'b.txt': invoice, 'b.tsr': tokenOver(other) },
+    'a.txt yes, b.txt yes',
+  ],
+  [
+    'an edited document of the full name, and its original',
+    { 'a.txt': edited(invoice), 'a.txt.tsr': tsr, 'a.txt.bak': invoice },
+    'a.txt altered, a.txt.bak yes',
+  ],
+  [
+    'an edited document, and its original in capitals',
+    { 'a.txt': edited(invoice), 'a.txt.tsr': tsr, 'A.TXT': invoice },
+    'A.TXT yes, a.txt altered',
+  ],
+  [
+    'an edited document whose original has the name of litter',
+    { 'a.txt': edited(invoice), 'a.tsr': tsr, 'Thumbs.db': invoice },
+    'Thumbs.db yes, a.txt noStamp',
+  ],
+  [
+    'a lost document, and another with a token of its own',
+    { 'a.csv': other, 'a.csv.tsr': tokenOver(other), 'a.tsr': tsr },
+    'a.csv yes, a.tsr contentMissing',
+  ],
+  [
+    'a token over a signature file',
+    { 'a.txt': invoice, 'a.p7s': p7s, 'a.tsr': tokenOver(p7s) },
+    'a.txt yes yes yes',
+  ],
+  [
+    'a token over the signature file of an edited document',
+    { 'a.txt': edited(invoice), 'a.p7s': p7s, 'a.tsr': tokenOver(p7s) },
+    'a.txt altered altered altered',
+  ],
+  [
+    'a token over the value in a signature file',
+    { 'a.txt': invoice, 'a.p7s': p7s, 'a.p7s.tsr': overSignature(p7s) },
+    'a.txt yes yes yes',
+  ],
+  ['a token over a token', { a: invoice, 'a.tsr': tsr, 'a.tsr.tsr': tokenOver(tsr) }, 'a yes yes'],
+  [
+    'a token over the token of an edited document',
+    { a: other, 'a.tsr': tsr, 'a.tsr.tsr': tokenOver(tsr) },
+    'a altered altered',
+  ],
+  [
+    'tokens in a subfolder',
+    { 'a.txt': invoice, 'b.txt': edited(invoice), 'ts/1.tsr': tsr, 'ts/b.txt.tsr': tokenOver(other) },
+    'a.txt yes, b.txt altered',
+  ],
+  [
+    'equal documents with a token each',
+    { a: other, b: other, 'ts/a.tsr': tokenOver(other), 'ts/b.tsr': tokenOver(other) },
+    'a yes, b yes',
+  ],
+  [
+    'tokens with unusual names',
+    { 'a.txt': invoice, 'a.ts': tsr, 'a.der': tsr, 'a_txt.tst': tsr, 'code.ts': other },
+    'a.txt yes yes yes, code.ts noStamp',
+  ],
+  ['an edited document beside a_txt.tst', { 'a.txt': other, 'a_txt.tst': tsr }, 'a.txt altered'],
+  [
+    'too many tokens for one document',
+    { a: invoice, ...Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`${i}.tsr`, tsr])) },
+    'a unreadable',
+  ],
+  ['a damaged token', { a: invoice, 'a.tsr': tsr.subarray(0, 200) }, 'a unreadable'],
+  ['a refusal in place of a token', { 'a.txt': invoice, 'a.tsr': refusal }, 'a.txt unreadable'],
+  ['a refusal without a document', { 'b.txt': invoice, 'a.tsr': refusal }, 'a.tsr unreadable, b.txt noStamp'],
+  [
+    'identical copies, and another file of their size',
+    { 'x/a': invoice, 'x/a.tsr': tsr, 'x/a - コピー': invoice, 'y/b': invoice, 'y/c': edited(invoice) },
+    'x/a - コピー yes, x/a yes, y/b yes, y/c noStamp',
+  ],
+  [
+    'a copy of an edited document',
+    { a: edited(invoice), 'a.tsr': tsr, b: edited(invoice) },
+    'a altered, b noStamp',
+  ],
+  [
+    'a copy of a signed document',
+    { 'a.txt': invoice, 'a.p7s': p7s, 'a.tsr': tokenOver(p7s), 'b.txt': invoice },
+    'a.txt yes yes yes, b.txt yes yes yes',
+  ],
+  [
+    'a copy of a stamped ZIP file',
+    { 'w.zip': zip, 'x.zip': zip, 'x.tsr': tokenOver(zip) },
+    'w.zip yes, w.zip/a.pdf yes, x.zip yes, x.zip/a.pdf yes',
+  ],
+  [
+    'other containers',
+    { 'a.eml': other, 'b.tsd': other, 'c.7z': other },
+    'a.eml notOpened, b.tsd notOpened, c.7z notOpened',
+  ],
+  ['a stamped e-mail', { 'a.eml': other, 'a.tsr': tokenOver(other) }, 'a.eml yes'],
+  [
+    'a PDF with an attachment',
+    { 'a.pdf': newPdf({ 1: catalog('/Names << /EmbeddedFiles << /Names [(a) << /EF << >> >>] >> >>') }) },
+    'a.pdf notOpened',
+  ],
+  [
+    'a PDF that was saved anew with compression',
+    {
+      'a.pdf': newPdf(
+        {
+          1: catalog('/AcroForm << /Fields [<< /FT /Sig /V 2 0 R >>] >>'),
+          2: `<< /ByteRange [0 1 2 3] /Contents <${contentsOf(pdf).toString('hex')}> >>`,
+        },
+        { format: 'objectStream' },
+      ),
+    },
+    'a.pdf altered',
+  ],
+  ['a ZIP file', { 'x.ZIP': zip }, 'x.ZIP/a.pdf yes, x.ZIP/b.txt noStamp'],
+  ['a stamped ZIP file', { 'x.zip': zip, 'x.tsr': tokenOver(zip) }, 'x.zip yes, x.zip/a.pdf yes'],
+  ['a ZIP file of tokens', { a: invoice, 'x.zip': zipOf([['a.tsr', tsr]], { method: 0 }) }, 'a yes'],
+  ['a ZIP file in another', { 'x.zip': zipOf([['y.zip', zip]]) }, 'x.zip/y.zip notOpened'],
+  ['an empty ZIP file', { 'x.zip': zipOf([]) }, 'x.zip noStamp'],
+  [
+    'a ZIP file with names in Shift_JIS',
+    { 'x.zip': zipOf([['\x95\x5c\\\x83\x5c.pdf', pdf]]) },
+    'x.zip/表/ソ.pdf yes',
+  ],
+  [
+    'one name in two encodings',
+    {
+      'x.zip': zipOf([
+        ['\x95\x5c', invoice],
+        ['\x95\x5c.tsr', tsr],
+        ['\xe8\xa1\xa8', edited(invoice)],
+      ]),
+    },
+    'x.zip/表 altered, x.zip/表 yes',
+  ],
+  [
+    'one name in two encodings, with a token each',
+    {
+      'x.zip': zipOf([
+        ['\x95\x5c', invoice],
+        ['\x95\x5c.tsr', tsr],
+        ['\xe8\xa1\xa8', other],
+        ['\xe8\xa1\xa8.tsr', tokenOver(other)],
+      ]),
+    },
+    'x.zip/表 yes, x.zip/表 yes',
+  ],
+  ['a PDF with the name of litter', { '._a.pdf': edited(pdf) }, '._a.pdf altered'],
+];
+for (const [title, files, expected] of folders)
+  test(`a folder with ${title} gets: ${expected}`, async (t) => void t.is(await linesOf(files), expected));
+
+test('the line of a document that does not match names the copy that does', async (t) => {
+  const files = { 'a.txt': other, 'a.bak': invoice };
+  t.regex(await reasonOf({ ...files, 'a.txt.tsr': tsr }, 'a.txt'), /a\.bak matches the stamp/);
+  t.regex(await reasonOf({ ...files, 'a.tsr': tsr }, 'a.txt'), /a\.tsr is not for this file, but for a\.bak/);
+});
+
+test('a token over an earlier revision counts only if the document has not changed since', async (t) => {
+  const first = (await stampedPdf(askOn(1))) ?? pdf;
+  for (const token of [tokenOver(first), contentsOf(first)]) {
+    t.is(await linesOf({ 'a.pdf': withValidationData(first), 'a.pdf.tsr': token }), 'a.pdf yes yes');
+    t.is(await linesOf({ 'a.pdf': withAmountChanged(first), 'a.pdf.tsr': token }), 'a.pdf changed changed');
+  }
+});
+
+test('the line of a document says that its TSA refused to stamp it', async (t) => {
+  t.regex(await reasonOf({ 'stamp.txt': invoice, 'stamp.tsr': refusal }, 'stamp.txt'), /the TSA refused/);
+});
+
+test('a stamped ZIP file lists every file in it, with its hash unless it has a password', async (t) => {
+  const entries = [
+    ['x/a.txt', invoice],
+    ['x/a.txt.tsr', tsr],
+    ['b.txt', other],
+  ] as const;
+  const hashOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
+  for (const [flags, lines] of [
+    [0, ['x.zip yes', 'x.zip/x/a.txt yes']],
+    [1, ['x.zip yes']],
+  ] as const) {
+    const packed = zipOf(entries, { flags });
+    const { documents } = await recordOf(
+      { 'x.zip': packed, 'x.zip.tsr': tokenOver(packed) },
+      { withHashes: true },
+    );
+    t.deepEqual(
+      documents.map(({ file, answer }) => `${file} ${answer}`),
+      [...lines],
+    );
+    t.deepEqual(
+      documents[0]?.contents,
+      entries.map(([file, bytes]) => ({ file, sha256: flags === 0 ? hashOf(bytes) : null })),
+    );
+    t.is(documents[0]?.reason.en.includes('password'), flags === 1);
+  }
+});
+
+test("the stamp of a ZIP file vouches for a supplier's invoice in it, but not for an edited one", async (t) => {
+  const packed = zipOf([
+    ['a.pdf', pdf],
+    ['b.pdf', edited(pdf)],
+  ]);
+  const judge: TokenJudge = (token, bytes) =>
+    token.genTime.startsWith('20260401') ? trustingJudge(token, bytes) : null;
+  const { documents } = await recordOf({ 'x.zip': packed, 'x.zip.tsr': tokenOver(packed) }, {}, judge);
+  t.like(documents, [
+    { answer: 'yes' },
+    { file: 'x.zip/a.pdf', answer: 'yes', time: april(1) },
+    { answer: 'altered' },
+  ]);
+});
+
+test('the litter of operating systems is skipped and named', async (t) => {
+  const litter = [
+    'Thumbs.db',
+    'x/desktop.ini',
+    '.DS_Store',
+    '._a.pdf',
+    '._a.tsr',
+    '._x.zip',
+    'a.tsq',
+    '~$a.docx',
+  ];
+  const { documents, skipped } = await recordOf({
+    'a.pdf': pdf,
+    ...Object.fromEntries(litter.map((name) => [name, other])),
+  });
+  t.deepEqual([documents.length, skipped], [1, litter]);
+});
+
+test('each file is read once, however many tokens seek their document', async (t) => {
+  let bytesRead = 0;
+  const fileOf = (name: string, bytes: Uint8Array): DocumentFile => {
+    const { size, read } = bytesSource(bytes);
+    return {
+      name,
+      open: () => Promise.resolve({ size, read: (at, length) => ((bytesRead += length), read(at, length)) }),
+    };
+  };
+  const files = [1, 2, 3]
+    .map((fill) => Buffer.alloc(CHUNK_BYTES + 1, fill))
+    .flatMap((bytes, i) => [
+      fileOf(`${i}.dat`, bytes),
+      fileOf(`${(i + 1) % 3}.tsr`, tokenOver(bytes)),
+      fileOf(`ts/${i}.tsr`, tokenOver(bytes)),
+    ]);
+  for await (const { answer } of checkDocuments(files, trustingJudge, { withHashes: true }))
+    t.is(answer, 'yes');
+  t.is(Math.round(bytesRead / CHUNK_BYTES), 3);
+});
+
+test('a ZIP file that cannot be unpacked is unreadable, with the cause', async (t) => {
+  for (const [claimed, cause] of [
+    [{ flags: 1 }, /password/],
+    [{ method: 14 }, /Deflate/],
+    [{ crc: 1 }, /damaged/],
+    [{ size: 10 }, /damaged/],
+    [{ size: 100_000_001 }, /larger than 100 MB/],
+    [{ size: 4_000_000_001 }, /limit of 4 GB/],
+  ] as const) {
+    const [result] = (await recordOf({ 'x.zip': zipOf([['a.pdf', pdf]], claimed) })).documents;
+    t.is(result?.answer, 'unreadable');
+    t.regex(result?.reason.en ?? '', cause);
+  }
+});
+
+test('damage to a ZIP file never loses a document in silence, and never accuses it', async (t) => {
+  const [small, token] = [zipOf([['a', other]]), tokenOver(other)];
+  for (let at = 0; at < small.length; at++)
+    for (const damaged of [small.subarray(0, at), small.map((byte, i) => (i === at ? ~byte : byte))])
+      t.regex(
+        await linesOf({ 'x.zip': damaged, 'a.tsr': token }),
+        /^x\.zip\/a yes$|^a\.tsr contentMissing, x\.zip\S* unreadable$/,
+        `byte ${at}`,
+      );
+});
+
+const testWith = (program: string, flag: string) =>
+  spawnSync(program, [flag]).status === 0 ? test : needs(program, test.skip);
+
+testWith('python3', '--version')('ZIP64 that Python writes into a pipe is opened', async (t) => {
+  const script = `import sys, zipfile
+zipfile.ZIP64_LIMIT = 1
+with zipfile.ZipFile(sys.stdout.buffer, 'w', zipfile.ZIP_DEFLATED) as z:
+    z.comment = b'invoices'
+    for name, data in [('x/', b''), ('x/\\u8868.pdf', sys.stdin.buffer.read())]:
+        with z.open(name, 'w', force_zip64=True) as entry: entry.write(data)`;
+  t.is(
+    await linesOf({ 'a.zip': spawnSync('python3', ['-c', script], { input: pdf }).stdout }),
+    'a.zip/x/表.pdf yes',
+  );
+});
+
+testWith('openssl', 'version')(
+  'a signature of openssl cms without -binary holds for text, and only for text',
+  async (t) => {
+    const cwd = directoryFor(t);
+    const openssl = (words: string): void =>
+      void t.is(spawnSync('openssl', words.split(' '), { cwd }).status, 0);
+    openssl(
+      'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:named_curve -nodes -subj /CN=a -keyout key -out crt',
+    );
+    for (const [text, answer] of [
+      ['date,amount\n1,10000 yen\n', 'yes'],
+      ['a\0b\r\r\n10000 yen', 'notShown'],
+    ] as const) {
+      writeFileSync(join(cwd, 'a'), text);
+      openssl('cms -sign -md sha256 -in a -signer crt -inkey key -outform DER -out a.p7s');
+      const signature = readFileSync(join(cwd, 'a.p7s'));
+      const beside = { 'a.p7s': signature, 'a.tsr': tokenOver(signature) };
+      t.is(await linesOf({ 'a.csv': Buffer.from(text), ...beside }), `a.csv ${answer}`);
+      t.is(await linesOf({ 'a.csv': edited(Buffer.from(text)), ...beside }), 'a.csv altered');
+    }
+  },
+);

@@ -1,0 +1,186 @@
+/** What verify.html says of the files that it is given, beside what `taactl cert verify` says of them. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { bracketFromLog } from '../../../../src/operations/auditor/evidence/bracket.js';
+import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
+import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { encodePem } from '../../../../src/platform/pki/pem.js';
+import type { Presentation } from '../../../../src/evidence/answer/text.js';
+import { examine, recognise } from '../../../../src/verifier/pages/examination.js';
+import { readGivenFile, withFiles } from '../../../../src/verifier/pages/given-files.js';
+import { answerOf } from '../../../../src/verifier/pages/outcome-messages.js';
+import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
+import { taiNs } from '../../../../src/base/time/types.js';
+import { formatUtc } from '../../../../src/base/time/utc-label.js';
+import { decodeBracket } from '../../../../src/evidence/moment/bracket.js';
+import { bytesSource } from '../../../../src/verifier/documents/source.js';
+import { verifyGenesis } from '../../../../src/evidence/genesis.js';
+import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
+import { S } from '../../../support/state-machine/cluster.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { taactl } from '../../../support/taactl/run.js';
+import { AuditedDevice, DAY, instant, LEASE } from '../../../support/evidence/audited-device.js';
+import { fixture } from '../../../support/evidence/fixtures.js';
+import type { Language } from '../../../../src/base/language.js';
+
+const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(name)));
+const [genesis, bracket, token] = [
+  golden('formats/bracket-genesis.cbor'),
+  golden('formats/bracket.cbor'),
+  golden('tokens/rsa.tsr'),
+];
+const [first = bracket, next = bracket] = decodeBracket(bracket).receipts;
+const { certificate } = decodeReceipt(first);
+
+const findingOf = (files: readonly Uint8Array[], typed: { at?: string; published?: string } = {}) =>
+  examine({ files: files.map(recognise), at: '', published: '', ...typed });
+
+const wordsOf = ({ title, lead, sections }: Presentation, language: Language): string =>
+  [title, lead, ...sections.flatMap(({ lines }) => lines.map(({ text }) => text))]
+    .map((one) => one[language])
+    .join('\n');
+
+test('files are recognised by what they hold, also as PEM', (t) => {
+  const armoured = bytesOf(
+    encodePem('CERTIFICATE', certificate).replaceAll('CERTIFICATE', 'CMS').replaceAll('\n', '\r\n'),
+  );
+  const files = [
+    genesis,
+    bracket,
+    first,
+    certificate,
+    armoured,
+    token,
+    golden('tokens/sha1.tsr'),
+    golden('tokens/rsa.crt'),
+    new Uint8Array(0),
+  ];
+  t.deepEqual(
+    files.map((file) => recognise(file).kind),
+    ['genesis', 'bracket', 'receipt', 'certificate', 'certificate', 'token', 'token', 'roots', 'unknown'],
+  );
+});
+
+test('missing or surplus files cause a prompt, never a verdict', (t) => {
+  const cases = {
+    evidence: findingOf([genesis, token]),
+    genesis: findingOf([first]),
+    moment: findingOf([genesis, first, next]),
+    knownFiles: findingOf([genesis, first, bytesOf('Dear court')]),
+    oneOfEach: findingOf([genesis, bracket, token, token]),
+    fingerprints: findingOf([genesis, golden('formats/members-genesis.cbor'), first]),
+    oneQuestion: findingOf([genesis, bracket, token], { at: '2026-12-23' }),
+    readableMoment: findingOf([genesis, bracket], { at: '01/02/2026' }),
+    readableHash: findingOf([genesis, first], { published: 'abc' }),
+  };
+  for (const [lack, finding] of Object.entries(cases)) t.like(finding, { is: 'lacking', lack });
+});
+
+test('a certificate holds with its own receipt only, also beside other evidence', (t) => {
+  t.like(findingOf([certificate, genesis, first]), { is: 'certificate' });
+  t.like(findingOf([certificate, genesis]), { codes: ['RECEIPT_MISSING'] });
+  t.like(findingOf([certificate, genesis, next]), { codes: ['RECEIPT_OF_ANOTHER_CERTIFICATE'] });
+  t.like(findingOf([certificate, genesis, bracket, token]), { codes: ['RECEIPT_MISSING'] });
+  t.like(findingOf([genesis, bracket, golden('tokens/sha1.tsr')]), { judged: { answer: 'notShown' } });
+});
+
+test('an answer depends on the genesis, and says so until its published hash is typed', (t) => {
+  const hash = hexOf(verifyGenesis(genesis, nodeVerifier).hash);
+  const shown = (published: string) => answerOf(findingOf([genesis, first], { published }), taiNs(0n));
+  const lead = (published: string): string => shown(published).lead.en;
+  t.regex(lead(''), /if the fingerprint of the TAA, below, is the published one.*laboratory/);
+  t.notRegex(lead(hash.toUpperCase().replace(/../g, '$&:')), /the published one|not the one/);
+  t.regex(shown('0'.repeat(64)).title.en, /^Not verified: this genesis is not the one whose hash you typed/);
+});
+
+test('a page with a genesis needs no other, and trusts no other', (t) => {
+  const other = golden('formats/members-genesis.cbor');
+  const on = (own: Uint8Array, ...files: readonly Uint8Array[]) =>
+    examine({ builtIn: { genesis: own }, files: files.map(recognise), at: '', published: '' });
+  for (const files of [[first], [first, genesis]])
+    t.like(on(genesis, ...files), { is: 'certificate', trusted: { pinnedBy: 'page' } });
+  t.like(on(other, first), { is: 'refused' });
+  t.like(on(other, first, genesis), { is: 'lacking', lack: 'ownGenesis' });
+  t.like(on(other, bytesOf('%PDF-1.7'), genesis), { is: 'lacking', lack: 'ownGenesis' });
+});
+
+test('the page tells documents from evidence about audits, and never passes over a damaged receipt', async (t) => {
+  const outcomeOf = async (given: Readonly<Record<string, Uint8Array>>) => {
+    const files = await Promise.all(
+      Object.entries(given).map(([name, bytes]) =>
+        readGivenFile({ name, open: () => Promise.resolve(bytesSource(bytes)) }),
+      ),
+    );
+    return examine({ files: withFiles([], files), at: '', published: '' });
+  };
+  const letter = bytesOf('Dear court');
+  t.like(await outcomeOf({ 'a.txt': letter, 'a.tsr': token }), { is: 'documents', trusted: { length: 0 } });
+  t.like(await outcomeOf({ 'x/a.txt': letter, 'x/a.bracket': bracket, 'x/genesis': genesis }), {
+    is: 'documents',
+    trusted: [{ pinnedBy: null }],
+  });
+  t.like(await outcomeOf({ a: first, b: first, c: genesis, d: genesis }), { is: 'certificate' });
+  t.like(await outcomeOf({ 'a.receipt': first.subarray(9), genesis }), { lack: 'knownFiles' });
+  t.like(await outcomeOf({ 'a.txt': letter, 'a.receipt': first, genesis }), { lack: 'knownFiles' });
+});
+
+test('cert page builds in the genesis that it is given, and refuses a file that is none', async (t) => {
+  const out = join(directoryFor(t), 'verify.html');
+  const write = (file: string) => taactl(['cert', 'page', '--genesis', file, '--out', out]);
+  for (const file of [`${out}.missing`, fixture('formats/bracket.cbor')]) t.not((await write(file)).code, 0);
+  t.regex(
+    (await write(fixture('formats/bracket-genesis.cbor'))).out,
+    new RegExp(hexOf(verifyGenesis(genesis, nodeVerifier).hash)),
+  );
+  const html = readFileSync(out, 'utf8');
+  t.true(html.includes(`data-genesis="${Buffer.from(genesis).toString('base64')}"`));
+  t.regex(html, /content="default-src 'none'; script-src [^;]+; style-src /);
+});
+
+test('the page and taactl give the same answer for each moment of a story', async (t) => {
+  const tsa = new AuditedDevice();
+  const { device } = tsa;
+  const passed = tsa.audit();
+  tsa.wait(30n * S);
+  tsa.order({ command: 'stopClient', device, reason: '<b>\u202eroom open' });
+  tsa.wait(30n * S);
+  tsa.order({ command: 'releaseClient', device, reason: 'closed' });
+  const again = tsa.audit();
+  tsa.wait(LEASE + 600n * S);
+  const late = tsa.audit();
+  tsa.wait(30n * S);
+  tsa.audit(700_000_000n);
+  tsa.wait(3n * DAY);
+  tsa.audit();
+  const directory = directoryFor(t, 'taa-page-');
+  const [genesisFile, file] = [join(directory, 'genesis'), join(directory, 'bracket')];
+  writeFileSync(genesisFile, tsa.genesisFile);
+  const moments = [
+    [again + 20n * S, 0, /^Provisional: the clock was vouched for/, /^暫定：時計は保証され/],
+    [
+      passed + 45n * S,
+      6,
+      /^No: a stop order stood since .*\u2068<b>room open\u2069/,
+      /停止指示が出ていました/,
+    ],
+    [
+      again + LEASE + 60n * S,
+      6,
+      /^No: the lease of audit 2 had ended/,
+      /監査 2 のリースは .*（日本時間）に終了/,
+    ],
+    [late + 60n * S, 6, /^No: audit 4 failed at/, /監査 4 が .*不合格になりました/],
+  ] as const;
+  for (const [moment, code, en, ja] of moments) {
+    const evidence = await bracketFromLog(tsa.log(), device, instant(moment).at);
+    const at = formatUtc(taiNs(moment), builtinLeapTable);
+    writeFileSync(file, evidence);
+    t.is((await taactl(['cert', 'verify', file, '--genesis', genesisFile, '--at', at])).code, code);
+    const answer = answerOf(findingOf([evidence, tsa.genesisFile], { at }), taiNs(0n));
+    t.is(answer.tone, code === 0 ? 'doubt' : 'bad');
+    t.regex(wordsOf(answer, 'en'), en);
+    t.regex(wordsOf(answer, 'ja'), ja);
+  }
+});

@@ -1,0 +1,142 @@
+/** Contradicting doubts files, anchored lists and gap proofs in the Python verifier, in released verifiers, and in simulated worlds. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { posixLabel } from '../../../src/base/calendar.js';
+import { HOUR, NS_PER_S, taiNs } from '../../../src/base/time/types.js';
+import { encodeProofFile } from '../../../src/evidence/proof/file.js';
+import { KeptEvidenceCheck } from '../../support/answers/kept-evidence/check.js';
+import { releasedProgram, RELEASES } from '../../support/cluster/released-program.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { anchor, first, hourlyFileOf, proofOf, second } from '../../support/evidence/anchoring.js';
+import type { AuditedDevice } from '../../support/evidence/audited-device.js';
+import { gapProofsOf, publishedEvidence } from '../../support/evidence/coverage.js';
+import {
+  forked,
+  forkStories,
+  outsideDateStories,
+  poolOf,
+} from '../../support/evidence/one-history-stories.js';
+import { RecordingScene } from '../../support/evidence/recording-stories.js';
+import { hasPython, SecondVerifier, withoutPython } from '../../support/evidence/second-verifier.js';
+
+const withPython = hasPython ? test.serial : test.serial.skip;
+const TIMEOUT_MS = 900_000;
+
+function pythonFor(t: ExecutionContext) {
+  t.timeout(TIMEOUT_MS);
+  const [python, directory] = [new SecondVerifier(), directoryFor(t)];
+  t.teardown(() => python.close());
+  /** Bytes among the arguments become files. */
+  return async (
+    { tsa, token }: RecordingScene,
+    ...more: readonly (string | Uint8Array)[]
+  ): Promise<unknown> => {
+    const now = String(tsa.cluster.now / NS_PER_S - 37n);
+    const words = [tsa.genesisFile, ...more, '--token', token, '--now', now].map((word, i) => {
+      if (typeof word === 'string') return word;
+      writeFileSync(join(directory, String(i)), word);
+      return join(directory, String(i));
+    });
+    return JSON.parse((await python.run('verify_moment', ...words)).out);
+  };
+}
+
+withPython(
+  `the Python verifier keeps the doubt of an earlier file, and names the same contradictions${withoutPython}`,
+  async (t) => {
+    const ask = pythonFor(t);
+    for (const [title, [answer, , fork]] of Object.entries(forkStories)) {
+      const { scene, proof, later } = await forked(fork);
+      const contradiction = poolOf(scene, [proof, later]).judge(scene.read)?.contradiction?.doubt;
+      t.like(await ask(scene, proof, '--with', later), { answer, contradiction }, title);
+    }
+  },
+);
+
+withPython(`the Python verifier finds the same outside dates${withoutPython}`, async (t) => {
+  const ask = pythonFor(t);
+  for (const [title, [answer, , tell]] of Object.entries(outsideDateStories)) {
+    const scene = new RecordingScene(11);
+    await tell(scene);
+    const proof = await proofOf(scene);
+    const date = poolOf(scene, [proof], { outsideDateRoots: [first.root] }).judge(scene.read)?.outsideDate;
+    const outsideDate = date && posixLabel(date.time);
+    t.like(
+      await ask(scene, proof, '--tsa-roots', first.root, '--outside-date'),
+      { answer, outsideDate },
+      title,
+    );
+  }
+});
+
+function addMember(tsa: AuditedDevice): void {
+  tsa.cluster.configure(['n1', 'n2', 'n3']);
+  tsa.order({ command: 'addNode', member: tsa.keyed.fixture.n4 });
+  tsa.cluster.configure(['n1', 'n2', 'n3', 'n4']);
+  tsa.keyed.attest(['n1', 'n2', 'n3', 'n4']);
+}
+
+function removeMember(tsa: AuditedDevice): void {
+  tsa.order({ command: 'removeNode', node: 'n3', reason: 'replaced' });
+  tsa.cluster.configure(['n1', 'n2', 'n4']);
+  tsa.keyed.attest(['n1', 'n2', 'n4']);
+}
+
+for (const [name, release] of [
+  ['0.6.0', RELEASES[10]],
+  ['0.7.0', RELEASES[11]],
+] as const)
+  test.serial(
+    `the verifier of ${name} gives unchanged answers for anchored files and gap proofs, also after changes of the members`,
+    async (t) => {
+      t.timeout(TIMEOUT_MS);
+      const { verify } = await releasedProgram(release);
+      for (const [before, after] of [[], [null, addMember], [addMember, removeMember]])
+        for (const story of ['recorded', 'unrecorded'] as const) {
+          const scene = new RecordingScene(11)[story]();
+          const { tsa, read: token } = scene;
+          before?.(tsa);
+          await anchor(tsa, 2n * HOUR, [first, second]);
+          after?.(tsa);
+          const evidence = await publishedEvidence(tsa);
+          const verdictOf = (...files: readonly Uint8Array[]) => {
+            const trust = verify.trustOfGenesis(
+              verify.verifyGenesis(tsa.genesisFile, verify.nodeVerifier).genesis,
+            );
+            const pool = new verify.EvidencePool(trust, verify.nodeVerifier, taiNs(tsa.cluster.now));
+            for (const file of files) t.like(pool.add(file), { ok: true });
+            return pool.judge(token);
+          };
+          const plain = verdictOf(encodeProofFile([{ token, files: (await scene.fetch()).files }]));
+          const saved = encodeProofFile([
+            { token, files: poolOf(scene, [await proofOf(scene)]).partsFor(token) },
+          ]);
+          const hourly = await hourlyFileOf(scene);
+          t.is(plain?.answer, story === 'recorded' ? 'yes' : 'notShown');
+          t.deepEqual(verdictOf(saved), plain);
+          t.deepEqual(verdictOf(evidence, hourly), verdictOf(evidence, ...(await scene.lists())));
+          if (story === 'unrecorded') continue;
+          const { proofs } = await gapProofsOf(tsa, null);
+          t.deepEqual(verdictOf(...proofs), plain);
+          for (const files of [[saved], [evidence, hourly], proofs])
+            t.like(poolOf(scene, files, { outsideDateRoots: [second.root] }).judge(token), { answer: 'yes' });
+        }
+    },
+  );
+
+test.serial(
+  "in honest worlds no files contradict each other, and the final export gives the cluster's answers",
+  async (t) => {
+    t.timeout(TIMEOUT_MS);
+    const check = new KeptEvidenceCheck();
+    for (const [seed, fault] of (['recovery', 'hostClock', 'recovery'] as const).entries())
+      await check.addWorld(seed + 1, { method: 'sdk', records: true, faults: [fault] });
+    // A recovery that nobody reviews, and a stolen unit that was never registered.
+    for (const seed of [1855, 1862]) await check.addWorld(seed);
+    t.deepEqual(check.violations, []);
+    for (const [name, count] of Object.entries(check.counts)) t.true(count > 0, name);
+    for (const { count } of [check.differing.beforeReview, check.differing.unregistered]) t.true(count > 0);
+  },
+);

@@ -1,0 +1,93 @@
+/**
+ * test/second-verifier was written in another language, from docs/reference/formats.md alone. It must accept and refuse what this program
+ * does, or the document does not suffice to read the evidence without this program.
+ */
+
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import test from 'ava';
+import { needs } from '../../support/needs.js';
+import {
+  byToken,
+  cluster,
+  confirmation,
+  datedStories,
+  honest,
+  make,
+  stories,
+  witnessed,
+  type CertificateStory,
+} from '../../support/evidence/certificate-stories.js';
+import { fixture } from '../../support/evidence/fixtures.js';
+import { signGenesis } from '../../support/evidence/genesis-fixture.js';
+import { hasPython, SecondVerifier, withoutPython } from '../../support/evidence/second-verifier.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+const python = new SecondVerifier();
+test.after.always(() => python.close());
+const needsPython = hasPython ? test.serial : needs('python3', test.serial.skip);
+
+interface Report {
+  readonly verdict: 'verified' | 'refused';
+  readonly reason?: string;
+  readonly node?: string;
+}
+
+/** What the second verifier says of these files. @throws if it says nothing, or if its exit status differs */
+async function reportOf(...files: readonly string[]): Promise<Report> {
+  const { code, out } = await python.run('verify_receipt', ...files);
+  const report = JSON.parse(out) as Report;
+  if (code !== (report.verdict === 'verified' ? 0 : 4)) throw new Error(`exit status ${code} with ${out}`);
+  return report;
+}
+
+const accepted: readonly CertificateStory[] = [
+  ['as issued', {}, []],
+  ['of an audit by token', byToken, []],
+  ['with what confirmed the clock', witnessed('agree', 'suspected', confirmation), []],
+];
+
+needsPython(`a verifier made from the document alone says what this one says${withoutPython}`, async (t) => {
+  t.timeout(120_000);
+  const directory = directoryFor(t, 'taa-second-verifier-');
+  const file = (name: string, bytes: Uint8Array): string => {
+    writeFileSync(join(directory, name), bytes);
+    return join(directory, name);
+  };
+  const genesis = file('genesis', signGenesis(cluster.genesis, cluster.admin));
+  for (const [why, story, codes] of [...accepted, ...stories, ...datedStories]) {
+    const { verdict, reason } = await reportOf(genesis, file('receipt', make(story).receipt));
+    t.is(verdict, codes.length === 0 ? 'verified' : 'refused', why);
+    if (reason !== undefined) t.true((codes as readonly string[]).includes(reason), `${why}: ${reason}`);
+  }
+  const damaged = Uint8Array.from(honest.receipt, (byte, i) => (i === 1000 ? byte ^ 1 : byte));
+  t.is((await reportOf(genesis, file('receipt', damaged))).verdict, 'refused');
+});
+
+test('the program of the auditor’s guide verifies a certificate', async (t) => {
+  const [example = ''] =
+    /(?<=```js\n)[^`]*/.exec(readFileSync(fixture('../../docs/guides/audit/auditor.md'), 'utf8')) ?? [];
+  // Inside the package, so that `taa/verify` is resolved as in the program of an auditor.
+  const directory = mkdtempSync(fixture('../../dist/example-'));
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  const files = {
+    genesis: signGenesis(cluster.genesis, cluster.admin),
+    'audit.receipt': honest.receipt,
+    'audit.p7m': honest.certificate,
+    'example.mjs': example,
+  };
+  for (const [name, contents] of Object.entries(files)) writeFileSync(join(directory, name), contents);
+  const { stdout } = await promisify(execFile)(process.execPath, ['example.mjs'], { cwd: directory });
+  t.is(stdout, '2026-11-18T11:07:30.000000001Z\n');
+});
+
+needsPython(`it follows the members from the genesis as well${withoutPython}`, async (t) => {
+  const receipt = fixture('formats/receipt-members.cbor');
+  t.like(await reportOf(fixture('formats/members-genesis.cbor'), receipt), {
+    verdict: 'verified',
+    node: 'n4',
+  });
+  t.is((await reportOf(fixture('v1/genesis.cbor'), receipt)).verdict, 'refused');
+});

@@ -1,0 +1,147 @@
+/** Backups that have lost several files: what a run may overwrite, and what a restore may take from elsewhere. */
+
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { NO_WRITES } from '../../../../../src/audit/storage.js';
+import { exportArchive } from '../../../../../src/operations/auditor/archive/export.js';
+import { withDirectorySource } from '../../../../../src/operations/auditor/archive/sources.js';
+import { hexOf } from '../../../../../src/base/bytes.js';
+import { sha256 } from '../../../../../src/base/crypto.js';
+import { encodePack } from '../../../../../src/node/store/backup/files.js';
+import { promisifyCall } from '../../../../../src/node/store/index.js';
+import { checkpointKey } from '../../../../../src/node/store/ledger/values.js';
+import { filesIn } from '../../../../support/archive/archived-log.js';
+import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
+import { flipBit } from '../../../../support/node/store/bit-flips.js';
+
+const PACK = 'checkpoints/00000000';
+
+async function backedUpTwice(t: ExecutionContext, records = 600) {
+  t.timeout(300_000);
+  const stage = await backupStage(t);
+  stage.register('tsa');
+  const paper = stage.document('the plan');
+  stage.records(records);
+  await stage.commit();
+  const firstSize = stage.ledger.size;
+  stage.digest();
+  await stage.commit();
+  await stage.backUp();
+  const second = stage.at('second');
+  cpSync(stage.to, second, { recursive: true });
+  return {
+    ...{ ...stage, paper, firstSize, second, again: stage.configuration('again') },
+    flip: (...names: string[]): void => names.forEach((name) => flipBit(join(stage.to, name), 40)),
+    remove: (...names: string[]): void => names.forEach((name) => rmSync(join(stage.to, name))),
+  };
+}
+
+const contentsOf = (path: string): readonly string[] =>
+  filesIn(path)
+    .filter((name) => !name.startsWith('lock'))
+    .map((name) => `${name} ${hexOf(sha256(readFileSync(join(path, name))))}`);
+
+test.serial('without a head, a run keeps the checkpoints and bodies that only the backup has', async (t) => {
+  const stage = await backedUpTwice(t);
+  const { ledger } = stage.node;
+  const erased = stage.cluster.steps.flatMap(({ bodies }) => bodies.map(({ hash }) => hash));
+  await promisifyCall((done) => ledger.write({ ...NO_WRITES, erased }, done));
+  await ledger.databases.index.batch([{ type: 'del', key: checkpointKey(stage.firstSize) }], false);
+  stage.flip('head', 'head.copy', 'tile/entries/000');
+  await t.throwsAsync(stage.restore(stage.again.file), { message: /head is not what .*taad backup --full/ });
+  t.regex((await stage.backUp()).warned, /^3 files were damaged[^]*lacks 2 detached bodies/);
+  t.like(await stage.audit(), { verdict: 'intact', checkpoints: 2 });
+});
+
+test.serial('without a head, a run changes nothing unless the ledger continues what is stored', async (t) => {
+  const stage = await backedUpTwice(t);
+  const { to, flip, remove } = stage;
+  const storeCheckpoint = (size: number): void => {
+    const note = stage.checkpoint(undefined, { size, root: new Uint8Array(32) });
+    writeFileSync(join(to, PACK), encodePack([{ size, note }]));
+  };
+  const cases = [
+    ['BACKUP_OTHER_HISTORY', ['head'], () => storeCheckpoint(stage.ledger.size)],
+    ['BACKUP_AHEAD', ['head'], () => storeCheckpoint(stage.ledger.size + 1)],
+    [
+      'BACKUP_AHEAD',
+      ['head', 'head.copy'],
+      () => cpSync(join(to, 'tile/0/000'), join(to, 'tile/0/x001/000')),
+    ],
+    ['BACKUP_OTHER_HISTORY', ['head', 'head.copy', PACK], () => flip('tile/entries/001', 'tile/0/001')],
+    ['BACKUP_DAMAGED', ['head', 'head.copy'], () => flip(PACK)],
+    ['BACKUP_DAMAGED', ['head.copy', PACK], () => flip('head')],
+  ] as const;
+  for (const [code, removed, change] of cases) {
+    rmSync(to, { recursive: true });
+    cpSync(stage.second, to, { recursive: true });
+    remove(...removed);
+    change();
+    flip('genesis');
+    const before = contentsOf(to);
+    await t.throwsAsync(stage.backUp(), { code });
+    t.deepEqual(contentsOf(to), before);
+  }
+});
+
+test.serial(
+  'a restore names all that is missing, and takes from other copies only what it can prove',
+  async (t) => {
+    const { to, second, again, ...stage } = await backedUpTwice(t);
+    const [body = ''] = filesIn(to).filter((name) => name.startsWith('bodies/'));
+    const lost = ['tile/entries/000', 'tile/0/001', 'tile/entries/001', body, stage.paper.name];
+    const foreign = (await backedUpTwice(t, 610)).to;
+    for (const name of [body, stage.paper.name]) writeFileSync(join(foreign, name), 'something else');
+    stage.remove(...lost, PACK);
+    const { message } = await t.throwsAsync(stage.restore(again.file, [], to, [foreign]), {
+      code: 'BACKUP_DAMAGED',
+    });
+    t.true(message.includes(lost.join(', ')), message);
+    await t.throwsAsync(stage.restore(again.file, [], to, [stage.data]), { code: 'RESTORE_COPY_UNFIT' });
+    for (const name of ['head', 'head.copy']) for (const copy of [foreign, second]) rmSync(join(copy, name));
+    const note = stage.checkpoint(['tokyo'], await promisifyCall((done) => stage.ledger.headAt(9, done)));
+    writeFileSync(join(foreign, PACK), encodePack([{ size: 9, note }]));
+    await stage.restore(again.file, [], to, [foreign, second]);
+    t.like(await stage.audit(again.data), { verdict: 'intact', checkpoints: 2 });
+    t.is(readFileSync(join(again.data, stage.paper.name), 'utf8'), 'the plan');
+  },
+);
+
+test.serial('a restore takes records and bodies from an archive', async (t) => {
+  const stage = await backedUpTwice(t);
+  const { to, again } = stage;
+  await withDirectorySource(to, (source) => exportArchive(stage.at('archive'), source));
+  stage.remove(...filesIn(to).filter((name) => /^(tile|bodies)\//.test(name)));
+  await stage.restore(again.file, [], to, [stage.at('archive')]);
+  t.is(await requireIntact(t, stage, again.data), stage.ledger.size);
+});
+
+test.serial('a restore takes no erased document from an older backup', async (t) => {
+  const { to, second, paper, ...stage } = await backedUpTwice(t);
+  paper.erase();
+  await stage.commit();
+  await stage.backUp();
+  const restore = async (name: string, from: string, further: readonly string[]): Promise<string> => {
+    const { file, data } = stage.configuration(name);
+    const { warned } = await stage.restore(file, [], from, further);
+    t.false(existsSync(join(data, paper.name)), name);
+    return warned;
+  };
+  t.is(await restore('newest', to, [second]), '');
+  cpSync(second, stage.at('third'), { recursive: true });
+  rmSync(stage.at('third', paper.name));
+  t.regex(await restore('older', stage.at('third'), [second, to]), /more records, which are NOT restored/);
+  // An earlier release leaves the copy of the head as it was.
+  cpSync(join(second, 'head.copy'), join(to, 'head.copy'));
+  stage.flip('head');
+  t.regex(await restore('outdated', to, [second]), /its copy may be of an earlier run/);
+});
+
+test.serial('a restore recomputes a higher tile, also above a damaged one', async (t) => {
+  const stage = await backedUpTwice(t, 256 * 256);
+  stage.flip('tile/1/000', 'tile/0/007');
+  const { warned } = await stage.restore(stage.again.file);
+  t.regex(warned, /^\S+tile\/1\/000 .* recomputed\n\S+tile\/0\/007 .* recomputed$/);
+  t.is(await requireIntact(t, stage, stage.again.data), stage.ledger.size);
+});

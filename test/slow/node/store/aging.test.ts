@@ -1,0 +1,113 @@
+/** The files and bytes of a ledger follow what is new in it, and syncing it that cheaply still survives a power cut. */
+
+import { statSync, truncateSync, existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import test from 'ava';
+import type { LedgerSnapshot } from '../../../../src/audit/storage.js';
+import { engineAt } from '../../../../src/node/store/engines/engine.js';
+import { openKeyValueStore } from '../../../../src/node/store/engines/kv.js';
+import { memoryEngine } from '../../../../src/node/store/engines/memory.js';
+import { mergeSmallTables } from '../../../../src/node/store/ledger/table-merge.js';
+import { treeOperations } from '../../../../src/node/store/ledger/values.js';
+import { PowerCutDisks } from '../../../support/cluster/power-cut.js';
+import { powerTest, reason } from '../../../support/cluster/scene-stage.js';
+import {
+  addBodies,
+  ageLedger,
+  bundleAt,
+  bytesWritten,
+  usageOf,
+  createFragmentedDirectory,
+  SECONDS_PER_BUNDLE,
+  treeOf,
+  treeTablesOf,
+  write,
+} from '../../../support/node/store/aged-ledger.js';
+import { asked, diskEngines, openNode, temporaryDirectory } from '../../../support/node/store/harness.js';
+
+for (const engine of diskEngines) {
+  test.serial(
+    `${engine}: two hours at the usual pace add a few files, and rewrite little of 50 MB of bodies`,
+    async (t) => {
+      const path = temporaryDirectory();
+      const node = await openNode(path, engine);
+      await addBodies(node.ledger, 50);
+      const [seconds, before] = [2 * 3600, bytesWritten()];
+      await ageLedger(node.ledger, seconds / SECONDS_PER_BUNDLE);
+      await node.close();
+      const perSecond = (bytesWritten() - before) / seconds;
+      t.true(perSecond < 50_000, `${perSecond} bytes a second`);
+      t.true(treeTablesOf(path).length <= 5, `${treeTablesOf(path).length} tables`);
+      const { logBytes } = usageOf(path);
+      t.true(logBytes < 100_000, `${logBytes} bytes in LOG and MANIFEST`);
+    },
+  );
+
+  powerTest(`${engine}: what was synced after the last snapshot survives a power cut${reason}`, async (t) => {
+    const opened = PowerCutDisks.open();
+    if (!('disks' in opened)) throw new Error(opened.unavailable);
+    const { disks } = opened;
+    t.teardown(() => disks.close());
+    const volume = temporaryDirectory();
+    disks.mount('ledger', volume, 256);
+    const node = await openNode(join(volume, 'data'), engine);
+    await ageLedger(node.ledger, 14);
+    // The second write rotates the write-ahead file, whose table is still being written when the power fails.
+    const body = { hash: new Uint8Array(32), salt: new Uint8Array(16), bytes: new Uint8Array(40 << 20) };
+    await write(node.ledger, { bodies: [body] });
+    await write(node.ledger, { lastApplied: { index: 5000, term: 2 } });
+    await asked((done) => node.ledger.sync(done));
+    disks.cut('ledger');
+    await node.close().catch(() => undefined);
+    disks.unmount('ledger');
+    disks.mount('ledger', volume);
+
+    const restarted = await openNode(join(volume, 'data'), engine);
+    t.teardown(() => restarted.close());
+    const { ledger } = restarted;
+    t.like(await asked<LedgerSnapshot | null>((done) => ledger.loadImage(done)), {
+      size: 12 * 256,
+      lastApplied: { index: 5000, term: 2 },
+    });
+    t.truthy(await asked((done) => ledger.readBundle(13, done)));
+    t.truthy(await asked((done) => ledger.readCheckpoint(14 * 256, done)));
+    t.truthy(await asked((done) => ledger.readBody(body.hash, done)));
+  });
+}
+
+async function untilTables(path: string, most: number): Promise<void> {
+  while (treeTablesOf(path).length > most) await sleep(10);
+}
+
+test.serial(
+  'a table for each bundle is merged into tables of megabytes, across a restart and beside new writes',
+  async (t) => {
+    const path = temporaryDirectory();
+    await createFragmentedDirectory(path, 310);
+    t.true(treeTablesOf(path).length >= 310);
+    const first = await openNode(path, 'leveldb');
+    await write(first.ledger, bundleAt(310));
+    await untilTables(path, 70);
+    await first.close();
+    const second = await openNode(path, 'leveldb');
+    await untilTables(path, 15);
+    await t.notThrowsAsync(second.ledger.verifyAll());
+    t.truthy(await asked((done) => second.ledger.readBundle(310, done)));
+    await second.close();
+  },
+);
+
+test.serial('the merge leaves out the range of a damaged table, and the ledger stays writable', async (t) => {
+  const path = temporaryDirectory();
+  await createFragmentedDirectory(path, 300);
+  const damaged = treeTablesOf(path)[20] as string;
+  truncateSync(damaged, statSync(damaged).size - 1);
+  const tree = await openKeyValueStore(await engineAt('leveldb', treeOf(path)));
+  t.teardown(() => tree.close());
+  const index = await openKeyValueStore(memoryEngine());
+  const merged = mergeSmallTables({ tree, index, bundles: () => 300, exclusively: (work) => work() });
+  await Promise.all([merged, untilTables(path, 265)]);
+  t.true(existsSync(damaged));
+  await t.notThrowsAsync(tree.batch(await treeOperations(bundleAt(300), false), true));
+});

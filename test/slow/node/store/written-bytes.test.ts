@@ -1,0 +1,58 @@
+/**
+ * How often is written what log and ledger are given. Each time that one small key lay in the way of every new table of an engine it
+ * was once or twice more, and nothing but a slower cluster told of it.
+ */
+
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import test from 'ava';
+import {
+  asked,
+  diskEngines,
+  entry,
+  openNode,
+  persist,
+  temporaryDirectory,
+} from '../../../support/node/store/harness.js';
+
+const BATCHES = 400;
+const BATCH_BYTES = 256 << 10;
+const LEAVES = 256;
+
+/** Bytes handed to write calls meanwhile, for each byte given. */
+async function timesWritten(work: () => Promise<void>): Promise<number> {
+  const written = (): number => Number(/^wchar: (\d+)$/m.exec(readFileSync('/proc/self/io', 'utf8'))?.[1]);
+  const before = written();
+  await work();
+  return (written() - before) / (BATCHES * BATCH_BYTES);
+}
+
+test.serial('a block of the log is written once, after its place was filled with zeros', async (t) => {
+  const node = await openNode(temporaryDirectory(), diskEngines[0] ?? 'leveldb');
+  const payload = randomBytes(BATCH_BYTES);
+  const times = await timesWritten(async () => {
+    for (let index = 1; index <= BATCHES; index++) {
+      await persist(node.log, { entries: [entry(index, 1, payload)] });
+    }
+    await node.close();
+  });
+  t.true(times > 1.9 && times < 2.1, `${times.toFixed(2)} times`);
+});
+
+for (const engine of diskEngines) {
+  test.serial(
+    `${engine}: a bundle of the tree is written to the engine's log and to one table`,
+    async (t) => {
+      const node = await openNode(temporaryDirectory(), engine);
+      const leaves = Array.from({ length: LEAVES }, () => randomBytes(BATCH_BYTES / LEAVES));
+      const times = await timesWritten(async () => {
+        for (let index = 0; index < BATCHES; index++) {
+          const bundles = [{ index, leaves }];
+          await asked((done) => node.ledger.write({ bodies: [], checkpoints: [], bundles, tiles: [] }, done));
+        }
+        await node.close();
+      });
+      t.true(times > 1.9 && times < 2.3, `${times.toFixed(2)} times`);
+    },
+  );
+}

@@ -1,0 +1,75 @@
+/** Two outside time-stamping services for a test log, and the list files that carry their anchors. */
+
+import { ListAnchors } from '../../../src/operations/auditor/evidence/anchored-lists.js';
+import { pastRecords } from '../../../src/operations/auditor/evidence/history-queries.js';
+import { proofPartsOf } from '../../../src/operations/auditor/evidence/proof-parts.js';
+import type { LogSource } from '../../../src/operations/auditor/evidence/receipt.js';
+import { listFileOfHour } from '../../../src/operations/auditor/evidence/token-lists.js';
+import type { LogReader } from '../../../src/operations/cluster-client/log-reader.js';
+import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { createUnit, type TimeStampingUnit } from '../../../src/lab/rfc3161/unit.js';
+import { anchorRequest } from '../../../src/state-machine/anchors.js';
+import { hourOf } from '../../../src/evidence/moment/list-file.js';
+import { encodeProofFile } from '../../../src/evidence/proof/file.js';
+import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { S } from '../state-machine/cluster.js';
+import type { AuditedDevice } from './audited-device.js';
+import type { RecordingScene } from './recording-stories.js';
+
+export const [first, second] = ['First', 'Second'].map((name) =>
+  createUnit(name, { notBefore: 1_700_000_000, notAfter: 2_100_000_000 }),
+) as [TimeStampingUnit, TimeStampingUnit];
+
+export const urlOf = (unit: TimeStampingUnit): string =>
+  `https://${unit === first ? 'first' : 'second'}.example/`;
+
+/** Lets time pass, and has one checkpoint time-stamped by these services. @param error of their clocks */
+export async function anchor(tsa: AuditedDevice, after: bigint, units = [first], error = 0n): Promise<void> {
+  const { cluster } = tsa;
+  const { version: basedOn, anchors } = cluster.authority.policy();
+  if (anchors === undefined)
+    tsa.order({
+      command: 'setClusterPolicy',
+      basedOn,
+      change: { audit: {}, anchors: [first, second].map(urlOf) },
+    });
+  tsa.wait(after);
+  cluster.propose('n1', { kind: 'doubtRoot' });
+  const { note: checkpoint } = await tsa.log().checkpoint(0);
+  const request = encodeTimeStampRequest(anchorRequest(checkpoint));
+  for (const unit of units) {
+    const response = answerTimeStampRequest(request, unit, cluster.now - 37n * S + error);
+    const step = cluster.propose('n1', { kind: 'anchor', service: urlOf(unit), checkpoint, response });
+    if (!step.accepted) throw new Error(step.reason);
+  }
+}
+
+export const proofOf = async (scene: RecordingScene): Promise<Uint8Array> =>
+  encodeProofFile([{ token: scene.read, files: await proofPartsOf(await scene.fetch()) }]);
+
+/** The log of a scene as a node serves it. All lists of a scene are of the token's hour. */
+export function pagedLog({ tsa }: RecordingScene): LogSource & Pick<LogReader, 'findPage'> {
+  const log = tsa.log();
+  const findPage: LogReader['findPage'] = async (search) => {
+    const found = await pastRecords(log, search, () => undefined);
+    const entries = found.map(async ({ index }) => ({
+      index,
+      ...(await log.inclusionProof(index, search.end)),
+    }));
+    return { entries: await Promise.all(entries), next: null };
+  };
+  return { ...log, findPage };
+}
+
+/** As `taactl coverage publish` writes it. */
+export async function hourlyFileOf(scene: RecordingScene): Promise<Uint8Array> {
+  const [log, { tsa, read }] = [pagedLog(scene), scene];
+  const file = await listFileOfHour(
+    log,
+    tsa.device,
+    hourOf(read),
+    await log.checkpoint(),
+    new ListAnchors(log),
+  );
+  return file ?? new Uint8Array(0);
+}

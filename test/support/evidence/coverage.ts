@@ -1,0 +1,64 @@
+/** Does for a device in a test log what people, two nodes and the publishing command do for its public evidence. */
+
+import { evidenceAssembler } from '../../../src/operations/auditor/coverage/evidence-files.js';
+import { makeGapProofs } from '../../../src/operations/auditor/coverage/gap-proofs.js';
+import { coverageLogOf } from '../../../src/operations/auditor/coverage/records.js';
+import { directorySource } from '../../../src/operations/auditor/evidence/source.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { deriveCoverage } from '../../../src/reporting/reports/coverage/derive.js';
+import { verifyEvidenceFile } from '../../../src/evidence/coverage/file.js';
+import { dayOf, dueAt } from '../../../src/evidence/coverage/statement.js';
+import type { AuditedDevice } from './audited-device.js';
+
+export const optIn = (tsa: AuditedDevice): void =>
+  tsa.order({ command: 'setCoverage', device: tsa.device, choice: 'public', reason: 'test' });
+
+/** Lets the time pass until today is due. */
+export function waitUntilDue({ cluster }: AuditedDevice): void {
+  cluster.now = dueAt(dayOf(cluster.now));
+  cluster.propose('n1', { kind: 'checkpoint' });
+}
+
+/** Null if no day is due. */
+export async function dueStatements(tsa: AuditedDevice): Promise<readonly Uint8Array[] | null> {
+  const due = tsa.cluster.authority.dueCoverage();
+  return due && (await deriveCoverage(coverageLogOf(tsa.log()), due, tsa.trust, nodeVerifier));
+}
+
+/** With the days that are recorded, and the present doubts. */
+export async function evidenceFileOf(tsa: AuditedDevice): Promise<Uint8Array> {
+  const assemble = await evidenceAssembler(tsa.log(), async (device) => ({
+    ok: true,
+    file: await tsa.doubtsFile(device),
+  }));
+  return (await assemble(tsa.device)).file;
+}
+
+/** The evidence file for every day up to today, three days later. */
+export async function publishedEvidence(tsa: AuditedDevice): Promise<Uint8Array> {
+  waitUntilDue(tsa);
+  await recordDueDays(tsa);
+  return evidenceFileOf(tsa);
+}
+
+export async function recordDueDays(tsa: AuditedDevice): Promise<void> {
+  for (let statements = await dueStatements(tsa); statements !== null; statements = await dueStatements(tsa))
+    for (const node of ['n1', 'n2']) {
+      const step = tsa.cluster.propose(node, { kind: 'coverage', statements });
+      if (!step.accepted) throw new Error(step.reason);
+    }
+}
+
+/** As `taactl service export-final` makes them. @param evidenceFile null for a TSA without public evidence */
+export async function gapProofsOf(tsa: AuditedDevice, evidenceFile: Uint8Array | null, maxBytes = Infinity) {
+  const [doubts, { cluster, device, genesisFile }] = [await tsa.doubtsFile(), tsa];
+  const log = { ...tsa.log(), authority: cluster.authority, published: cluster.leaves.length, genesisFile };
+  const evidence = evidenceFile && verifyEvidenceFile(evidenceFile, tsa.trust, nodeVerifier);
+  if (evidence?.ok === false) throw new Error(evidence.message);
+  const [source, proofs] = [directorySource(log, { device, identity: device }), [] as Uint8Array[]];
+  const counts = await makeGapProofs(
+    { log, source, evidence, doubts: new Map([[device, doubts]]), maxBytes },
+    async (proof) => void proofs.push(proof),
+  );
+  return { ...counts, proofs };
+}

@@ -1,0 +1,59 @@
+/** The public folder of a TSA that records its tokens, and two of its invoices: one on record, and one that a thief dated back. */
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
+import { sha256 } from '../../../src/base/crypto.js';
+import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { stampedPdf } from '../../../src/lab/rfc3161/sample-pdf.js';
+import { createUnit } from '../../../src/lab/rfc3161/unit.js';
+import { HOUR, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import { hourOf, listFileName } from '../../../src/evidence/moment/list-file.js';
+import { readUnitCertificate } from '../../../src/evidence/time-stamp-token.js';
+import { anchor, hourlyFileOf, proofOf } from './anchoring.js';
+import { publishedEvidence } from './coverage.js';
+import { RecordingScene } from './recording-stories.js';
+
+/** @param reasonOfStop if the TSA is stopped soon afterwards */
+export async function recordedInvoice(
+  directory: string,
+  reasonOfStop?: string,
+  version = SUPPORTED_VERSION,
+  isAnchored = false,
+  kind: 'plain' | 'confirmed' = 'plain',
+) {
+  const [scene, unit] = [
+    new RecordingScene(version),
+    createUnit('Recording TSA', { notBefore: 1e9, notAfter: 4e9 }),
+  ];
+  const [{ tsa }, posixNs] = [scene, BigInt(scene.read.seconds) * NS_PER_S];
+  tsa.units([unit.certificate], [sha256(readUnitCertificate(unit.certificate)?.spki ?? unit.certificate)]);
+  const ask = (request: Uint8Array): Uint8Array =>
+    (scene.token = answerTimeStampRequest(request, unit, posixNs));
+  const write = (name: string, bytes: Uint8Array | null | undefined): string => {
+    writeFileSync(join(directory, name), bytes ?? '');
+    return join(directory, name);
+  };
+  for (const folder of ['site', 'invoices']) mkdirSync(join(directory, folder), { recursive: true });
+  const [forged, genuine] = [
+    write('forged.pdf', await stampedPdf(ask, 'forged')),
+    write('invoices/genuine.pdf', await stampedPdf(ask)),
+  ];
+  scene.pass(-30).at(10).recordTokens([scene.token], kind);
+  scene.pass(30);
+  if (reasonOfStop !== undefined)
+    scene.at(60).order({ command: 'stopClient', device: tsa.device, reason: reasonOfStop });
+  const earlyProof = await proofOf(scene);
+  if (isAnchored) await anchor(tsa, 2n * HOUR);
+  return {
+    scene,
+    forged,
+    genuine,
+    earlyProof,
+    root: unit.root,
+    genesis: write('genesis', tsa.genesisFile),
+    evidence: write('site/tsa.evidence', await publishedEvidence(tsa)),
+    list: write(`site/${listFileName(tsa.device, hourOf(scene.read))}`, await hourlyFileOf(scene)),
+    nowMs: Number(tsa.cluster.now / NS_PER_MS),
+  };
+}

@@ -1,0 +1,97 @@
+/** A site with its three safeguards: the local backup, the off-site backup with the real restic, and the safe. Only systemd is played. */
+
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ExecutionContext } from 'ava';
+import { copyOffsite } from '../../../../src/node/runtime/backup/offsite.js';
+import { BackupMonitor } from '../../../../src/node/runtime/monitors/backups.js';
+import { SafeMonitor } from '../../../../src/node/runtime/monitors/safe.js';
+import { variablesOf } from '../../../../src/operations/installer/offsite-setup.js';
+import { fillSafe } from '../../../../src/operations/installer/safe/fill.js';
+import { openKeyDirectory } from '../../../../src/platform/pki/key-store.js';
+import { DAY_S, NS_PER_S, taiNs } from '../../../../src/base/time/types.js';
+import type { Computed, WatchingNode } from '../../safeguards.js';
+import { FakeMachine, put, textAt } from '../../operations/installer/machine.js';
+import { backupStage } from './backup-stage.js';
+import { mountedAt } from './mounts.js';
+import { resticRepository } from './restic.js';
+import { serveRepository } from './restic-server.js';
+
+export type GuardedSite = Awaited<ReturnType<typeof guardedSite>>;
+
+export async function guardedSite(t: ExecutionContext, { logger }: Pick<WatchingNode, 'logger'>) {
+  const stage = await backupStage(t);
+  const { configFile, data: dataDirectory } = stage;
+  await stage.commit();
+  const backupVolume = mountedAt(t, stage.to);
+  const offsite = stage.at('nodes/tokyo-offsite.env');
+  const machine = new FakeMachine(t, { node: stage.at('nodes/tokyo'), data: dataDirectory, offsite });
+  const repository = await resticRepository(stage.at('repository'));
+  const storage = await serveRepository(stage.at('repository'));
+  /** Adds lines to the access file. As in systemd, the last assignment counts. */
+  const assign = (lines: string): string => put(offsite, `${textAt(offsite)}${lines}\n`);
+  put(
+    offsite,
+    `RESTIC_REPOSITORY=${storage.address}\nRESTIC_PASSWORD=${repository.environment['RESTIC_PASSWORD']}\n`,
+  );
+  const medium = join(machine.root, 'medium');
+  mkdirSync(medium);
+  const passphraseFile = join(machine.root, 'safe.pass');
+  const keyDirectory = stage.at('nodes/tokyo/keys');
+
+  let passedMs = 0;
+  const watched = { configFile, dataDirectory, logger };
+  const backups = new BackupMonitor({
+    ...watched,
+    recordedUntil: () => null,
+    nowMs: () => Date.now() + passedMs,
+  });
+  const spkiOf = (name: string): Uint8Array =>
+    openKeyDirectory({ directory: keyDirectory, passphrase: null }).signer(name).spki;
+  const safe = new SafeMonitor({
+    ...{ ...watched, node: 'tokyo', isClosed: () => false },
+    publicKeys: () => ({ tls: spkiOf('tls'), issuing: spkiOf('issuing'), log: spkiOf('log') }),
+  });
+  for (const monitor of [backups, safe]) monitor.close();
+
+  const sendOffsite = (): Promise<void> => {
+    const environment = {
+      PATH: process.env['PATH'],
+      RESTIC_CACHE_DIR: stage.at('cache'),
+      ...Object.fromEntries(variablesOf(textAt(offsite))),
+    };
+    return copyOffsite(
+      { dataDirectory, from: stage.to, keepDays: 28, environment },
+      { say: () => undefined },
+    );
+  };
+
+  return {
+    ...{ stage, machine, repository, storage, backupVolume, keyDirectory, assign, sendOffsite },
+    fill: () =>
+      fillSafe(machine, 'tokyo', { medium, passphraseFile, spareLogKey: null, allowsUnmounted: true }),
+    /** What the timer starts. Nobody reads the exit codes. */
+    night: (): Promise<unknown> =>
+      stage
+        .backUp()
+        .then(sendOffsite)
+        .catch(() => undefined),
+    /** @param isConnected whether the node gets the records of these days */
+    async passDays(days: number, isConnected = true): Promise<void> {
+      passedMs += 1000 * days * DAY_S;
+      stage.cluster.now = taiNs(stage.cluster.now + BigInt(days * DAY_S) * NS_PER_S);
+      if (!isConnected) return;
+      stage.records(1);
+      await stage.commit();
+    },
+    async computed(): Promise<Required<Computed>> {
+      safe.check();
+      await backups.check();
+      return {
+        warnings: { backup: backups.warnings },
+        notes: { BACKUP_NOT_SEPARATE: backups.notes, SAFE_BEHIND: safe.notes },
+        metrics: { backups: backups.states },
+      };
+    },
+  };
+}

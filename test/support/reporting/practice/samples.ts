@@ -1,0 +1,38 @@
+/** A TAA policy that somebody has filled in, and the values of a cluster. */
+
+import { englishDraft } from '../../../../src/reporting/practice/draft-en.js';
+import { japaneseDraft } from '../../../../src/reporting/practice/draft-ja.js';
+import type { PracticeTerms } from '../../../../src/reporting/practice/terms.js';
+
+export const filledIn = (draft: string): string =>
+  draft.replace(/\[FILL IN: [^\]]*\]|【記入: [^】]*】/g, 'Example');
+
+export const written = [
+  { language: 'ja', source: filledIn(japaneseDraft) },
+  { language: 'en', source: filledIn(englishDraft) },
+] as const;
+
+const MS = 1_000_000n;
+const DAY = 86_400_000n * MS;
+
+export const terms: PracticeTerms = {
+  cluster: 'taa.example.jp',
+  genesis: 'ab'.repeat(32),
+  sites: ['tokyo', 'osaka', 'tokyo'],
+  policyOid: '1.2.3.4',
+  sourceName: 'UTC(NICT)',
+  sourceOid: '',
+  taaAlarm: 10n * MS,
+  taaStop: 50n * MS,
+  limit: 500n * MS,
+  interval: 60_000n * MS,
+  maxDelay: 100n * MS,
+  certificateLife: DAY,
+  lease: 180_000n * MS,
+  suspensionNotice: 7n * DAY,
+  terminationNotice: 91n * DAY,
+  reportDay: 20,
+  signatures: 2,
+};
+
+export const said = { from: 20_819, summary: '', url: 'https://taa.example.jp/policy/' };

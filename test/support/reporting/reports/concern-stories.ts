@@ -1,0 +1,71 @@
+/** Things that can concern a subscriber, as steps in the log of a month. */
+
+import type { Order } from '../../../../src/state-machine/orders/index.js';
+import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import type { EntryFields } from '../../../../src/state-machine/register/entry.js';
+import { taiNs } from '../../../../src/base/time/types.js';
+import { keyOf } from '../../state-machine/cluster.js';
+import { recoveryFile } from '../../state-machine/people-story.js';
+import { at, type MonthLog } from './month-log.js';
+
+/** The key of a time-stamping unit of this device is reported as stolen. */
+export const unitStolen = (device: string, since: string | null): Order => ({
+  command: 'compromiseKey',
+  spki: keyOf(`unit of ${device}`),
+  since: since === null ? null : at(since),
+  uses: { units: [device], node: null, retired: null },
+  reason: 'the HSM was stolen',
+});
+
+export const incident = (fields: Partial<EntryFields>): Order => ({
+  command: 'openEntry',
+  entries: [{ kind: 'incident', fields }],
+});
+
+/** Closes the entry that was opened last. */
+export function closing({ cluster }: MonthLog, outcome: 'done' | 'mistaken' = 'done'): Order {
+  const { entries, last } = cluster.authority.register();
+  const after = entries.get(last)?.changed ?? 0;
+  return {
+    command: 'closeEntry',
+    entry: last,
+    kind: 'incident',
+    after,
+    outcome,
+    reason: 'for the staff only',
+  };
+}
+
+/** Whatever was recorded after the present end of the log is lost, and n1 goes on alone at this time. */
+export function recover(log: MonthLog, label: string): void {
+  const { cluster } = log;
+  cluster.configure(['n1', 'n2', 'w1']);
+  const { now } = cluster;
+  cluster.now = at(label);
+  const file = recoveryFile(cluster);
+  cluster.now = now;
+  const step = cluster.propose('n1', { kind: 'recovery', file, at: at(label) });
+  if (!step.accepted) throw new Error(`the recovery was refused: ${step.reason}`);
+  cluster.configure(['n1']);
+}
+
+export const releasing = ({ cluster: { authority } }: MonthLog, ...devices: string[]): Order => ({
+  command: 'releaseHeld',
+  recoveredAt: authority.recoveries().at(-1)?.at ?? taiNs(0n),
+  devices,
+  staff: activeStaff(authority.people()),
+  reason: 'checked',
+});
+
+/** Puts the report of s-1 on record as it is derived now, confirmed by a second site. */
+export async function putOnRecord(log: MonthLog, month: string): Promise<void> {
+  const { report, hash, says } = await log.report(month);
+  const name = { subscriber: report.subscriber, month: report.month, number: report.number, hash };
+  const made = { ...name, says, size: report.log.size, document: sha256(hash) };
+  const steps = [
+    log.cluster.propose('n1', { kind: 'report', ...made }),
+    log.cluster.propose('n2', { kind: 'reportDerived', ...name }),
+  ];
+  for (const step of steps) if (!step.accepted) throw new Error(`the report was refused: ${step.reason}`);
+}

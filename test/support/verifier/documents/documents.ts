@@ -1,0 +1,92 @@
+/** The documents that test/support/evidence/stamp-documents.py made with foreign tools, and a check of files in memory. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
+import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
+import { taiFromDate } from '../../../../src/base/time/leap-table.js';
+import { NS_PER_MS, type TaiNs } from '../../../../src/base/time/types.js';
+import { checkFolder } from '../../../../src/verifier/documents/check.js';
+import { openFolder } from '../../../../src/verifier/documents/folder.js';
+import { yesReasons } from '../../../../src/evidence/answer/token-verdict.js';
+import { recordCheck, type CheckRecord } from '../../../../src/verifier/documents/record.js';
+import { encodeTimeStampRequest } from '../../../../src/evidence/token/request.js';
+import {
+  bytesSource,
+  checkDocuments,
+  type CheckOptions,
+  type CheckRow,
+  type DocumentFile,
+  type TokenJudge,
+} from '../../../../src/verifier/index.js';
+import { checkSignature } from '../../../../src/evidence/time-stamp-token.js';
+
+export const documentsFolder = join(findPackageRoot(), 'test/fixtures/documents');
+export const sample = (name: string): Buffer => readFileSync(join(documentsFolder, name));
+
+/** Vouches for every TSA, so that only the readers stand between a file and a yes. */
+export const trustingJudge: TokenJudge = (token) =>
+  checkSignature(token, []) === 'sound'
+    ? { answer: 'yes', reason: yesReasons.yes, tsa: null, device: 'd-1', knownAt: null }
+    : null;
+
+export type Files = Readonly<Record<string, Uint8Array>>;
+
+const inMemory = (files: Files): readonly DocumentFile[] =>
+  Object.entries(files).map(([name, bytes]) => ({ name, open: () => Promise.resolve(bytesSource(bytes)) }));
+
+/** The beginning of that day of April 2026, in UTC. */
+export const april = (day: number): TaiNs => taiFromDate(Date.UTC(2026, 3, day));
+
+const unit = createUnit('Example TSA', { notBefore: 1e9, notAfter: 2e9 });
+
+/** A TSA whose clock stands at that day of April 2026. */
+export const askOn =
+  (day: number) =>
+  (request: Uint8Array): Uint8Array =>
+    answerTimeStampRequest(request, unit, BigInt(Date.UTC(2026, 3, day)) * NS_PER_MS);
+
+export const requestFor = (bytes: Uint8Array): Uint8Array =>
+  encodeTimeStampRequest({ digest: sha256(bytes), nonce: 1n, wantsCertificate: true });
+
+export const tokenOver = (bytes: Uint8Array, day = 1): Uint8Array => askOn(day)(requestFor(bytes));
+
+/** A check on 30 April 2026. */
+export async function recordOf(
+  files: Files,
+  options: CheckOptions = {},
+  judge = trustingJudge,
+): Promise<CheckRecord> {
+  const folder = await openFolder(inMemory(files));
+  const genesis = { name: 'example-taa', hash: 'ab'.repeat(32), laboratory: true, pinned: true };
+  return recordCheck(folder, checkFolder(folder, judge, options), {
+    checkedAt: april(30),
+    from: null,
+    until: null,
+    ...options,
+    geneses: [genesis],
+    refusedEvidence: new Map(),
+  });
+}
+
+export async function rowsOf(
+  files: Files,
+  options: CheckOptions = {},
+  judge = trustingJudge,
+): Promise<readonly CheckRow[]> {
+  const rows: CheckRow[] = [];
+  for await (const row of checkDocuments(inMemory(files), judge, options)) rows.push(row);
+  return rows;
+}
+
+export const replaced = (bytes: Uint8Array, from: string | RegExp, to: string): Buffer =>
+  Buffer.from(Buffer.from(bytes).toString('latin1').replace(from, to), 'latin1');
+
+/** Gives the last token of a PDF a length that no reader accepts. */
+export function withLastStampBroken(pdf: Uint8Array): Buffer {
+  const broken = Buffer.from(pdf);
+  broken.write('3084ffffffff', broken.lastIndexOf('/Contents <') + '/Contents <'.length);
+  return broken;
+}

@@ -1,0 +1,39 @@
+/** A cluster's genesis, and statuses that its people sign. */
+
+import { hexOf } from '../../../../src/base/bytes.js';
+import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
+import { signStatus, type PublicStatus } from '../../../../src/verifier/pages/status.js';
+import { verifyGenesis } from '../../../../src/evidence/genesis.js';
+import type { Role } from '../../../../src/evidence/identity.js';
+import { born, clusterId, genesisFixture, signGenesis } from '../../evidence/genesis-fixture.js';
+
+export function signingCluster() {
+  const { genesis, admin, authority } = genesisFixture();
+  const genesisFile = signGenesis(genesis, admin);
+  const trusted = verifyGenesis(genesisFile, nodeVerifier);
+  const status: PublicStatus = {
+    genesis: hexOf(trusted.hash),
+    made: born + 100,
+    stale: born + 1000,
+    service: 'reduced',
+    sites: [
+      { site: 'osaka', state: 'silent' },
+      { site: '</script><b>"tokyo"', state: 'measuring' },
+    ],
+    interruptions: [{ site: 'osaka', from: born + 86_400, until: null, final: false }],
+  };
+  const signed = (changes: Partial<PublicStatus> = {}, role: Role = 'auditor'): string => {
+    const signer = softwareSigner(generateKey('ecdsa-p256'));
+    const identity = { clusterId, role, name: 'status-page' };
+    const der = authority.issue({
+      identity,
+      purpose: 'tls',
+      spki: signer.spki,
+      notBefore: born,
+      notAfter: born + 5000,
+    });
+    return signStatus({ ...status, ...changes }, [der], (message) => signer.signNow(message));
+  };
+  return { genesisFile, trusted, status, signed };
+}
