@@ -5,9 +5,9 @@
 
 import { mkdirSync, readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import type { connect as connectTsa, TsaClient } from '../src/sdk/index.js';
-import { builtinLeapTable, taiFromPosixNs } from '../src/base/time/leap-table.js';
-import { taiNs, type TaiNs } from '../src/base/time/types.js';
+import type { connect as connectTsa, TsaClient } from '#sdk/index.js';
+import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { FromTsas, Tally, ToTsas } from './logs/audited-messages.js';
 
 const FIRST_CERTIFICATE_MS = 180_000;

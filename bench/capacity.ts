@@ -6,7 +6,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LabCluster } from '../src/lab/lab-cluster.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
 import { Crowd, registerMany } from '../test/support/crowd/crowd.js';
 import { buildsOf, compared, type Build, type Figures } from './support/builds.js';
 import { BenchError } from './support/errors.js';

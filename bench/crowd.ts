@@ -17,7 +17,7 @@ import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LabCluster } from '../src/lab/lab-cluster.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
 import { Crowd, registerMany } from '../test/support/crowd/crowd.js';
 import { epochMs } from '../test/support/crowd/messages.js';
 import { buildsOf, compared, inTurns, type Build, type Figures } from './support/builds.js';

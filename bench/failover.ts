@@ -6,7 +6,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LabCluster } from '../src/lab/lab-cluster.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
 import { until } from '../test/support/cluster/until.js';
 import { EtcdTarget, tlsLike } from './etcd-target.js';
 import { stopAndWalk } from './stored-logs.js';

@@ -6,7 +6,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LabCluster } from '../src/lab/lab-cluster.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
 import { buildsOf, compared, type Figures } from './support/builds.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { cpuSeconds, watchWakeUps, workDirectory } from './support/machine.js';

@@ -6,7 +6,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
-import { messageGcFlags } from '../src/node/runtime/process/gc-flags.js';
+import { messageGcFlags } from '#node/runtime/process/gc-flags.js';
 import { aging } from './aging/index.js';
 import { audit } from './audit.js';
 import { backups } from './aging/backups.js';

@@ -7,10 +7,10 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serialize } from 'node:v8';
-import type { LabCluster } from '../src/lab/lab-cluster.js';
-import { LAN_TIMING } from '../src/raft/timing.js';
-import { historyDirectoryOf } from '../src/node/store/index.js';
-import { parseMonth } from '../src/base/time/month.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import { LAN_TIMING } from '#raft/timing.js';
+import { historyDirectoryOf } from '#node/store/index.js';
+import { parseMonth } from '#base/time/month.js';
 import { CommitMonitor } from './support/commit-monitor.js';
 import { BenchError } from './support/errors.js';
 import { whenInterrupted } from './support/interrupt.js';

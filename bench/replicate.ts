@@ -7,8 +7,8 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { NodePorts } from '../src/lab/cluster-files.js';
-import type { LabCluster } from '../src/lab/lab-cluster.js';
+import type { NodePorts } from '#lab/cluster-files.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
 import { closedLoop } from './support/closed-loop.js';
 import type { Duration, Sample } from './support/closed-loop.js';
 import { DelayedLinks } from './support/delayed-links.js';

@@ -4,15 +4,15 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { TILE_WIDTH } from '../src/audit/tiles.js';
-import { decodeCommand } from '../src/state-machine/commands/commands.js';
-import { SUPPORTED_VERSION } from '../src/state-machine/state.js';
-import type { LabCluster } from '../src/lab/lab-cluster.js';
-import type { Entry } from '../src/raft/types.js';
-import { openForInspection } from '../src/node/store/data-directory.js';
-import type { DataDirectory } from '../src/node/store/data-directory.js';
-import { decode } from '../src/base/cbor.js';
-import type { CborMap } from '../src/base/cbor.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import { decodeCommand } from '#state-machine/commands/commands.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import type { Entry } from '#raft/types.js';
+import { openForInspection } from '#node/store/data-directory.js';
+import type { DataDirectory } from '#node/store/data-directory.js';
+import { decode } from '#base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
 import type { Acknowledged } from './support/acknowledged.js';
 import { BenchError } from './support/errors.js';
 import { numberOf } from './support/records.js';

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The program beside a TSA (docs/guides/tsa/agent.md). */
 
-import { operatorMessage, stackOf } from '../src/platform/program/failure.js';
+import { operatorMessage, stackOf } from '#platform/program/failure.js';
 import { actionOf, UsageError } from './taa-agent/commands.js';
 
 const main = async (): Promise<number | null> => actionOf(process.argv.slice(2))();

@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 /** The operator's and auditor's program: `taactl --help`. */
 
-import { packageVersion } from '../src/platform/program/version.js';
+import { packageVersion } from '#platform/program/version.js';
 import type * as Program from './taactl/program.js';
-import type { exitCodes } from '../src/operations/cluster-client/errors.js';
+import type { exitCodes } from '#operations/cluster-client/errors.js';
 
 const USAGE: typeof exitCodes.usage = 2;
 

@@ -5,7 +5,7 @@
  * ledger's engine. `lab` (the laboratory) and `build-rocksdb` exist in every kind of installation.
  */
 
-import { operatorMessage, stackOf } from '../src/platform/program/failure.js';
+import { operatorMessage, stackOf } from '#platform/program/failure.js';
 import { actionOf } from './taad/commands.js';
 
 // The log collector may be gone, or its disk full. That must not end a node; later lines are still attempted.

@@ -3,10 +3,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
-import type { CertificateHolder } from '../../src/lab/cluster-files.js';
-import { LabCluster } from '../../src/lab/lab-cluster.js';
-import type { TsaClient } from '../../src/sdk/index.js';
-import type { DiskEngine } from '../../src/node/store/engines/engine.js';
+import type { CertificateHolder } from '#lab/cluster-files.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import type { TsaClient } from '#sdk/index.js';
+import type { DiskEngine } from '#node/store/engines/engine.js';
 import { registerMany } from '../../test/support/crowd/crowd.js';
 import { diskEngines } from '../../test/support/node/store/harness.js';
 import { whenInterrupted } from '../support/interrupt.js';

@@ -1,9 +1,9 @@
 /** The files that a ledger gains: days of a node's writes and syncs are run without the waits, and extrapolated to a year. */
 
-import { engineAt } from '../../src/node/store/engines/engine.js';
-import { openKeyValueStore } from '../../src/node/store/engines/kv.js';
-import { memoryEngine } from '../../src/node/store/engines/memory.js';
-import { mergeSmallTables } from '../../src/node/store/ledger/table-merge.js';
+import { engineAt } from '#node/store/engines/engine.js';
+import { openKeyValueStore } from '#node/store/engines/kv.js';
+import { memoryEngine } from '#node/store/engines/memory.js';
+import { mergeSmallTables } from '#node/store/ledger/table-merge.js';
 import {
   addBodies,
   ageLedger,

@@ -7,10 +7,10 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { mock } from 'node:test';
-import { TILE_WIDTH } from '../../src/audit/tiles.js';
-import { LogReader } from '../../src/operations/cluster-client/log-reader.js';
-import { LabCluster, type RegisteredClient } from '../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../src/lab/laboratory.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { LabCluster, type RegisteredClient } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
 import { LostSites, SURVIVOR } from '../../test/support/cluster/lost-sites.js';
 import { TIMEOUT_MS } from '../../test/support/cluster/until.js';
 import { resticRepository } from '../../test/support/node/runtime/restic.js';

@@ -5,7 +5,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { SUPPORTED_VERSION } from '../../src/state-machine/state.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { whenInterrupted } from '../support/interrupt.js';
 import { workDirectory } from '../support/machine.js';
 import { optionError, optionsOf, positive } from '../support/options.js';

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MAX_REPLAY } from '../../src/node/core/replica.js';
+import { MAX_REPLAY } from '#node/core/replica.js';
 import { cpuSeconds } from '../support/machine.js';
 import { print } from '../support/print.js';
 import { rounded } from '../support/statistics.js';

@@ -14,11 +14,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { hexOf } from '../../src/base/bytes.js';
-import { stampedPdf } from '../../src/lab/rfc3161/sample-pdf.js';
-import { DAY, NS_PER_S } from '../../src/base/time/types.js';
-import { encodeTimeStampRequest } from '../../src/evidence/token/request.js';
-import { readTimeStampResponse } from '../../src/evidence/token/response.js';
+import { hexOf } from '#base/bytes.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
+import { DAY, NS_PER_S } from '#base/time/types.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import { readTimeStampResponse } from '#evidence/token/response.js';
 import { coveredTsa, type CoveredTsa } from '../../test/support/evidence/covered-tsa.js';
 import { optIn, publishedEvidence } from '../../test/support/evidence/coverage.js';
 import { LongLog } from '../../test/support/evidence/long-log.js';

@@ -2,11 +2,11 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sha256 } from '../../src/base/crypto.js';
-import { LabCluster } from '../../src/lab/lab-cluster.js';
-import { answerTimeStampRequest } from '../../src/lab/rfc3161/responder.js';
-import { NS_PER_MS } from '../../src/base/time/types.js';
-import { encodeTimeStampRequest } from '../../src/evidence/token/request.js';
+import { sha256 } from '#base/crypto.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { NS_PER_MS } from '#base/time/types.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { until } from '../../test/support/cluster/until.js';
 import { policyFor } from '../audit.js';
 import { appendAudits } from '../catch-up.js';

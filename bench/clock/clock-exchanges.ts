@@ -4,14 +4,14 @@
  */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { profiles } from '../../src/clock/core/profile.js';
-import { makeSample } from '../../src/clock/core/sample.js';
-import type { Sample } from '../../src/clock/core/sample.js';
-import { validateResponse } from '../../src/clock/core/packet-tests.js';
-import { sendNtpRequest } from '../../src/clock/exchange.js';
-import { unprotected } from '../../src/clock/protection.js';
-import { raiseThreadPriority } from '../../src/clock/thread-priority.js';
-import { builtinLeapTable } from '../../src/base/time/leap-table.js';
+import { profiles } from '#clock/core/profile.js';
+import { makeSample } from '#clock/core/sample.js';
+import type { Sample } from '#clock/core/sample.js';
+import { validateResponse } from '#clock/core/packet-tests.js';
+import { sendNtpRequest } from '#clock/exchange.js';
+import { unprotected } from '#clock/protection.js';
+import { raiseThreadPriority } from '#clock/thread-priority.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
 
 export interface ExchangesWanted {
   readonly port: number;

@@ -3,11 +3,11 @@
  * million checks that the true time is in the stated interval.
  */
 
-import { halfWidthOf } from '../../src/clock/core/reading.js';
-import { profiles } from '../../src/clock/core/profile.js';
-import { builtinLeapTable, withLeap } from '../../src/base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, taiNs } from '../../src/base/time/types.js';
-import { formatUtc } from '../../src/base/time/utc-label.js';
+import { halfWidthOf } from '#clock/core/reading.js';
+import { profiles } from '#clock/core/profile.js';
+import { builtinLeapTable, withLeap } from '#base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
 import { edgeWorld, nothingYet, percentileOf } from '../../test/support/clock/edge-worlds.js';
 import { SimulatedCluster } from '../../test/support/clock/simulated-cluster.js';
 import { SimulatedWorld } from '../../test/support/clock/simulated-world.js';

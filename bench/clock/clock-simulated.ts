@@ -3,10 +3,10 @@
  * known.
  */
 
-import { halfWidthOf } from '../../src/clock/core/reading.js';
-import { profiles } from '../../src/clock/core/profile.js';
-import type { ClockProfile } from '../../src/clock/core/profile.js';
-import { NS_PER_MS, NS_PER_S } from '../../src/base/time/types.js';
+import { halfWidthOf } from '#clock/core/reading.js';
+import { profiles } from '#clock/core/profile.js';
+import type { ClockProfile } from '#clock/core/profile.js';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { SimulatedWorld } from '../../test/support/clock/simulated-world.js';
 import type { SimulatedServer } from '../../test/support/clock/simulated-world.js';
 import type { ClockRow } from '../clock.js';

@@ -6,10 +6,10 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { queryChronyd } from '../../src/clock/chronyd/query.js';
-import { halfWidthOf } from '../../src/clock/core/reading.js';
-import { measureWallOffsetRange, profiles, startClock, type ClockService } from '../../src/clock/index.js';
-import { NS_PER_S } from '../../src/base/time/types.js';
+import { queryChronyd } from '#clock/chronyd/query.js';
+import { halfWidthOf } from '#clock/core/reading.js';
+import { measureWallOffsetRange, profiles, startClock, type ClockService } from '#clock/index.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { clientIn } from '../../test/support/clock/chronyd-launcher.js';
 import { BenchError } from '../support/errors.js';
 import { percentile, rounded } from '../support/statistics.js';

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
-import { encodeTimeStampRequest } from '../../src/evidence/token/request.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { BenchError } from '../support/errors.js';
 
 /** Calls `receive` for each HTTP message on the socket. Each must have a Content-Length. */

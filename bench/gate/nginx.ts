@@ -2,8 +2,8 @@
 
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findPackageRoot } from '../../src/platform/files/package-root.js';
-import { freePorts } from '../../src/lab/ports.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { freePorts } from '#lab/ports.js';
 import { startNginx } from '../../test/support/agent/nginx.js';
 import { BenchError } from '../support/errors.js';
 

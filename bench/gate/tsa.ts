@@ -10,9 +10,9 @@
 
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { answerTimeStampRequest } from '../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../src/lab/rfc3161/unit.js';
-import { NS_PER_S } from '../../src/base/time/types.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { onMessages, QUERY } from './load.js';
 
 const [port, unitFile = ''] = process.argv.slice(2);

@@ -1,21 +1,21 @@
 /** A data directory with the ledger of a busy month and its history, kept by the same parts as in a node. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Ledger } from '../../src/audit/ledger.js';
-import type { LedgerSnapshot } from '../../src/audit/storage.js';
-import type { FindRecords } from '../../src/reporting/compliance/gather.js';
-import { recordFinder } from '../../src/node/runtime/monitors/compliance.js';
-import { NodeHistory } from '../../src/node/runtime/backends/node-history.js';
-import { indexedLog } from '../../src/reporting/reports/indexed.js';
-import type { ReportLog } from '../../src/reporting/reports/derive.js';
+import { Ledger } from '#audit/ledger.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import type { FindRecords } from '#reporting/compliance/gather.js';
+import { recordFinder } from '#node/runtime/monitors/compliance.js';
+import { NodeHistory } from '#node/runtime/backends/node-history.js';
+import { indexedLog } from '#reporting/reports/indexed.js';
+import type { ReportLog } from '#reporting/reports/derive.js';
 import {
   promisifyCall,
   chooseEngine,
   historyDirectoryOf,
   openDataDirectory,
   type DataDirectory,
-} from '../../src/node/store/index.js';
-import { RpcError } from '../../src/platform/wire/rpc-error.js';
+} from '#node/store/index.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 export class MonthDirectory {
   readonly history: NodeHistory;

@@ -4,8 +4,8 @@
  */
 
 import { randomBytes, randomInt } from 'node:crypto';
-import { decode, encode, type CborMap, type CborValue } from '../../src/base/cbor.js';
-import { factsOf, type ClusterFacts } from '../../src/reporting/compliance/core/cluster-facts.js';
+import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
+import { factsOf, type ClusterFacts } from '#reporting/compliance/core/cluster-facts.js';
 import { at, MonthLog } from '../../test/support/reporting/reports/month-log.js';
 
 export const MONTH = '2026-11';

@@ -1,11 +1,11 @@
 /** Fills the outbox of a cluster with notices to a subscriber whom nothing reaches: it has no device, and the mail server is away. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encodeDetails } from '../../src/state-machine/subscribers/details.js';
-import type { LabCluster } from '../../src/lab/lab-cluster.js';
-import { freePorts } from '../../src/lab/ports.js';
-import { detailsOf, signAndSubmit } from '../../src/operations/operator/submit-order.js';
-import { taiFromDate } from '../../src/base/time/leap-table.js';
+import { encodeDetails } from '#state-machine/subscribers/details.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import { freePorts } from '#lab/ports.js';
+import { detailsOf, signAndSubmit } from '#operations/operator/submit-order.js';
+import { taiFromDate } from '#base/time/leap-table.js';
 
 const subscriber = 'unreachable';
 /** Nodes limit how many orders one person gives in a row, and how quickly. */

@@ -3,8 +3,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { findPackageRoot } from '../../src/platform/files/package-root.js';
-import type * as Lab from '../../src/lab/lab-cluster.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import type * as Lab from '#lab/lab-cluster.js';
 import { hasPackagedRocksdb } from './engine.js';
 import { BenchError } from './errors.js';
 import { whenInterrupted } from './interrupt.js';

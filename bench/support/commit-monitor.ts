@@ -1,6 +1,6 @@
 /** Watches a cluster from outside while something else happens: how long nothing was committed, and how often leaders were elected. */
 
-import type { LabCluster } from '../../src/lab/lab-cluster.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
 import { AppendStream } from './append-stream.js';
 import { recordOf } from './records.js';
 

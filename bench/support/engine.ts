@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { findPackageRoot } from '../../src/platform/files/package-root.js';
-import { chooseEngine, type DiskEngine } from '../../src/node/store/index.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { chooseEngine, type DiskEngine } from '#node/store/index.js';
 import { BenchError } from './errors.js';
 
 /** Whether `npm run build-rocksdb` has given this checkout the binary that a release puts into its packages. */

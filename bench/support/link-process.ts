@@ -3,7 +3,7 @@
 import { createServer, connect } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LinkProxy } from '../../src/lab/link-proxy.js';
+import { LinkProxy } from '#lab/link-proxy.js';
 import { median } from './statistics.js';
 
 /**

@@ -2,13 +2,13 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parse, stringify } from 'yaml';
-import type { LabCluster } from '../../src/lab/lab-cluster.js';
-import { freePorts } from '../../src/lab/ports.js';
-import { createUnit } from '../../src/lab/rfc3161/unit.js';
-import type * as Enrolment from '../../src/operations/operator/enrolment/node-configuration.js';
-import { unitKeysOf } from '../../src/operations/operator/recording-units.js';
-import { detailsOf, signAndSubmit } from '../../src/operations/operator/submit-order.js';
-import { encodeUnits } from '../../src/evidence/moment/units.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import { freePorts } from '#lab/ports.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import type * as Enrolment from '#operations/operator/enrolment/node-configuration.js';
+import { unitKeysOf } from '#operations/operator/recording-units.js';
+import { detailsOf, signAndSubmit } from '#operations/operator/submit-order.js';
+import { encodeUnits } from '#evidence/moment/units.js';
 import type { Build } from './builds.js';
 
 interface Configuration {

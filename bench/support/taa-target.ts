@@ -1,9 +1,9 @@
 /** Three `taad` processes under test. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LabCluster } from '../../src/lab/lab-cluster.js';
-import type { LabClusterOptions } from '../../src/lab/lab-cluster.js';
-import type { Connection } from '../../src/operations/cluster-client/connection.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import type { LabClusterOptions } from '#lab/lab-cluster.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
 import { Acknowledged } from './acknowledged.js';
 import { AppendStream } from './append-stream.js';
 import type { Done, Target } from './closed-loop.js';

@@ -2,9 +2,9 @@
 
 import { randomInt } from 'node:crypto';
 import { createInterface } from 'node:readline';
-import { Refusal } from '../../src/console/route.js';
-import type { SigningPrompt, Terminal } from '../../src/console/signing.js';
-import { fileFields, statementFields } from '../../src/operations/operator/orders/text.js';
+import { Refusal } from '#console/route.js';
+import type { SigningPrompt, Terminal } from '#console/signing.js';
+import { fileFields, statementFields } from '#operations/operator/orders/text.js';
 import type { Sink } from './output/output.js';
 import { renderFields } from './output/table.js';
 

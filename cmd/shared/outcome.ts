@@ -3,10 +3,10 @@
  * codes, so their meaning never changes.
  */
 
-import { operatorMessage } from '../../src/platform/program/failure.js';
-import { RpcError } from '../../src/platform/wire/rpc-error.js';
-import type { ErrorReason } from '../../src/platform/wire/reasons.js';
-import { exitCodes, type ExitCode, CliError, isDenied } from '../../src/operations/cluster-client/errors.js';
+import { operatorMessage } from '#platform/program/failure.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { ErrorReason } from '#platform/wire/reasons.js';
+import { exitCodes, type ExitCode, CliError, isDenied } from '#operations/cluster-client/errors.js';
 
 const unreachable: readonly ErrorReason[] = [
   'UNREACHABLE',

@@ -1,8 +1,8 @@
 /** `taa-agent check`: prints one line for each finding. */
 
-import { checkHost, checkLog, checkOwnFiles, checkTokens } from '../../src/agent/check.js';
-import type { AgentConfig } from '../../src/agent/config.js';
-import { safeText } from '../../src/base/safe-text.js';
+import { checkHost, checkLog, checkOwnFiles, checkTokens } from '#agent/check.js';
+import type { AgentConfig } from '#agent/config.js';
+import { safeText } from '#base/safe-text.js';
 
 /** @returns the exit code */
 export async function check(config: AgentConfig): Promise<number> {

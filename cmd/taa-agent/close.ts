@@ -1,6 +1,6 @@
 /** `taa-agent close`: closes every output in place of an agent that has ended. */
 
-import { closeAfterEnd } from '../../src/agent/closing.js';
+import { closeAfterEnd } from '#agent/closing.js';
 import { log } from './log.js';
 
 /** @returns the exit code */

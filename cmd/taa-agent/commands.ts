@@ -4,8 +4,8 @@
  */
 
 import { parseArgs } from 'node:util';
-import { readAgentConfig } from '../../src/agent/config.js';
-import { packageVersion } from '../../src/platform/program/version.js';
+import { readAgentConfig } from '#agent/config.js';
+import { packageVersion } from '#platform/program/version.js';
 
 export class UsageError extends Error {}
 

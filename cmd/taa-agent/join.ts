@@ -2,20 +2,15 @@
 
 import { existsSync, lchownSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { AgentConfig } from '../../src/agent/config.js';
-import { IF_NO_TSA } from '../../src/agent/core/findings.js';
-import { passphraseOf } from '../../src/agent/identity.js';
-import { AgentError } from '../../src/agent/log.js';
-import {
-  announcedFolder,
-  fingerprintOf,
-  readUnitFile,
-  storeAnnouncedUnit,
-} from '../../src/agent/tokens/files.js';
-import { safeLines } from '../../src/base/safe-text.js';
-import { subjectOf } from '../../src/platform/files/certificate-chain.js';
-import { replaceFile } from '../../src/sdk/enrolment/files.js';
-import { enrol, requestEnrolment } from '../../src/sdk/index.js';
+import type { AgentConfig } from '#agent/config.js';
+import { IF_NO_TSA } from '#agent/core/findings.js';
+import { passphraseOf } from '#agent/identity.js';
+import { AgentError } from '#agent/log.js';
+import { announcedFolder, fingerprintOf, readUnitFile, storeAnnouncedUnit } from '#agent/tokens/files.js';
+import { safeLines } from '#base/safe-text.js';
+import { subjectOf } from '#platform/files/certificate-chain.js';
+import { replaceFile } from '#sdk/enrolment/files.js';
+import { enrol, requestEnrolment } from '#sdk/index.js';
 
 const REQUEST_HEADER = '-----BEGIN CERTIFICATE REQUEST-----';
 

@@ -1,7 +1,7 @@
 /** The agent's log: one JSON object a line on standard output, in the form that `taad` has. */
 
-import type { Log } from '../../src/agent/log.js';
-import { formatLogLine, isJournaldStream } from '../../src/platform/program/logger.js';
+import type { Log } from '#agent/log.js';
+import { formatLogLine, isJournaldStream } from '#platform/program/logger.js';
 
 const isJournald = isJournaldStream(1, process.env['JOURNAL_STREAM']);
 

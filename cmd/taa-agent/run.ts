@@ -1,9 +1,9 @@
 /** `taa-agent run`: the process of the agent, with its signals and its end. */
 
-import { startAgent } from '../../src/agent/agent.js';
-import { checkHostFiles } from '../../src/agent/check.js';
-import type { AgentConfig } from '../../src/agent/config.js';
-import { operatorMessage, stackOf } from '../../src/platform/program/failure.js';
+import { startAgent } from '#agent/agent.js';
+import { checkHostFiles } from '#agent/check.js';
+import type { AgentConfig } from '#agent/config.js';
+import { operatorMessage, stackOf } from '#platform/program/failure.js';
 import { log } from './log.js';
 
 /** EX_SOFTWARE, as for `taad`. */

@@ -5,14 +5,14 @@
 
 import yargs from 'yargs';
 import type { Argv } from 'yargs';
-import { safeLines, safeText } from '../../src/base/safe-text.js';
+import { safeLines, safeText } from '#base/safe-text.js';
 import { loadCommands } from './commands.js';
 import { explainModeError, declareWatch, isWatchable, requirePlainDryRun } from './cli/modes.js';
 import type { Command } from './cli/options.js';
 import { exitCodeOf, messageOf } from '../shared/outcome.js';
 import { globalOptions, type Session, type ProcessContext } from './cli/settings.js';
 import { normaliseCommandLine, pointerFor } from './aliases.js';
-import { exitCodes, usageError } from '../../src/operations/cluster-client/errors.js';
+import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 
 export interface ProgramOptions {
   readonly arguments: readonly string[];

@@ -1,15 +1,15 @@
 /** `taad backup`, `taad offsite` and `taad restore`: their options, and what they print. */
 
 import { constants, setPriority } from 'node:os';
-import { backUp, type BackupOutput } from '../../src/node/runtime/backup/index.js';
-import { copyOffsite, isKeepDays } from '../../src/node/runtime/backup/offsite.js';
-import { filesToFetch, restore } from '../../src/node/runtime/backup/restore.js';
-import type { SecondCopy } from '../../src/node/runtime/backup/restore-head.js';
-import { readInstant } from '../../src/platform/files/written-instant.js';
-import { WrittenValueError } from '../../src/platform/files/written-value.js';
-import { builtinLeapTable } from '../../src/base/time/leap-table.js';
-import { formatRoughly } from '../../src/base/time/duration-text.js';
-import { NS_PER_MS } from '../../src/base/time/types.js';
+import { backUp, type BackupOutput } from '#node/runtime/backup/index.js';
+import { copyOffsite, isKeepDays } from '#node/runtime/backup/offsite.js';
+import { filesToFetch, restore } from '#node/runtime/backup/restore.js';
+import type { SecondCopy } from '#node/runtime/backup/restore-head.js';
+import { readInstant } from '#platform/files/written-instant.js';
+import { WrittenValueError } from '#platform/files/written-value.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { formatRoughly } from '#base/time/duration-text.js';
+import { NS_PER_MS } from '#base/time/types.js';
 import { parseOptions, usageError, type Action } from './options.js';
 
 const PROGRESS_INTERVAL_MS = 5_000;

@@ -2,8 +2,8 @@
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { packageVersion } from '../../src/platform/program/version.js';
-import { findPackageRoot } from '../../src/platform/files/package-root.js';
+import { packageVersion } from '#platform/program/version.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { parseOptions, usageError, type Action } from './options.js';
 import type * as Run from './run.js';
 
@@ -75,13 +75,13 @@ function nodeCommand(args: readonly string[]): Action {
     if (config === undefined || recovery !== undefined)
       throw usageError('give taad move-ledger --config FILE');
     return printing(async () => {
-      const { moveNodeLedger } = await import('../../src/node/runtime/backup/move-ledger.js');
+      const { moveNodeLedger } = await import('#node/runtime/backup/move-ledger.js');
       return moveNodeLedger(config, (line) => process.stdout.write(line));
     });
   }
   if (command === 'recover' && config !== undefined)
     return printing(async () => {
-      const { recover, recoveryOutline } = await import('../../src/node/runtime/backup/recover.js');
+      const { recover, recoveryOutline } = await import('#node/runtime/backup/recover.js');
       return recovery === undefined
         ? recoveryOutline(config)
         : recover(config, recovery, gapFlag !== undefined);
@@ -89,9 +89,7 @@ function nodeCommand(args: readonly string[]): Action {
   if (command === 'recover' || recovery !== undefined)
     throw usageError('give taad recover --config FILE, and --recovery FILE to carry it out');
   if (checked !== undefined)
-    return printing(async () =>
-      (await import('../../src/node/runtime/config/check.js')).checkConfiguration(checked),
-    );
+    return printing(async () => (await import('#node/runtime/config/check.js')).checkConfiguration(checked));
   if (config === undefined) throw usageError('give --config FILE or --check-config FILE');
   return async () => {
     // The same program in fewer files, made by scripts/join-programs.js.

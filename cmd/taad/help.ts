@@ -1,6 +1,6 @@
 /** The commands of `taad`, for its help, its manual page and its completion. */
 
-import { levers } from '../../src/console/view/lab/api.js';
+import { levers } from '#console/view/lab/api.js';
 import { shells } from '../shared/completion.js';
 import { helpAndVersion, simpleCommand, type ProgramDescription } from '../shared/help/description.js';
 import { siteCommands } from './site-help.js';

@@ -1,6 +1,6 @@
 /** The laboratory's terminal, shared by the console's prompts and the TSAs' output. */
 
-import type { SigningPrompt, Terminal } from '../../src/console/signing.js';
+import type { SigningPrompt, Terminal } from '#console/signing.js';
 import { createConsoleTerminal, type ConsoleTerminal } from '../shared/console-terminal.js';
 import type { Sink } from '../shared/output/output.js';
 

@@ -6,17 +6,17 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import yargs from 'yargs';
-import type { RunningConsole } from '../../src/console/server.js';
-import { levers, type LabControl } from '../../src/console/view/lab/api.js';
-import type { Laboratory } from '../../src/lab/laboratory.js';
-import { joinMessages } from '../../src/lab/messages.js';
-import { whenNpmEnds } from '../../src/lab/npm-watch.js';
-import { pullLever, waitForLaboratory } from '../../src/lab/remote/levers.js';
-import { environmentOf, removeSettings, settingsFile, writeSettings } from '../../src/lab/remote/settings.js';
-import { shellCommand } from '../../src/lab/shell-command.js';
-import { operatorMessage } from '../../src/platform/program/failure.js';
+import type { RunningConsole } from '#console/server.js';
+import { levers, type LabControl } from '#console/view/lab/api.js';
+import type { Laboratory } from '#lab/laboratory.js';
+import { joinMessages } from '#lab/messages.js';
+import { whenNpmEnds } from '#lab/npm-watch.js';
+import { pullLever, waitForLaboratory } from '#lab/remote/levers.js';
+import { environmentOf, removeSettings, settingsFile, writeSettings } from '#lab/remote/settings.js';
+import { shellCommand } from '#lab/shell-command.js';
+import { operatorMessage } from '#platform/program/failure.js';
 import { flag } from '../shared/options.js';
-import { shellQuote } from '../../src/platform/pki/foreign-files.js';
+import { shellQuote } from '#platform/pki/foreign-files.js';
 
 const print = (line: string): void => {
   process.stdout.write(`${line}\n`);
@@ -131,7 +131,7 @@ async function control(directory: string, waits: boolean, lever: LabControl | un
 
 /** Loaded on demand, so that pulling a lever is quick. */
 const prepare: typeof Laboratory.prepare = async (...given) =>
-  (await import('../../src/lab/laboratory.js')).Laboratory.prepare(...given);
+  (await import('#lab/laboratory.js')).Laboratory.prepare(...given);
 
 const farewell = (name: string, kept: string | undefined): string =>
   kept === undefined
@@ -165,8 +165,8 @@ async function runOnce(directory: string, stopped: AbortSignal): Promise<number>
 async function runUntilStopped(directory: string, stopped: AbortSignal): Promise<number> {
   const interrupted = once(stopped, 'abort');
   const { LabTerminal } = await import('./lab-terminal.js');
-  const { startLabConsole } = await import('../../src/lab/lab-console.js');
-  const { consolePages } = await import('../../src/console/pages.js');
+  const { startLabConsole } = await import('#lab/lab-console.js');
+  const { consolePages } = await import('#console/pages.js');
   const terminal = new LabTerminal(process.stdin, process.stdout);
   const lab = await prepare(directory, terminal.print);
   let shown: RunningConsole | undefined;

@@ -1,6 +1,6 @@
 /** `taad ready`: the readiness probe of a container. */
 
-import { probeReadiness } from '../../src/node/runtime/monitors/readiness-probe.js';
+import { probeReadiness } from '#node/runtime/monitors/readiness-probe.js';
 import { parseOptions, usageError, type Action } from './options.js';
 
 /** The exit code is 0 if the node is ready. */

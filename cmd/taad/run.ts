@@ -2,14 +2,14 @@
 
 import { closeSync, openSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
-import { threadGcFlags, usualGcFlags } from '../../src/node/runtime/process/gc-flags.js';
-import { readConfig } from '../../src/node/runtime/config/index.js';
-import type { Daemon } from '../../src/node/runtime/daemon.js';
-import { operatorMessage, stackOf, startFailure } from '../../src/platform/program/failure.js';
-import { formatLogLine, isJournaldStream, type LogFields } from '../../src/platform/program/logger.js';
-import { LastExitFile } from '../../src/node/runtime/process/last-exit.js';
-import { raiseSessionPriority } from '../../src/node/runtime/process/cpu-priority.js';
-import { endProcess } from '../../src/node/store/index.js';
+import { threadGcFlags, usualGcFlags } from '#node/runtime/process/gc-flags.js';
+import { readConfig } from '#node/runtime/config/index.js';
+import type { Daemon } from '#node/runtime/daemon.js';
+import { operatorMessage, stackOf, startFailure } from '#platform/program/failure.js';
+import { formatLogLine, isJournaldStream, type LogFields } from '#platform/program/logger.js';
+import { LastExitFile } from '#node/runtime/process/last-exit.js';
+import { raiseSessionPriority } from '#node/runtime/process/cpu-priority.js';
+import { endProcess } from '#node/store/index.js';
 
 const isJournald = isJournaldStream(1, process.env['JOURNAL_STREAM']);
 let node: string | null = null;
@@ -49,7 +49,7 @@ async function run(file: string, version: string): Promise<void> {
   for (const flag of threadGcFlags(process.versions.node)) setFlagsFromString(flag);
   raiseSessionPriority();
   // The bulk of the program is loaded only now, so that a mistake in the configuration is reported in half the time.
-  const { startDaemon } = await import('../../src/node/runtime/daemon.js');
+  const { startDaemon } = await import('#node/runtime/daemon.js');
   lastEnd = new LastExitFile(config.dataDirectory);
   let daemon: Daemon | null = null;
   process.on('uncaughtException', (error) => {

@@ -1,13 +1,13 @@
 /** `taad request`, `up`, `fill-safe` and `unpack-safe`: their options, and what they print. */
 
-import { safeText } from '../../src/base/safe-text.js';
-import type { Machine } from '../../src/operations/installer/machine.js';
-import { requestSite } from '../../src/operations/installer/request.js';
-import { checkMedium, fillSafe, type SafeOptions } from '../../src/operations/installer/safe/fill.js';
-import { unpackSafe } from '../../src/operations/installer/safe/unpack.js';
-import { onThisMachine } from '../../src/operations/installer/this-machine.js';
-import { bringUp, type UpOutcome } from '../../src/operations/installer/up.js';
-import { addressText, parseHostPort } from '../../src/platform/wire/host-port.js';
+import { safeText } from '#base/safe-text.js';
+import type { Machine } from '#operations/installer/machine.js';
+import { requestSite } from '#operations/installer/request.js';
+import { checkMedium, fillSafe, type SafeOptions } from '#operations/installer/safe/fill.js';
+import { unpackSafe } from '#operations/installer/safe/unpack.js';
+import { onThisMachine } from '#operations/installer/this-machine.js';
+import { bringUp, type UpOutcome } from '#operations/installer/up.js';
+import { addressText, parseHostPort } from '#platform/wire/host-port.js';
 import { parseOptions, usageError, type Action } from './options.js';
 import { DEFAULT_WAIT_SECONDS } from './site-help.js';
 

@@ -6,13 +6,13 @@
  *   (SDK, inbox, pruning)                      └─► ./outputs-worker.ts   status, NTP, SignServer, commands, watchdog
  */
 
-import { packageVersion } from '../platform/program/version.js';
-import { CertificateStore, HostClock, InterlockClosedError, connect } from '../sdk/index.js';
-import type { TsaClient, TsaClock, VerifiedCertificate } from '../sdk/index.js';
-import { monotonicNow, readLocalClocks } from '../sdk/local-clocks.js';
-import { everyTick } from '../sdk/ticks.js';
-import { builtinLeapTable, posixNsFromTai } from '../base/time/leap-table.js';
-import { DAY_MS, NS_PER_MS, type MonoNs } from '../base/time/types.js';
+import { packageVersion } from '#platform/program/version.js';
+import { CertificateStore, HostClock, InterlockClosedError, connect } from '#sdk/index.js';
+import type { TsaClient, TsaClock, VerifiedCertificate } from '#sdk/index.js';
+import { monotonicNow, readLocalClocks } from '#sdk/local-clocks.js';
+import { everyTick } from '#sdk/ticks.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { DAY_MS, NS_PER_MS, type MonoNs } from '#base/time/types.js';
 import { noteOutputs } from './closing.js';
 import { canStopTsa, type AgentConfig } from './config.js';
 import { closedBy, nextSnapshot, serviceStatus, statusAt, statusWords } from './core/status.js';

@@ -5,7 +5,7 @@
 
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { writeFileAtomically } from '../platform/files/atomic-file.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { DEFAULT_DIRECTORY, readAgentConfig, type AgentConfig, type OutputsConfig } from './config.js';
 import { AgentError, errorText, type Log } from './log.js';
 import { closeOutputs } from './outputs/index.js';

@@ -1,8 +1,8 @@
 /** The thread of the gate and the probes. Its load delays neither the answers to audits nor the closing of the other outputs. */
 
 import { randomBytes } from 'node:crypto';
-import { nodeVerifier } from '../base/crypto.js';
-import { readLocalClocks } from '../sdk/local-clocks.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { readLocalClocks } from '#sdk/local-clocks.js';
 import { Gate } from './gate.js';
 import { listen } from './network.js';
 import { runThread } from './threads.js';

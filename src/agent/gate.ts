@@ -10,8 +10,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { Server as HttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hexOf } from '../base/bytes.js';
-import type { TokenRefusal } from '../sdk/core/tokens/token-log.js';
+import { hexOf } from '#base/bytes.js';
+import type { TokenRefusal } from '#sdk/core/tokens/token-log.js';
 import { keepsClientPath } from './address.js';
 import type { GateConfig } from './config.js';
 import { failureOf, type TsaAvailability } from './core/availability.js';

@@ -1,10 +1,10 @@
 /** What the agent connects with: the files of its enrolment, or those that the configuration names. */
 
 import { join } from 'node:path';
-import { nodeVerifier } from '../base/crypto.js';
-import { fileKinds, readNamedFile, readNamedText } from '../platform/files/named-file.js';
-import { SdkError, enrolledOptions, type ConnectOptions } from '../sdk/index.js';
-import { verifyGenesis } from '../evidence/genesis.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
+import { SdkError, enrolledOptions, type ConnectOptions } from '#sdk/index.js';
+import { verifyGenesis } from '#evidence/genesis.js';
 import type { AgentConfig } from './config.js';
 import { errorText } from './log.js';
 import { readCertificates } from './network.js';

@@ -2,10 +2,10 @@
 
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { safeJson, safeLines, safeText } from '../base/safe-text.js';
-import { makeDirectorySync, writeFileAtomicallySync } from '../platform/files/new-file.js';
-import { listDirectory } from '../sdk/store/certificate-store.js';
-import type { Notice, TsaClient } from '../sdk/index.js';
+import { safeJson, safeLines, safeText } from '#base/safe-text.js';
+import { makeDirectorySync, writeFileAtomicallySync } from '#platform/files/new-file.js';
+import { listDirectory } from '#sdk/store/certificate-store.js';
+import type { Notice, TsaClient } from '#sdk/index.js';
 import { errorText, type Log } from './log.js';
 
 /** A name in the folder of pending reports: month and number. */

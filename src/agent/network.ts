@@ -3,10 +3,10 @@
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:net';
 import { createSecureContext } from 'node:tls';
-import { fileKinds, readNamedFile, readNamedText } from '../platform/files/named-file.js';
-import { certificatesOf, explainWrongFile } from '../platform/pki/foreign-files.js';
-import { encodePem } from '../platform/pki/pem.js';
-import { addressText, type HostPort } from '../platform/wire/host-port.js';
+import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
+import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { addressText, type HostPort } from '#platform/wire/host-port.js';
 import type { KeyPairFiles } from './config.js';
 import { AgentError, errorText } from './log.js';
 

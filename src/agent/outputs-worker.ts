@@ -3,7 +3,7 @@
  * thread's snapshot, and closes all outputs when that passes.
  */
 
-import { NS_PER_MS } from '../base/time/types.js';
+import { NS_PER_MS } from '#base/time/types.js';
 import { isStale, outputStatus } from './core/status.js';
 import { listen } from './network.js';
 import { createOutputs } from './outputs/index.js';

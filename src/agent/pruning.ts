@@ -2,7 +2,7 @@
 
 import { opendir, rmdir, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { listDirectory } from '../sdk/store/certificate-store.js';
+import { listDirectory } from '#sdk/store/certificate-store.js';
 
 /**
  * @param certificates the folder `certificates` of the store

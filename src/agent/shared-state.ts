@@ -6,7 +6,7 @@
  */
 
 import { deserialize, serialize } from 'node:v8';
-import { monotonicNow } from '../sdk/local-clocks.js';
+import { monotonicNow } from '#sdk/local-clocks.js';
 import { statusAt, type AgentStatus, type HostClocks, type Snapshot } from './core/status.js';
 
 /** How a request to the gate ended. docs/guides/tsa/agent-reference.md explains each. */

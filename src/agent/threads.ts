@@ -1,8 +1,8 @@
 /** How the main thread starts a worker thread, and the messages between them. Permissions travel only in shared memory. */
 
 import { Worker, parentPort, workerData } from 'node:worker_threads';
-import type { AcceptedTokens } from '../sdk/core/tokens/token-log.js';
-import type { Units } from '../evidence/moment/units.js';
+import type { AcceptedTokens } from '#sdk/core/tokens/token-log.js';
+import type { Units } from '#evidence/moment/units.js';
 import type { AgentConfig } from './config.js';
 import type { ProbingState } from './core/probing.js';
 import type { AgentEvent, Log } from './log.js';

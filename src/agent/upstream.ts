@@ -2,7 +2,7 @@
 
 import { Agent, request as httpRequest, type ClientRequest } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
-import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '../platform/program/plain-http.js';
+import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
 import { hostOf, portOf } from './address.js';
 import type { KeyPairFiles } from './config.js';
 import { AgentError, errorText } from './log.js';

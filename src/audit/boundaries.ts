@@ -3,7 +3,7 @@
  * cosignatures from several nodes. They are kept until published, and the last few longer, to detect forks.
  */
 
-import { equalBytes } from '../base/bytes.js';
+import { equalBytes } from '#base/bytes.js';
 import type { TreeHead, TreeSize } from './types.js';
 
 /** Unpublished boundaries that are kept. Older ones can go, because any later checkpoint covers them. */

@@ -1,6 +1,6 @@
 /** Builds the signed note of a checkpoint from verified cosignatures. */
 
-import type { CheckpointPolicy } from '../evidence/log/checkpoint-policy.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
@@ -8,8 +8,8 @@ import {
   possibleMeasurers,
   publicationFaults,
   type Checkpoint,
-} from '../evidence/log/checkpoint.js';
-import { formatNote, type NoteSignature } from '../evidence/log/note.js';
+} from '#evidence/log/checkpoint.js';
+import { formatNote, type NoteSignature } from '#evidence/log/note.js';
 import type { ValidCosignatures } from './peer-cosignatures.js';
 
 /** Whether these cosignatures are enough to publish a checkpoint, whichever node measured. */

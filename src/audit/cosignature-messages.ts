@@ -5,11 +5,11 @@
  * checkpoint.
  */
 
-import { asBytes, decodeMap, readMap, type CborReader } from '../base/cbor-reader.js';
-import { CborError, encode, type CborInput, type CborLimits } from '../base/cbor.js';
-import { ED25519_SIGNATURE_BYTES } from '../evidence/log/checkpoint.js';
-import { HASH_BYTES } from '../evidence/log/merkle.js';
-import { MAX_NOTE_BYTES } from '../evidence/log/note.js';
+import { asBytes, decodeMap, readMap, type CborReader } from '#base/cbor-reader.js';
+import { CborError, encode, type CborInput, type CborLimits } from '#base/cbor.js';
+import { ED25519_SIGNATURE_BYTES } from '#evidence/log/checkpoint.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
+import { MAX_NOTE_BYTES } from '#evidence/log/note.js';
 import type { TreeSize } from './types.js';
 
 /** A node's signatures over one tree head. */

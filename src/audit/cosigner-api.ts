@@ -3,8 +3,8 @@
  * carry out.
  */
 
-import type { CheckpointPolicy } from '../evidence/log/checkpoint-policy.js';
-import type { SignatureVerifier } from '../base/crypto.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import type { WitnessState } from './storage.js';
 import type { TreeHead, TreeSize } from './types.js';
 

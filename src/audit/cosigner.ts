@@ -19,9 +19,9 @@
  * within two seconds.
  */
 
-import { equalBytes } from '../base/bytes.js';
-import { CborError } from '../base/cbor.js';
-import { nodesOf, type CheckpointPolicy, type PolicyNode } from '../evidence/log/checkpoint-policy.js';
+import { equalBytes } from '#base/bytes.js';
+import { CborError } from '#base/cbor.js';
+import { nodesOf, type CheckpointPolicy, type PolicyNode } from '#evidence/log/checkpoint-policy.js';
 import {
   type Checkpoint,
   cosignatureMessage,
@@ -31,8 +31,8 @@ import {
   readCheckpoint,
   verifyCheckpoint,
   verifyPlain,
-} from '../evidence/log/checkpoint.js';
-import type { SignatureVerifier } from '../base/crypto.js';
+} from '#evidence/log/checkpoint.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import { Boundaries } from './boundaries.js';
 import type {
   ClaimSource,

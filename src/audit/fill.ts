@@ -6,9 +6,9 @@
  * of its leaves; a body is named by its own hash. So everything that is stored was proven against the root of the tree.
  */
 
-import { equalBytes } from '../base/bytes.js';
-import { saltedHash } from '../base/salted-hash.js';
-import { HASH_BYTES } from '../evidence/log/merkle.js';
+import { equalBytes } from '#base/bytes.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
 import type { Ledger } from './ledger.js';
 import type { FillPosition, LedgerOrigin } from './storage.js';
 import { wrongLeaf } from './tile-reader.js';

@@ -4,11 +4,11 @@
  * back further, and publishing another checkpoint may need the very node that lags.
  */
 
-import { asBytes, decodeMap, orNull, type CborReader } from '../base/cbor-reader.js';
-import { encode, type CborObject } from '../base/cbor.js';
-import { readSteps, stepBody, type MembershipStep } from '../evidence/members/membership-chain.js';
-import { HASH_BYTES } from '../evidence/log/merkle.js';
-import { MAX_NOTE_BYTES } from '../evidence/log/note.js';
+import { asBytes, decodeMap, orNull, type CborReader } from '#base/cbor-reader.js';
+import { encode, type CborObject } from '#base/cbor.js';
+import { readSteps, stepBody, type MembershipStep } from '#evidence/members/membership-chain.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
+import { MAX_NOTE_BYTES } from '#evidence/log/note.js';
 import { decodeSnapshot, encodeSnapshot, MAX_SNAPSHOT_BYTES, type SnapshotBody } from './snapshot.js';
 
 /**

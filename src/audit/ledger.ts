@@ -6,8 +6,8 @@
  * entries after the snapshot appends the same leaves and writes the same tiles again.
  */
 
-import { concat, equalBytes } from '../base/bytes.js';
-import { EMPTY_ROOT, HASH_BYTES, leafHash } from '../evidence/log/merkle.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import { EMPTY_ROOT, HASH_BYTES, leafHash } from '#evidence/log/merkle.js';
 import { LedgerError } from './errors.js';
 import { assemble, consistencySteps, cover, inclusionSteps, type ProofStep } from './proofs.js';
 import type { LedgerSnapshot, LedgerWrites } from './storage.js';

@@ -3,10 +3,10 @@
  * when its root is that of our own tree, and there are enough of them for a quorum.
  */
 
-import { equalBytes } from '../base/bytes.js';
-import { nodesOf, type CheckpointPolicy, type PolicyNode } from '../evidence/log/checkpoint-policy.js';
-import { verifyCosignature, verifyPlain, type Checkpoint } from '../evidence/log/checkpoint.js';
-import type { SignatureVerifier } from '../base/crypto.js';
+import { equalBytes } from '#base/bytes.js';
+import { nodesOf, type CheckpointPolicy, type PolicyNode } from '#evidence/log/checkpoint-policy.js';
+import { verifyCosignature, verifyPlain, type Checkpoint } from '#evidence/log/checkpoint.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import type { SignedHead } from './cosignature-messages.js';
 import type { TreeHead, TreeSize } from './types.js';
 

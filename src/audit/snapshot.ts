@@ -3,9 +3,9 @@
  * behind.
  */
 
-import { asBytes, decodeMap } from '../base/cbor-reader.js';
-import { CborError, encode } from '../base/cbor.js';
-import { HASH_BYTES } from '../evidence/log/merkle.js';
+import { asBytes, decodeMap } from '#base/cbor-reader.js';
+import { CborError, encode } from '#base/cbor.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
 import type { LedgerSnapshot } from './storage.js';
 
 export type SnapshotBody = Pick<LedgerSnapshot, 'size' | 'edge' | 'tail' | 'state'>;

@@ -4,8 +4,8 @@
  * an error (a RocksDB iterator does not check its checksums).
  */
 
-import { equalBytes } from '../base/bytes.js';
-import { HASH_BYTES, leafHash } from '../evidence/log/merkle.js';
+import { equalBytes } from '#base/bytes.js';
+import { HASH_BYTES, leafHash } from '#evidence/log/merkle.js';
 import { LedgerError, type TreePiece } from './errors.js';
 import type { NodeRef } from './proofs.js';
 import { LruCache } from './lru-cache.js';

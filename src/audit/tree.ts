@@ -6,7 +6,7 @@
  * average, and the root of the whole tree is a fold over at most 53 nodes.
  */
 
-import { EMPTY_ROOT, HASH_BYTES, nodeHash } from '../evidence/log/merkle.js';
+import { EMPTY_ROOT, HASH_BYTES, nodeHash } from '#evidence/log/merkle.js';
 import { TILE_HEIGHT, TILE_WIDTH } from './tiles.js';
 import type { TreeSize } from './types.js';
 

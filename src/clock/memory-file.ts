@@ -10,9 +10,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
-import { asError } from '../base/thrown.js';
-import { makeDirectory, writeFileAtomically } from '../platform/files/atomic-file.js';
-import { bytesOf } from '../base/bytes.js';
+import { asError } from '#base/thrown.js';
+import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { bytesOf } from '#base/bytes.js';
 import { decodeMemory, encodeMemory, freshMemory, type ClockMemory } from './core/memory.js';
 import { readClocksource } from './host-probes.js';
 

@@ -4,15 +4,15 @@
  */
 
 import { uptime } from 'node:os';
-import { openUptime } from '../platform/files/uptime.js';
+import { openUptime } from '#platform/files/uptime.js';
 import {
   difference,
   measureWallOffsetRange,
   readWall,
   TARGET_WIDTH_NS,
   type Range,
-} from '../platform/files/wall-clock.js';
-import { monoNs, type MonoNs } from '../base/time/types.js';
+} from '#platform/files/wall-clock.js';
+import { monoNs, type MonoNs } from '#base/time/types.js';
 
 export { measureWallOffsetRange, readWall };
 

@@ -9,10 +9,10 @@
  */
 
 import { createECDH, createHash, hkdfSync, type ECDH } from 'node:crypto';
-import { requireAllowed } from '../base/allow-list.js';
-import { equalBytes } from '../base/bytes.js';
-import { encode } from '../base/cbor.js';
-import { decodeMap, orNull } from '../base/cbor-reader.js';
+import { requireAllowed } from '#base/allow-list.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap, orNull } from '#base/cbor-reader.js';
 
 /** The two keys of a pair of nodes, one per direction, from the point of view of one of them. AES-128. */
 export interface PeerKey {

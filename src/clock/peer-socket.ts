@@ -24,7 +24,7 @@ import {
   type PeerStamp,
 } from './core/packets/peer-packet.js';
 import type { PeerExchange } from './core/peer-relation.js';
-import type { MonoNs } from '../base/time/types.js';
+import type { MonoNs } from '#base/time/types.js';
 import { aesCmac } from './mac.js';
 import { readMono } from './monotonic.js';
 import type { PeerKey } from './peer-keys.js';

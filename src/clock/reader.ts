@@ -1,7 +1,7 @@
 /** Reads the clock from any thread. A reader remembers the last time that it returned, so that its time never goes back. */
 
-import type { LeapTable } from '../base/time/leap-table.js';
-import type { ClockReading, MonoNs, TaiNs } from '../base/time/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { ClockReading, MonoNs, TaiNs } from '#base/time/types.js';
 import { readingAt, type PublishedClockState } from './core/reading.js';
 import { readMono } from './monotonic.js';
 import { SharedStateReader } from './shared-state.js';

@@ -7,8 +7,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { Worker } from 'node:worker_threads';
-import { builtinLeapTable, type LeapTable } from '../base/time/leap-table.js';
-import type { ClockReading, TaiNs } from '../base/time/types.js';
+import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
+import type { ClockReading, TaiNs } from '#base/time/types.js';
 import type { ClockInput, ClockReleaseOrder, ReleaseWhat, WithoutInputTime } from './core/inputs.js';
 import type { ClockEvent } from './core/events.js';
 import { freshMemory, type ClockMemory } from './core/memory.js';

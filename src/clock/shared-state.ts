@@ -5,7 +5,7 @@
  */
 
 import { deserialize, serialize } from 'node:v8';
-import { monoNs, type MonoNs } from '../base/time/types.js';
+import { monoNs, type MonoNs } from '#base/time/types.js';
 import type { PublishedClockState } from './core/reading.js';
 
 /** Capacity for the state, in 8-byte words. A state takes little more than half of this. */

@@ -5,7 +5,7 @@
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { messageOf } from '../base/thrown.js';
+import { messageOf } from '#base/thrown.js';
 import type { ClockInput, WithoutInputTime } from './core/inputs.js';
 import type { ClockProfile } from './core/profile.js';
 import { sendNtpRequest } from './exchange.js';

@@ -1,7 +1,7 @@
 /** The time sources as a caller describes them: which combinations can work, and what the worker is told about each. */
 
 import { isIPv4 } from 'node:net';
-import { NS_PER_S, NS_PER_US } from '../base/time/types.js';
+import { NS_PER_S, NS_PER_US } from '#base/time/types.js';
 import type { SourceRole } from './core/events.js';
 import {
   fasterProfile,

@@ -4,7 +4,7 @@
  * heartbeat would become that old, so a stall is found after 800 ms, unless this thread was itself delayed.
  */
 
-import { NS_PER_MS, type MonoNs } from '../base/time/types.js';
+import { NS_PER_MS, type MonoNs } from '#base/time/types.js';
 import { WORKER_STALL_NS } from './core/reading.js';
 import { readMono } from './monotonic.js';
 

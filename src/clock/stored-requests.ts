@@ -6,7 +6,7 @@
  * refills, and the first one only after such an interval.
  */
 
-import { HOUR } from '../base/time/types.js';
+import { HOUR } from '#base/time/types.js';
 import type { ClockProfile } from './core/profile.js';
 
 /** Shorter than the pause between two requests to one address, so that a late request cannot meet the next one. */

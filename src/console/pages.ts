@@ -2,10 +2,10 @@
 
 import type { ConsolePage } from './route.js';
 import { logPage } from './routes/log.js';
-import { fileKinds } from '../platform/files/named-file.js';
+import { fileKinds } from '#platform/files/named-file.js';
 import { registerPage } from './routes/register.js';
 import { reportsPage } from './routes/reports.js';
-import { readFileOf, readGenesisFile } from '../operations/operator/trust.js';
+import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
 import { clocksPage } from './routes/clocks.js';
 import { overviewPage } from './routes/overview.js';
 import { tsasPage } from './routes/tsas.js';

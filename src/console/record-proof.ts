@@ -1,11 +1,11 @@
 /** Verifies a record's inclusion proof. It runs in the browser, as ./view/log/verifier.js, so the page need not trust the server. */
 
-import { fromBase64 } from '../base/base64.js';
-import { hexOf } from '../base/bytes.js';
-import { nodeVerifier } from '../base/crypto.js';
-import { membersOf } from '../operations/cluster-client/checkpoint-members.js';
-import { GenesisError, verifyGenesis } from '../evidence/genesis.js';
-import { verifyLeaves } from '../evidence/log/receipt.js';
+import { fromBase64 } from '#base/base64.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { membersOf } from '#operations/cluster-client/checkpoint-members.js';
+import { GenesisError, verifyGenesis } from '#evidence/genesis.js';
+import { verifyLeaves } from '#evidence/log/receipt.js';
 import type { Proof, ProofVerdict } from './view/log/api.js';
 
 const binary = (text: string): Uint8Array => fromBase64(text) ?? new Uint8Array(0);

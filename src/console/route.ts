@@ -1,9 +1,9 @@
 /** Types and helpers for the server side of a page: handlers that return JSON, serve files or propose orders. */
 
-import type { Order } from '../state-machine/orders/index.js';
-import type { ClusterAccess } from '../operations/cluster-client/connection.js';
-import type { Details } from '../operations/operator/submit-order.js';
-import type { Role } from '../evidence/identity.js';
+import type { Order } from '#state-machine/orders/index.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import type { Details } from '#operations/operator/submit-order.js';
+import type { Role } from '#evidence/identity.js';
 import type { EncodedFile, FlatJson, OrderResult, PageEntry, Route } from './view/api.js';
 
 /** A refused request. The message is one sentence and includes the remedy. */

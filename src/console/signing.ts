@@ -1,10 +1,10 @@
 /** Turns the browser's proposal into a signed order. The browser can only propose; signing needs confirmation in the terminal. */
 
-import { mayOrder, versionFor } from '../state-machine/orders/index.js';
-import { prepareOrder, submitSigned } from '../operations/operator/submit-order.js';
+import { mayOrder, versionFor } from '#state-machine/orders/index.js';
+import { prepareOrder, submitSigned } from '#operations/operator/submit-order.js';
 import { Refusal, type Proposal } from './route.js';
 import type { OrderResult } from './view/api.js';
-import type { ClusterAccess } from '../operations/cluster-client/connection.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 
 export interface SigningPrompt extends Proposal {
   /** The person whose key will sign. */

@@ -1,10 +1,10 @@
 /** When a certificate is due for renewal, and what counts as its renewal: one rule for nodes, people and TSAs. */
 
-import { equalBytes } from '../base/bytes.js';
-import type { PosixSeconds } from '../base/calendar.js';
-import type { SignatureVerifier } from '../base/crypto.js';
-import type { Certificate } from '../base/x509.js';
-import { DAY_S } from '../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import type { Certificate } from '#base/x509.js';
+import { DAY_S } from '#base/time/types.js';
 import { isIssuedUnder } from './roots.js';
 
 export const WARNING_DAYS = 60;

@@ -3,9 +3,9 @@
  * (./device-statements.ts), so no node can put tokens in doubt or announce a unit in its name.
  */
 
-import { encode, CborError } from '../base/cbor.js';
+import { encode, CborError } from '#base/cbor.js';
 import { readStatement } from './device-statements.js';
-import { orNull, type CborReader } from '../base/cbor-reader.js';
+import { orNull, type CborReader } from '#base/cbor-reader.js';
 import { HASH_BYTES } from './log/merkle.js';
 
 /** The most certificates that a device announces at a time. */

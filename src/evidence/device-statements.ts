@@ -3,10 +3,10 @@
  * about the device agrees with them. Every node makes this check during apply, and an auditor repeats it years later.
  */
 
-import { bytesOf, concat, equalBytes } from '../base/bytes.js';
-import { CborError, type CborValue, decode } from '../base/cbor.js';
-import { asBytes, asInt64, decodeMap, parse, type CborReader, isMap, orNull } from '../base/cbor-reader.js';
-import { sha256, type SignatureAlgorithm, type SignatureVerifier } from '../base/crypto.js';
+import { bytesOf, concat, equalBytes } from '#base/bytes.js';
+import { CborError, type CborValue, decode } from '#base/cbor.js';
+import { asBytes, asInt64, decodeMap, parse, type CborReader, isMap, orNull } from '#base/cbor-reader.js';
+import { sha256, type SignatureAlgorithm, type SignatureVerifier } from '#base/crypto.js';
 import { readHostReport } from './host-report.js';
 import { interlockIn, readInterlockReport, type InterlockReport } from './interlock-report.js';
 

@@ -1,10 +1,10 @@
 /** Recognises which kind of evidence a file holds, without verifying it. */
 
-import { equalBytes } from '../base/bytes.js';
-import { CborKeyPicker } from '../base/cbor-pick.js';
-import { orNull } from '../base/cbor-reader.js';
-import { oid, Tag } from '../base/der.js';
-import { oids } from '../base/oids.js';
+import { equalBytes } from '#base/bytes.js';
+import { CborKeyPicker } from '#base/cbor-pick.js';
+import { orNull } from '#base/cbor-reader.js';
+import { oid, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
 import { decodeBracket } from './moment/bracket.js';
 import { decodeSupplement } from './moment/supplement.js';
 import { openEnvelope } from './token/envelope.js';

@@ -6,18 +6,18 @@
  * name. A valid genesis is complete: a node needs no other file to know its cluster.
  */
 
-import { taiNs, type TaiNs } from '../base/time/types.js';
-import { isAllowed } from '../base/allow-list.js';
-import { bytesOf, concat, equalBytes } from '../base/bytes.js';
-import { posixSeconds } from '../base/calendar.js';
-import { asBytes, decodeMap, isMap, type CborReader } from '../base/cbor-reader.js';
-import { CborError, encode, type CborMap, type CborValue } from '../base/cbor.js';
-import { sha256, type SignatureAlgorithm, type SignatureVerifier } from '../base/crypto.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { isAllowed } from '#base/allow-list.js';
+import { bytesOf, concat, equalBytes } from '#base/bytes.js';
+import { posixSeconds } from '#base/calendar.js';
+import { asBytes, decodeMap, isMap, type CborReader } from '#base/cbor-reader.js';
+import { CborError, encode, type CborMap, type CborValue } from '#base/cbor.js';
+import { sha256, type SignatureAlgorithm, type SignatureVerifier } from '#base/crypto.js';
 import { isClusterId, isIdentityName } from './identity.js';
 import { issuerFault, keyFault, memberFault } from './members/member-fault.js';
 import { personRoles, type PersonRole } from './members/person-orders.js';
-import { keyAlgorithm, parseCertificate, CertificateError } from '../base/x509.js';
-import { CodedError } from '../base/errors.js';
+import { keyAlgorithm, parseCertificate, CertificateError } from '#base/x509.js';
+import { CodedError } from '#base/errors.js';
 
 export type MemberKind = 'full' | 'witness';
 

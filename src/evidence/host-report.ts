@@ -3,9 +3,9 @@
  * uptime bounds the doubt, and the admission spares people a decision (./doubts/open-lease-runs.ts).
  */
 
-import { decode } from '../base/cbor.js';
-import { CborReader, isMap, orNull } from '../base/cbor-reader.js';
-import { NS_PER_S } from '../base/time/types.js';
+import { decode } from '#base/cbor.js';
+import { CborReader, isMap, orNull } from '#base/cbor-reader.js';
+import { NS_PER_S } from '#base/time/types.js';
 
 export interface HostReport {
   /** The time since the host's boot, in ns. Absent where the system does not tell. */

@@ -4,9 +4,9 @@
  * older release, keeps no earlier claim.
  */
 
-import { equalBytes } from '../base/bytes.js';
-import { encode, type CborMap } from '../base/cbor.js';
-import { CborReader, isMap, orNull } from '../base/cbor-reader.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode, type CborMap } from '#base/cbor.js';
+import { CborReader, isMap, orNull } from '#base/cbor-reader.js';
 import type { Feature } from './features.js';
 
 /** The strongest first. */

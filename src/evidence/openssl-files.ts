@@ -1,6 +1,6 @@
 /** Exports a certificate as files that OpenSSL can verify without this software. */
 
-import { toBase64 } from '../base/base64.js';
+import { toBase64 } from '#base/base64.js';
 import { readSignedData } from './certificate/cms.js';
 
 export interface OpensslFiles {

@@ -1,7 +1,7 @@
 /** Declares the fields of an order. One declaration yields the order's type, its reader and its writer. */
 
-import type { CborInput, CborObject } from '../base/cbor.js';
-import type { CborReader, LengthBounds } from '../base/cbor-reader.js';
+import type { CborInput, CborObject } from '#base/cbor.js';
+import type { CborReader, LengthBounds } from '#base/cbor-reader.js';
 
 export interface Field<T> {
   /**

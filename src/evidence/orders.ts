@@ -3,12 +3,12 @@
  * declared in src/state-machine/orders. The signature covers the stored bytes of the statement.
  */
 
-import { taiNs, type TaiNs } from '../base/time/types.js';
-import { isAllowed } from '../base/allow-list.js';
-import { bytesOf, concat } from '../base/bytes.js';
-import { CborError, encode, type CborObject } from '../base/cbor.js';
-import { decodeMap, type CborReader } from '../base/cbor-reader.js';
-import type { SignatureAlgorithm, SignatureVerifier } from '../base/crypto.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { isAllowed } from '#base/allow-list.js';
+import { bytesOf, concat } from '#base/bytes.js';
+import { CborError, encode, type CborObject } from '#base/cbor.js';
+import { decodeMap, type CborReader } from '#base/cbor-reader.js';
+import type { SignatureAlgorithm, SignatureVerifier } from '#base/crypto.js';
 
 /** A statement with its signature, as it was submitted and recorded. */
 export interface SignedOrder {

@@ -3,11 +3,11 @@
  * the certificate and compares it with the expected one. Peers are dialled by address, and DNS names play no part.
  */
 
-import { equalBytes } from '../base/bytes.js';
+import { equalBytes } from '#base/bytes.js';
 import { formatIdentity, parseIdentity, type Identity, type Role } from './identity.js';
-import { tlsProfile } from '../base/allow-list.js';
-import { oids } from '../base/oids.js';
-import { parseCertificate, type Certificate } from '../base/x509.js';
+import { tlsProfile } from '#base/allow-list.js';
+import { oids } from '#base/oids.js';
+import { parseCertificate, type Certificate } from '#base/x509.js';
 
 /** What both ends pass to the TLS library: TLS 1.3, AES-GCM, P-256 or P-384, nothing else. */
 export const tlsContextProfile = {

@@ -3,11 +3,11 @@
  * records under one published checkpoint: that a node derived a file with this hash, and that the cluster confirmed it.
  */
 
-import { equalBytes } from '../base/bytes.js';
-import { encode, type CborLimits, type CborMap } from '../base/cbor.js';
-import { decodeMap, orNull } from '../base/cbor-reader.js';
-import { sha256, type SignatureVerifier } from '../base/crypto.js';
-import { parseMonth, type Month } from '../base/time/month.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode, type CborLimits, type CborMap } from '#base/cbor.js';
+import { decodeMap, orNull } from '#base/cbor-reader.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import { parseMonth, type Month } from '#base/time/month.js';
 import { recordOf } from './log/audit-records.js';
 import type { BundleTrust } from './certificate/bundle.js';
 import { readSteps, stepBody, type MembershipStep } from './members/membership-chain.js';

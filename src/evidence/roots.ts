@@ -6,10 +6,10 @@
  * cannot forge it, because a receipt needs the log keys of a quorum.
  */
 
-import { equalBytes } from '../base/bytes.js';
-import type { PosixSeconds } from '../base/calendar.js';
-import { sha256, type SignatureVerifier } from '../base/crypto.js';
-import { CertificateError, checkChain, parseCertificate, parseCertificateCached } from '../base/x509.js';
+import { equalBytes } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import { CertificateError, checkChain, parseCertificate, parseCertificateCached } from '#base/x509.js';
 import { verifyRecordProof, type RecordTrust } from './log/record-proof.js';
 
 /** @param root a DER certificate of the genesis */

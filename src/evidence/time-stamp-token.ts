@@ -3,14 +3,14 @@
  * the stamped data is left to src/verifier/documents.
  */
 
-import { builtinLeapTable, taiFromPosixNs } from '../base/time/leap-table.js';
-import { NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../base/time/types.js';
-import { berReader, intoBer } from '../base/ber.js';
-import { equalBytes, hexOf } from '../base/bytes.js';
-import { decodeTime, type PosixSeconds } from '../base/calendar.js';
-import { sha256, shake256, tokenDigest, type TokenHash } from '../base/crypto.js';
-import { DerError, DerReader, Tag, context, octetString, retag } from '../base/der.js';
-import { oids } from '../base/oids.js';
+import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import { berReader, intoBer } from '#base/ber.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { decodeTime, type PosixSeconds } from '#base/calendar.js';
+import { sha256, shake256, tokenDigest, type TokenHash } from '#base/crypto.js';
+import { DerError, DerReader, Tag, context, octetString, retag } from '#base/der.js';
+import { oids } from '#base/oids.js';
 import {
   isSignedWith,
   notJudged,

@@ -20,10 +20,10 @@
  * Invariant: `since` never decreases. So even a thief of both the unit's and the device's key cannot add a token to a time that it has passed.
  */
 
-import { equalBytes } from '../base/bytes.js';
-import type { CborMap } from '../base/cbor.js';
-import type { SignatureVerifier } from '../base/crypto.js';
-import { DAY, HOUR, MINUTE } from '../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { DAY, HOUR, MINUTE } from '#base/time/types.js';
 import { decodeAnyDeviceReport, type TokenList } from './device-reports.js';
 import { hasFeature } from './features.js';
 import { integerOf } from './log/audit-records.js';

@@ -7,24 +7,24 @@ import { createPrivateKey, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { SUPPORTED_VERSION } from '../state-machine/state.js';
-import { makeDirectorySync } from '../platform/files/new-file.js';
-import { createRoot, openAuthority, type CertificateAuthority } from '../platform/pki/ca.js';
-import { openKeyDirectory } from '../platform/pki/key-store.js';
-import { encodePem, pemContents } from '../platform/pki/pem.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { makeDirectorySync } from '#platform/files/new-file.js';
+import { createRoot, openAuthority, type CertificateAuthority } from '#platform/pki/ca.js';
+import { openKeyDirectory } from '#platform/pki/key-store.js';
+import { encodePem, pemContents } from '#platform/pki/pem.js';
 import {
   generateKey,
   rawEd25519,
   softwareSigner,
   spkiOf,
   type SynchronousSigner,
-} from '../platform/pki/signer.js';
-import type { TlsMaterial } from '../platform/pki/tls.js';
-import { NS_PER_S, taiNs } from '../base/time/types.js';
-import { builtinLeapTable, taiMinusUtcAtPosix } from '../base/time/leap-table.js';
-import type { CborMap } from '../base/cbor.js';
-import { encodeGenesis, encodeSignedGenesis, genesisToBeSigned } from '../evidence/genesis.js';
-import { formatIdentity, type Role } from '../evidence/identity.js';
+} from '#platform/pki/signer.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
+import { builtinLeapTable, taiMinusUtcAtPosix } from '#base/time/leap-table.js';
+import type { CborMap } from '#base/cbor.js';
+import { encodeGenesis, encodeSignedGenesis, genesisToBeSigned } from '#evidence/genesis.js';
+import { formatIdentity, type Role } from '#evidence/identity.js';
 
 const YEAR_S = 365 * 86_400;
 

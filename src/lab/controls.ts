@@ -7,8 +7,8 @@ import {
   type ControlOffer,
   type Narration,
   type ControlNarration,
-} from '../console/view/lab/api.js';
-import { NS_PER_MS } from '../base/time/types.js';
+} from '#console/view/lab/api.js';
+import { NS_PER_MS } from '#base/time/types.js';
 import { skipUntilCovered } from './coverage/skip-days.js';
 import type { Laboratory } from './laboratory.js';
 import { hasRoomForLeap, passLeapSecond } from './leap-second/index.js';

@@ -5,23 +5,23 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeDirectorySync } from '../platform/files/new-file.js';
+import { makeDirectorySync } from '#platform/files/new-file.js';
 import {
   prepareOrder,
   submitSigned,
   type CommittedOrder,
   type Details,
-} from '../operations/operator/submit-order.js';
-import { Connection, type ClusterAccess } from '../operations/cluster-client/connection.js';
-import { readCredentials } from '../operations/cluster-client/credentials.js';
-import { readMono } from '../clock/monotonic.js';
-import type { AuditPolicy } from '../state-machine/model.js';
-import type { Order } from '../state-machine/orders/index.js';
-import type { GetStatusResponse__Output } from '../platform/wire/gen/taa/v1/GetStatusResponse.js';
-import { connect, type ConnectOptions, type TsaClient } from '../sdk/index.js';
-import { builtinLeapTable, taiFromPosixNs } from '../base/time/leap-table.js';
-import { taiNs } from '../base/time/types.js';
-import type { CborMap } from '../base/cbor.js';
+} from '#operations/operator/submit-order.js';
+import { Connection, type ClusterAccess } from '#operations/cluster-client/connection.js';
+import { readCredentials } from '#operations/cluster-client/credentials.js';
+import { readMono } from '#clock/monotonic.js';
+import type { AuditPolicy } from '#state-machine/model.js';
+import type { Order } from '#state-machine/orders/index.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { connect, type ConnectOptions, type TsaClient } from '#sdk/index.js';
+import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import type { CborMap } from '#base/cbor.js';
 import {
   clusterFiles,
   laboratoryClusterId,

@@ -1,16 +1,16 @@
 /** The laboratory's console: the administrator's console plus a page of fault-injection controls that no other console has. */
 
-import { jsonHandler, Refusal, type ConsolePage } from '../console/route.js';
-import { startConsole, type RunningConsole } from '../console/server.js';
-import type { Terminal } from '../console/signing.js';
+import { jsonHandler, Refusal, type ConsolePage } from '#console/route.js';
+import { startConsole, type RunningConsole } from '#console/server.js';
+import type { Terminal } from '#console/signing.js';
 import {
   labState,
   useControl,
   type LabView,
   type LabNodeView,
   type LabTsaView,
-} from '../console/view/lab/api.js';
-import { formatUtc } from '../base/time/utc-label.js';
+} from '#console/view/lab/api.js';
+import { formatUtc } from '#base/time/utc-label.js';
 import type { Laboratory } from './laboratory.js';
 import { isControl, LabControls } from './controls.js';
 import {

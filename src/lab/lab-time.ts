@@ -6,9 +6,9 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesOf } from '../base/bytes.js';
-import { measureWallOffset } from '../clock/monotonic.js';
-import { makeDirectory, writeFileAtomically } from '../platform/files/atomic-file.js';
+import { bytesOf } from '#base/bytes.js';
+import { measureWallOffset } from '#clock/monotonic.js';
+import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
 import {
   builtinLeapTable,
   nextLeap,
@@ -18,9 +18,9 @@ import {
   taiMinusUtcAt,
   withLeap,
   type LeapTable,
-} from '../base/time/leap-table.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../base/time/types.js';
-import { nextMonthPosix } from '../base/time/utc-label.js';
+} from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
+import { nextMonthPosix } from '#base/time/utc-label.js';
 import { steadyClock, type LabCluster } from './lab-cluster.js';
 
 const SOURCE = 'the laboratory';

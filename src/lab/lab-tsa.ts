@@ -1,10 +1,10 @@
 /** A laboratory TSA, built on the SDK. It is audited every second, and prints a line only when the outcome changes. */
 
-import { nodeVerifier } from '../base/crypto.js';
-import type { TsaClient, VerdictEvent, VerifiedCertificate } from '../sdk/index.js';
-import type { TaiNs } from '../base/time/types.js';
-import { verifyCertificateBundle, type BundleTrust } from '../evidence/certificate/bundle.js';
-import { midpoint } from '../evidence/certificate/statement-facts.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { TsaClient, VerdictEvent, VerifiedCertificate } from '#sdk/index.js';
+import type { TaiNs } from '#base/time/types.js';
+import { verifyCertificateBundle, type BundleTrust } from '#evidence/certificate/bundle.js';
+import { midpoint } from '#evidence/certificate/statement-facts.js';
 import type { SeenCertificate, TsaObservation } from './observation.js';
 
 const UNDATED = ' '.repeat(30);

@@ -1,7 +1,7 @@
 /** Helpers for the laboratory's bilingual messages. */
 
-import { siteNameOf } from '../console/view/lab/messages.js';
-import type { Bilingual } from '../console/view/language.js';
+import { siteNameOf } from '#console/view/lab/messages.js';
+import type { Bilingual } from '#console/view/language.js';
 
 export type LabMessage = Bilingual<string>;
 

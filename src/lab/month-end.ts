@@ -3,15 +3,15 @@
  * make and confirm the reports by their own schedule.
  */
 
-import { recordAs } from '../state-machine/records/index.js';
-import type { Narration } from '../console/view/lab/api.js';
-import { LogReader } from '../operations/cluster-client/log-reader.js';
-import { posixNsFromTai, taiFromPosixNs } from '../base/time/leap-table.js';
-import { beginningOf, formatMonth, monthAt } from '../base/time/month.js';
-import { NS_PER_S, SECONDS_PER_DAY } from '../base/time/types.js';
-import { formatUtc } from '../base/time/utc-label.js';
-import { recordOf } from '../evidence/log/audit-records.js';
-import { STOPS_SETTLE_AFTER } from '../evidence/moment/restriction.js';
+import { recordAs } from '#state-machine/records/index.js';
+import type { Narration } from '#console/view/lab/api.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { posixNsFromTai, taiFromPosixNs } from '#base/time/leap-table.js';
+import { beginningOf, formatMonth, monthAt } from '#base/time/month.js';
+import { NS_PER_S, SECONDS_PER_DAY } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { STOPS_SETTLE_AFTER } from '#evidence/moment/restriction.js';
 import { subscriberOf } from './lab-cluster.js';
 import type { Laboratory } from './laboratory.js';
 import { listOf } from './messages.js';

@@ -1,9 +1,9 @@
 /** Narrates the effect of a control. The functions are pure, and state nothing until it has been observed. */
 
-import { controlSlots, type LabControl, type Narration } from '../console/view/lab/api.js';
-import { siteNameOf } from '../console/view/lab/messages.js';
-import { MINUTE } from '../base/time/types.js';
-import { formatUtc } from '../base/time/utc-label.js';
+import { controlSlots, type LabControl, type Narration } from '#console/view/lab/api.js';
+import { siteNameOf } from '#console/view/lab/messages.js';
+import { MINUTE } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
 import { faultsOf, type LeapPassage } from './leap-second/passage.js';
 import {
   allRunning,

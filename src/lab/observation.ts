@@ -1,6 +1,6 @@
 /** An observation of the laboratory at one moment, from its nodes' answers and its TSAs' events. All narration is based on these. */
 
-import type { TaiNs } from '../base/time/types.js';
+import type { TaiNs } from '#base/time/types.js';
 
 /** The node that the `stop-node` control stops. */
 export const STOPPED_NODE = 'tokyo';

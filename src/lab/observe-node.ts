@@ -1,9 +1,9 @@
 /** Observes one laboratory node, with the same calls as `taactl status` and `taactl clock status`. */
 
-import { taiNs } from '../base/time/types.js';
-import type { GetClockResponse__Output as Clock } from '../platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse__Output as Status } from '../platform/wire/gen/taa/v1/GetStatusResponse.js';
-import { RpcError } from '../platform/wire/rpc-error.js';
+import { taiNs } from '#base/time/types.js';
+import type { GetClockResponse__Output as Clock } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse__Output as Status } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { LabCluster } from './lab-cluster.js';
 import type { NodeAnswer, NodeObservation } from './observation.js';
 

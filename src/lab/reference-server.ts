@@ -8,9 +8,9 @@
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { ClockError } from '../clock/errors.js';
-import type { NtpKey } from '../clock/mac.js';
-import { measureWallOffset } from '../clock/monotonic.js';
+import { ClockError } from '#clock/errors.js';
+import type { NtpKey } from '#clock/mac.js';
+import { measureWallOffset } from '#clock/monotonic.js';
 
 const HOST = '127.0.0.1';
 

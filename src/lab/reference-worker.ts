@@ -1,11 +1,11 @@
 /** The thread of the laboratory reference: binds, reports the port, and answers requests until it is terminated. */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { refidFromText } from '../clock/core/packets/ntp-packet.js';
-import { readMono } from '../clock/monotonic.js';
-import type { ServedTime } from '../clock/ntp-server/served-time.js';
-import { startNtpServer } from '../clock/ntp-server/server.js';
-import { NS_PER_S } from '../base/time/types.js';
+import { refidFromText } from '#clock/core/packets/ntp-packet.js';
+import { readMono } from '#clock/monotonic.js';
+import type { ServedTime } from '#clock/ntp-server/served-time.js';
+import { startNtpServer } from '#clock/ntp-server/server.js';
+import { NS_PER_S } from '#base/time/types.js';
 import {
   CONTROLS,
   kissCodes,

@@ -1,7 +1,7 @@
 /** On a busy machine a call to a sound cluster may time out, or meet an election. The laboratory has no operator who would try again. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { RpcError } from '../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** Far less than the ten minutes for which a signed order is valid. */
 const RETRY_FOR_MS = 180_000;

@@ -6,7 +6,7 @@ import { get } from 'node:http';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { findPackageRoot } from '../platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 
 /** Generous, because a heavily loaded two-core machine needs most of a minute to start three nodes. */
 const READY_TIMEOUT_MS = 120_000;

@@ -1,19 +1,19 @@
 /** A thief stamps a backdated invoice with the honest TSA's key. Both invoices are judged as `taactl check` does, before and after the report. */
 
 import { join } from 'node:path';
-import { clusterSource } from '../operations/auditor/evidence/source.js';
-import { logJudge } from '../operations/auditor/evidence/token-judge.js';
-import { unitsInCluster } from '../operations/auditor/evidence/token-signer.js';
-import type { Narration } from '../console/view/lab/api.js';
-import { writeFileAtomically } from '../platform/files/atomic-file.js';
-import { shellQuote } from '../platform/pki/foreign-files.js';
-import { spkiOf } from '../platform/pki/signer.js';
-import { planReport, submitSteps } from '../operations/procedures/key-compromise.js';
-import { documentResults } from '../verifier/documents/check.js';
-import { isCovered, shownResult, type RowAnswer } from '../verifier/documents/rows.js';
-import { bytesSource } from '../verifier/documents/source.js';
-import { headwords } from '../verifier/documents/table.js';
-import type { Shown } from '../evidence/answer/plain-yes.js';
+import { clusterSource } from '#operations/auditor/evidence/source.js';
+import { logJudge } from '#operations/auditor/evidence/token-judge.js';
+import { unitsInCluster } from '#operations/auditor/evidence/token-signer.js';
+import type { Narration } from '#console/view/lab/api.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { shellQuote } from '#platform/pki/foreign-files.js';
+import { spkiOf } from '#platform/pki/signer.js';
+import { planReport, submitSteps } from '#operations/procedures/key-compromise.js';
+import { documentResults } from '#verifier/documents/check.js';
+import { isCovered, shownResult, type RowAnswer } from '#verifier/documents/rows.js';
+import { bytesSource } from '#verifier/documents/source.js';
+import { headwords } from '#verifier/documents/table.js';
+import type { Shown } from '#evidence/answer/plain-yes.js';
 import type { Laboratory } from './laboratory.js';
 import type { LabMessage } from './messages.js';
 import { answerTimeStampRequest } from './rfc3161/responder.js';

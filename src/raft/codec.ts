@@ -12,7 +12,7 @@
  * the bytes decoded.
  */
 
-import { sha256 } from '../base/crypto.js';
+import { sha256 } from '#base/crypto.js';
 import { NAME_MAX_BYTES, Reader, VARINT_MAX_BYTES, Writer } from './bytes.js';
 import type { Append, HeartbeatReply, Message, MessageKind } from './core/messages.js';
 import { isMembership } from './core/membership/membership-rules.js';

@@ -3,7 +3,7 @@
  * `config` entry: who takes part, and with which data directory.
  */
 
-import { taiNs, type TaiNs } from '../base/time/types.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { decodeMembership, incarnationBytes, type Membership } from './membership.js';
 import type { Entry, Incarnation } from './types.js';
 

@@ -1,6 +1,6 @@
 /** The public API of one consensus participant. Implemented by ./driver.ts; used by src/node/core. */
 
-import type { DurNs, MonoNs, Timers } from '../base/time/types.js';
+import type { DurNs, MonoNs, Timers } from '#base/time/types.js';
 import type { Membership, MembershipAt, MembershipTarget } from './membership.js';
 import type { LogBase, RaftLogStore } from './storage.js';
 import type { PeerTransport } from './transport.js';

@@ -12,9 +12,9 @@
  * No promises and no clock of its own: the simulator runs this very code on virtual time.
  */
 
-import { asError } from '../base/thrown.js';
-import { durNs } from '../base/time/types.js';
-import { equalBytes } from '../base/bytes.js';
+import { asError } from '#base/thrown.js';
+import { durNs } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
 import { clusterTag, decodeMessage, type ClusterTag } from './codec.js';
 import { coreConfig } from './core-config.js';
 import { RaftConfigError, type CoreConfig, type Nanos } from './core/config.js';

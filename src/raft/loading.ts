@@ -6,7 +6,7 @@
  * write. After a crash the next start finds either the old log, and does the same again, or the new one.
  */
 
-import { asError } from '../base/thrown.js';
+import { asError } from '#base/thrown.js';
 import type { LoadedCore } from './core/state.js';
 import type { RaftOptions } from './driver-api.js';
 import { decodeMembership, type MembershipAt } from './membership.js';

@@ -12,7 +12,7 @@
  *     identity: 0, or 1 and the incarnation, 16 bytes
  */
 
-import { bytesOf, hexOf } from '../base/bytes.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
 import { NAME_MAX_BYTES, Reader, Writer } from './bytes.js';
 import { incarnation as asIncarnation, type Incarnation, type LogIndex, type NodeId } from './types.js';
 

@@ -1,6 +1,6 @@
 /** Timer profiles. Safety never depends on any of these numbers; how soon a lost leader is replaced does. */
 
-import { durNs, NS_PER_MS } from '../base/time/types.js';
+import { durNs, NS_PER_MS } from '#base/time/types.js';
 import type { RaftLimits, TimingProfile } from './driver-api.js';
 
 const milliseconds = (value: bigint): TimingProfile['heartbeat'] => durNs(value * NS_PER_MS);

@@ -7,7 +7,7 @@
  * subscriber (subscriber-service.ts).
  */
 
-import type { Role } from '../evidence/identity.js';
+import type { Role } from '#evidence/identity.js';
 
 export type ListenerName = 'peers' | 'clients' | 'administration';
 

@@ -11,20 +11,20 @@ import {
   type Metadata,
   type ServerInterceptor,
 } from '@grpc/grpc-js';
-import { callerOf } from '../platform/pki/tls.js';
-import { isErrorReason, reasonInfo } from '../platform/wire/reasons.js';
+import { callerOf } from '#platform/pki/tls.js';
+import { isErrorReason, reasonInfo } from '#platform/wire/reasons.js';
 import { mayCall, recordedReadMethods, type ListenerName } from './access.js';
 import { hasExpired, whenExpired } from './certificate-expiry.js';
 import type { Caller, NodeBackend } from './backend.js';
 import { statusOf } from './errors.js';
 import { http2StreamOf } from './http2-stream.js';
-import { RpcError } from '../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { IdentityLimits, type RpcLimits } from './limits.js';
 import { limitReceived } from './peers/received-messages.js';
 import { resetStreamNow, GRACE_MS } from './reset-stream.js';
-import type { Refusal } from '../platform/wire/messages.js';
-import { posixLabel, type PosixSeconds } from '../base/calendar.js';
-import type { Role } from '../evidence/identity.js';
+import type { Refusal } from '#platform/wire/messages.js';
+import { posixLabel, type PosixSeconds } from '#base/calendar.js';
+import type { Role } from '#evidence/identity.js';
 
 /** How often the caller of an open stream is checked against replicated state again. */
 const READMISSION_MS = 1_000;

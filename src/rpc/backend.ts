@@ -3,36 +3,36 @@
  * and convert.
  */
 
-import type { LastResults } from '../state-machine/audits/device-condition.js';
-import type { StateMachine } from '../state-machine/api.js';
-import type { AuditPolicy, ClusterPolicy, Device } from '../state-machine/model.js';
-import type { SubscriberState } from '../state-machine/subscribers/subscribers.js';
-import type { Concern } from '../reporting/history/concerns/concern.js';
-import type { AuditQuery } from '../reporting/history/past-audits.js';
-import type { RecordAnswer, RecordQuery } from '../reporting/history/past-records.js';
-import type { TrendQuery, TrendStep } from '../reporting/history/trend.js';
-import type { People } from '../evidence/members/people.js';
-import type { Expiry } from '../state-machine/expiry/expiry.js';
-import type { RecordedReport } from '../evidence/report-receipt.js';
-import type { ClockReading } from '../base/time/types.js';
-import type { GetClockResponse__Output } from '../platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { SubscriberDeliveries } from '../reporting/history/deliveries.js';
-import type { TestMailResponse__Output } from '../platform/wire/gen/taa/v1/TestMailResponse.js';
-import type { GetRecoveryStateResponse } from '../platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
-import type { GetStatusResponse__Output } from '../platform/wire/gen/taa/v1/GetStatusResponse.js';
-import type { RegisterEntry__Output } from '../platform/wire/gen/taa/v1/RegisterEntry.js';
-import type { StoredDocument__Output } from '../platform/wire/gen/taa/v1/StoredDocument.js';
-import type { Refusal, SessionResponse } from '../platform/wire/messages.js';
+import type { LastResults } from '#state-machine/audits/device-condition.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { AuditPolicy, ClusterPolicy, Device } from '#state-machine/model.js';
+import type { SubscriberState } from '#state-machine/subscribers/subscribers.js';
+import type { Concern } from '#reporting/history/concerns/concern.js';
+import type { AuditQuery } from '#reporting/history/past-audits.js';
+import type { RecordAnswer, RecordQuery } from '#reporting/history/past-records.js';
+import type { TrendQuery, TrendStep } from '#reporting/history/trend.js';
+import type { People } from '#evidence/members/people.js';
+import type { Expiry } from '#state-machine/expiry/expiry.js';
+import type { RecordedReport } from '#evidence/report-receipt.js';
+import type { ClockReading } from '#base/time/types.js';
+import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { SubscriberDeliveries } from '#reporting/history/deliveries.js';
+import type { TestMailResponse__Output } from '#platform/wire/gen/taa/v1/TestMailResponse.js';
+import type { GetRecoveryStateResponse } from '#platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { RegisterEntry__Output } from '#platform/wire/gen/taa/v1/RegisterEntry.js';
+import type { StoredDocument__Output } from '#platform/wire/gen/taa/v1/StoredDocument.js';
+import type { Refusal, SessionResponse } from '#platform/wire/messages.js';
 import type { DoubtsBackend } from './doubts.js';
-import type { AuditSummary } from '../state-machine/audits/summary.js';
+import type { AuditSummary } from '#state-machine/audits/summary.js';
 import type {
   SignedCommandSubmission,
   SessionPeer,
   DocumentPiece,
   ReplicationProgress,
   ReportedStop,
-} from '../platform/wire/node-types.js';
-import type { RenderedNotice } from '../reporting/notices/index.js';
+} from '#platform/wire/node-types.js';
+import type { RenderedNotice } from '#reporting/notices/index.js';
 
 /**
  * A message type in which every field is required, so that the compiler finds senders that miss a field newly added to proto/. `Output` is

@@ -3,7 +3,7 @@
  * handshake does, because the TAA clock of the node may not know the time yet.
  */
 
-import type { PosixSeconds } from '../base/calendar.js';
+import type { PosixSeconds } from '#base/calendar.js';
 
 /** Checked at least this often: the host's clock may be set, and a timer of more than 2^31 ms would fire at once. */
 const LONGEST_WAIT_MS = 60 * 60 * 1_000;

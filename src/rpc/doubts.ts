@@ -1,9 +1,9 @@
 /** What LogService and SubscriberService answer about doubts. */
 
-import { areComplete, type KnownDoubts } from '../evidence/doubts/known-doubts.js';
-import type { Doubt } from '../evidence/doubts/doubt.js';
-import { doubtToProto } from '../platform/wire/doubts.js';
-import type { ListDoubtsResponse } from '../platform/wire/gen/taa/v1/ListDoubtsResponse.js';
+import { areComplete, type KnownDoubts } from '#evidence/doubts/known-doubts.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { doubtToProto } from '#platform/wire/doubts.js';
+import type { ListDoubtsResponse } from '#platform/wire/gen/taa/v1/ListDoubtsResponse.js';
 
 export interface DoubtsInNode extends KnownDoubts {
   readonly listedProposals?: readonly Doubt[];

@@ -3,7 +3,7 @@
  * node's time. So no subscriber can delay audits, operators or another subscriber.
  */
 
-import { RpcError } from '../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 export interface FairQueueLimits {
   /** The most queries that may be waiting or running: per subscriber, and in total. */

@@ -7,7 +7,7 @@ import type { MethodDefinition } from '@grpc/proto-loader';
 import type { handleServerStreamingCall, handleUnaryCall, UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { Caller } from './backend.js';
 import { statusOf } from './errors.js';
-import { RpcError } from '../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from './authorize.js';
 
 /** Returned by the deserialiser for a message that it cannot decode: the handler answers with the error. */

@@ -7,7 +7,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tolerateAcceptErrors, type AcceptErrorListener } from './connections.js';
 import { ListenError } from './listen-error.js';
-import type { HostPort } from '../platform/wire/host-port.js';
+import type { HostPort } from '#platform/wire/host-port.js';
 
 // An import would evaluate all the module's exports, and so load a WebSocket client: a thirtieth of a node's start time.
 const { createServer } = process.getBuiltinModule('node:http');

@@ -1,6 +1,6 @@
 /** A listener could not be opened, usually because of a configuration mistake. The message has address, cause and remedy. */
 
-import { addressText, type HostPort } from '../platform/wire/host-port.js';
+import { addressText, type HostPort } from '#platform/wire/host-port.js';
 
 const causes: readonly (readonly [RegExp, string])[] = [
   [/EADDRINUSE/, 'the port is in use; stop the other program or choose another port'],

@@ -3,7 +3,7 @@
  * how `taactl` finds the certificates that need a root before that root is distrusted.
  */
 
-import type { SeenCertificate } from '../platform/wire/gen/taa/v1/SeenCertificate.js';
+import type { SeenCertificate } from '#platform/wire/gen/taa/v1/SeenCertificate.js';
 
 /** Twice the number of devices that can be registered. */
 const MAX_IDENTITIES = 8_192;

@@ -5,9 +5,9 @@
 
 import { logVerbosity, Server, setLogVerbosity, type UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { MethodDefinition } from '@grpc/proto-loader';
-import type { TlsMaterial } from '../platform/pki/tls.js';
-import { serviceDefinition, type ServiceName } from '../platform/wire/descriptor.js';
-import { addressText, type HostPort } from '../platform/wire/host-port.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import { serviceDefinition, type ServiceName } from '#platform/wire/descriptor.js';
+import { addressText, type HostPort } from '#platform/wire/host-port.js';
 import { adminHandlers } from './services/admin-service.js';
 import { listenerNames, type ListenerName } from './access.js';
 import {
@@ -17,8 +17,8 @@ import {
   reviewConnections,
   type AcceptErrorListener,
 } from './connections.js';
-import { nodeVerifier } from '../base/crypto.js';
-import { isIssuedUnder } from '../evidence/roots.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { isIssuedUnder } from '#evidence/roots.js';
 import { SeenCertificates } from './seen-certificates.js';
 import type { NodeBackend } from './backend.js';
 import { AuthInterceptor, type CallObserver } from './authorize.js';

@@ -5,11 +5,11 @@
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { nodeVerifier } from '../base/crypto.js';
-import { cachingVerifier } from '../base/signature-cache.js';
-import { expiryWarning } from '../evidence/certificate-expiry.js';
-import { isIssuedUnder } from '../evidence/roots.js';
-import { verifyTokenListProof } from '../evidence/token-lists.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { cachingVerifier } from '#base/signature-cache.js';
+import { expiryWarning } from '#evidence/certificate-expiry.js';
+import { isIssuedUnder } from '#evidence/roots.js';
+import { verifyTokenListProof } from '#evidence/token-lists.js';
 import { Directory, type Endpoint } from './core/directory.js';
 import { DisciplinedClock, type ServedTime } from './core/disciplined-clock.js';
 import type {
@@ -43,7 +43,7 @@ import { checkOptions, type CheckedOptions, type ConnectOptions } from './option
 import { waitForPermission } from './permission-wait.js';
 import { fetchReport, type Report } from './reports.js';
 import { TICK_MS, everyTick } from './ticks.js';
-import { parseHostPort } from '../platform/wire/host-port.js';
+import { parseHostPort } from '#platform/wire/host-port.js';
 import {
   checkEntries,
   checkFault,
@@ -52,9 +52,9 @@ import {
   parseUnits,
   type UnitFiles,
 } from './units.js';
-import type { SignerProblem, TokenFault, WrongTokens } from '../evidence/device-reports.js';
-import type { DeviceStateMessage, SessionRequest } from '../platform/wire/messages.js';
-import { NS_PER_MS, durNs, DAY_MS, type DurNs } from '../base/time/types.js';
+import type { SignerProblem, TokenFault, WrongTokens } from '#evidence/device-reports.js';
+import type { DeviceStateMessage, SessionRequest } from '#platform/wire/messages.js';
+import { NS_PER_MS, durNs, DAY_MS, type DurNs } from '#base/time/types.js';
 import { Connections } from './connections.js';
 import { ClientStore } from './store/client-store.js';
 

@@ -2,10 +2,10 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClientEvent, Connection } from './core/events.js';
-import type { NoticeMessage, SessionRequest, MembersMessage } from '../platform/wire/messages.js';
+import type { NoticeMessage, SessionRequest, MembersMessage } from '#platform/wire/messages.js';
 import type { Directory } from './core/directory.js';
 import { NodePool, FIRST_SURVEY_MS } from './node-pool.js';
-import { durNs } from '../base/time/types.js';
+import { durNs } from '#base/time/types.js';
 import type { SessionStream, NodeChannel } from './node-channel.js';
 import type { CheckedOptions } from './options.js';
 import type { ListPage, ListSearch } from './records/log-questions.js';

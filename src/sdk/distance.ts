@@ -4,8 +4,8 @@
  */
 
 import { connect } from 'node:net';
-import { type DurNs, durNs } from '../base/time/types.js';
-import { parseHostPort } from '../platform/wire/host-port.js';
+import { type DurNs, durNs } from '#base/time/types.js';
+import { parseHostPort } from '#platform/wire/host-port.js';
 import { monotonicNow } from './local-clocks.js';
 
 /** Null if nothing accepted a connection in time. */

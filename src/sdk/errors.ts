@@ -3,7 +3,7 @@
  * that a log line alone says what to do. The codes are stable: those of docs/reference/error-reasons.md and the ones below.
  */
 
-import { isErrorReason, reasonInfo, type ErrorReason } from '../platform/wire/reasons.js';
+import { isErrorReason, reasonInfo, type ErrorReason } from '#platform/wire/reasons.js';
 
 const ownRemedies = {
   OPTIONS_INVALID: 'Correct the named option; the declaration of ConnectOptions describes each.',

@@ -1,8 +1,8 @@
 /** The host's clock (CLOCK_REALTIME) as the clock under audit: most TSAs take `genTime` from it. */
 
-import { measureWallOffsetRange, readWall } from '../platform/files/wall-clock.js';
-import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, taiNs, type TaiNs } from '../base/time/types.js';
+import { measureWallOffsetRange, readWall } from '#platform/files/wall-clock.js';
+import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '#base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import type { ServedTime } from './core/disciplined-clock.js';
 import { monotonicNow } from './local-clocks.js';
 import type { TsaClock } from './options.js';

@@ -39,10 +39,10 @@ export type { Connection, VerdictEvent, VerifiedCertificate } from './core/event
 export type {
   DeviceStateMessage as DeviceState,
   OutcomeMessage as AuditOutcome,
-} from '../platform/wire/messages.js';
-export type { SignerProblem, TokenFault, WrongTokens } from '../evidence/device-reports.js';
+} from '#platform/wire/messages.js';
+export type { SignerProblem, TokenFault, WrongTokens } from '#evidence/device-reports.js';
 export type { SecondSite } from './core/site-comparison.js';
-export type { InterlockReport } from '../evidence/interlock-report.js';
+export type { InterlockReport } from '#evidence/interlock-report.js';
 export type { TimeCheck, TokenEntry } from './core/tokens/token-entry.js';
 export type { AcceptedTokens, TokenLogStatus, TokenRefusal } from './core/tokens/token-log.js';
 export type { UnitFiles } from './units.js';
@@ -54,8 +54,8 @@ export type { StoredFailure } from './store/failure-store.js';
 export type { Report } from './reports.js';
 export { SdkError } from './errors.js';
 export type { SdkErrorCode } from './errors.js';
-export { builtinLeapTable, taiFromPosixNs } from '../base/time/leap-table.js';
-export { formatJst, formatUtc, formatUtcOf, utcParts } from '../base/time/utc-label.js';
-export { taiNs } from '../base/time/types.js';
-export type { DurNs, LeapState, MonoNs, TaiNs } from '../base/time/types.js';
-export type { ClockConfirmation } from '../evidence/certificate/confirmation.js';
+export { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
+export { formatJst, formatUtc, formatUtcOf, utcParts } from '#base/time/utc-label.js';
+export { taiNs } from '#base/time/types.js';
+export type { DurNs, LeapState, MonoNs, TaiNs } from '#base/time/types.js';
+export type { ClockConfirmation } from '#evidence/certificate/confirmation.js';

@@ -1,7 +1,7 @@
 /** The listeners that a program has added to its client. */
 
 import { EventEmitter } from 'node:events';
-import type { DeviceStateMessage } from '../platform/wire/messages.js';
+import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import type { Connection, VerdictEvent, VerifiedCertificate } from './core/events.js';
 import type { InterlockStatus, Stop } from './core/interlock.js';
 import type { SdkError } from './errors.js';

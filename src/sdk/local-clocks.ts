@@ -3,9 +3,9 @@
  * not: a suspend shows in the difference.
  */
 
-import { openUptime } from '../platform/files/uptime.js';
+import { openUptime } from '#platform/files/uptime.js';
 import type { LocalClocks } from './core/interlock.js';
-import { type MonoNs, NS_PER_MS, monoNs } from '../base/time/types.js';
+import { type MonoNs, NS_PER_MS, monoNs } from '#base/time/types.js';
 
 /** Nanoseconds on the monotonic clock of this process. */
 export const monotonicNow = (): MonoNs => monoNs(process.hrtime.bigint());

@@ -1,9 +1,9 @@
 /** The I/O shell around ./core/log-watch.ts: it asks the nodes, keeps the files, and turns findings into errors for the program. */
 
-import { nodeVerifier } from '../base/crypto.js';
-import { messageOf } from '../base/thrown.js';
-import { builtinLeapTable } from '../base/time/leap-table.js';
-import { formatUtc } from '../base/time/utc-label.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { messageOf } from '#base/thrown.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { formatUtc } from '#base/time/utc-label.js';
 import type { Connections } from './connections.js';
 import type { Directory } from './core/directory.js';
 import { LogWatch, viewOf, type LogConflict, type LogView } from './core/log-watch.js';

@@ -4,21 +4,21 @@
  */
 
 import { connectivityState, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
-import { orNull } from '../base/cbor-reader.js';
-import { decodeMembershipSteps } from '../evidence/members/membership-chain.js';
-import { openClient, type Clients } from '../platform/wire/clients.js';
-import { serviceDefinition } from '../platform/wire/descriptor.js';
-import type { GetCheckpointResponse__Output } from '../platform/wire/gen/taa/v1/GetCheckpointResponse.js';
-import type { GetReceiptRequest } from '../platform/wire/gen/taa/v1/GetReceiptRequest.js';
-import type { GetReceiptResponse__Output } from '../platform/wire/gen/taa/v1/GetReceiptResponse.js';
-import type { GetReportRequest } from '../platform/wire/gen/taa/v1/GetReportRequest.js';
-import type { GetReportResponse__Output } from '../platform/wire/gen/taa/v1/GetReportResponse.js';
-import type { GetTimeResponse__Output } from '../platform/wire/gen/taa/v1/GetTimeResponse.js';
-import type { SessionRequest as ProtoRequest } from '../platform/wire/gen/taa/v1/SessionRequest.js';
-import type { SessionResponse__Output as ProtoResponse } from '../platform/wire/gen/taa/v1/SessionResponse.js';
-import type { SessionRequest, SessionResponse } from '../platform/wire/messages.js';
-import { RpcError } from '../platform/wire/rpc-error.js';
-import { NS_PER_MS, clockReason, durNs, type MonoNs } from '../base/time/types.js';
+import { orNull } from '#base/cbor-reader.js';
+import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
+import { openClient, type Clients } from '#platform/wire/clients.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
+import type { GetCheckpointResponse__Output } from '#platform/wire/gen/taa/v1/GetCheckpointResponse.js';
+import type { GetReceiptRequest } from '#platform/wire/gen/taa/v1/GetReceiptRequest.js';
+import type { GetReceiptResponse__Output } from '#platform/wire/gen/taa/v1/GetReceiptResponse.js';
+import type { GetReportRequest } from '#platform/wire/gen/taa/v1/GetReportRequest.js';
+import type { GetReportResponse__Output } from '#platform/wire/gen/taa/v1/GetReportResponse.js';
+import type { GetTimeResponse__Output } from '#platform/wire/gen/taa/v1/GetTimeResponse.js';
+import type { SessionRequest as ProtoRequest } from '#platform/wire/gen/taa/v1/SessionRequest.js';
+import type { SessionResponse__Output as ProtoResponse } from '#platform/wire/gen/taa/v1/SessionResponse.js';
+import type { SessionRequest, SessionResponse } from '#platform/wire/messages.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { NS_PER_MS, clockReason, durNs, type MonoNs } from '#base/time/types.js';
 import type { LinkFailure, Survey } from './core/events.js';
 import type { TimeExchange } from './core/time-bound.js';
 import { monotonicNow } from './local-clocks.js';
@@ -35,7 +35,7 @@ import {
   responseFromProto,
   timeAnswer,
   timeRequestToProto,
-} from '../platform/wire/mapping/session.js';
+} from '#platform/wire/mapping/session.js';
 
 export interface SessionStream {
   send(message: SessionRequest): void;

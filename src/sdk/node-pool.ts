@@ -5,10 +5,10 @@ import type { Directory } from './core/directory.js';
 import type { ClientEvent } from './core/events.js';
 import { NodeReach } from './core/node-reach.js';
 import { distanceTo } from './distance.js';
-import { type DurNs, durNs } from '../base/time/types.js';
+import { type DurNs, durNs } from '#base/time/types.js';
 import { NodeChannel, type SessionListener, type SessionStream, type TimeSurvey } from './node-channel.js';
 import type { CheckedOptions, Endpoint } from './options.js';
-import type { ReachReport } from '../platform/wire/messages.js';
+import type { ReachReport } from '#platform/wire/messages.js';
 import { SharedQueryCache } from './shared-query-cache.js';
 
 /** Longest time that the first session waits to learn which node is near and fit. */

@@ -1,16 +1,16 @@
 /** The options of `connect`. Whatever can be checked without a network is checked before the first connection. */
 
 import { join } from 'node:path';
-import { messageOf } from '../base/thrown.js';
-import { RENEWED_CERTIFICATE } from '../platform/files/renewed-certificate.js';
-import { type DurNs, type TaiNs, NS_PER_MS, durNs } from '../base/time/types.js';
-import { equalBytes } from '../base/bytes.js';
-import { trustOfGenesis, type BundleTrust } from '../evidence/certificate/bundle.js';
-import { nodeVerifier } from '../base/crypto.js';
-import { verifyGenesis, type Genesis } from '../evidence/genesis.js';
-import { isIdentityName } from '../evidence/identity.js';
-import { interlockChecks, type InterlockReport } from '../evidence/interlock-report.js';
-import { parseHostPort } from '../platform/wire/host-port.js';
+import { messageOf } from '#base/thrown.js';
+import { RENEWED_CERTIFICATE } from '#platform/files/renewed-certificate.js';
+import { type DurNs, type TaiNs, NS_PER_MS, durNs } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
+import { isIdentityName } from '#evidence/identity.js';
+import { interlockChecks, type InterlockReport } from '#evidence/interlock-report.js';
+import { parseHostPort } from '#platform/wire/host-port.js';
 import type { Endpoint } from './core/directory.js';
 import { SdkError } from './errors.js';
 import { openCredential, type Credential, type TlsOptions } from './tls.js';

@@ -1,7 +1,7 @@
 /** Fetches the TSA's renewed certificate into its store, at the first session and then twice an hour. */
 
 import { join } from 'node:path';
-import { RENEWED_CERTIFICATE, renews, storeRenewal } from '../platform/files/renewed-certificate.js';
+import { RENEWED_CERTIFICATE, renews, storeRenewal } from '#platform/files/renewed-certificate.js';
 import type { Connections } from './connections.js';
 import type { Directory } from './core/directory.js';
 import { SdkError } from './errors.js';

@@ -2,13 +2,13 @@
 
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { hexOf } from '../base/bytes.js';
-import type { SignatureVerifier } from '../base/crypto.js';
-import { formatMonth, parseMonth } from '../base/time/month.js';
-import type { BundleTrust } from '../evidence/certificate/bundle.js';
-import { verifyReport } from '../evidence/report-receipt.js';
-import { collectReport } from '../platform/wire/report-parts.js';
-import { RpcError } from '../platform/wire/rpc-error.js';
+import { hexOf } from '#base/bytes.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { formatMonth, parseMonth } from '#base/time/month.js';
+import type { BundleTrust } from '#evidence/certificate/bundle.js';
+import { verifyReport } from '#evidence/report-receipt.js';
+import { collectReport } from '#platform/wire/report-parts.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { writeDurably } from './store/durable-file.js';
 import { SdkError } from './errors.js';
 

@@ -6,16 +6,16 @@
 import { constants, createPrivateKey, createPublicKey, sign, type KeyObject } from 'node:crypto';
 import { createSecureContext, type DetailedPeerCertificate, type SecureContext } from 'node:tls';
 import { credentials, type ChannelCredentials, type ClientOptions } from '@grpc/grpc-js';
-import { messageOf } from '../base/thrown.js';
-import { chainToPresent, ownChain } from '../platform/files/certificate-chain.js';
-import { nodeVerifier, type SignatureAlgorithm } from '../base/crypto.js';
-import { equalBytes } from '../base/bytes.js';
-import { posixLabel } from '../base/calendar.js';
-import { renewalExportCommand, withRenewal } from '../platform/files/renewed-certificate.js';
-import { daysLeft } from '../evidence/certificate-expiry.js';
-import { peerOf, serverRefusal, tlsContextProfile } from '../evidence/peer.js';
-import { isIssuedUnder } from '../evidence/roots.js';
-import { keyAlgorithm, parseCertificate } from '../base/x509.js';
+import { messageOf } from '#base/thrown.js';
+import { chainToPresent, ownChain } from '#platform/files/certificate-chain.js';
+import { nodeVerifier, type SignatureAlgorithm } from '#base/crypto.js';
+import { equalBytes } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import { renewalExportCommand, withRenewal } from '#platform/files/renewed-certificate.js';
+import { daysLeft } from '#evidence/certificate-expiry.js';
+import { peerOf, serverRefusal, tlsContextProfile } from '#evidence/peer.js';
+import { isIssuedUnder } from '#evidence/roots.js';
+import { keyAlgorithm, parseCertificate } from '#base/x509.js';
 import { SdkError } from './errors.js';
 
 /** The certificate and private key with which the TSA authenticates itself to the nodes. */

@@ -1,11 +1,11 @@
 /** Checks what a program states about its time-stamping units and its tokens. */
 
-import { equalBytes } from '../base/bytes.js';
-import { unitCertificatesIn } from '../platform/files/unit-certificates.js';
-import type { TokenFault, WrongTokens } from '../evidence/device-reports.js';
-import { HASH_BYTES } from '../evidence/log/merkle.js';
-import { withoutIssuers, type Units } from '../evidence/moment/units.js';
-import { CONFIRMED_MARK } from '../evidence/token-lists.js';
+import { equalBytes } from '#base/bytes.js';
+import { unitCertificatesIn } from '#platform/files/unit-certificates.js';
+import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
+import { withoutIssuers, type Units } from '#evidence/moment/units.js';
+import { CONFIRMED_MARK } from '#evidence/token-lists.js';
 import type { TimeCheck, TokenEntry } from './core/tokens/token-entry.js';
 import { SdkError } from './errors.js';
 

@@ -1,6 +1,6 @@
 /** The reasons why an outside service gave no anchor. ./anchors.ts applies the attempts. */
 
-import { tsaFailures } from '../evidence/token/audit.js';
+import { tsaFailures } from '#evidence/token/audit.js';
 
 export const anchorFailures = [
   ...tsaFailures,

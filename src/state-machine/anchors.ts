@@ -3,15 +3,15 @@
  * reason for refusing it. It knows no roots: which services deserve trust is the choice of whoever verifies (src/operations/auditor/anchors.ts).
  */
 
-import { equalBytes, hexOf } from '../base/bytes.js';
-import { CborError } from '../base/cbor.js';
-import type { CborReader } from '../base/cbor-reader.js';
-import { tokenDigest, type SignatureVerifier, type TokenHash } from '../base/crypto.js';
-import { MINUTE, NS_PER_S } from '../base/time/types.js';
-import { hasFeature } from '../evidence/features.js';
-import { readUnitCertificate } from '../evidence/time-stamp-token.js';
-import { tsaFailures, type TsaFailure } from '../evidence/token/audit.js';
-import type { TimeStampRequest } from '../evidence/token/request.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { CborError } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { tokenDigest, type SignatureVerifier, type TokenHash } from '#base/crypto.js';
+import { MINUTE, NS_PER_S } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
+import { tsaFailures, type TsaFailure } from '#evidence/token/audit.js';
+import type { TimeStampRequest } from '#evidence/token/request.js';
 import {
   acceptedHash,
   answersRequest,
@@ -19,7 +19,7 @@ import {
   isStampSignedBy,
   readStamp,
   readTimeStampResponse,
-} from '../evidence/token/response.js';
+} from '#evidence/token/response.js';
 import { type AnchorFailure } from './anchor-failures.js';
 import type { ApplyContext } from './apply-context.js';
 import { policyAt } from './members/members.js';

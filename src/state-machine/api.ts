@@ -1,8 +1,8 @@
 /** The interface of the replicated state machine. Implemented in ./state-machine.ts, driven by src/node/core. */
 
-import type { UnitKey } from '../evidence/moment/unit-match.js';
+import type { UnitKey } from '#evidence/moment/unit-match.js';
 import type { EvidenceGap } from './audits/conditions.js';
-import type { DetachedBody, LeafIndex } from '../audit/types.js';
+import type { DetachedBody, LeafIndex } from '#audit/types.js';
 import type { DistrustedRoot } from './members/distrusted-roots.js';
 import type { PersonTlsKey } from './members/tls-keys.js';
 import type { RetiredKeys } from './members/retired-keys.js';
@@ -13,17 +13,17 @@ import type { ClockReleased } from './state.js';
 import type { NoticeKind } from './subscribers/notice-kinds.js';
 import type { Notice } from './subscribers/outbox.js';
 import type { Mailbox, SubscriberState } from './subscribers/subscribers.js';
-import type { TaiInterval, TaiNs } from '../base/time/types.js';
-import type { CheckpointPolicy } from '../evidence/log/checkpoint-policy.js';
-import type { MembershipStep } from '../evidence/members/membership-chain.js';
+import type { TaiInterval, TaiNs } from '#base/time/types.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
 import type { ExpiryView } from './expiry/view.js';
-import type { FormerMember, Member, Membership } from '../evidence/members/membership.js';
+import type { FormerMember, Member, Membership } from '#evidence/members/membership.js';
 import type { RecoveryView } from './recovery/history.js';
 import type { RegisterState } from './entries/register-state.js';
 import type { DueCoverage } from './subscribers/coverage.js';
 import type { DoubtState } from './doubts.js';
 import type { ReportsState } from './subscribers/reports.js';
-import type { People } from '../evidence/members/people.js';
+import type { People } from '#evidence/members/people.js';
 import type {
   ApprovedLeap,
   Audit,
@@ -35,10 +35,10 @@ import type {
   MeasurementFacts,
 } from './model.js';
 import type { Interruption } from './subscribers/interruption-state.js';
-import type { Language } from '../base/language.js';
+import type { Language } from '#base/language.js';
 import type { AnchorService } from './anchors.js';
 import type { AuditSummary } from './audits/summary.js';
-import type { Closing } from '../evidence/doubts/closing.js';
+import type { Closing } from '#evidence/doubts/closing.js';
 
 export interface WaitingView {
   /** The leaf of the record that proposed the order. */

@@ -3,12 +3,12 @@
  * Apart from changes of the state, everything that apply does goes through here.
  */
 
-import { MAX_LEAF_BYTES } from '../audit/tiles.js';
-import type { DetachedBody, LeafIndex } from '../audit/types.js';
-import { saltedHash } from '../base/salted-hash.js';
-import type { TaiNs } from '../base/time/types.js';
-import type { SignatureVerifier } from '../base/crypto.js';
-import type { Genesis } from '../evidence/genesis.js';
+import { MAX_LEAF_BYTES } from '#audit/tiles.js';
+import type { DetachedBody, LeafIndex } from '#audit/types.js';
+import { saltedHash } from '#base/salted-hash.js';
+import type { TaiNs } from '#base/time/types.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import type { Genesis } from '#evidence/genesis.js';
 import type { AppliedEntry, StateMachineEvent } from './api.js';
 import type { Happened } from './commands/commands.js';
 import { encodeLabItems, encodeRecord, leafRandom, type RecordFields, type RecordType } from './records.js';

@@ -3,15 +3,15 @@
  * The command is read as plain CBOR here, because the bug may be in its parser.
  */
 
-import { decode, type CborMap, type CborValue } from '../base/cbor.js';
-import { isMap, orNull } from '../base/cbor-reader.js';
-import { CodedError } from '../base/errors.js';
-import { safeText } from '../base/safe-text.js';
-import { asError } from '../base/thrown.js';
+import { decode, type CborMap, type CborValue } from '#base/cbor.js';
+import { isMap, orNull } from '#base/cbor-reader.js';
+import { CodedError } from '#base/errors.js';
+import { safeText } from '#base/safe-text.js';
+import { asError } from '#base/thrown.js';
 import { COMMAND_LIMITS } from './commands/commands.js';
 import { decodeSignedCommand } from './commands/node-signature.js';
 import type { State } from './state.js';
-import type { SignedOrder } from '../evidence/orders.js';
+import type { SignedOrder } from '#evidence/orders.js';
 
 /** The part of an entry that is being applied. */
 export interface ApplyProgress {

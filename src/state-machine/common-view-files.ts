@@ -1,8 +1,8 @@
 /** The detached body of a common-view import: the CGGTTS files of both receivers, as they were published. */
 
-import { encode } from '../base/cbor.js';
-import { decodeMap, parse } from '../base/cbor-reader.js';
-import { hasFeature } from '../evidence/features.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap, parse } from '#base/cbor-reader.js';
+import { hasFeature } from '#evidence/features.js';
 import { maxBodyOf } from './file-rules.js';
 
 /** Before version 6 each file had a limit of its own. */

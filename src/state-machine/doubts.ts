@@ -5,22 +5,22 @@
  */
 
 import { commonOf } from './records/index.js';
-import type { LeafIndex } from '../audit/types.js';
-import { bytesOf, concat, equalBytes } from '../base/bytes.js';
-import type { CborMap, CborObject } from '../base/cbor.js';
-import type { CborReader } from '../base/cbor-reader.js';
-import { sha256 } from '../base/crypto.js';
-import { NS_PER_S, taiNs, type TaiNs, DAY } from '../base/time/types.js';
-import { hasFeature, introducesFeature } from '../evidence/features.js';
-import { recordOf } from '../evidence/log/audit-records.js';
-import { doubtsAfter } from '../evidence/doubts/causes.js';
-import { areComplete, isSameDoubt, NO_DOUBTS, type KnownDoubts } from '../evidence/doubts/known-doubts.js';
+import type { LeafIndex } from '#audit/types.js';
+import { bytesOf, concat, equalBytes } from '#base/bytes.js';
+import type { CborMap, CborObject } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { NS_PER_S, taiNs, type TaiNs, DAY } from '#base/time/types.js';
+import { hasFeature, introducesFeature } from '#evidence/features.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { doubtsAfter } from '#evidence/doubts/causes.js';
+import { areComplete, isSameDoubt, NO_DOUBTS, type KnownDoubts } from '#evidence/doubts/known-doubts.js';
 import {
   decisionFields,
   measuredErrorOf,
   type DecisionFields,
   type StatedPeriod,
-} from '../evidence/doubts/decisions.js';
+} from '#evidence/doubts/decisions.js';
 import {
   doubtBody,
   endOfPeriod,
@@ -29,14 +29,14 @@ import {
   sourceOf,
   type Doubt,
   type MeasuredError,
-} from '../evidence/doubts/doubt.js';
-import { changedFailingKeys, keyHolderBody, readKeyHolder } from '../evidence/doubts/key-holders.js';
-import { readMeasuredError } from '../evidence/doubts/measured-error.js';
-import type { UnitClock, WrittenTimes } from '../evidence/doubts/written-times.js';
-import { DoubtTree, encodeDoubtLists, MAX_DOUBTS } from '../evidence/doubts/lists.js';
-import { isOfSameClock, MAX_PROPOSED_EACH } from '../evidence/doubts/caps.js';
-import { runsAfter } from '../evidence/doubts/failure-runs.js';
-import { contentsOfLists, listedProposals, proposalKinds } from '../evidence/doubts/proposals.js';
+} from '#evidence/doubts/doubt.js';
+import { changedFailingKeys, keyHolderBody, readKeyHolder } from '#evidence/doubts/key-holders.js';
+import { readMeasuredError } from '#evidence/doubts/measured-error.js';
+import type { UnitClock, WrittenTimes } from '#evidence/doubts/written-times.js';
+import { DoubtTree, encodeDoubtLists, MAX_DOUBTS } from '#evidence/doubts/lists.js';
+import { isOfSameClock, MAX_PROPOSED_EACH } from '#evidence/doubts/caps.js';
+import { runsAfter } from '#evidence/doubts/failure-runs.js';
+import { contentsOfLists, listedProposals, proposalKinds } from '#evidence/doubts/proposals.js';
 import { openIncident } from './entries/register.js';
 import type { Device } from './model.js';
 import type { DeviceState, State } from './state.js';

@@ -1,6 +1,6 @@
 /** The errors that the state machine can throw: a malformed first policy or snapshot, and a version that this program does not know. */
 
-import { CodedError } from '../base/errors.js';
+import { CodedError } from '#base/errors.js';
 
 export type StateMachineErrorCode = 'POLICY_MALFORMED' | 'STATE_MALFORMED' | 'STATE_NEWER' | 'STATE_OLDER';
 

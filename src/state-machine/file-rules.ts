@@ -1,7 +1,7 @@
 /** The parsing rules and size limits, by state machine version, for the files that orders carry as detached bodies. */
 
-import { TimeTransferError, type FileRules } from '../base/time/transfer-text.js';
-import { hasFeature } from '../evidence/features.js';
+import { TimeTransferError, type FileRules } from '#base/time/transfer-text.js';
+import { hasFeature } from '#evidence/features.js';
 import { refuse, type CommandOutcome } from './refusals.js';
 
 /** From version 6 on, the parsers accept files as receivers and people write them in practice. */

@@ -1,8 +1,8 @@
 /** The replicated state of a new cluster, and the first leaf of its log. */
 
-import { taiNs } from '../base/time/types.js';
-import { genesisDocument, genesisHash, type Genesis } from '../evidence/genesis.js';
-import { membershipOfGenesis } from '../evidence/members/membership.js';
+import { taiNs } from '#base/time/types.js';
+import { genesisDocument, genesisHash, type Genesis } from '#evidence/genesis.js';
+import { membershipOfGenesis } from '#evidence/members/membership.js';
 import { initialDoubts } from './doubts.js';
 import { StateMachineError, newerVersion, olderVersion } from './errors.js';
 import { initialMembers } from './members/members.js';

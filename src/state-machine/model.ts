@@ -3,16 +3,16 @@
  * depends on a node's own view or configuration.
  */
 
-import type { UnitReport } from '../evidence/device-reports.js';
-import type { TaiNs } from '../base/time/types.js';
-import type { ConfirmedBy } from '../evidence/certificate/confirmation.js';
-import type { LeafIndex } from '../audit/types.js';
-import type { UnitClock } from '../evidence/doubts/written-times.js';
+import type { UnitReport } from '#evidence/device-reports.js';
+import type { TaiNs } from '#base/time/types.js';
+import type { ConfirmedBy } from '#evidence/certificate/confirmation.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { UnitClock } from '#evidence/doubts/written-times.js';
 import type { DeviceLeases } from './audits/leases.js';
 import type { DeviceUnits } from './units.js';
-import type { RecordedDeviceHistory } from '../evidence/log/audit-records.js';
-import type { InterlockReport } from '../evidence/interlock-report.js';
-import type { TokenQuota } from '../evidence/token-lists.js';
+import type { RecordedDeviceHistory } from '#evidence/log/audit-records.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
+import type { TokenQuota } from '#evidence/token-lists.js';
 import type { AuditPolicy, ClusterPolicy } from './policy.js';
 import type { factFields, judgementFields } from './records/audits.js';
 import type { Written } from './records/fields.js';

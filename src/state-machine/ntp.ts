@@ -1,8 +1,8 @@
 /** Time distribution by NTP, as the nodes record it: who was shown a device's key, and which device took time. No key is ever recorded. */
 
-import { CborError } from '../base/cbor.js';
-import type { CborReader } from '../base/cbor-reader.js';
-import { DAY, NS_PER_S, type DurNs, type TaiNs } from '../base/time/types.js';
+import { CborError } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { DAY, NS_PER_S, type DurNs, type TaiNs } from '#base/time/types.js';
 import type { ApplyContext } from './apply-context.js';
 import { readDevice, readInstant, readLength } from './commands/values.js';
 import { noteNtpKey } from './expiry/key-life.js';

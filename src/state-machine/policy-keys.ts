@@ -4,12 +4,12 @@
  * is parsed, so that no verdict ever depends on an absurd one.
  */
 
-import { isOid } from '../base/der.js';
-import { taaOids } from '../base/oids.js';
+import { isOid } from '#base/der.js';
+import { taaOids } from '#base/oids.js';
 import { DRILL_DAYS, type DrillName } from './register/drills.js';
-import { DAY, durNs, MINUTE, NS_PER_MS, NS_PER_S, type DurNs } from '../base/time/types.js';
-import { firstVersionWith } from '../evidence/features.js';
-import { personRoles } from '../evidence/members/person-orders.js';
+import { DAY, durNs, MINUTE, NS_PER_MS, NS_PER_S, type DurNs } from '#base/time/types.js';
+import { firstVersionWith } from '#evidence/features.js';
+import { personRoles } from '#evidence/members/person-orders.js';
 import { array, checked, duration, map, oneOf, text, uint, type RecordField } from './records/fields.js';
 import { isTsaUrl, MAX_TOKENS } from './token-audits/policy.js';
 

@@ -1,9 +1,9 @@
 /** The cluster's policy, which is replicated state: its types, its record, its parser and its changes, all derived from ./policy-keys.ts. */
 
-import type { CborMap } from '../base/cbor.js';
-import { parse, readMap, type CborReader } from '../base/cbor-reader.js';
-import { taaOids } from '../base/oids.js';
-import { DAY } from '../base/time/types.js';
+import type { CborMap } from '#base/cbor.js';
+import { parse, readMap, type CborReader } from '#base/cbor-reader.js';
+import { taaOids } from '#base/oids.js';
+import { DAY } from '#base/time/types.js';
 import { StateMachineError } from './errors.js';
 import { MIN_KEY_LIFE, policyKeys, type KeyGroup, type PlainKey, type PolicyKey } from './policy-keys.js';
 import { map, optional, parseFields, uint, type FieldTable, type RecordField } from './records/fields.js';

@@ -7,11 +7,11 @@
  * criteria O7, O7.1).
  */
 
-import type { TaiNs } from '../base/time/types.js';
-import { RECORD_VERSION } from '../evidence/log/audit-records.js';
-import { concat } from '../base/bytes.js';
-import { encode } from '../base/cbor.js';
-import { sha256 } from '../base/crypto.js';
+import type { TaiNs } from '#base/time/types.js';
+import { RECORD_VERSION } from '#evidence/log/audit-records.js';
+import { concat } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
 import type { RecordDeclaration } from './records/declaration.js';
 import { recordTypes, type RecordFields, type RecordType } from './records/index.js';
 

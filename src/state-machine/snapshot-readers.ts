@@ -1,7 +1,7 @@
 /** Helpers shared by the code that decodes the parts of a snapshot. */
 
-import { CborError, type CborMap, type CborValue } from '../base/cbor.js';
-import { isMap, readMap, type CborReader } from '../base/cbor-reader.js';
+import { CborError, type CborMap, type CborValue } from '#base/cbor.js';
+import { isMap, readMap, type CborReader } from '#base/cbor-reader.js';
 
 export function readMapOf<T>(
   reader: CborReader,

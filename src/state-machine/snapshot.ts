@@ -4,13 +4,13 @@
  * checked when they are first needed. A snapshot of a newer format or state machine is refused with the remedy.
  */
 
-import { taiNs } from '../base/time/types.js';
-import { CborError, encode, type CborInput, type CborObject, type CborValue } from '../base/cbor.js';
-import { asText, decodeMap, readMap, type CborReader } from '../base/cbor-reader.js';
-import { hasFeature } from '../evidence/features.js';
-import type { Genesis } from '../evidence/genesis.js';
-import { membershipOfGenesis } from '../evidence/members/membership.js';
-import { readSignedOrder } from '../evidence/orders.js';
+import { taiNs } from '#base/time/types.js';
+import { CborError, encode, type CborInput, type CborObject, type CborValue } from '#base/cbor.js';
+import { asText, decodeMap, readMap, type CborReader } from '#base/cbor-reader.js';
+import { hasFeature } from '#evidence/features.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { membershipOfGenesis } from '#evidence/members/membership.js';
+import { readSignedOrder } from '#evidence/orders.js';
 import { earliestDeadline } from './audits/apply.js';
 import { auditBody, deviceEncoder, readAudit, readDevice } from './audits/snapshot.js';
 import { readCertifying } from './audits/token-log.js';

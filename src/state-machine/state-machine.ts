@@ -10,19 +10,19 @@
  *  - A command that is committed twice takes effect once.
  */
 
-import { hasFeature } from '../evidence/features.js';
+import { hasFeature } from '#evidence/features.js';
 import { dueCoverage, type DueCoverage } from './subscribers/coverage.js';
-import type { UnitKey } from '../evidence/moment/unit-match.js';
+import type { UnitKey } from '#evidence/moment/unit-match.js';
 import { unitsInForce } from './units.js';
 import type { EvidenceGap } from './audits/conditions.js';
 import { evidenceGapOf } from './audits/evidence-gap.js';
-import type { LeafIndex } from '../audit/types.js';
-import { NS_PER_S, type TaiInterval } from '../base/time/types.js';
-import { sha256 } from '../base/crypto.js';
-import type { CheckpointPolicy } from '../evidence/log/checkpoint-policy.js';
-import type { People } from '../evidence/members/people.js';
-import type { Genesis } from '../evidence/genesis.js';
-import type { MembershipStep } from '../evidence/members/membership-chain.js';
+import type { LeafIndex } from '#audit/types.js';
+import { NS_PER_S, type TaiInterval } from '#base/time/types.js';
+import { sha256 } from '#base/crypto.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import type { People } from '#evidence/members/people.js';
+import type { Genesis } from '#evidence/genesis.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
 import type { Applied, AppliedEntry, StateMachine, MembershipView, WaitingView } from './api.js';
 import { auditOfRequest, contentToCertify, expireAudits, judgeFor } from './audits/apply.js';
 import { stateDigest } from './members/nodes.js';

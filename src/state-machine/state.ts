@@ -5,11 +5,11 @@
  * Invariant: no result depends on the iteration order of a map. Where apply visits several entries, it sorts them.
  */
 
-import { durNs, type TaiNs } from '../base/time/types.js';
-import { concat, equalBytes, hexOf } from '../base/bytes.js';
-import type { Closing } from '../evidence/doubts/closing.js';
-import type { SignedOrder } from '../evidence/orders.js';
-import type { Certifying } from '../evidence/token-lists.js';
+import { durNs, type TaiNs } from '#base/time/types.js';
+import { concat, equalBytes, hexOf } from '#base/bytes.js';
+import type { Closing } from '#evidence/doubts/closing.js';
+import type { SignedOrder } from '#evidence/orders.js';
+import type { Certifying } from '#evidence/token-lists.js';
 import type { Backups } from './members/backups.js';
 import type { CoverageState } from './subscribers/coverage.js';
 import type { DoubtState } from './doubts.js';

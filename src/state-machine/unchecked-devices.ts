@@ -1,13 +1,13 @@
 /** What the state tells src/evidence/doubts/open-lease-runs.ts about a device from which tokens could leave unchecked. */
 
-import { durNs, NS_PER_S, type DurNs } from '../base/time/types.js';
-import type { TokenFault, WrongTokens } from '../evidence/device-reports.js';
-import { hasFeature } from '../evidence/features.js';
-import { earliestBoot, hostReportOfReadings, type HostReport } from '../evidence/host-report.js';
-import type { InterlockReport } from '../evidence/interlock-report.js';
-import { REPORT_MARGIN } from '../evidence/doubts/measured-error.js';
-import { PROPOSAL_REACH } from '../evidence/doubts/proposals.js';
-import { max, min } from '../evidence/doubts/written-times.js';
+import { durNs, NS_PER_S, type DurNs } from '#base/time/types.js';
+import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
+import { hasFeature } from '#evidence/features.js';
+import { earliestBoot, hostReportOfReadings, type HostReport } from '#evidence/host-report.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
+import { REPORT_MARGIN } from '#evidence/doubts/measured-error.js';
+import { PROPOSAL_REACH } from '#evidence/doubts/proposals.js';
+import { max, min } from '#evidence/doubts/written-times.js';
 import type { ApplyContext } from './apply-context.js';
 import { leasesOf } from './audits/leases.js';
 import { bestSample, decide, measuredAt } from './audits/verdict.js';

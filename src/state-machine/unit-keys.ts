@@ -3,10 +3,10 @@
  * and never changes. Otherwise a thief would date his token into a period in which it needed no record.
  */
 
-import { concat } from '../base/bytes.js';
-import type { CborReader } from '../base/cbor-reader.js';
-import { HASH_BYTES } from '../evidence/log/merkle.js';
-import { includesHash } from '../evidence/token-lists.js';
+import { concat } from '#base/bytes.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
+import { includesHash } from '#evidence/token-lists.js';
 
 /** The hashes are concatenated, in the order of their registration, so that a snapshot only copies them. */
 export type UnitKeys = Readonly<{ recording: Uint8Array; ordinary: Uint8Array }>;

@@ -4,13 +4,13 @@
  * record, from which it counts.
  */
 
-import { equalBytes } from '../base/bytes.js';
-import type { CborObject } from '../base/cbor.js';
-import { asText, type CborReader, asBytes } from '../base/cbor-reader.js';
-import { sha256 } from '../base/crypto.js';
-import { saltedHash } from '../base/salted-hash.js';
-import { hasFeature } from '../evidence/features.js';
-import type { UnitKey } from '../evidence/moment/unit-match.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborObject } from '#base/cbor.js';
+import { asText, type CborReader, asBytes } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { hasFeature } from '#evidence/features.js';
+import type { UnitKey } from '#evidence/moment/unit-match.js';
 import {
   MAX_GROUP,
   MAX_UNITS,
@@ -18,7 +18,7 @@ import {
   withoutIssuers,
   type SaltedUnits,
   type Units,
-} from '../evidence/moment/units.js';
+} from '#evidence/moment/units.js';
 import type { ApplyContext } from './apply-context.js';
 import { recordDeviceState } from './audits/device-state.js';
 import { recordHeldKeys } from './doubts.js';

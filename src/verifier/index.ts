@@ -9,14 +9,10 @@
  */
 
 // Time-audit statements: what a certificate says, and that its node signed it.
-export {
-  decodeStatement,
-  StatementError,
-  type TimeAuditStatement,
-} from '../evidence/certificate/statement.js';
-export type { ClockConfirmation } from '../evidence/certificate/confirmation.js';
-export type { StatedOutage } from '../evidence/certificate/outage.js';
-export type { TokenAudit } from '../evidence/certificate/token-audit.js';
+export { decodeStatement, StatementError, type TimeAuditStatement } from '#evidence/certificate/statement.js';
+export type { ClockConfirmation } from '#evidence/certificate/confirmation.js';
+export type { StatedOutage } from '#evidence/certificate/outage.js';
+export type { TokenAudit } from '#evidence/certificate/token-audit.js';
 export {
   covers,
   verifyStatement,
@@ -24,7 +20,7 @@ export {
   type StatementTrust,
   type StatementVerification,
   type VerifiedStatement,
-} from '../evidence/certificate/signed-statement.js';
+} from '#evidence/certificate/signed-statement.js';
 
 // A certificate with its receipt, verified from the genesis alone.
 export {
@@ -35,7 +31,7 @@ export {
   type BundleTrust,
   type BundleVerification,
   type VerifiedBundle,
-} from '../evidence/certificate/bundle.js';
+} from '#evidence/certificate/bundle.js';
 
 // Receipts: proof that a certificate's records are in the log.
 export {
@@ -48,12 +44,12 @@ export {
   type ReceiptReason,
   type ReceiptTrust,
   type ReceiptVerdict,
-} from '../evidence/log/receipt.js';
+} from '#evidence/log/receipt.js';
 
 // Monthly reports: that the cluster made and confirmed this very file.
-export { verifyReport, type ReportRefusal, type VerifiedReport } from '../evidence/report-receipt.js';
+export { verifyReport, type ReportRefusal, type VerifiedReport } from '#evidence/report-receipt.js';
 
-export { opensslFiles, type OpensslFiles } from '../evidence/openssl-files.js';
+export { opensslFiles, type OpensslFiles } from '#evidence/openssl-files.js';
 
 // A moment: whether a clock was vouched for then, and whether the TSA was allowed to issue.
 export {
@@ -66,57 +62,53 @@ export {
   type MomentRefusal,
   type SignerAnswer,
   type GroupMember,
-} from '../evidence/moment/index.js';
-export type { DisprovedAccuracy } from '../evidence/moment/accuracy.js';
-export type { Basis } from '../evidence/moment/basis.js';
-export type { RecordAnswer } from '../evidence/moment/recording.js';
-export { decodeSupplement, type Supplement } from '../evidence/moment/supplement.js';
+} from '#evidence/moment/index.js';
+export type { DisprovedAccuracy } from '#evidence/moment/accuracy.js';
+export type { Basis } from '#evidence/moment/basis.js';
+export type { RecordAnswer } from '#evidence/moment/recording.js';
+export { decodeSupplement, type Supplement } from '#evidence/moment/supplement.js';
 export {
   BRACKET_VERSION,
   DOUBTED_BRACKET_VERSION,
   decodeBracket,
   encodeBracket,
   type Bracket,
-} from '../evidence/moment/bracket.js';
-export { STOPS_SETTLE_AFTER, type Restriction } from '../evidence/moment/restriction.js';
-export {
-  readTimeStampToken,
-  type TimeStampToken,
-  type UnitCertificate,
-} from '../evidence/time-stamp-token.js';
-export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from '../evidence/moment/units.js';
+} from '#evidence/moment/bracket.js';
+export { STOPS_SETTLE_AFTER, type Restriction } from '#evidence/moment/restriction.js';
+export { readTimeStampToken, type TimeStampToken, type UnitCertificate } from '#evidence/time-stamp-token.js';
+export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from '#evidence/moment/units.js';
 
 // The answer about a moment or a certificate, including later doubts, and its messages in English and Japanese.
-export { answerOfRefusal, type Answer, type Judged, type Missing } from '../evidence/answer/answer.js';
-export { basisNames } from '../evidence/answer/basis-messages.js';
-export { judgeCertificate, type JudgedCertificate } from '../evidence/answer/certificate.js';
-export type { Findings } from '../evidence/answer/findings.js';
+export { answerOfRefusal, type Answer, type Judged, type Missing } from '#evidence/answer/answer.js';
+export { basisNames } from '#evidence/answer/basis-messages.js';
+export { judgeCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
+export type { Findings } from '#evidence/answer/findings.js';
 export {
   describeCertificate,
   describeMoment,
   describeRefusal,
   type AnswerWords,
-} from '../evidence/answer/messages.js';
-export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from '../evidence/doubts/doubt.js';
-export type { Closing } from '../evidence/doubts/closing.js';
-export type { Contradiction } from '../evidence/doubts/histories.js';
-export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../evidence/doubts/file.js';
+} from '#evidence/answer/messages.js';
+export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from '#evidence/doubts/doubt.js';
+export type { Closing } from '#evidence/doubts/closing.js';
+export type { Contradiction } from '#evidence/doubts/histories.js';
+export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '#evidence/doubts/file.js';
 
 // Time-stamped documents: whether each token is for its document, and the answer for it.
 export { checkDocuments, documentResults, type CheckOptions } from './documents/check.js';
-export { evidenceJudge, type EvidenceJudge, type EvidenceSummary } from '../evidence/coverage/judge.js';
-export { encodeProofFile } from '../evidence/proof/file.js';
-export { EvidencePool, type AddedEvidence, type PoolOptions } from '../evidence/proof/pool.js';
+export { evidenceJudge, type EvidenceJudge, type EvidenceSummary } from '#evidence/coverage/judge.js';
+export { encodeProofFile } from '#evidence/proof/file.js';
+export { EvidencePool, type AddedEvidence, type PoolOptions } from '#evidence/proof/pool.js';
 export { combineJudges } from './documents/combine-judges.js';
-export type { Theft } from '../evidence/answer/several-taas.js';
-export type { Stance } from '../evidence/answer/stance.js';
+export type { Theft } from '#evidence/answer/several-taas.js';
+export type { Stance } from '#evidence/answer/stance.js';
 export {
   verdictOfMoment,
   type OtherTaa,
   type TaaName,
   type TokenJudge,
   type TokenVerdict,
-} from '../evidence/answer/token-verdict.js';
+} from '#evidence/answer/token-verdict.js';
 export {
   countRow,
   overallResult,
@@ -139,8 +131,8 @@ export {
   type AuditAnchor,
   type JudgedAnchors,
   type ProvingAnchor,
-} from '../evidence/moment/anchors.js';
-export { describeAnchors } from '../evidence/answer/anchor-messages.js';
+} from '#evidence/moment/anchors.js';
+export { describeAnchors } from '#evidence/answer/anchor-messages.js';
 
 // The log: checkpoints of a cluster, and proofs in its tree.
 export {
@@ -151,7 +143,7 @@ export {
   type CheckpointNode,
   type CheckpointPolicy,
   type CheckpointPolicyFacts,
-} from '../evidence/log/checkpoint-policy.js';
+} from '#evidence/log/checkpoint-policy.js';
 export {
   readCheckpoint,
   verifyCheckpoint,
@@ -160,7 +152,7 @@ export {
   type CheckpointReason,
   type CheckpointVerdict,
   type TimestampedLine,
-} from '../evidence/log/checkpoint.js';
+} from '#evidence/log/checkpoint.js';
 export {
   EMPTY_ROOT,
   inclusionRoot,
@@ -168,7 +160,7 @@ export {
   nodeHash,
   verifyConsistency,
   verifyInclusion,
-} from '../evidence/log/merkle.js';
+} from '#evidence/log/merkle.js';
 export {
   NoteError,
   formatNote,
@@ -176,8 +168,8 @@ export {
   parseVerifierKey,
   type Note,
   type NoteSignature,
-} from '../evidence/log/note.js';
-export { formatTlogProof, parseTlogProof, type TlogProof } from '../evidence/log/tlog-proof.js';
+} from '#evidence/log/note.js';
+export { formatTlogProof, parseTlogProof, type TlogProof } from '#evidence/log/tlog-proof.js';
 
 // The members and how they changed, followed from the genesis by signed orders and attesting checkpoints.
 export {
@@ -188,11 +180,11 @@ export {
   type FollowedMembership,
   type MembershipStep,
   type MembershipTrust,
-} from '../evidence/members/membership-chain.js';
-export type { Member, Membership } from '../evidence/members/membership.js';
+} from '#evidence/members/membership-chain.js';
+export type { Member, Membership } from '#evidence/members/membership.js';
 
 // The genesis document: from it a verifier knows a cluster's nodes, keys, quorum and trust anchors.
-export { GenesisError, verifyGenesis, type Genesis, type VerifiedGenesis } from '../evidence/genesis.js';
+export { GenesisError, verifyGenesis, type Genesis, type VerifiedGenesis } from '#evidence/genesis.js';
 
 // Identities, and the cryptography that is allowed.
 export {
@@ -201,14 +193,14 @@ export {
   parseIdentity,
   type Identity,
   type Role,
-} from '../evidence/identity.js';
+} from '#evidence/identity.js';
 export {
   AlgorithmNotAllowedError,
   allowList,
   allowListExceptions,
   requireAllowed,
-} from '../base/allow-list.js';
-export { taaOids } from '../base/oids.js';
+} from '#base/allow-list.js';
+export { taaOids } from '#base/oids.js';
 
 // The encoding of records.
 export {
@@ -217,7 +209,7 @@ export {
   encode as encodeCbor,
   type CborInput,
   type CborValue,
-} from '../base/cbor.js';
-export { CborReader, decodeMap } from '../base/cbor-reader.js';
+} from '#base/cbor.js';
+export { CborReader, decodeMap } from '#base/cbor-reader.js';
 
-export { nodeVerifier, sha256, type SignatureAlgorithm, type SignatureVerifier } from '../base/crypto.js';
+export { nodeVerifier, sha256, type SignatureAlgorithm, type SignatureVerifier } from '#base/crypto.js';

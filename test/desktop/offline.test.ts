@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { stampedPdf } from '../../src/lab/rfc3161/sample-pdf.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { taactl } from '../support/taactl/run.js';
 import { coveredTsa } from '../support/evidence/covered-tsa.js';
 import { replaced, requestFor } from '../support/verifier/documents/documents.js';

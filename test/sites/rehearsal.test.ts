@@ -10,7 +10,7 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import test from 'ava';
 import PdfDocument from 'pdfkit';
-import { findPackageRoot } from '../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { until } from '../support/cluster/until.js';
 import { currentPackage, rootFileSystem } from './support/artifacts.js';
 import {

@@ -2,9 +2,9 @@
 
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import ava, { type ExecutionContext } from 'ava';
-import { readGenesisFile } from '../../src/operations/operator/trust.js';
-import { encodePem } from '../../src/platform/pki/pem.js';
-import { DAY_S, HOUR_MS, NS_PER_S } from '../../src/base/time/types.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { DAY_S, HOUR_MS, NS_PER_S } from '#base/time/types.js';
 import { until } from '../support/cluster/until.js';
 import { answerWithMlDsa, mlDsaSample } from '../support/evidence/ml-dsa.js';
 import { serveTokens } from '../support/years/http-fronts.js';

@@ -2,11 +2,11 @@
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import ava from 'ava';
-import { answerTimeStampRequest } from '../../src/lab/rfc3161/responder.js';
-import { createUnit, type TimeStampingUnit } from '../../src/lab/rfc3161/unit.js';
-import { encodePem } from '../../src/platform/pki/pem.js';
-import { DAY_S, HOUR_MS, NS_PER_S } from '../../src/base/time/types.js';
-import { readTimeStampResponse } from '../../src/evidence/token/response.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit, type TimeStampingUnit } from '#lab/rfc3161/unit.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { DAY_S, HOUR_MS, NS_PER_S } from '#base/time/types.js';
+import { readTimeStampResponse } from '#evidence/token/response.js';
 import { post } from '../support/agent/setup.js';
 import { until } from '../support/cluster/until.js';
 import { answerWithMlDsa, mlDsaSample } from '../support/evidence/ml-dsa.js';

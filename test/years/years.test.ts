@@ -1,9 +1,9 @@
 /** A production cluster through eleven years, and one that is neglected. `npm run test:years` runs them; they need libfaketime. */
 
 import ava, { type ExecutionContext } from 'ava';
-import { dateOf } from '../../src/state-machine/expiry/texts.js';
-import { builtinLeapTable } from '../../src/base/time/leap-table.js';
-import { DAY_S, HOUR_MS } from '../../src/base/time/types.js';
+import { dateOf } from '#state-machine/expiry/texts.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { DAY_S, HOUR_MS } from '#base/time/types.js';
 import { until } from '../support/cluster/until.js';
 import { Operator } from '../support/years/operator.js';
 import {

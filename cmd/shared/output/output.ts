@@ -6,10 +6,10 @@
 import { accessSync, constants, lstatSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Document, visit } from 'yaml';
-import { needsEscape, safeJson, safeLines } from '../../../src/base/safe-text.js';
-import { writeFileAtomically } from '../../../src/platform/files/atomic-file.js';
+import { needsEscape, safeJson, safeLines } from '#base/safe-text.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { withPlainNumbers } from './plain-numbers.js';
-import { usageError } from '../../../src/operations/cluster-client/errors.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 
 export const outputFormats = ['table', 'wide', 'json', 'yaml'] as const;
 export type OutputFormat = (typeof outputFormats)[number];

@@ -1,6 +1,6 @@
 /** Tables for terminals: columns padded to equal width, two spaces between them. */
 
-import { safeText as printable } from '../../../src/base/safe-text.js';
+import { safeText as printable } from '#base/safe-text.js';
 import type { Json } from './output.js';
 import { truncateToWidth, fitColumns, GAP, minimumWidth, wrapProse, wrapText } from './table-fit.js';
 import { widthOf } from './text-width.js';

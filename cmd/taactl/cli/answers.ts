@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../../shared/output/output.js';
-import { enumLabel } from '../../../src/operations/cluster-client/answers.js';
+import { enumLabel } from '#operations/cluster-client/answers.js';
 
 /** Fields that hold enum values; what a person wrote is never rewritten. */
 const enumFields = ['role', 'state', 'clockState', 'leap', 'lastVerdict'];

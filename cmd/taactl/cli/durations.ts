@@ -1,11 +1,11 @@
 /** Parses and formats durations and instants for the command line. */
 
-import { readInstant } from '../../../src/platform/files/written-instant.js';
-import { readDuration } from '../../../src/platform/files/written-duration.js';
-import { WrittenValueError } from '../../../src/platform/files/written-value.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
-import type { DurNs, TaiNs } from '../../../src/base/time/types.js';
-import { usageError } from '../../../src/operations/cluster-client/errors.js';
+import { readInstant } from '#platform/files/written-instant.js';
+import { readDuration } from '#platform/files/written-duration.js';
+import { WrittenValueError } from '#platform/files/written-value.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import type { DurNs, TaiNs } from '#base/time/types.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 
 /** @param name the flag or key, for the message @throws CliError usage */
 export const parseDuration = (name: string, text: string): DurNs =>

@@ -3,12 +3,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { makeDirectory, writeFileAtomically } from '../../../src/platform/files/atomic-file.js';
-import type { Connection, Endpoint } from '../../../src/operations/cluster-client/connection.js';
-import { isIdentityName } from '../../../src/evidence/identity.js';
-import type { GetStatusResponse__Output as Status } from '../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
-import { parseHostPort } from '../../../src/platform/wire/host-port.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
+import type { Connection, Endpoint } from '#operations/cluster-client/connection.js';
+import { isIdentityName } from '#evidence/identity.js';
+import type { GetStatusResponse__Output as Status } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { parseHostPort } from '#platform/wire/host-port.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 /**
  * The reported addresses are only hints: each node must still prove its name with its certificate.

@@ -1,7 +1,7 @@
 /** Streams the log of one node as it grows. */
 
-import type { Connection } from '../../../src/operations/cluster-client/connection.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 const CANCELLED = 1;
 

@@ -1,7 +1,7 @@
 /** --watch and --dry-run, which change how a whole command runs. A command without such a mode refuses the option before it acts. */
 
 import type { Argv } from 'yargs';
-import { usageError } from '../../../src/operations/cluster-client/errors.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 
 /** Commands that only show a state, and so are safe to repeat. */
 export const watchable: readonly string[] = [

@@ -1,14 +1,14 @@
 /** Parses --since and --until for the commands that query the past. */
 
 import type { Argv } from 'yargs';
-import { readJapaneseSpan } from '../../../src/platform/files/japanese-period.js';
-import { readSpan, type WrittenSpan } from '../../../src/platform/files/written-instant.js';
-import { readDuration } from '../../../src/platform/files/written-duration.js';
-import { builtinLeapTable, taiFromDate } from '../../../src/base/time/leap-table.js';
-import { taiNs, type TaiNs } from '../../../src/base/time/types.js';
+import { readJapaneseSpan } from '#platform/files/japanese-period.js';
+import { readSpan, type WrittenSpan } from '#platform/files/written-instant.js';
+import { readDuration } from '#platform/files/written-duration.js';
+import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { parseArgument } from './durations.js';
-import { usageError } from '../../../src/operations/cluster-client/errors.js';
-import { utc } from '../../../src/operations/operator/time-text.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { utc } from '#operations/operator/time-text.js';
 import { optionalString } from '../../shared/options.js';
 
 export const periodOptions = <T>(sub: Argv<T>) =>

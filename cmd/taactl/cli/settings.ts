@@ -6,16 +6,12 @@
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import type { Argv } from 'yargs';
-import { fileKinds, NamedFileError, readNamedText } from '../../../src/platform/files/named-file.js';
-import { readYaml, YamlError } from '../../../src/platform/files/yaml-text.js';
-import type {
-  Connection,
-  Endpoint,
-  ClusterAccess,
-} from '../../../src/operations/cluster-client/connection.js';
-import type { Credentials } from '../../../src/operations/cluster-client/credentials.js';
-import { hostPortFault, parseHostPort } from '../../../src/platform/wire/host-port.js';
-import { HOUR_MS } from '../../../src/base/time/types.js';
+import { fileKinds, NamedFileError, readNamedText } from '#platform/files/named-file.js';
+import { readYaml, YamlError } from '#platform/files/yaml-text.js';
+import type { Connection, Endpoint, ClusterAccess } from '#operations/cluster-client/connection.js';
+import type { Credentials } from '#operations/cluster-client/credentials.js';
+import { hostPortFault, parseHostPort } from '#platform/wire/host-port.js';
+import { HOUR_MS } from '#base/time/types.js';
 import { ANY_NODE, discoverEndpoints, followMembers, RememberedEndpoints } from './endpoints.js';
 import {
   outputFormats,
@@ -27,7 +23,7 @@ import {
 } from '../../shared/output/output.js';
 import { requireForSubscribers } from './subscriber-role.js';
 import { renderFields, withMaxWidth } from '../../shared/output/table.js';
-import { CliError, exitCodes, usageError } from '../../../src/operations/cluster-client/errors.js';
+import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../shared/options.js';
 
 /** Positional argument of every command about one device. */
@@ -276,8 +272,8 @@ export async function connectsAsSubscriber(
 ): Promise<boolean> {
   const cert = flags.dataDir === undefined ? resolveFlags(flags, session).cert : undefined;
   if (cert === undefined) return false;
-  const { certificatesIn } = await import('../../../src/operations/cluster-client/credentials.js');
-  const { parseCertificate } = await import('../../../src/base/x509.js');
+  const { certificatesIn } = await import('#operations/cluster-client/credentials.js');
+  const { parseCertificate } = await import('#base/x509.js');
   return certificatesIn(cert).some((der) =>
     parseCertificate(der).uris.some((uri) => /^taa:\/\/[^/]+\/subscriber\//.test(uri)),
   );
@@ -298,10 +294,9 @@ export async function withConnection<T>(
     passphraseFile: flags.passphraseFile ?? null,
     signingKey: flags.signingKey,
   };
-  const { notEncrypted, readCredentials } =
-    await import('../../../src/operations/cluster-client/credentials.js');
-  const { Connection: Connecting } = await import('../../../src/operations/cluster-client/connection.js');
-  const { OwnCertificate } = await import('../../../src/operations/operator/renewal/own-certificate.js');
+  const { notEncrypted, readCredentials } = await import('#operations/cluster-client/credentials.js');
+  const { Connection: Connecting } = await import('#operations/cluster-client/connection.js');
+  const { OwnCertificate } = await import('#operations/operator/renewal/own-certificate.js');
   const { watching } = session;
   const configured = watching?.credentials ?? readCredentials(files);
   if (watching !== undefined) watching.credentials = configured;

@@ -1,6 +1,6 @@
 /** The commands that a subscriber's people may use. The nodes would refuse the others too, but only halfway through and less clearly. */
 
-import { CliError, exitCodes } from '../../../src/operations/cluster-client/errors.js';
+import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
 
 /** Lists only commands that contact a node; offline commands need no certificate. */
 const usable: Readonly<Record<string, readonly string[]>> = {

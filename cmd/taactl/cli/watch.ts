@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Session, ProcessContext, WatchState } from './settings.js';
 import { widthOf } from '../../shared/output/table.js';
-import { exitCodes } from '../../../src/operations/cluster-client/errors.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
 
 const PAUSE_MS = 2_000;
 const CLEAR_SCREEN = '\x1b[H\x1b[J';

@@ -1,16 +1,12 @@
 /** Fetches the cluster's people and approval rules, and warns before an order is given about who is needed and what stays open. */
 
-import { isUnconfirmed } from '../../../src/state-machine/approval/approvals.js';
-import type { Approvals } from '../../../src/state-machine/model.js';
-import type { Connection } from '../../../src/operations/cluster-client/connection.js';
-import type { People } from '../../../src/evidence/members/people.js';
-import type { PersonOrder } from '../../../src/evidence/members/person-orders.js';
+import { isUnconfirmed } from '#state-machine/approval/approvals.js';
+import type { Approvals } from '#state-machine/model.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import type { People } from '#evidence/members/people.js';
+import type { PersonOrder } from '#evidence/members/person-orders.js';
 import type { Session } from '../cli/settings.js';
-import {
-  fetchPeople,
-  fetchApprovals,
-  hasSpareApprover,
-} from '../../../src/operations/operator/orders/approvers.js';
+import { fetchPeople, fetchApprovals, hasSpareApprover } from '#operations/operator/orders/approvers.js';
 
 export function warnWithoutSpare(session: Session, people: People, approvals: Approvals | undefined): void {
   if (approvals === undefined || hasSpareApprover(people, approvals)) return;

@@ -1,22 +1,17 @@
 /** `--dry-run`: what an order says, what it would change, and whether the cluster would accept it. Nothing is signed. */
 
-import { signaturesNeeded } from '../../../src/state-machine/approval/approvals.js';
-import {
-  mayOrder,
-  approvalRequirementOf,
-  statementOf,
-  type Order,
-} from '../../../src/state-machine/orders/index.js';
-import type { Details } from '../../../src/operations/operator/submit-order.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { changesOf } from '../../../src/operations/operator/orders/changes.js';
-import { fileFields, statementFields, type Fields } from '../../../src/operations/operator/orders/text.js';
+import { signaturesNeeded } from '#state-machine/approval/approvals.js';
+import { mayOrder, approvalRequirementOf, statementOf, type Order } from '#state-machine/orders/index.js';
+import type { Details } from '#operations/operator/submit-order.js';
+import { taiNs } from '#base/time/types.js';
+import { changesOf } from '#operations/operator/orders/changes.js';
+import { fileFields, statementFields, type Fields } from '#operations/operator/orders/text.js';
 import { print, type GlobalFlags, type Session } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
-import type { ClusterAccess } from '../../../src/operations/cluster-client/connection.js';
-import { CliError, exitCodes } from '../../../src/operations/cluster-client/errors.js';
-import { fetchApprovals, fetchPeople } from '../../../src/operations/operator/orders/approvers.js';
-import { requireAccepted, checkOrder } from '../../../src/operations/operator/orders/acceptance.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
+import { fetchApprovals, fetchPeople } from '#operations/operator/orders/approvers.js';
+import { requireAccepted, checkOrder } from '#operations/operator/orders/acceptance.js';
 
 export interface PlannedOrder {
   readonly order: Order;

@@ -1,11 +1,11 @@
 /** Shows what a doubt does to a closed cluster before the order is signed. A person at a terminal is asked, and a script goes on. */
 
 import { createInterface } from 'node:readline';
-import { fetchClosing } from '../../../src/operations/cluster-client/closing.js';
-import type { Connection } from '../../../src/operations/cluster-client/connection.js';
-import { CliError, exitCodes } from '../../../src/operations/cluster-client/errors.js';
-import { finalDoubtWarnings } from '../../../src/operations/operator/orders/final-doubts.js';
-import type { Order } from '../../../src/state-machine/orders/index.js';
+import { fetchClosing } from '#operations/cluster-client/closing.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
+import { finalDoubtWarnings } from '#operations/operator/orders/final-doubts.js';
+import type { Order } from '#state-machine/orders/index.js';
 import { warnerOf, type GlobalFlags, type Session } from '../cli/settings.js';
 
 /** @throws CliError if the person does not confirm */

@@ -1,8 +1,8 @@
 /** Finds the nodes that have not applied a committed order yet, and so still act as before it. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Connection } from '../../../src/operations/cluster-client/connection.js';
-import { bestView, type StatusAnswer } from '../../../src/operations/cluster-client/answers.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { bestView, type StatusAnswer } from '#operations/cluster-client/answers.js';
 
 const APPLY_TIMEOUT_MS = 3_000;
 const POLL_INTERVAL_MS = 200;

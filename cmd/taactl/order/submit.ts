@@ -1,15 +1,15 @@
 /** Signs and submits a person's order, and prints the result as one document. */
 
-import type { Order } from '../../../src/state-machine/orders/index.js';
-import type { Details } from '../../../src/operations/operator/submit-order.js';
-import type { ClusterAccess, Connection } from '../../../src/operations/cluster-client/connection.js';
-import { lookUpDevice, isDeviceId } from '../../../src/operations/cluster-client/device-lookup.js';
+import type { Order } from '#state-machine/orders/index.js';
+import type { Details } from '#operations/operator/submit-order.js';
+import type { ClusterAccess, Connection } from '#operations/cluster-client/connection.js';
+import { lookUpDevice, isDeviceId } from '#operations/cluster-client/device-lookup.js';
 import type { printPlanned } from './dry-run.js';
 import { print, withConnection, type GlobalFlags, type Session, warnerOf } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
 import { noteWaiting } from './waiting.js';
-import { requireVersion } from '../../../src/operations/cluster-client/answers.js';
-import type { Fields } from '../../../src/operations/operator/orders/text.js';
+import { requireVersion } from '#operations/cluster-client/answers.js';
+import type { Fields } from '#operations/operator/orders/text.js';
 
 /**
  * @param given the order, or a function that builds it from the present state of the cluster
@@ -38,7 +38,7 @@ export async function submitOrder(
     if (flags.dryRun === true)
       return printDryRun(flags, session, connected, [{ order, details: body, says: said }]);
     await checkBeforeProposing(connection, session, order, body);
-    const { signAndSubmit } = await import('../../../src/operations/operator/submit-order.js');
+    const { signAndSubmit } = await import('#operations/operator/submit-order.js');
     const committed = await signAndSubmit(connection, credentials.person, order, body);
     const waiting = noteWaiting(committed, session);
     const results = waiting === null ? await fetchResults(connected, committed.leaf) : {};
@@ -77,7 +77,7 @@ export async function checkBeforeProposing(
   order: Order,
   details: Details | null = null,
 ): Promise<void> {
-  const acceptance = await import('../../../src/operations/operator/orders/acceptance.js');
+  const acceptance = await import('#operations/operator/orders/acceptance.js');
   await acceptance.checkBeforeProposing(connection, warnerOf(session), order, details);
 }
 

@@ -1,14 +1,14 @@
 /** The output for an order that still needs signatures. */
 
-import type { CommittedOrder } from '../../../src/operations/operator/submit-order.js';
+import type { CommittedOrder } from '#operations/operator/submit-order.js';
 import type { Json } from '../../shared/output/output.js';
 import type { Session } from '../cli/settings.js';
-import { exitCodes } from '../../../src/operations/cluster-client/errors.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
 import {
   missingSignatures,
   waitsUntilText,
   missingSignaturesText,
-} from '../../../src/operations/operator/orders/waiting.js';
+} from '#operations/operator/orders/waiting.js';
 
 export interface WaitingOutput {
   readonly json: Readonly<Record<string, Json>>;

@@ -1,7 +1,7 @@
 /** What probes say about a clock that is within the limit, but perhaps not within the accuracy that its tokens state. */
 
-import type { InterlockReport } from '../../evidence/interlock-report.js';
-import { disprovesAccuracy } from '../../evidence/moment/accuracy.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
+import { disprovesAccuracy } from '#evidence/moment/accuracy.js';
 import { finding } from './findings.js';
 import type { Finding } from './status.js';
 import { formatOffset, type OffsetBounds } from './tokens.js';

@@ -9,7 +9,7 @@
  * service, and neither can a load under which the TSA still issues.
  */
 
-import { readTimeStampResponse } from '../../evidence/token/response.js';
+import { readTimeStampResponse } from '#evidence/token/response.js';
 
 const QUIET_MS = 3_000;
 const REPEAT_MS = 2_000;

@@ -13,9 +13,9 @@
  * longer, so the period also holds what the clock has shown since, up to the end of the lease as the file stated it.
  */
 
-import { NS_PER_S } from '../../base/time/types.js';
-import type { TokenFault } from '../../evidence/device-reports.js';
-import { earliestBoot, type Uptime } from '../../evidence/host-report.js';
+import { NS_PER_S } from '#base/time/types.js';
+import type { TokenFault } from '#evidence/device-reports.js';
+import { earliestBoot, type Uptime } from '#evidence/host-report.js';
 import { ReportedTimes, abs, max, min } from './faults.js';
 import { CLOSING_TIME, isNearLeapSecond, type Snapshot } from './status.js';
 

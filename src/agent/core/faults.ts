@@ -1,7 +1,7 @@
 /** Turns what the agent has seen of wrong clocks into few reports, because the TAA limits their number. No time is ever left out. */
 
-import { HOUR, NS_PER_S, clamp } from '../../base/time/types.js';
-import type { TokenFault, WrongTokens } from '../../evidence/device-reports.js';
+import { HOUR, NS_PER_S, clamp } from '#base/time/types.js';
+import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
 
 /** As many as the TAA records in an hour. */
 const MAX_WAITING_FAULTS = 12;

@@ -1,15 +1,15 @@
 /** Whether a token that the TSA issues now would get a Yes, and if not, why. Status, metrics, log and `taa-agent check` all show this. */
 
-import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
-import type { SecondSite } from '../../sdk/core/site-comparison.js';
-import { EXPIRED_FILE, UNCHECKED_FOLDER } from '../../sdk/core/tokens/token-entry.js';
-import type { TokenLogStatus } from '../../sdk/core/tokens/token-log.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import { DAY_S, taiNs } from '../../base/time/types.js';
-import { formatUtc } from '../../base/time/utc-label.js';
-import { MAX_ANNOUNCED_UNITS, type TokenFault } from '../../evidence/device-reports.js';
-import { readUnitCertificate } from '../../evidence/time-stamp-token.js';
-import type { DeviceStateMessage } from '../../platform/wire/messages.js';
+import { posixLabel, type PosixSeconds } from '#base/calendar.js';
+import type { SecondSite } from '#sdk/core/site-comparison.js';
+import { EXPIRED_FILE, UNCHECKED_FOLDER } from '#sdk/core/tokens/token-entry.js';
+import type { TokenLogStatus } from '#sdk/core/tokens/token-log.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { DAY_S, taiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import { MAX_ANNOUNCED_UNITS, type TokenFault } from '#evidence/device-reports.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
+import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import type { SignerVerdict } from './signers.js';
 import { tsaDown, type Finding } from './status.js';
 import type { TsaCondition } from './token-check.js';

@@ -6,7 +6,7 @@
  * beyond the budget. Checks are paid from what the rounds leave unused, so they delay no round.
  */
 
-import { DAY, HOUR, NS_PER_S } from '../../base/time/types.js';
+import { DAY, HOUR, NS_PER_S } from '#base/time/types.js';
 import type { Symptom } from './availability.js';
 import { abs, max, min } from './faults.js';
 

@@ -9,10 +9,10 @@
  * a round confirms its clock in that time, the agent closes again, and reports what the clock may have written.
  */
 
-import { HOUR, MINUTE, NS_PER_S, clamp } from '../../base/time/types.js';
-import type { TokenFault } from '../../evidence/device-reports.js';
-import { earliestBoot, type Uptime } from '../../evidence/host-report.js';
-import type { InterlockReport } from '../../evidence/interlock-report.js';
+import { HOUR, MINUTE, NS_PER_S, clamp } from '#base/time/types.js';
+import type { TokenFault } from '#evidence/device-reports.js';
+import { earliestBoot, type Uptime } from '#evidence/host-report.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
 import { ReportedTimes, abs, max, min, spanOf, toInt64 } from './faults.js';
 import { MAX_PROBES, ProbeSchedule } from './probe-schedule.js';
 import { CLOSING_TIME, isNearLeapSecond, type Open } from './status.js';

@@ -3,7 +3,7 @@
  * hash of its TSTInfo, because a faulty TSA can repeat serial numbers. Adding must be cheap; only a token with a wrong time is looked up.
  */
 
-import { sha256 } from '../../base/crypto.js';
+import { sha256 } from '#base/crypto.js';
 
 /** They take 4 MiB, and last a busy gate of 1,000 tokens a second for nine minutes. */
 export const REMEMBERED_TOKENS = 1 << 19;

@@ -5,13 +5,13 @@
  * Invariant: a snapshot permits nothing after `SNAPSHOT_LIFE`. So the agent closes without any action of a main thread that hangs.
  */
 
-import type { ServedTime } from '../../sdk/core/disciplined-clock.js';
-import type { Connection } from '../../sdk/core/events.js';
-import type { ClosedCode, InterlockStatus, Permission } from '../../sdk/core/interlock.js';
-import { DEFAULT_RATE_ERROR_PPB } from '../../sdk/core/time-bound.js';
-import type { TokenLogStatus } from '../../sdk/core/tokens/token-log.js';
-import { builtinLeapTable, nextLeap, taiMinusUtcAt } from '../../base/time/leap-table.js';
-import { DAY, NS_PER_MS, NS_PER_S, monoNs, taiNs, type DurNs, type MonoNs } from '../../base/time/types.js';
+import type { ServedTime } from '#sdk/core/disciplined-clock.js';
+import type { Connection } from '#sdk/core/events.js';
+import type { ClosedCode, InterlockStatus, Permission } from '#sdk/core/interlock.js';
+import { DEFAULT_RATE_ERROR_PPB } from '#sdk/core/time-bound.js';
+import type { TokenLogStatus } from '#sdk/core/tokens/token-log.js';
+import { builtinLeapTable, nextLeap, taiMinusUtcAt } from '#base/time/leap-table.js';
+import { DAY, NS_PER_MS, NS_PER_S, monoNs, taiNs, type DurNs, type MonoNs } from '#base/time/types.js';
 
 /** Leaves one of the promised three seconds for the closing command. */
 export const SNAPSHOT_LIFE = 2n * NS_PER_S;

@@ -1,9 +1,9 @@
 /** All decisions of the gate about tokens: which of a client's may leave, and what those of its own probes mean. */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
-import type { TokenFault, WrongTokens } from '../../evidence/device-reports.js';
-import type { TimeStampRequest } from '../../evidence/token/request.js';
+import { equalBytes } from '#base/bytes.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
+import type { TimeStampRequest } from '#evidence/token/request.js';
 import type { ProbedClock } from './accuracy.js';
 import { max, min, sumOfWrongTokens, toInt64 } from './faults.js';
 import {

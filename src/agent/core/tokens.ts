@@ -1,8 +1,8 @@
 /** What the gate knows of RFC 3161: whether a TSA's response holds a token, whether its time is possible, and how to reject a request. */
 
-import { berElementAt, berReader, intoBer, sharingBerReader } from '../../base/ber.js';
-import { equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { berElementAt, berReader, intoBer, sharingBerReader } from '#base/ber.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import {
   DerError,
   DerReader,
@@ -13,12 +13,12 @@ import {
   oid,
   sequence,
   utf8String,
-} from '../../base/der.js';
-import { oids } from '../../base/oids.js';
-import type { TokenEntry } from '../../sdk/core/tokens/token-entry.js';
-import { NS_PER_MS, NS_PER_S } from '../../base/time/types.js';
-import { openEnvelope, type TokenEnvelope } from '../../evidence/token/envelope.js';
-import { nonceOf, readTstInfo, unlessMalformed } from '../../evidence/token/tst-info.js';
+} from '#base/der.js';
+import { oids } from '#base/oids.js';
+import type { TokenEntry } from '#sdk/core/tokens/token-entry.js';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import { openEnvelope, type TokenEnvelope } from '#evidence/token/envelope.js';
+import { nonceOf, readTstInfo, unlessMalformed } from '#evidence/token/tst-info.js';
 import type { Open } from './status.js';
 
 /** The first PKIStatus that grants no token. */

@@ -6,7 +6,7 @@
  */
 
 import { spawn } from 'node:child_process';
-import { safeText } from '../../base/safe-text.js';
+import { safeText } from '#base/safe-text.js';
 import type { Command, CommandsConfig } from '../config.js';
 import type { AgentStatus } from '../core/status.js';
 import { errorText, type Log } from '../log.js';

@@ -6,7 +6,7 @@ import {
   type Labels,
   type PulledMetrics,
   type Sample,
-} from '../../platform/program/pulled-metric.js';
+} from '#platform/program/pulled-metric.js';
 import { timeAt } from '../core/status.js';
 import { gateOutcomes, type Observation, type SharedState } from '../shared-state.js';
 import type { Output } from './output.js';

@@ -3,9 +3,9 @@
  * monitor must see how wrong the clock is.
  */
 
-import { DISTRIBUTED_TIME_REFID, servedTimeOf, type ServedTime } from '../../clock/ntp-server/served-time.js';
-import { startNtpServer } from '../../clock/ntp-server/server.js';
-import type { HostPort } from '../../platform/wire/host-port.js';
+import { DISTRIBUTED_TIME_REFID, servedTimeOf, type ServedTime } from '#clock/ntp-server/served-time.js';
+import { startNtpServer } from '#clock/ntp-server/server.js';
+import type { HostPort } from '#platform/wire/host-port.js';
 import { leapToday, timeAt } from '../core/status.js';
 import { listenError } from '../network.js';
 import type { Observation, SharedState } from '../shared-state.js';

@@ -1,6 +1,6 @@
 /** What the outputs that the agent pushes its status to have in common. */
 
-import { NS_PER_MS } from '../../base/time/types.js';
+import { NS_PER_MS } from '#base/time/types.js';
 import type { AgentStatus, HostClocks } from '../core/status.js';
 import { throttled, type Log } from '../log.js';
 

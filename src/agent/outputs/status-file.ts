@@ -4,8 +4,8 @@
  */
 
 import { chmod, rename, rm, writeFile } from 'node:fs/promises';
-import { safeJson } from '../../base/safe-text.js';
-import { TEMPORARY_SUFFIX } from '../../platform/files/atomic-file.js';
+import { safeJson } from '#base/safe-text.js';
+import { TEMPORARY_SUFFIX } from '#platform/files/atomic-file.js';
 import type { AgentStatus, HostClocks } from '../core/status.js';
 import { errorText, type Log } from '../log.js';
 import { OutputHealth, statusDocument, type Output } from './output.js';

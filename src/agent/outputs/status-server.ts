@@ -1,8 +1,8 @@
 /** The status over plain HTTP, for load balancers, nginx's auth_request, people and Prometheus. Each request judges the snapshot anew. */
 
 import { createServer, type Server } from 'node:http';
-import { safeJson } from '../../base/safe-text.js';
-import { formatUtcOf } from '../../base/time/utc-label.js';
+import { safeJson } from '#base/safe-text.js';
+import { formatUtcOf } from '#base/time/utc-label.js';
 import { outageFindings } from '../core/findings.js';
 import { healthStatus, isStale, serviceStatus, timeAt } from '../core/status.js';
 import { REPLY_TYPE, TIME_NOT_AVAILABLE } from '../core/tokens.js';

@@ -5,21 +5,21 @@
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { hexOf } from '../../base/bytes.js';
-import { posixLabel } from '../../base/calendar.js';
-import { sha256 } from '../../base/crypto.js';
-import { writeFileAtomically } from '../../platform/files/atomic-file.js';
-import { fileKinds, readNamedFile, readNamedText } from '../../platform/files/named-file.js';
-import { unitCertificatesIn } from '../../platform/files/unit-certificates.js';
-import { certificatesOf, explainWrongFile } from '../../platform/pki/foreign-files.js';
-import { includesUnit } from '../../sdk/core/device-reports.js';
-import { replaceFile } from '../../sdk/enrolment/files.js';
-import { listDirectory } from '../../sdk/store/certificate-store.js';
-import { pemOf } from '../../sdk/tls.js';
-import { checkFault } from '../../sdk/units.js';
-import { withoutIssuers, type Units } from '../../evidence/moment/units.js';
-import type { UnitCertificate } from '../../evidence/time-stamp-token.js';
-import { JUDGED_KEYS, unjudgedKey } from '../../evidence/token/algorithms.js';
+import { hexOf } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import { sha256 } from '#base/crypto.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
+import { unitCertificatesIn } from '#platform/files/unit-certificates.js';
+import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
+import { includesUnit } from '#sdk/core/device-reports.js';
+import { replaceFile } from '#sdk/enrolment/files.js';
+import { listDirectory } from '#sdk/store/certificate-store.js';
+import { pemOf } from '#sdk/tls.js';
+import { checkFault } from '#sdk/units.js';
+import { withoutIssuers, type Units } from '#evidence/moment/units.js';
+import type { UnitCertificate } from '#evidence/time-stamp-token.js';
+import { JUDGED_KEYS, unjudgedKey } from '#evidence/token/algorithms.js';
 import { AgentError, errorText, throttled, type Log } from '../log.js';
 import type { TokenState, TokenStore } from './ports.js';
 

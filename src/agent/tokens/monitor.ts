@@ -3,11 +3,11 @@
  * and which units people have announced. It keeps faults on disk until they are recorded, and logs each finding when it begins and ends.
  */
 
-import { includesUnit } from '../../sdk/core/device-reports.js';
-import { builtinLeapTable, formatUtc, taiNs } from '../../sdk/index.js';
-import type { TokenFault } from '../../evidence/device-reports.js';
-import type { InterlockReport } from '../../evidence/interlock-report.js';
-import type { DeviceStateMessage } from '../../platform/wire/messages.js';
+import { includesUnit } from '#sdk/core/device-reports.js';
+import { builtinLeapTable, formatUtc, taiNs } from '#sdk/index.js';
+import type { TokenFault } from '#evidence/device-reports.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
+import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import { accuracyFindings, probedOffsetField } from '../core/accuracy.js';
 import { ClockWatch } from '../core/clock-watch.js';
 import { sumOfWrongTokens, withFault } from '../core/faults.js';

@@ -1,10 +1,10 @@
 /** What the monitor and the prober need from their surroundings. They use callbacks only, so that they also run on simulated time. */
 
-import type { SignatureVerifier } from '../../base/crypto.js';
-import type { TsaClient } from '../../sdk/index.js';
-import type { TokenFault, WrongTokens } from '../../evidence/device-reports.js';
-import type { Uptime } from '../../evidence/host-report.js';
-import type { Units } from '../../evidence/moment/units.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import type { TsaClient } from '#sdk/index.js';
+import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
+import type { Uptime } from '#evidence/host-report.js';
+import type { Units } from '#evidence/moment/units.js';
 import type { TsaResult } from '../core/availability.js';
 import type { UncheckedPeriod } from '../core/clock-watch.js';
 import type { ProbingState } from '../core/probing.js';

@@ -1,6 +1,6 @@
 /** Carries the agent's probes to the TSA over HTTP. */
 
-import { fileKinds, readNamedText } from '../../platform/files/named-file.js';
+import { fileKinds, readNamedText } from '#platform/files/named-file.js';
 import type { ProbeConfig } from '../config.js';
 import { AgentError } from '../log.js';
 import { Upstream } from '../upstream.js';

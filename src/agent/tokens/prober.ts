@@ -3,13 +3,13 @@
  * ../core/availability.ts make the decisions.
  */
 
-import { bytesOf, hexOf } from '../../base/bytes.js';
-import { sha256, tokenDigest } from '../../base/crypto.js';
-import { NS_PER_MS } from '../../base/time/types.js';
-import type { TokenFault } from '../../evidence/device-reports.js';
-import type { Units } from '../../evidence/moment/units.js';
-import { encodeTimeStampRequest, type TimeStampRequest } from '../../evidence/token/request.js';
-import { readTimeStampResponse } from '../../evidence/token/response.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256, tokenDigest } from '#base/crypto.js';
+import { NS_PER_MS } from '#base/time/types.js';
+import type { TokenFault } from '#evidence/device-reports.js';
+import type { Units } from '#evidence/moment/units.js';
+import { encodeTimeStampRequest, type TimeStampRequest } from '#evidence/token/request.js';
+import { readTimeStampResponse } from '#evidence/token/response.js';
 import type { ProbeConfig } from '../config.js';
 import { TsaAvailability, failureOf, type TsaResult } from '../core/availability.js';
 import type { ProbingState } from '../core/probing.js';

@@ -5,9 +5,9 @@
  * Invariant: a token may leave only after the main thread has said that its hash is durable.
  */
 
-import type { TokenEntry } from '../../sdk/core/tokens/token-entry.js';
-import type { AcceptedTokens, TokenRefusal } from '../../sdk/core/tokens/token-log.js';
-import { HASH_BYTES } from '../../evidence/log/merkle.js';
+import type { TokenEntry } from '#sdk/core/tokens/token-entry.js';
+import type { AcceptedTokens, TokenRefusal } from '#sdk/core/tokens/token-log.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
 
 /** Gets null if the token may leave. */
 type Callback = (refusal: TokenRefusal | null) => void;

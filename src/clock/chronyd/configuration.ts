@@ -5,7 +5,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { fileKinds, readNamedText } from '../../platform/files/named-file.js';
+import { fileKinds, readNamedText } from '#platform/files/named-file.js';
 import {
   DEFAULT_MAX_SLEW_PPM,
   parseChronyConf,

@@ -4,7 +4,7 @@
  * changes nothing.
  */
 
-import { messageOf, asError } from '../../base/thrown.js';
+import { messageOf, asError } from '#base/thrown.js';
 import { maxCoveredSlewPpm } from '../core/host-clock/chrony-conf.js';
 import {
   checkHostSync,

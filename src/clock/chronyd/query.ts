@@ -11,7 +11,7 @@ import {
   type ChronydTracking,
 } from '../core/packets/chronyd-packets.js';
 import { readMono } from '../monotonic.js';
-import type { MonoNs } from '../../base/time/types.js';
+import type { MonoNs } from '#base/time/types.js';
 
 /** Maximum number of sources that are queried. */
 const MAX_SOURCES = 64;

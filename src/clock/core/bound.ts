@@ -6,7 +6,7 @@
  * server, path, oscillator or host is broken. The bound uses only integers and no statistics, so the guarantee depends on nothing else.
  */
 
-import type { MonoNs } from '../../base/time/types.js';
+import type { MonoNs } from '#base/time/types.js';
 import { tuning } from './profile.js';
 import type { Sample } from './sample.js';
 

@@ -8,7 +8,7 @@
  */
 
 import { tuning, type ClockProfile } from './profile.js';
-import { HOUR } from '../../base/time/types.js';
+import { HOUR } from '#base/time/types.js';
 
 /** The cost of one request, in milli-tokens. */
 const ONE = 1000n;

@@ -3,7 +3,7 @@
  * shows when many small corrections, each below every limit, add up to a large one.
  */
 
-import type { MonoNs } from '../../base/time/types.js';
+import type { MonoNs } from '#base/time/types.js';
 import { overlayAt, slewedBy, type Overlay } from './overlay.js';
 
 const SLICE_NS = 900_000_000_000n;

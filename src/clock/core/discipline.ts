@@ -9,8 +9,8 @@
  * Invariant: a restriction is published by the same call that found the reason for it.
  */
 
-import { taiMinusUtcAt, type LeapTable } from '../../base/time/leap-table.js';
-import { NS_PER_S, taiNs, type MonoNs } from '../../base/time/types.js';
+import { taiMinusUtcAt, type LeapTable } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs, type MonoNs } from '#base/time/types.js';
 import { ResponseHandler } from './sources/response-handler.js';
 import { Continuity } from './continuity/continuity.js';
 import type { OscillatorEvidence } from './continuity/jump-monitor.js';

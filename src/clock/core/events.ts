@@ -1,7 +1,7 @@
 /** The clock's events, each of which can become an audit record. Offsets are TAA − reference. */
 
-import type { ClockState, DurNs, MonoNs, TaiInterval, TaiNs } from '../../base/time/types.js';
-import type { LeapChange, LeapVotes } from '../../base/time/leap-votes.js';
+import type { ClockState, DurNs, MonoNs, TaiInterval, TaiNs } from '#base/time/types.js';
+import type { LeapChange, LeapVotes } from '#base/time/leap-votes.js';
 import type { TransitionReason } from './machine.js';
 import type { HostTest } from './host-clock/host-report.js';
 import type { PeerNoteCode } from './peers.js';

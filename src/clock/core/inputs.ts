@@ -1,6 +1,6 @@
 /** The inputs and effects of the clock's pure core (./discipline.ts). */
 
-import type { MonoNs } from '../../base/time/types.js';
+import type { MonoNs } from '#base/time/types.js';
 import type { ClockEvent, SourceFaultCode } from './events.js';
 import type { HostReport } from './host-clock/host-report.js';
 import type { HostView } from './host-clock/host-sync.js';

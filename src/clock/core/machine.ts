@@ -8,7 +8,7 @@
  *   operator's release and then a fresh sample, or on the word of monitors (./continuity/jump-monitor.ts)
  */
 
-import type { ClockState } from '../../base/time/types.js';
+import type { ClockState } from '#base/time/types.js';
 import { tuning } from './profile.js';
 
 export type DisruptionReason =

@@ -6,7 +6,7 @@
  * complete and plausible. Its caller checks the checksum, host and clocksource (../memory-file.ts).
  */
 
-import { monoNs, taiNs } from '../../base/time/types.js';
+import { monoNs, taiNs } from '#base/time/types.js';
 import type { Bound } from './bound.js';
 import type { ContinuityMemory } from './continuity/continuity.js';
 import type { Jump } from './continuity/jump-monitor.js';
@@ -16,7 +16,7 @@ import { isFirstOfMonth, type OperatorLeap } from './leap/leap-policy.js';
 import type { PolicyLimits } from './machine.js';
 import type { Link, Measurement } from './standard/link.js';
 import type { StandardMemory } from './standard/standard.js';
-import { leapDoubtReasons, operatorVotes } from '../../base/time/leap-votes.js';
+import { leapDoubtReasons, operatorVotes } from '#base/time/leap-votes.js';
 
 export interface SourceMemory {
   readonly budget: Budget;

@@ -4,7 +4,7 @@
  * served.
  */
 
-import { monoNs, taiNs, type MonoNs, type TaiNs } from '../../base/time/types.js';
+import { monoNs, taiNs, type MonoNs, type TaiNs } from '#base/time/types.js';
 import { scaleDown } from './bound.js';
 import { tuning } from './profile.js';
 

@@ -1,6 +1,6 @@
 /** Describes this node's own clock, for responses to peers and for evaluating a peer round. */
 
-import { taiNs, type MonoNs } from '../../base/time/types.js';
+import { taiNs, type MonoNs } from '#base/time/types.js';
 import { boundAt, type Bound } from './bound.js';
 import type { ClockMachine } from './machine.js';
 import { NOTHING_KNOWN, type PeerStamp } from './packets/peer-packet.js';

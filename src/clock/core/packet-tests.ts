@@ -5,7 +5,7 @@
  * codes. Kiss codes come before all tests of the time (RFC 5905 §7.4, §8).
  */
 
-import { NS_PER_S, type MonoNs } from '../../base/time/types.js';
+import { NS_PER_S, type MonoNs } from '#base/time/types.js';
 import {
   MODE_SERVER,
   decodeNtp,

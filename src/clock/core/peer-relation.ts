@@ -8,7 +8,7 @@
  *   trip, even while the claims still overlap.
  */
 
-import type { ClockState, MonoNs } from '../../base/time/types.js';
+import type { ClockState, MonoNs } from '#base/time/types.js';
 import { scaleDown, scaleUp } from './bound.js';
 import { NOTHING_KNOWN, type PeerStamp } from './packets/peer-packet.js';
 import { tuning } from './profile.js';

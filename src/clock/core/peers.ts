@@ -16,8 +16,8 @@
  * `doubted` take effect at once. One or two lost datagrams do not end `agree`.
  */
 
-import { describeGap } from '../../base/time/interval.js';
-import { NS_PER_MS, type MonoNs, type PeerVerdict } from '../../base/time/types.js';
+import { describeGap } from '#base/time/interval.js';
+import { NS_PER_MS, type MonoNs, type PeerVerdict } from '#base/time/types.js';
 import { THIS_NODE } from './own-view.js';
 import {
   OscillatorTrack,

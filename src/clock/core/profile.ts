@@ -3,7 +3,7 @@
  * this file (those of the comparison among peers in ./peers.ts), each with its unit and the reason for its value.
  */
 
-import { NS_PER_MS, NS_PER_S, NS_PER_US, MINUTE } from '../../base/time/types.js';
+import { NS_PER_MS, NS_PER_S, NS_PER_US, MINUTE } from '#base/time/types.js';
 
 export type ProfileName = 'public-nict' | 'leased' | 'lab';
 

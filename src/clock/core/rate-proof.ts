@@ -6,7 +6,7 @@
  * The narrowest interval of each period is kept. The older an interval is, the more tightly it limits the rate since.
  */
 
-import type { MonoNs } from '../../base/time/types.js';
+import type { MonoNs } from '#base/time/types.js';
 import { boundFromSample, type Bound } from './bound.js';
 import { tuning } from './profile.js';
 import type { Sample } from './sample.js';

@@ -3,7 +3,7 @@
  * runs on every call of `reading()`, in every thread. So the bound grows and the state is lowered even if the worker is dead.
  */
 
-import { taiMinusUtcAt, type LeapTable } from '../../base/time/leap-table.js';
+import { taiMinusUtcAt, type LeapTable } from '#base/time/leap-table.js';
 import {
   durNs,
   monoNs,
@@ -16,7 +16,7 @@ import {
   type PeerVerdict,
   type ReferenceAnomaly,
   type TaiNs,
-} from '../../base/time/types.js';
+} from '#base/time/types.js';
 import { boundAt, type Bound } from './bound.js';
 import { servingState, type MachineLimits } from './machine.js';
 import { overlayAt, type Overlay } from './overlay.js';

@@ -9,8 +9,8 @@
  * except that each limit is kept at the instant at which it is true, so that no term for the local rate is needed.
  */
 
-import { taiFromPosixNs, type LeapTable } from '../../base/time/leap-table.js';
-import { monoNs, type MonoNs } from '../../base/time/types.js';
+import { taiFromPosixNs, type LeapTable } from '#base/time/leap-table.js';
+import { monoNs, type MonoNs } from '#base/time/types.js';
 import { nsFromLog2, nsFromShort, type DecodedNtp } from './packets/ntp-packet.js';
 import { tuning } from './profile.js';
 import type { Exchange, ExchangeTimes } from './packet-tests.js';

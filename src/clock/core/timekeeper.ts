@@ -5,7 +5,7 @@
  * Invariant: the served time never goes back, and jumps only between epochs.
  */
 
-import { monoNs, taiNs, type ClockState, type MonoNs, type TaiNs } from '../../base/time/types.js';
+import { monoNs, taiNs, type ClockState, type MonoNs, type TaiNs } from '#base/time/types.js';
 import type { Bound } from './bound.js';
 import { Corrections } from './corrections.js';
 import type { EventTime } from './events.js';

@@ -5,8 +5,8 @@
  * Invariant: a sample enters the bound only after `judgeSample` has found that it does not contradict any earlier one.
  */
 
-import { describeGap } from '../../base/time/interval.js';
-import { clamp, taiNs, type MonoNs } from '../../base/time/types.js';
+import { describeGap } from '#base/time/interval.js';
+import { clamp, taiNs, type MonoNs } from '#base/time/types.js';
 import {
   advance,
   boundAt,

@@ -8,7 +8,7 @@
 
 import { createRequire } from 'node:module';
 import type Koffi from 'koffi';
-import { NS_PER_S } from '../../base/time/types.js';
+import { NS_PER_S } from '#base/time/types.js';
 import type { Range } from '../core/peer-relation.js';
 import { readMono } from '../monotonic.js';
 import type { Destination } from '../request-socket.js';

@@ -7,7 +7,7 @@
  * Invariant: a stamp only narrows the two times that the program has read itself. Whatever does not fit, those times stay.
  */
 
-import { monoNs, type MonoNs } from '../../base/time/types.js';
+import { monoNs, type MonoNs } from '#base/time/types.js';
 import { excludes, hull, type Range } from '../core/peer-relation.js';
 
 export interface ExchangeInstants {

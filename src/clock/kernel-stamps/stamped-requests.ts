@@ -3,8 +3,8 @@
  * up for its answer. Where the kernel gives no usable stamps, the requests go through Node's sockets, and the status says why.
  */
 
-import { messageOf } from '../../base/thrown.js';
-import { NS_PER_MS } from '../../base/time/types.js';
+import { messageOf } from '#base/thrown.js';
+import { NS_PER_MS } from '#base/time/types.js';
 import { readMono } from '../monotonic.js';
 import {
   sendThroughNode,

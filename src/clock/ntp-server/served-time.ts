@@ -1,7 +1,7 @@
 /** Turns a clock reading, which is in TAI, into what an NTP response can say: UTC, a bound and a leap indicator. */
 
-import { DAY, NS_PER_S, type LeapState, type TaiInterval, type TaiNs } from '../../base/time/types.js';
-import { nextPossibleLeap } from '../../base/time/utc-label.js';
+import { DAY, NS_PER_S, type LeapState, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import { nextPossibleLeap } from '#base/time/utc-label.js';
 
 export interface ServedTime {
   /** UTC as POSIX nanoseconds. */

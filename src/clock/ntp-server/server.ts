@@ -20,7 +20,7 @@ import {
   type NtpPacket,
 } from '../core/packets/ntp-packet.js';
 import { macIsGood, makeMac, type NtpKey } from '../mac.js';
-import { NS_PER_S } from '../../base/time/types.js';
+import { NS_PER_S } from '#base/time/types.js';
 import type { ServedTime } from './served-time.js';
 
 /** What a server answers with. */

@@ -9,7 +9,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
-import { tlsContextProfile } from '../../evidence/peer.js';
+import { tlsContextProfile } from '#evidence/peer.js';
 import {
   AES_SIV_CMAC_256,
   MAX_KE_BYTES,

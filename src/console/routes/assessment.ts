@@ -1,13 +1,13 @@
 /** Makes the overview from the diagnosis of `taactl doctor`, the states of the TSAs, and what the log holds open. */
 
-import { evidenceGaps } from '../../state-machine/audits/conditions.js';
-import type { Device } from '../../operations/cluster-client/device-summary.js';
-import type { Finding } from '../../operations/operator/doctor/finding.js';
-import { diagnose, linkStateOf } from '../../operations/operator/doctor/findings.js';
+import { evidenceGaps } from '#state-machine/audits/conditions.js';
+import type { Device } from '#operations/cluster-client/device-summary.js';
+import type { Finding } from '#operations/operator/doctor/finding.js';
+import { diagnose, linkStateOf } from '#operations/operator/doctor/findings.js';
 import type { ClockLimits } from '../view/clock-state.js';
 import { alertStates, gapToTell, kindsOf, stateToTell } from '../view/devices.js';
 import type { Matter } from '../view/matters.js';
-import type { ExpiryWarning } from '../../state-machine/expiry/texts.js';
+import type { ExpiryWarning } from '#state-machine/expiry/texts.js';
 import type {
   Concern,
   DoubtsInForce,
@@ -22,12 +22,7 @@ import type {
 } from '../view/overview/api.js';
 import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
-import {
-  nodeNames,
-  servesTime,
-  type SurveyedNode,
-  type Survey,
-} from '../../operations/cluster-client/survey.js';
+import { nodeNames, servesTime, type SurveyedNode, type Survey } from '#operations/cluster-client/survey.js';
 
 /** The facts that only TAA staff can see. */
 export interface StaffOverviewFacts {

@@ -1,14 +1,14 @@
 /** Reads the clocks' history for a period: aggregates from the node, or individual comparisons if there are few. */
 
-import { clockFactsOf, type ClockHistoryFact } from '../../operations/auditor/clock-charts/history.js';
-import { firstAt } from '../../operations/auditor/evidence/receipt.js';
-import type { Connection } from '../../operations/cluster-client/connection.js';
-import { LogReader } from '../../operations/cluster-client/log-reader.js';
+import { clockFactsOf, type ClockHistoryFact } from '#operations/auditor/clock-charts/history.js';
+import { firstAt } from '#operations/auditor/evidence/receipt.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
 import type { RequestFields } from '../route.js';
 import type { ClockEvent, ClockHistory, ClockPoint } from '../view/clocks/api.js';
 import { MINUTE, type Window } from '../view/window.js';
 import { label, posixMs } from './instants.js';
-import { nodeNames, survey } from '../../operations/cluster-client/survey.js';
+import { nodeNames, survey } from '#operations/cluster-client/survey.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, trendOf } from './trend.js';
 
 /** The most reference comparisons that are fetched individually. */

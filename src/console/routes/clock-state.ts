@@ -1,9 +1,9 @@
 /** A node's clock and its limits, for the pages. */
 
-import type { Connection } from '../../operations/cluster-client/connection.js';
-import { clockStates } from '../../platform/wire/mapping/common.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { clockStates } from '#platform/wire/mapping/common.js';
 import type { ClockLimits, ClockNow } from '../view/clock-state.js';
-import { servesTime, type Clock } from '../../operations/cluster-client/survey.js';
+import { servesTime, type Clock } from '#operations/cluster-client/survey.js';
 
 export function clockNowOf(clock: Clock): ClockNow {
   const { now } = clock;

@@ -1,13 +1,13 @@
 /** Reads one device's audit history for a period: aggregates for the plot, and the newest audits as rows. */
 
-import { doubtsOfAudit, instantOf, reasonOf, resultOf } from '../../reporting/history/audit-row.js';
-import type { Connection } from '../../operations/cluster-client/connection.js';
-import { listDoubts } from '../../operations/cluster-client/doubts.js';
-import { LogReader } from '../../operations/cluster-client/log-reader.js';
-import { reportMessagesIn } from '../../reporting/reports/rendering/messages.js';
-import { concernsDevice, isWithdrawn, type Doubt } from '../../evidence/doubts/doubt.js';
-import type { TrendStep__Output } from '../../platform/wire/gen/taa/v1/TrendStep.js';
-import type { PastAuditMessage } from '../../platform/wire/past-audits.js';
+import { doubtsOfAudit, instantOf, reasonOf, resultOf } from '#reporting/history/audit-row.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { listDoubts } from '#operations/cluster-client/doubts.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { reportMessagesIn } from '#reporting/reports/rendering/messages.js';
+import { concernsDevice, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
+import type { TrendStep__Output } from '#platform/wire/gen/taa/v1/TrendStep.js';
+import type { PastAuditMessage } from '#platform/wire/past-audits.js';
 import type { RequestFields } from '../route.js';
 import { translate } from '../view/language.js';
 import type { Audit, DeviceHistory } from '../view/tsas/api.js';
@@ -15,7 +15,7 @@ import type { Window } from '../view/window.js';
 import { label, posixMs } from './instants.js';
 import { findLapses } from './lapses.js';
 import { matterOfDoubt } from './matters.js';
-import { survey } from '../../operations/cluster-client/survey.js';
+import { survey } from '#operations/cluster-client/survey.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf, type Grid } from './trend.js';
 
 const MOST_ROWS = 12;

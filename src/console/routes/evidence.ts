@@ -1,21 +1,17 @@
 /** The evidence of a moment or of a token, fetched and judged like `taactl cert get`. */
 
-import { freeTextIn } from '../../operations/auditor/evidence/free-text.js';
-import {
-  clusterSource,
-  evidenceOfMoment,
-  type EvidenceSource,
-} from '../../operations/auditor/evidence/source.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { readInstant } from '../../platform/files/written-instant.js';
-import type { Connection } from '../../operations/cluster-client/connection.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import { labelOf, parseTypedMoment, utcMomentOf } from '../../evidence/answer/leap-seconds.js';
-import { describeAnchors } from '../../evidence/answer/anchor-messages.js';
-import { describeMoment, describeRefusal } from '../../evidence/answer/messages.js';
-import { trustOfGenesis, type VerifiedBundle } from '../../evidence/certificate/bundle.js';
-import { verifyGenesis } from '../../evidence/genesis.js';
-import { judgeAnchors, readAnchorsFile } from '../../evidence/moment/anchors.js';
+import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
+import { clusterSource, evidenceOfMoment, type EvidenceSource } from '#operations/auditor/evidence/source.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { readInstant } from '#platform/files/written-instant.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { labelOf, parseTypedMoment, utcMomentOf } from '#evidence/answer/leap-seconds.js';
+import { describeAnchors } from '#evidence/answer/anchor-messages.js';
+import { describeMoment, describeRefusal } from '#evidence/answer/messages.js';
+import { trustOfGenesis, type VerifiedBundle } from '#evidence/certificate/bundle.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { judgeAnchors, readAnchorsFile } from '#evidence/moment/anchors.js';
 import {
   judgeMoment,
   queryOfToken,
@@ -23,13 +19,13 @@ import {
   type Asked,
   type MomentQuery,
   type MomentRefusal,
-} from '../../evidence/moment/index.js';
-import { proofPartsOf } from '../../operations/auditor/evidence/proof-parts.js';
-import { encodeProofFile } from '../../evidence/proof/file.js';
-import { readToken } from '../../evidence/time-stamp-token.js';
+} from '#evidence/moment/index.js';
+import { proofPartsOf } from '#operations/auditor/evidence/proof-parts.js';
+import { encodeProofFile } from '#evidence/proof/file.js';
+import { readToken } from '#evidence/time-stamp-token.js';
 import { jsonHandler, Refusal, fileHandler, type RequestFields, type Handler } from '../route.js';
 import * as api from '../view/tsas/evidence-api.js';
-import { clientOf } from '../../operations/cluster-client/devices.js';
+import { clientOf } from '#operations/cluster-client/devices.js';
 
 type Roots = readonly Uint8Array[] | null;
 

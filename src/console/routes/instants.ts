@@ -1,8 +1,8 @@
 /** Converts instants between the cluster's TAI and the pages' UTC. */
 
-import { builtinLeapTable, taiFromDate } from '../../base/time/leap-table.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
-import { formatUtc } from '../../base/time/utc-label.js';
+import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
 
 /** 2016-12-31T23:59:60.123456789Z */
 export const label = (tai: bigint): string => formatUtc(taiNs(tai), builtinLeapTable);

@@ -1,9 +1,9 @@
 /** Finds the times at which a TSA had no lease. A TSA that is cut off asks for no audit, so no row of its history would show them. */
 
-import type { Span } from '../../reporting/reports/core/format.js';
-import { addSpan, endSpansAt, subtractSpans } from '../../reporting/reports/core/spans.js';
-import { taiNs } from '../../base/time/types.js';
-import type { PastAuditMessage } from '../../platform/wire/past-audits.js';
+import type { Span } from '#reporting/reports/core/format.js';
+import { addSpan, endSpansAt, subtractSpans } from '#reporting/reports/core/spans.js';
+import { taiNs } from '#base/time/types.js';
+import type { PastAuditMessage } from '#platform/wire/past-audits.js';
 import type { Period } from '../view/plot.js';
 import type { Lapses } from '../view/tsas/api.js';
 import { label, posixMs, taiOfMs } from './instants.js';

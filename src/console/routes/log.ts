@@ -1,18 +1,18 @@
 /** The server side of the Log page: record search and inclusion proofs. Subscribers get only their own devices' records. */
 
-import { proveLeaf } from '../../operations/auditor/evidence/leaf-proof.js';
-import { viewRecord, type RecordJson } from '../../operations/auditor/record-view.js';
-import { recordCatalogue } from '../../state-machine/records.js';
-import { toBase64 } from '../../base/base64.js';
-import { bytesOf } from '../../base/bytes.js';
-import { readSpan } from '../../platform/files/written-instant.js';
-import { WrittenValueError } from '../../platform/files/written-value.js';
-import type { Connection } from '../../operations/cluster-client/connection.js';
-import { LogReader } from '../../operations/cluster-client/log-reader.js';
-import { firstAt } from '../../reporting/reports/scan.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
-import { parseIdentity } from '../../evidence/identity.js';
+import { proveLeaf } from '#operations/auditor/evidence/leaf-proof.js';
+import { viewRecord, type RecordJson } from '#operations/auditor/record-view.js';
+import { recordCatalogue } from '#state-machine/records.js';
+import { toBase64 } from '#base/base64.js';
+import { bytesOf } from '#base/bytes.js';
+import { readSpan } from '#platform/files/written-instant.js';
+import { WrittenValueError } from '#platform/files/written-value.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { firstAt } from '#reporting/reports/scan.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { parseIdentity } from '#evidence/identity.js';
 import { jsonHandler, Refusal, fileHandler, type ConsolePage, type RequestFields } from '../route.js';
 import {
   findRecords,

@@ -1,18 +1,18 @@
 /** Reads what concerns a subscriber, and the doubts and open incidents of the cluster, for the pages. */
 
-import { viewRecord, type RecordView } from '../../operations/auditor/record-view.js';
-import { causeCodeOf, concernTitle } from '../../state-machine/concerns/titles.js';
-import type { Connection } from '../../operations/cluster-client/connection.js';
-import { LogReader } from '../../operations/cluster-client/log-reader.js';
-import { EVERYBODY } from '../../state-machine/register/entry.js';
-import { endOfPeriod, type Doubt } from '../../evidence/doubts/doubt.js';
-import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
-import type { Concern__Output } from '../../platform/wire/gen/taa/v1/Concern.js';
+import { viewRecord, type RecordView } from '#operations/auditor/record-view.js';
+import { causeCodeOf, concernTitle } from '#state-machine/concerns/titles.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { EVERYBODY } from '#state-machine/register/entry.js';
+import { endOfPeriod, type Doubt } from '#evidence/doubts/doubt.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import type { Concern__Output } from '#platform/wire/gen/taa/v1/Concern.js';
 import type { AlertState } from '../view/devices.js';
 import type { Bilingual } from '../view/language.js';
 import type { Matter } from '../view/matters.js';
 import { label } from './instants.js';
-import { nameOf } from '../../operations/cluster-client/device-lookup.js';
+import { nameOf } from '#operations/cluster-client/device-lookup.js';
 
 /** The names of devices by their ids. */
 export type DeviceNames = ReadonlyMap<string, string>;

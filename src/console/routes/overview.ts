@@ -1,22 +1,22 @@
 /** The server side of the Overview page. */
 
-import { clockFactsOf } from '../../operations/auditor/clock-charts/history.js';
-import type { Connection } from '../../operations/cluster-client/connection.js';
-import { listDoubts, type DoubtsOfNode } from '../../operations/cluster-client/doubts.js';
-import { LogReader } from '../../operations/cluster-client/log-reader.js';
-import { isLasting, isWithdrawn, type Doubt } from '../../evidence/doubts/doubt.js';
-import { withoutProposed } from '../../evidence/doubts/proposals.js';
+import { clockFactsOf } from '#operations/auditor/clock-charts/history.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { listDoubts, type DoubtsOfNode } from '#operations/cluster-client/doubts.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { isLasting, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
+import { withoutProposed } from '#evidence/doubts/proposals.js';
 import {
   AWAITS_REVIEW,
   DOUBTS_NOT_ENTERED,
   openDoubtsAdvice,
   proposedDoubtsText,
-} from '../../platform/wire/doubts.js';
-import type { RegisterEntry__Output } from '../../platform/wire/gen/taa/v1/RegisterEntry.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+} from '#platform/wire/doubts.js';
+import type { RegisterEntry__Output } from '#platform/wire/gen/taa/v1/RegisterEntry.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { jsonHandler, type ConsolePage } from '../route.js';
 import { jumpIn } from '../view/clocks/events.js';
-import { fetchExpiryWarnings } from '../../operations/operator/renewal/list.js';
+import { fetchExpiryWarnings } from '#operations/operator/renewal/list.js';
 import type { Matter } from '../view/matters.js';
 import { overview, type Matters } from '../view/overview/api.js';
 import {
@@ -27,7 +27,7 @@ import {
   type SubscriberOverviewFacts,
 } from './assessment.js';
 import { limitsOf } from './clock-state.js';
-import { listClients, devicesOf } from '../../operations/cluster-client/devices.js';
+import { listClients, devicesOf } from '#operations/cluster-client/devices.js';
 import {
   causeOfIncident,
   deviceNames,
@@ -36,7 +36,7 @@ import {
   matterOfIncident,
   type DeviceNames,
 } from './matters.js';
-import { survey } from '../../operations/cluster-client/survey.js';
+import { survey } from '#operations/cluster-client/survey.js';
 
 /** For how long a disruption of a clock is shown. Unit: ns. */
 const DISRUPTION_SHOWN = 86_400_000_000_000n;

@@ -1,11 +1,11 @@
 /** The console's page for the register and compliance. It shows and signs the same as `taactl approval`, `register` and `compliance`. */
 
-import { hexOf } from '../../base/bytes.js';
-import { posixLabel } from '../../base/calendar.js';
-import type { Finding } from '../../reporting/compliance/core/finding.js';
-import { schemes } from '../../reporting/compliance/core/schemes/index.js';
-import { rowsOf, tasksOf } from '../../reporting/compliance/core/table.js';
-import { gatherTable } from '../../reporting/compliance/gather.js';
+import { hexOf } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import type { Finding } from '#reporting/compliance/core/finding.js';
+import { schemes } from '#reporting/compliance/core/schemes/index.js';
+import { rowsOf, tasksOf } from '#reporting/compliance/core/table.js';
+import { gatherTable } from '#reporting/compliance/gather.js';
 import {
   jsonHandler,
   orderHandler,
@@ -17,26 +17,26 @@ import {
 import { label, posixMs } from './instants.js';
 import { deviceNames, matterOfIncident } from './matters.js';
 import * as api from '../view/register/api.js';
-import { dayText } from '../../platform/files/written-day.js';
-import { fetchDocument } from '../../operations/cluster-client/documents.js';
-import { UNREGISTERED_PERSON } from '../../state-machine/register/entry.js';
-import { entryKinds } from '../../state-machine/register/kinds.js';
-import { unmetDemandsOf, lastDay, entryStatusOf } from '../../state-machine/register/entry-status.js';
+import { dayText } from '#platform/files/written-day.js';
+import { fetchDocument } from '#operations/cluster-client/documents.js';
+import { UNREGISTERED_PERSON } from '#state-machine/register/entry.js';
+import { entryKinds } from '#state-machine/register/kinds.js';
+import { unmetDemandsOf, lastDay, entryStatusOf } from '#state-machine/register/entry-status.js';
 import {
   fetchDrillDays,
   fetchEntries,
   today,
   type EntryWithTexts,
-} from '../../operations/operator/register/entries.js';
+} from '#operations/operator/register/entries.js';
 import {
   prepareApproval,
   prepareCancellation,
   inspectOrder,
   withoutExpiry,
-} from '../../operations/operator/orders/votes.js';
-import { clusterComplianceSource, withDeviceNames } from '../../operations/auditor/compliance-source.js';
-import { isBeforeFirstTime, missingSignatures } from '../../operations/operator/orders/waiting.js';
-import type { ClusterAccess } from '../../operations/cluster-client/connection.js';
+} from '#operations/operator/orders/votes.js';
+import { clusterComplianceSource, withDeviceNames } from '#operations/auditor/compliance-source.js';
+import { isBeforeFirstTime, missingSignatures } from '#operations/operator/orders/waiting.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 
 async function fetchWaitingOrders({ connection }: ClusterAccess): Promise<readonly api.WaitingOrderView[]> {
   return (await connection.call('ListWaitingOrders', {})).value.orders.map((waiting) => {

@@ -1,9 +1,9 @@
 /** The console's page of monthly reports and notices. Its files are those of `taactl report get`. */
 
-import { checkpointIn, fetchProvenLeaf } from '../../operations/auditor/evidence/leaf-proof.js';
-import { languages } from '../../state-machine/subscribers/details.js';
-import { bytesOf } from '../../base/bytes.js';
-import { nodeVerifier } from '../../base/crypto.js';
+import { checkpointIn, fetchProvenLeaf } from '#operations/auditor/evidence/leaf-proof.js';
+import { languages } from '#state-machine/subscribers/details.js';
+import { bytesOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
 import { jsonHandler, Refusal, fileHandler, type ConsolePage } from '../route.js';
 import { label } from './instants.js';
 import { deviceNames } from './matters.js';
@@ -15,25 +15,25 @@ import {
   type Notice,
   type Report,
 } from '../view/reports/api.js';
-import { LogReader } from '../../operations/cluster-client/log-reader.js';
-import { formatMonth, parseMonth } from '../../base/time/month.js';
-import { verifyGenesis, type Genesis } from '../../evidence/genesis.js';
-import { decodeMembershipSteps } from '../../evidence/members/membership-chain.js';
-import { encodeReportReceipt } from '../../evidence/report-receipt.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { formatMonth, parseMonth } from '#base/time/month.js';
+import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
+import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
+import { encodeReportReceipt } from '#evidence/report-receipt.js';
 import {
   fileNameOf,
   reportFromLog,
   reportFromNode,
   findReportRecord,
-} from '../../operations/auditor/reports/get.js';
-import { clusterReportSource, listReportRecords } from '../../operations/auditor/reports/log.js';
+} from '#operations/auditor/reports/get.js';
+import { clusterReportSource, listReportRecords } from '#operations/auditor/reports/log.js';
 import {
   ownReport,
   ownReports,
   requireSigned,
   type WantedReport,
-} from '../../operations/auditor/reports/own-reports.js';
-import type { ClusterAccess } from '../../operations/cluster-client/connection.js';
+} from '#operations/auditor/reports/own-reports.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 
 const NOTICES = 20;
 

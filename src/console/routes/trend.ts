@@ -1,12 +1,12 @@
 /** Splits a page's time window into trend queries that a node can answer quickly. */
 
-import type { Connection } from '../../operations/cluster-client/connection.js';
-import type { TrendStep__Output } from '../../platform/wire/gen/taa/v1/TrendStep.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import type { TrendStep__Output } from '#platform/wire/gen/taa/v1/TrendStep.js';
 import type { RequestFields } from '../route.js';
 import type { Period } from '../view/plot.js';
 import { boundedSpan, DAY, MINUTE, type Window } from '../view/window.js';
 import { posixMs, taiOfMs } from './instants.js';
-import type { Survey } from '../../operations/cluster-client/survey.js';
+import type { Survey } from '#operations/cluster-client/survey.js';
 
 export const NS_PER_MS = 1_000_000n;
 /** Roughly the number of points that fit in a plot. */

@@ -1,14 +1,14 @@
 /** The server side of the TSAs page. */
 
-import type { Connection } from '../../operations/cluster-client/connection.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
 import { jsonHandler, orderHandler, Refusal, type ConsolePage, type Handler } from '../route.js';
 import * as api from '../view/tsas/api.js';
 import { readDeviceHistory } from './device-history.js';
 import { evidenceRoutes } from './evidence.js';
-import { clientOf, listClients, deviceOf, devicesOf } from '../../operations/cluster-client/devices.js';
+import { clientOf, listClients, deviceOf, devicesOf } from '#operations/cluster-client/devices.js';
 import { label } from './instants.js';
-import { SURVEY_TIMEOUT_MS, survey } from '../../operations/cluster-client/survey.js';
-import { nameOf } from '../../operations/cluster-client/device-lookup.js';
+import { SURVEY_TIMEOUT_MS, survey } from '#operations/cluster-client/survey.js';
+import { nameOf } from '#operations/cluster-client/device-lookup.js';
 
 /** Unit: bytes. */
 const MAX_REASON_BYTES = 256;

@@ -1,6 +1,6 @@
 /** What an answer says about the outside time-stamps on its audits. */
 
-import { builtinLeapTable, taiFromDate } from '../../base/time/leap-table.js';
+import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import { judgeAnchors, type AuditAnchor, type JudgedAnchors, type ProvingAnchor } from '../moment/anchors.js';
 import type { MomentParts } from '../moment/index.js';
 import { bidiIsolate, bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from './text.js';

@@ -1,7 +1,7 @@
 /** Combines the partial answers about a moment or a certificate into one answer (docs/reference/formats.md, "The answer"). */
 
-import type { LeapTable } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { MomentParts } from '../moment/index.js';
 import type { Findings } from './findings.js';
 

@@ -1,6 +1,6 @@
 /** Messages about what a yes rests on, and about what it does not say. */
 
-import type { LeapTable } from '../../base/time/leap-table.js';
+import type { LeapTable } from '#base/time/leap-table.js';
 import type { Doubt } from '../doubts/doubt.js';
 import type { Basis } from '../moment/basis.js';
 import type { JudgedMoment } from '../moment/index.js';

@@ -1,6 +1,6 @@
 /** Answers whether one verified certificate can still be relied on. */
 
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import type { BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { DoubtsRefusal } from '../doubts/file.js';
 import { signedAtOf } from '../moment/evidence.js';

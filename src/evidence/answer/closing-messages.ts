@@ -1,7 +1,7 @@
 /** Messages about a TAA that has closed. */
 
-import { hexOf } from '../../base/bytes.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
+import { hexOf } from '#base/bytes.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { Closing } from '../doubts/closing.js';
 import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from './text.js';
 

@@ -1,7 +1,7 @@
 /** Messages that describe doubts and missing evidence. */
 
-import type { LeapTable } from '../../base/time/leap-table.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { amendmentKindOf, isOpenEnded, isWithdrawn, type Doubt, type DoubtPeriod } from '../doubts/doubt.js';
 import { claimedMoment } from '../moment/accuracy.js';
 import { countsRestrictions } from '../moment/facts.js';

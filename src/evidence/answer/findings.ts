@@ -1,7 +1,7 @@
 /** Evaluates doubts files for a certificate or a moment, and checks that they are recent enough. */
 
-import type { SignatureVerifier } from '../../base/crypto.js';
-import { DAY, type TaiNs } from '../../base/time/types.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { DAY, type TaiNs } from '#base/time/types.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import type { TimeAuditStatement } from '../certificate/statement.js';
 import type { Closing } from '../doubts/closing.js';

@@ -10,9 +10,9 @@ import {
   taiMinusUtcAt,
   taiMinusUtcAtPosix,
   type LeapTable,
-} from '../../base/time/leap-table.js';
-import { NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../../base/time/types.js';
-import { daysFromCivil, formatUtc, nextMonthPosix } from '../../base/time/utc-label.js';
+} from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import { daysFromCivil, formatUtc, nextMonthPosix } from '#base/time/utc-label.js';
 import type { TimeAuditStatement } from '../certificate/statement.js';
 
 /** A moment that was given in UTC. */

@@ -3,8 +3,8 @@
 import { claimedMoment } from '../moment/accuracy.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { isConfirmed } from '../moment/recording.js';
-import type { LeapTable } from '../../base/time/leap-table.js';
-import { taiNs } from '../../base/time/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
 import type { Findings } from './findings.js';
 import { answerOfRefusal, conclude, type Answer, type Judged } from './answer.js';
 import { accuracyLines, basisLines, caveatLines, qualifiersOf } from './basis-messages.js';

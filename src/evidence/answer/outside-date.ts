@@ -9,10 +9,10 @@
  * The demand makes no answer better.
  */
 
-import { hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { builtinLeapTable, taiFromDate } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import { anchorsInNote } from '../log/anchor-lines.js';
 import {
   ANCHOR_LATE_AFTER_S,

@@ -1,8 +1,8 @@
 /** Messages for the parts of an answer about a moment. They are worded for a court: "vouched for", never "was right". */
 
-import { hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { taiNs } from '../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
 import { MAX_INTERVALS_APART } from '../moment/audits.js';
 import { intervalOf, widestLimit } from '../moment/facts.js';

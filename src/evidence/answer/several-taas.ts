@@ -9,8 +9,8 @@
  * although its key was stolen or a serving TAA demands the record. The reason names every other TAA, so a file that is left out shows.
  */
 
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { Doubt } from '../doubts/doubt.js';
 import type { Answer } from './answer.js';
 import { contradictionClause } from './contradiction-messages.js';

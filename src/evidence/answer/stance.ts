@@ -1,7 +1,7 @@
 /** What the evidence of one TAA proves about a token apart from its answer. ./several-taas.ts weighs the answers by it. */
 
-import type { LeapTable } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import { isAboutKey, isWithdrawn, type Doubt } from '../doubts/doubt.js';
 import { doubtReason } from './findings-messages.js';
 import type { Bilingual } from './text.js';

@@ -1,11 +1,11 @@
 /** Bilingual text and its layout, shared by terminal, console and verify.html. Every string is plain text, never markup. */
 
-import { safeText } from '../../base/safe-text.js';
-import { formatNs } from '../../base/time/duration-text.js';
-import { builtinLeapTable, type LeapTable } from '../../base/time/leap-table.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../../base/time/types.js';
-import { formatJst, formatUtc } from '../../base/time/utc-label.js';
-import type { Language } from '../../base/language.js';
+import { safeText } from '#base/safe-text.js';
+import { formatNs } from '#base/time/duration-text.js';
+import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
+import { formatJst, formatUtc } from '#base/time/utc-label.js';
+import type { Language } from '#base/language.js';
 
 /** A message in both languages, kept side by side so that neither is forgotten when the other changes. */
 export type Bilingual = Readonly<Record<Language, string>>;

@@ -1,7 +1,7 @@
 /** What answers and certificates say about a TSA that is audited by its time-stamp tokens, and therefore has no interlock. */
 
-import { hexOf } from '../../base/bytes.js';
-import type { Language } from '../../base/language.js';
+import { hexOf } from '#base/bytes.js';
+import type { Language } from '#base/language.js';
 import type { TokenAudit } from '../certificate/token-audit.js';
 import { isFromTwoSites } from '../moment/facts.js';
 import type { JudgedMoment } from '../moment/index.js';

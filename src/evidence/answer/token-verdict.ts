@@ -1,9 +1,9 @@
 /** The answer for one token in short, as a check of documents asks it of the evidence. */
 
-import type { PosixSeconds } from '../../base/calendar.js';
-import { sha256 } from '../../base/crypto.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { sha256 } from '#base/crypto.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import { answerOfRefusal, type Answer, type Judged, type Missing } from '../answer/answer.js';
 import { qualifiersOf, type Grounds } from '../answer/basis-messages.js';
 import { afterClosing, asKnownAtClosing, theftUnreportable } from '../answer/closing-messages.js';

@@ -1,6 +1,6 @@
 /** The name of a TSA. Records name a device only by an opaque id, so offline the name comes from its time-stamping units. */
 
-import { DerError, DerReader, Tag } from '../../base/der.js';
+import { DerError, DerReader, Tag } from '#base/der.js';
 import type { JudgedMoment } from '../moment/index.js';
 
 /** Organisation and common name of the unit that signed the token, or else of the first unit; null if the evidence holds none. */

@@ -7,13 +7,13 @@
  * widen it.
  */
 
-import { builtinLeapTable, taiFromPosixNs } from '../../base/time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
+import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import { readCertificateRecord, readMeasurementRecord } from '../log/audit-records.js';
-import { equalBytes } from '../../base/bytes.js';
+import { equalBytes } from '#base/bytes.js';
 import type { CheckpointPolicy } from '../log/checkpoint-policy.js';
 import type { Checkpoint, CheckpointLines } from '../log/checkpoint.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import { claimsOf, sameConfirmation, sameMethod, sameNumbers, sameSubject } from './claims.js';
 import { isBackdated, isDatedAhead } from './dating.js';
 import type { Genesis } from '../genesis.js';

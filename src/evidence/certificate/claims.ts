@@ -1,7 +1,7 @@
 /** What a statement says about its measurement, and the comparison of that with the measurement's record in the log. */
 
-import { equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import type { AuditSubject, MeasurementRecord, RecordedJudgement } from '../log/audit-records.js';
 import type { TimeAuditStatement } from './statement.js';
 

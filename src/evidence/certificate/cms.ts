@@ -9,9 +9,9 @@
  * Signing takes two steps: `signedAttributes` gives the bytes to sign, `assembleSignedData` takes the signature.
  */
 
-import { requireAllowed } from '../../base/allow-list.js';
-import { concat, equalBytes } from '../../base/bytes.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import { requireAllowed } from '#base/allow-list.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import {
   DerError,
   DerReader,
@@ -27,10 +27,10 @@ import {
   setOf,
   writeDer,
   type DerWriter,
-} from '../../base/der.js';
-import { oids } from '../../base/oids.js';
-import { keyAlgorithm, parseCertificateCached, type Certificate } from '../../base/x509.js';
-import { CodedError } from '../../base/errors.js';
+} from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { keyAlgorithm, parseCertificateCached, type Certificate } from '#base/x509.js';
+import { CodedError } from '#base/errors.js';
 
 export interface SignedContent {
   /** Dotted OID of the content's type. */

@@ -10,8 +10,8 @@ import {
   referenceAnomalies,
   type PeerVerdict,
   type ReferenceAnomaly,
-} from '../../base/time/types.js';
-import { oneOf, record } from '../../base/der-codec.js';
+} from '#base/time/types.js';
+import { oneOf, record } from '#base/der-codec.js';
 
 /** `reference`: a later sample of the reference. `peers`: two later rounds in which a majority of the nodes agreed. */
 export const confirmations = ['reference', 'peers'] as const;

@@ -3,8 +3,8 @@
  * the checkpoint come from other nodes, and the date must be consistent with them.
  */
 
-import { builtinLeapTable, taiMinusUtcAt } from '../../base/time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
+import { builtinLeapTable, taiMinusUtcAt } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 
 /**
  * How far the date may be from those times. Cluster time stands still until a node whose clock serves leads (a handover

@@ -3,9 +3,9 @@
  * intervals of the statement already include what the outage has added.
  */
 
-import { concat } from '../../base/bytes.js';
-import { count, enclosed, int64, type DerCodec } from '../../base/der-codec.js';
-import { durNs, type DurNs } from '../../base/time/types.js';
+import { concat } from '#base/bytes.js';
+import { count, enclosed, int64, type DerCodec } from '#base/der-codec.js';
+import { durNs, type DurNs } from '#base/time/types.js';
 
 /** What a certificate adds if the auditor's clock had no recent sample of its reference. */
 export interface StatedOutage {

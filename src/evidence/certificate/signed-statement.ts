@@ -4,8 +4,8 @@
  * signature.
  */
 
-import type { TaiNs } from '../../base/time/types.js';
-import { posixSeconds } from '../../base/calendar.js';
+import type { TaiNs } from '#base/time/types.js';
+import { posixSeconds } from '#base/calendar.js';
 import {
   CmsError,
   assembleSignedData,
@@ -18,12 +18,12 @@ import {
   type ReadSignedData,
   type SignedData,
 } from './cms.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import { isMislabelled } from './dating.js';
-import { DerError } from '../../base/der.js';
-import { equalBytes } from '../../base/bytes.js';
+import { DerError } from '#base/der.js';
+import { equalBytes } from '#base/bytes.js';
 import { formatIdentity } from '../identity.js';
-import { taaOids } from '../../base/oids.js';
+import { taaOids } from '#base/oids.js';
 import {
   StatementError,
   decodeStatement,
@@ -36,7 +36,7 @@ import {
   parseCertificateCached,
   type Certificate,
   type CertificateRefusal,
-} from '../../base/x509.js';
+} from '#base/x509.js';
 
 /**
  * The bytes that the issuing key signs.

@@ -4,11 +4,11 @@
  * and each UTC label names the instant beside it.
  */
 
-import { NS_PER_S } from '../../base/time/types.js';
-import { civilFromDays, daysFromCivil } from '../../base/time/utc-label.js';
-import { isOid } from '../../base/der.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { civilFromDays, daysFromCivil } from '#base/time/utc-label.js';
+import { isOid } from '#base/der.js';
 import { isClusterId, isIdentityName } from '../identity.js';
-import { taaOids } from '../../base/oids.js';
+import { taaOids } from '#base/oids.js';
 import { StatementError, midpoint, type Difference, type TimeAuditStatement } from './statement-facts.js';
 
 const maxText = 512;

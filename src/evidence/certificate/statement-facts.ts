@@ -3,18 +3,11 @@
  * auditor*.
  */
 
-import {
-  durNs,
-  taiNs,
-  type ClockState,
-  type DurNs,
-  type LeapState,
-  type TaiNs,
-} from '../../base/time/types.js';
+import { durNs, taiNs, type ClockState, type DurNs, type LeapState, type TaiNs } from '#base/time/types.js';
 import type { ClockConfirmation } from './confirmation.js';
 import type { StatedOutage } from './outage.js';
 import type { TokenAudit } from './token-audit.js';
-import { CodedError } from '../../base/errors.js';
+import { CodedError } from '#base/errors.js';
 
 /** A difference of two clocks, known to lie in [low, high]. */
 export interface Difference {

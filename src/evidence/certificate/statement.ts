@@ -4,9 +4,9 @@
  * encoded nor decoded.
  */
 
-import { clockStates, durNs, leapStates, taiNs } from '../../base/time/types.js';
-import { concat } from '../../base/bytes.js';
-import { DerError, DerReader, Tag, context, explicit, retag, sequence } from '../../base/der.js';
+import { clockStates, durNs, leapStates, taiNs } from '#base/time/types.js';
+import { concat } from '#base/bytes.js';
+import { DerError, DerReader, Tag, context, explicit, retag, sequence } from '#base/der.js';
 import {
   count,
   decodeWhole,
@@ -20,8 +20,8 @@ import {
   record,
   text,
   type DerCodec,
-} from '../../base/der-codec.js';
-import { taaOids } from '../../base/oids.js';
+} from '#base/der-codec.js';
+import { taaOids } from '#base/oids.js';
 import { clockConfirmation } from './confirmation.js';
 import { outageCodec } from './outage.js';
 import { requireConsistent } from './statement-consistency.js';

@@ -5,8 +5,8 @@
  * The extension is not critical. A verifier that ignores it sees a lease of zero, and never concludes that issuing was permitted.
  */
 
-import { int64, octets, oneOf, record } from '../../base/der-codec.js';
-import { durNs, type DurNs } from '../../base/time/types.js';
+import { int64, octets, oneOf, record } from '#base/der-codec.js';
+import { durNs, type DurNs } from '#base/time/types.js';
 
 /** What a certificate adds if the audit measured the TSA by its RFC 3161 tokens. */
 export interface TokenAudit {

@@ -8,7 +8,7 @@
  * Invariant: where a bracket disproves the accuracy, a statement with a class never leaves it without a remark.
  */
 
-import { NS_PER_MS, NS_PER_S } from '../../base/time/types.js';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { auditedOffsets, disprovesAccuracy } from '../moment/accuracy.js';
 import type { JudgedMoment } from '../moment/index.js';
 

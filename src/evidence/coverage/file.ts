@@ -1,10 +1,10 @@
 /** The evidence file of one device: its coverage statements with their proofs, the certificates of its units, and today's doubts. */
 
-import { hexOf } from '../../base/bytes.js';
-import { encode } from '../../base/cbor.js';
-import { asBytes, decodeMap, orNull, type CborReader } from '../../base/cbor-reader.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
-import type { TaiInterval } from '../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { asBytes, decodeMap, orNull, type CborReader } from '#base/cbor-reader.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import type { TaiInterval } from '#base/time/types.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';
 import { recordOf } from '../log/audit-records.js';

@@ -1,10 +1,10 @@
 /** Answers for tokens from an evidence file. It never says no, because a statement does not tell why a time is not covered. */
 
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
-import { builtinLeapTable, taiMinusUtcAtPosix } from '../../base/time/leap-table.js';
-import { beginningOf, monthAt } from '../../base/time/month.js';
-import { NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../../base/time/types.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import { builtinLeapTable, taiMinusUtcAtPosix } from '#base/time/leap-table.js';
+import { beginningOf, monthAt } from '#base/time/month.js';
+import { NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { conclude, recordAnswer } from '../answer/answer.js';
 import { accuracyOfDay, recordReason } from '../answer/basis-messages.js';
 import { findingsOf, type Findings } from '../answer/findings.js';

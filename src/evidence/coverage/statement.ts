@@ -3,18 +3,10 @@
  * published, because it holds no offset, no reason and no name (docs/reference/coverage.md).
  */
 
-import { posixLabel } from '../../base/calendar.js';
-import { CborError, encode, type CborValue } from '../../base/cbor.js';
-import { asBytes, asText, asUint, decodeMap, type CborReader } from '../../base/cbor-reader.js';
-import {
-  DAY,
-  HOUR,
-  NS_PER_MS,
-  NS_PER_S,
-  taiNs,
-  type TaiInterval,
-  type TaiNs,
-} from '../../base/time/types.js';
+import { posixLabel } from '#base/calendar.js';
+import { CborError, encode, type CborValue } from '#base/cbor.js';
+import { asBytes, asText, asUint, decodeMap, type CborReader } from '#base/cbor-reader.js';
+import { DAY, HOUR, NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import type { Basis } from '../moment/basis.js';
 import { STOPS_SETTLE_AFTER } from '../moment/restriction.js';
 import { MAX_ERROR_CLASS } from './error-class.js';

@@ -3,10 +3,10 @@
  * proof say nothing about other devices.
  */
 
-import { concat } from '../../base/bytes.js';
-import { encode } from '../../base/cbor.js';
-import { asBytes, decodeMap, type CborReader } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
+import { concat } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { asBytes, decodeMap, type CborReader } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
 import { parentsOf } from '../doubts/lists.js';
 import { leafHash } from '../log/merkle.js';
 import type { ProvenLeaf } from '../log/receipt.js';

@@ -3,7 +3,7 @@
  * version 8 on, a doubt beyond a cap is only *proposed* (./proposals.ts).
  */
 
-import { HOUR } from '../../base/time/types.js';
+import { HOUR } from '#base/time/types.js';
 import { sourceOf, type Doubt, type DoubtCause } from './doubt.js';
 import { MAX_DOUBTS } from './lists.js';
 

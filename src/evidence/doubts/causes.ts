@@ -3,9 +3,9 @@
  * records, so both arrive at the same doubts. The result for a released version is therefore frozen: see ./earlier-versions.
  */
 
-import type { CborMap, CborValue } from '../../base/cbor.js';
-import { sha256 } from '../../base/crypto.js';
-import type { TaiNs } from '../../base/time/types.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import type { TaiNs } from '#base/time/types.js';
 import { firstVersionWith, hasFeature } from '../features.js';
 import { afterClockTransition } from './clock-faults.js';
 import { provingKeyIn, type Amendment, type Doubt, type DoubtPeriod } from './doubt.js';

@@ -1,7 +1,7 @@
 /** The doubts that a node's own reports about its clock cause. */
 
-import type { CborMap, CborValue } from '../../base/cbor.js';
-import { clamp, NS_PER_S, taiNs, type TaiNs } from '../../base/time/types.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
+import { clamp, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { hasRoomFor } from './caps.js';
 import type { Doubt } from './doubt.js';
 import { withDoubts, type Head, type KnownDoubts } from './known-doubts.js';

@@ -3,9 +3,9 @@
  * doubts does not matter. But nobody can report a stolen key any more, so only a record can still show that a token is not backdated.
  */
 
-import type { CborValue } from '../../base/cbor.js';
-import { isMap } from '../../base/cbor-reader.js';
-import { DAY, taiNs, type TaiNs } from '../../base/time/types.js';
+import type { CborValue } from '#base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
+import { DAY, taiNs, type TaiNs } from '#base/time/types.js';
 import { integerOf } from '../log/audit-records.js';
 
 /** How long the service must have ended for everybody. Meanwhile late stops, lists and reports of stolen keys reach the log. */

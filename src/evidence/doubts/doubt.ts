@@ -3,10 +3,10 @@
  * a certificate or a moment is in doubt (docs/reference/formats.md, "Doubts").
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { CborMap } from '../../base/cbor.js';
-import { asText, type CborReader } from '../../base/cbor-reader.js';
-import { taiNs, type TaiInterval, type TaiNs } from '../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { asText, type CborReader } from '#base/cbor-reader.js';
+import { taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 
 /** The names are stored in records and files, so none is renamed or reused. Stops and entries of the register cause no doubt. */
 export const storedCauses = [

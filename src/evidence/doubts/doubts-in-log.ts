@@ -3,11 +3,11 @@
  * same as that state. Earlier records have the same causes, but the state does not know them until an order enters them.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { CborMap } from '../../base/cbor.js';
-import { orNull } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { orNull } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { hasFeature, introducesFeature } from '../features.js';
 import { decodeRecoveryOrder } from '../members/recovery.js';
 import { doubtsAfter, doubtsOfKey } from './causes.js';

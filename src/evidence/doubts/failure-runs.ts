@@ -3,7 +3,7 @@
  * resulting `wrongTime` records; auditors apply it to the log and expect the same ones.
  */
 
-import type { CborMap } from '../../base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
 import { hasFeature } from '../features.js';
 import type { MeasuredError } from './doubt.js';
 import { afterAuditWithLease } from './earlier-versions/lease-runs.js';

@@ -3,11 +3,11 @@
  * list it is fetched apart from the evidence and can be fetched again, so it serves with any receipt or bracket of the device.
  */
 
-import { encode, type CborLimits } from '../../base/cbor.js';
-import { asBytes, decodeMap, orNull, type CborReader } from '../../base/cbor-reader.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
-import { builtinLeapTable, taiFromPosixNs } from '../../base/time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
+import { encode, type CborLimits } from '#base/cbor.js';
+import { asBytes, decodeMap, orNull, type CborReader } from '#base/cbor-reader.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import { toBundleRefusal, type BundleRefusalCode, type BundleTrust } from '../certificate/bundle.js';
 import type { CheckpointLines } from '../log/checkpoint.js';
 import {

@@ -9,7 +9,7 @@
  * Invariant: a file is dropped only for one that continues it, so no further file takes a doubt away without an order.
  */
 
-import { equalBytes, hexOf } from '../../base/bytes.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import type { Closing } from './closing.js';
 import { covers, isWithdrawn, type Doubt } from './doubt.js';
 import type { VerifiedDoubts } from './file.js';

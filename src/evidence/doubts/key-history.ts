@@ -1,10 +1,10 @@
 /** Tracks from the log who used which key: the issuing keys of nodes, and the keys of devices' time-stamping units. */
 
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import type { CborMap } from '../../base/cbor.js';
-import { orNull } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { orNull } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { membershipOrders, type MembershipOrder } from '../members/membership-orders.js';
 import { decodeOrder } from '../orders.js';
 import { readUnitCertificate } from '../time-stamp-token.js';

@@ -13,10 +13,10 @@
  * of the source, but only the holders of the same subscriber.
  */
 
-import { fromHex, hexOf } from '../../base/bytes.js';
-import type { CborMap, CborObject } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
+import { fromHex, hexOf } from '#base/bytes.js';
+import type { CborMap, CborObject } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { sourceOf, type Doubt } from './doubt.js';
 import { instantIn, listOf } from './record-fields.js';
 import type { UnitClock } from './written-times.js';

@@ -1,7 +1,7 @@
 /** The doubts that follow from the records so far, and the operations with which the rules of ./causes.ts change them. */
 
-import type { CborMap } from '../../base/cbor.js';
-import { taiNs } from '../../base/time/types.js';
+import type { CborMap } from '#base/cbor.js';
+import { taiNs } from '#base/time/types.js';
 import { countOf } from './caps.js';
 import type { Doubt } from './doubt.js';
 import type { KeyHolder } from './key-holders.js';

@@ -4,11 +4,11 @@
  * gets, so the hashes in a proof say nothing about other devices, not even whether their lists have changed.
  */
 
-import { bytesOf, concat } from '../../base/bytes.js';
-import { encode, type CborLimits } from '../../base/cbor.js';
-import { asText, decodeMap } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
+import { bytesOf, concat } from '#base/bytes.js';
+import { encode, type CborLimits } from '#base/cbor.js';
+import { asText, decodeMap } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { integerOf, recordOf } from '../log/audit-records.js';
 import { HASH_BYTES, leafHash, nodeHash } from '../log/merkle.js';
 import type { ProvenLeaf } from '../log/receipt.js';

@@ -10,9 +10,9 @@
  *   in doubt (behind)    [──────────────────────────────]
  */
 
-import type { CborMap } from '../../base/cbor.js';
-import { orNull, readMap, type CborReader } from '../../base/cbor-reader.js';
-import { clamp, NS_PER_S } from '../../base/time/types.js';
+import type { CborMap } from '#base/cbor.js';
+import { orNull, readMap, type CborReader } from '#base/cbor-reader.js';
+import { clamp, NS_PER_S } from '#base/time/types.js';
 import { isOpenEnded, OPEN_END, spanning, type DoubtPeriod, type MeasuredError } from './doubt.js';
 import { instantIn, storable } from './record-fields.js';
 

@@ -14,8 +14,8 @@
  *                     [─────────────────────────────────────────────────]        after the pass
  */
 
-import type { CborMap } from '../../base/cbor.js';
-import { clamp } from '../../base/time/types.js';
+import type { CborMap } from '#base/cbor.js';
+import { clamp } from '#base/time/types.js';
 import { hasFeature } from '../features.js';
 import { integerOf, measurementIn, type MeasurementRecord } from '../log/audit-records.js';
 import { OPEN_END } from './doubt.js';

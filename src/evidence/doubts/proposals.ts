@@ -13,7 +13,7 @@
  * invariant, whereas lengthening an earlier proposal would take the yes from a gap of any age.
  */
 
-import { DAY, taiNs } from '../../base/time/types.js';
+import { DAY, taiNs } from '#base/time/types.js';
 import { hasFeature } from '../features.js';
 import { isOfSameClock, MAX_UNDECIDED_EACH, MAX_WITHOUT_ORDER } from './caps.js';
 import { covers, isWithdrawn, OPEN_END, spanning, type Doubt, type DoubtPeriod } from './doubt.js';

@@ -1,8 +1,8 @@
 /** Reads fields of records for the rules about doubts. A malformed field counts as absent, so that the rules never throw. */
 
-import type { CborMap, CborValue } from '../../base/cbor.js';
-import { isMap } from '../../base/cbor-reader.js';
-import { clamp, taiNs, type TaiNs } from '../../base/time/types.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
+import { clamp, taiNs, type TaiNs } from '#base/time/types.js';
 import { integerOf } from '../log/audit-records.js';
 import { OPEN_END } from './doubt.js';
 

@@ -11,9 +11,9 @@
  *                       [───────────────────────────────────────]               after the pass
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { CborMap, CborValue } from '../../base/cbor.js';
-import { MINUTE } from '../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
+import { MINUTE } from '#base/time/types.js';
 import { hasFeature } from '../features.js';
 import { integerOf, measurementIn } from '../log/audit-records.js';
 import { reachOf } from '../moment/audits.js';

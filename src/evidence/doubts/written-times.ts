@@ -10,9 +10,9 @@
  * ./failure-runs.ts turns these findings into doubts.
  */
 
-import type { CborMap } from '../../base/cbor.js';
-import { sha256 } from '../../base/crypto.js';
-import { clamp, DAY, HOUR, NS_PER_S } from '../../base/time/types.js';
+import type { CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { clamp, DAY, HOUR, NS_PER_S } from '#base/time/types.js';
 import type { Genesis } from '../genesis.js';
 import { integerOf, measurementIn } from '../log/audit-records.js';
 import { MAX_WRONG_TIME_LENGTH } from './caps.js';

@@ -9,9 +9,9 @@
  *   period                [──────────────────────────────]
  */
 
-import type { CggttsFile } from '../../base/time/cggtts.js';
-import { isMeanOfSeveral, trackKeyOf } from '../../base/time/common-view.js';
-import { posixOfMjd } from '../../base/time/transfer-text.js';
+import type { CggttsFile } from '#base/time/cggtts.js';
+import { isMeanOfSeveral, trackKeyOf } from '#base/time/common-view.js';
+import { posixOfMjd } from '#base/time/transfer-text.js';
 
 /** Tracks begin every 16 minutes. */
 const EPOCH_SECONDS = 960n;

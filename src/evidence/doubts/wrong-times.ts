@@ -1,8 +1,8 @@
 /** The doubts about the times that a TSA's wrong clock wrote: which part of a period is in force, and which is only proposed. */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { CborMap } from '../../base/cbor.js';
-import { clamp, taiNs } from '../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { clamp, taiNs } from '#base/time/types.js';
 import { hasRoomFor, isOfSameClock, MAX_WRONG_TIME_LENGTH } from './caps.js';
 import {
   covers,

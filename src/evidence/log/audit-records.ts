@@ -3,8 +3,8 @@
  * offline, years later. Other keys are ignored on purpose: records hold more, and later versions may add keys.
  */
 
-import { isMap, orNull } from '../../base/cbor-reader.js';
-import { decode, type CborMap, type CborValue } from '../../base/cbor.js';
+import { isMap, orNull } from '#base/cbor-reader.js';
+import { decode, type CborMap, type CborValue } from '#base/cbor.js';
 import { interlockIn, type InterlockReport } from '../interlock-report.js';
 
 /** The `v` of every record. The meaning of a record can change only together with this version. */

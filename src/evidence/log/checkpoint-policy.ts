@@ -3,7 +3,7 @@
  * receipt can widen it.
  */
 
-import { concat, equalBytes, hexOf } from '../../base/bytes.js';
+import { concat, equalBytes, hexOf } from '#base/bytes.js';
 import {
   ED25519_KEY_BYTES,
   SIGNATURE_TYPE_COSIGNATURE_V1,

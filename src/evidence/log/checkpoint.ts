@@ -8,8 +8,8 @@
  * @see https://c2sp.org/tlog-cosignature
  */
 
-import { fromBase64, toBase64 } from '../../base/base64.js';
-import { bytesOf } from '../../base/bytes.js';
+import { fromBase64, toBase64 } from '#base/base64.js';
+import { bytesOf } from '#base/bytes.js';
 import {
   nodesOf,
   sameMembership,
@@ -17,7 +17,7 @@ import {
   type MembershipLabel,
   type PolicyNode,
 } from './checkpoint-policy.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import { HASH_BYTES } from './merkle.js';
 import { NoteError, parseNote, type Note, type NoteSignature } from './note.js';
 

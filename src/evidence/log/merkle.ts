@@ -3,8 +3,8 @@
  * RFC 9162 §2.1.3.2 and §2.1.4.2. Sizes and positions are integers in 0 … 2^53 − 1; anything else never verifies.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 
 export const HASH_BYTES = 32;
 

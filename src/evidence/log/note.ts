@@ -5,9 +5,9 @@
  * @see https://c2sp.org/signed-note
  */
 
-import { fromBase64, toBase64 } from '../../base/base64.js';
-import { bytesOf, concat, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { fromBase64, toBase64 } from '#base/base64.js';
+import { bytesOf, concat, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 
 export const SIGNATURE_TYPE_ED25519 = 0x01;
 export const SIGNATURE_TYPE_COSIGNATURE_V1 = 0x04;

@@ -7,8 +7,8 @@
  * ../certificate/bundle.ts checks what the leaves and the certificate say.
  */
 
-import { asBytes, decodeMap, orNull, readMap, type CborReader } from '../../base/cbor-reader.js';
-import { CborError, encode, type CborInput, type CborLimits, type CborValue } from '../../base/cbor.js';
+import { asBytes, decodeMap, orNull, readMap, type CborReader } from '#base/cbor-reader.js';
+import { CborError, encode, type CborInput, type CborLimits, type CborValue } from '#base/cbor.js';
 import type { CheckpointPolicy } from './checkpoint-policy.js';
 import {
   verifyCheckpoint,
@@ -16,7 +16,7 @@ import {
   type CheckpointLines,
   type CheckpointReason,
 } from './checkpoint.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import { HASH_BYTES, leafHash, verifyInclusion } from './merkle.js';
 import {
   followMembership,

@@ -4,8 +4,8 @@
  * @see https://c2sp.org/tlog-proof
  */
 
-import { fromBase64, toBase64 } from '../../base/base64.js';
-import { bytesOf, concat } from '../../base/bytes.js';
+import { fromBase64, toBase64 } from '#base/base64.js';
+import { bytesOf, concat } from '#base/bytes.js';
 import { HASH_BYTES } from './merkle.js';
 import { MAX_NOTE_BYTES, NoteError } from './note.js';
 

@@ -3,20 +3,20 @@
  * administrator adds a member; from then on the member is identified by its keys.
  */
 
-import { isAllowed } from '../../base/allow-list.js';
-import { equalBytes } from '../../base/bytes.js';
-import type { SignatureAlgorithm, SignatureVerifier } from '../../base/crypto.js';
-import { DerError } from '../../base/der.js';
+import { isAllowed } from '#base/allow-list.js';
+import { equalBytes } from '#base/bytes.js';
+import type { SignatureAlgorithm, SignatureVerifier } from '#base/crypto.js';
+import { DerError } from '#base/der.js';
 import type { GenesisMember } from '../genesis.js';
 import { isIdentityName } from '../identity.js';
-import { taaOids } from '../../base/oids.js';
+import { taaOids } from '#base/oids.js';
 import {
   CertificateError,
   checkChain,
   keyAlgorithm,
   parseCertificate,
   type Certificate,
-} from '../../base/x509.js';
+} from '#base/x509.js';
 
 export type MemberFacts = Pick<
   GenesisMember,

@@ -6,10 +6,10 @@
  * step may not be settled yet: it then proves only that an administrator ordered it.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { CborError } from '../../base/cbor.js';
+import { equalBytes } from '#base/bytes.js';
+import { CborError } from '#base/cbor.js';
 import type { CheckpointPolicy } from '../log/checkpoint-policy.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import type { Genesis } from '../genesis.js';
 import {
   decodeMembershipSteps,

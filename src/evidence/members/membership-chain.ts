@@ -13,11 +13,11 @@
  * membership without it. docs/reference/formats.md says what remains possible.
  */
 
-import { CborError, encode, type CborObject } from '../../base/cbor.js';
-import { decodeMap, type CborReader } from '../../base/cbor-reader.js';
+import { CborError, encode, type CborObject } from '#base/cbor.js';
+import { decodeMap, type CborReader } from '#base/cbor-reader.js';
 import type { CheckpointPolicy } from '../log/checkpoint-policy.js';
 import { verifyCheckpoint } from '../log/checkpoint.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import type { Genesis } from '../genesis.js';
 import { membershipOrders, type MembershipOrder } from './membership-orders.js';
 import {

@@ -4,8 +4,8 @@
  * holds for orders about people (./person-orders.ts): they say whose orders about members count.
  */
 
-import type { CborObject } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
+import type { CborObject } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
 import type { Member, MemberRole } from './membership.js';
 import { orderFormat, reason, text, type Field, type OrderOf } from '../order-fields.js';
 

@@ -7,15 +7,15 @@
  * node; the voters are at no fewer sites than a published checkpoint must come from.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { encode } from '../../base/cbor.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
 import {
   checkpointPolicy,
   CheckpointPolicyError,
   logOrigin,
   type CheckpointPolicy,
 } from '../log/checkpoint-policy.js';
-import { sha256 } from '../../base/crypto.js';
+import { sha256 } from '#base/crypto.js';
 import type { Genesis, GenesisMember } from '../genesis.js';
 import { formatIdentity, isIdentityName } from '../identity.js';
 import { memberBody, type MembershipOrder } from './membership-orders.js';

@@ -7,9 +7,9 @@
  * an administrator who is not suspended.
  */
 
-import { isAllowed } from '../../base/allow-list.js';
-import { equalBytes } from '../../base/bytes.js';
-import { sha256, type SignatureAlgorithm } from '../../base/crypto.js';
+import { isAllowed } from '#base/allow-list.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256, type SignatureAlgorithm } from '#base/crypto.js';
 import type { Genesis } from '../genesis.js';
 import { isIdentityName, type Role } from '../identity.js';
 import { keyFault } from './member-fault.js';

@@ -8,12 +8,12 @@
  * stored bytes of the order, with a domain separator, so that none can be taken for a checkpoint or a command.
  */
 
-import { NS_PER_S, taiNs, type TaiNs } from '../../base/time/types.js';
-import { bytesOf, concat } from '../../base/bytes.js';
-import { encode } from '../../base/cbor.js';
-import { decodeMap, type CborReader } from '../../base/cbor-reader.js';
+import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
+import { bytesOf, concat } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap, type CborReader } from '#base/cbor-reader.js';
 import { nodesOf, type CheckpointPolicy } from '../log/checkpoint-policy.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import { bytes, orderFormat, reason, text, uint, type OrderOf } from '../order-fields.js';
 import { decodeOrder, encodeOrder, readSignedOrder, type OrderHead, type SignedOrder } from '../orders.js';
 

@@ -10,7 +10,7 @@
  * Invariant: an answer never shows a moment that its own audits disprove. The answer itself stays, because it vouches only for the limit.
  */
 
-import { taiNs, type TaiInterval } from '../../base/time/types.js';
+import { taiNs, type TaiInterval } from '#base/time/types.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 import type { AuditsAround } from './audits.js';

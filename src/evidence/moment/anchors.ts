@@ -6,12 +6,12 @@
  * not sign the file. It changes no answer: it shows since when nobody, not even the TAA, could have rewritten the audits.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { posixSeconds, type PosixSeconds } from '../../base/calendar.js';
-import { encode, type CborLimits } from '../../base/cbor.js';
-import { asBytes, decodeMap, orNull, type CborReader } from '../../base/cbor-reader.js';
-import { tokenDigest } from '../../base/crypto.js';
-import { DAY_S } from '../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { posixSeconds, type PosixSeconds } from '#base/calendar.js';
+import { encode, type CborLimits } from '#base/cbor.js';
+import { asBytes, decodeMap, orNull, type CborReader } from '#base/cbor-reader.js';
+import { tokenDigest } from '#base/crypto.js';
+import { DAY_S } from '#base/time/types.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
 import { readCheckpoint, type Checkpoint } from '../log/checkpoint.js';
 import { inclusionRoot, leafHash } from '../log/merkle.js';

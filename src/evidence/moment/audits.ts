@@ -1,7 +1,7 @@
 /** Selects the audits that answer for a moment, and finds what lies between them. */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { TaiInterval } from '../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { TaiInterval } from '#base/time/types.js';
 import type { MeasurementRecord } from '../log/audit-records.js';
 import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 

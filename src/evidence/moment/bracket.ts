@@ -6,8 +6,8 @@
  * This file is about the format; ./index.ts judges what is in it.
  */
 
-import { encode, type CborLimits, type CborObject } from '../../base/cbor.js';
-import { asBytes, decodeMap, type CborReader } from '../../base/cbor-reader.js';
+import { encode, type CborLimits, type CborObject } from '#base/cbor.js';
+import { asBytes, decodeMap, type CborReader } from '#base/cbor-reader.js';
 import { MAX_DOUBTS_FILE_BYTES } from '../doubts/file.js';
 import { readSteps, stepBody, type MembershipStep } from '../members/membership-chain.js';
 import { MAX_NOTE_BYTES } from '../log/note.js';

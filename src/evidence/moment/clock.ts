@@ -16,8 +16,8 @@
  *   vouched      [ bracket ][── no ───────────][ bracket ][ lease ][── no ──────────
  */
 
-import type { TaiInterval } from '../../base/time/types.js';
-import { equalBytes } from '../../base/bytes.js';
+import type { TaiInterval } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
 import {
   endsInLapse,
   failureBetween,

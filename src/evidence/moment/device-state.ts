@@ -3,10 +3,10 @@
  * on, each change is a numbered record, so a gap in the numbers shows that the evidence leaves one out.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { CborMap } from '../../base/cbor.js';
-import { isMap } from '../../base/cbor-reader.js';
-import type { TaiInterval } from '../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
+import type { TaiInterval } from '#base/time/types.js';
 import { integerOf, readDeviceHistory, type RecordedDeviceHistory } from '../log/audit-records.js';
 import { recordingKeysIn } from '../token-lists.js';
 

@@ -1,8 +1,8 @@
 /** Judges a moment from the verified evidence of one device. */
 
-import { equalBytes } from '../../base/bytes.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
-import { taiNs, type TaiInterval } from '../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import { taiNs, type TaiInterval } from '#base/time/types.js';
 import {
   clockAnswer,
   conclude,

@@ -23,9 +23,9 @@ import {
   type DeviceStateRecord,
   type StopAcknowledgement,
 } from './device-state.js';
-import { equalBytes } from '../../base/bytes.js';
-import type { CborMap, CborValue } from '../../base/cbor.js';
-import { orNull } from '../../base/cbor-reader.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
+import { orNull } from '#base/cbor-reader.js';
 import {
   toBundleRefusal,
   verifyCertificateBundle,
@@ -33,14 +33,14 @@ import {
   type BundleTrust,
   type VerifiedBundle,
 } from '../certificate/bundle.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import { isSignedByOneOf } from '../device-statements.js';
 import type { InterlockReport } from '../interlock-report.js';
 import type { RecoveredBoundary } from '../members/membership-chain.js';
 import { decodeReceipt, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
 import { readRestriction, readRestrictionNumber, type Restriction } from './restriction.js';
-import { taiFromDate } from '../../base/time/leap-table.js';
-import type { TaiInterval, TaiNs } from '../../base/time/types.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import type { TaiInterval, TaiNs } from '#base/time/types.js';
 import type { CheckpointLines } from '../log/checkpoint.js';
 import type { SaltedUnits } from './units.js';
 

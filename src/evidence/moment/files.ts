@@ -1,6 +1,6 @@
 /** Looks into the files about a moment without verifying them: which kind each is, and which device it is about. */
 
-import { orNull } from '../../base/cbor-reader.js';
+import { orNull } from '#base/cbor-reader.js';
 import { decodeDoubtsFile } from '../doubts/file.js';
 import { decodeDoubtList } from '../doubts/lists.js';
 import { recordOf } from '../log/audit-records.js';

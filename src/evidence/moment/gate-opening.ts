@@ -9,7 +9,7 @@
  * Invariant: the evidence must prove that nothing permitted the earlier part. Leaving out a record therefore never shortens a moment.
  */
 
-import { taiNs, type TaiInterval, type TaiNs } from '../../base/time/types.js';
+import { taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { auditsAround, failureBetween, isUnbroken, passesBetween } from './audits.js';
 import type { Evidence, PassedAudit } from './evidence.js';
 

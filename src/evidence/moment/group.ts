@@ -10,7 +10,7 @@
  *   basis            [─ gate ─][── hostClock ──][─── gate ──]
  */
 
-import { taiNs, type TaiInterval } from '../../base/time/types.js';
+import { taiNs, type TaiInterval } from '#base/time/types.js';
 import { coveredAnswer, missingByDoubts, type Answer, type Missing } from '../answer/answer.js';
 import { auditsAround, isUnbroken, passesBetween } from './audits.js';
 import { weakestBasis, wrongClockBeside, type Basis } from './basis.js';

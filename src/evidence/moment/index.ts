@@ -9,8 +9,8 @@
  * A yes and a no must both hold for the whole moment, which for a token is as wide as its accuracy.
  */
 
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
-import type { TaiInterval } from '../../base/time/types.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import type { TaiInterval } from '#base/time/types.js';
 import type { Answer, Judged } from '../answer/answer.js';
 import { knownDoubts, newestDoubts, type DoubtSources, type OtherDeviceRefusal } from '../answer/findings.js';
 import { isLeapSecondRefuted, taiOf, utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';

@@ -10,7 +10,7 @@
  * that is provisional in the same way.
  */
 
-import type { TaiInterval } from '../../base/time/types.js';
+import type { TaiInterval } from '#base/time/types.js';
 import {
   beginningOf,
   failureBetween,

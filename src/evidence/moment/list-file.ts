@@ -3,13 +3,13 @@
  * its own, because older verifiers would refuse a bracket with such a record. ./recording.ts judges what is in it.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { posixLabel } from '../../base/calendar.js';
-import { encode } from '../../base/cbor.js';
-import { decodeMap } from '../../base/cbor-reader.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
-import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '../../base/time/leap-table.js';
-import { HOUR, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap } from '#base/cbor-reader.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '#base/time/leap-table.js';
+import { HOUR, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { toBundleRefusal, type BundleRefusal, type BundleTrust } from '../certificate/bundle.js';
 import { recordOf } from '../log/audit-records.js';
 import { HASH_BYTES } from '../log/merkle.js';

@@ -16,7 +16,7 @@
  * records, because every record that shows the unit as registered says so. Absence cannot be proven, so a missing record is never a no.
  */
 
-import { MINUTE, taiNs, type TaiInterval, type TaiNs } from '../../base/time/types.js';
+import { MINUTE, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { doubtsAboutList, type Doubt } from '../doubts/doubt.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
 import { countsFor, includesHash, isConfirmedList } from '../token-lists.js';

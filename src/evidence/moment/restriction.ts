@@ -3,10 +3,10 @@
  * or a wrong signer that was recorded late is numbered among them, so that evidence cannot leave it out.
  */
 
-import { NS_PER_S } from '../../base/time/types.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { integerOf, recordOf } from '../log/audit-records.js';
-import { isMap } from '../../base/cbor-reader.js';
-import type { CborMap } from '../../base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
+import type { CborMap } from '#base/cbor.js';
 
 /**
  * A stop that a node carried out without being able to record it is recorded at most a day after its order expired, and an order is valid

@@ -7,7 +7,7 @@
  *   served           [───────────]         [─────────────────────────────────────────────────]
  */
 
-import type { TaiInterval } from '../../base/time/types.js';
+import type { TaiInterval } from '#base/time/types.js';
 import { reachOf, type AuditsAround } from './audits.js';
 import type { Evidence } from './evidence.js';
 import type { IssuingAnswer } from './issuing.js';

@@ -1,8 +1,8 @@
 /** Decides whether a registered time-stamping unit of the audited device signed a time-stamp token. */
 
-import type { SignatureVerifier } from '../../base/crypto.js';
-import { builtinLeapTable, posixNsFromTai } from '../../base/time/leap-table.js';
-import { NS_PER_S, taiNs } from '../../base/time/types.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
 import {
   carriedCertificates,
   checkSignature,

@@ -3,8 +3,8 @@
  * its own, because older verifiers would refuse a bracket with them. Most moments need none.
  */
 
-import { encode, type CborLimits } from '../../base/cbor.js';
-import { decodeMap } from '../../base/cbor-reader.js';
+import { encode, type CborLimits } from '#base/cbor.js';
+import { decodeMap } from '#base/cbor-reader.js';
 import { excerptBody, readExcerpt, readSaltedUnits, type LogExcerpt } from './bracket.js';
 import type { SaltedUnits } from './units.js';
 

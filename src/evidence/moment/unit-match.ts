@@ -3,8 +3,8 @@
  * is its key, so a certificate that was renewed for the same key is the same unit. It counts while a registered certificate of it is valid.
  */
 
-import type { PosixSeconds } from '../../base/calendar.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import { isNamed, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
 import { isStampSignedBy } from '../token/response.js';
 

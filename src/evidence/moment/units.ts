@@ -3,10 +3,10 @@
  * name the TSA. Records hold only SHA-256(salt ‖ body).
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { encode } from '../../base/cbor.js';
-import { asBytes, decodeMap, parse } from '../../base/cbor-reader.js';
-import { saltedHash } from '../../base/salted-hash.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { asBytes, decodeMap, parse } from '#base/cbor-reader.js';
+import { saltedHash } from '#base/salted-hash.js';
 import { readUnitCertificate, type UnitCertificate } from '../time-stamp-token.js';
 
 /** Maximum units of one device at a time: those in use, those about to be, and a few that have expired. */

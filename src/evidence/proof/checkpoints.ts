@@ -1,6 +1,6 @@
 /** Finds the checkpoints in files of evidence. Only `isSignedCheckpoint` verifies anything. */
 
-import { orNull } from '../../base/cbor-reader.js';
+import { orNull } from '#base/cbor-reader.js';
 import { decodeEvidenceFile } from '../coverage/file.js';
 import { decodeDoubtsFile } from '../doubts/file.js';
 import { kindOfEvidence } from '../file-kinds.js';

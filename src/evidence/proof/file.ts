@@ -3,10 +3,10 @@
  * verified as if it were given alone. It has no place for a genesis, because evidence must not choose whom its reader trusts.
  */
 
-import { fromHex, hexOf } from '../../base/bytes.js';
-import { encode } from '../../base/cbor.js';
-import { asBytes, asUint, decodeMap } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
+import { fromHex, hexOf } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { asBytes, asUint, decodeMap } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
 import { HASH_BYTES } from '../log/merkle.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
 

@@ -1,7 +1,7 @@
 /** Chooses what a proof file keeps of the list files. */
 
-import { hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { anchorsInNote } from '../log/anchor-lines.js';
 import { encodeTokenListsFile, isSearchFor, type VerifiedTokenLists } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';

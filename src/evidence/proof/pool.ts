@@ -13,11 +13,11 @@
  *   decides        the statement, if there is one        the bracket; the statement if the bracket shows nothing about this token
  */
 
-import { hexOf } from '../../base/bytes.js';
-import { orNull } from '../../base/cbor-reader.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
-import { cachingVerifier } from '../../base/signature-cache.js';
-import type { TaiNs } from '../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { orNull } from '#base/cbor-reader.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import { cachingVerifier } from '#base/signature-cache.js';
+import type { TaiNs } from '#base/time/types.js';
 import { accuracyDisproved } from '../answer/basis-messages.js';
 import { OutsideDateDemand } from '../answer/outside-date.js';
 import { refusalReason } from '../answer/refusal-messages.js';

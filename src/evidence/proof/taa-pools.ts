@@ -3,11 +3,11 @@
  * decides nothing, because a successor may bear the same name. A proof file may hold parts of several TAAs, and each pool gets its own.
  */
 
-import { hexOf } from '../../base/bytes.js';
-import { orNull } from '../../base/cbor-reader.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
-import { cachingVerifier } from '../../base/signature-cache.js';
-import type { TaiNs } from '../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { orNull } from '#base/cbor-reader.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { cachingVerifier } from '#base/signature-cache.js';
+import type { TaiNs } from '#base/time/types.js';
 import { combineAnswers, keyAtStake } from '../answer/several-taas.js';
 import type { TaaName, TokenVerdict } from '../answer/token-verdict.js';
 import { trustOfGenesis } from '../certificate/bundle.js';

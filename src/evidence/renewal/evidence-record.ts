@@ -6,20 +6,10 @@
  * chain, and needs only its tokens. A *hash-tree renewal* begins a new chain, which hashes the data objects and all earlier chains again.
  */
 
-import { concat, equalBytes } from '../../base/bytes.js';
-import { recordDigest, type ForeignHash, type TokenHash } from '../../base/crypto.js';
-import {
-  context,
-  DerError,
-  DerReader,
-  encode,
-  integer,
-  octetString,
-  oid,
-  sequence,
-  Tag,
-} from '../../base/der.js';
-import { oids } from '../../base/oids.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import { recordDigest, type ForeignHash, type TokenHash } from '#base/crypto.js';
+import { context, DerError, DerReader, encode, integer, octetString, oid, sequence, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
 import { foreignHashIds, hashNameOf } from '../token/algorithms.js';
 import { listOf, readOutsideToken, refusal, type OutsideToken, type Refusal } from './outside-token.js';
 import { compareBytes, toDer } from './to-der.js';

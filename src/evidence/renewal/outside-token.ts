@@ -3,11 +3,11 @@
  * choose their own algorithms and certificate profiles, which src/base/x509.ts would refuse. Revocation is not checked.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
-import type { TokenHash } from '../../base/crypto.js';
-import { context, DerError, DerReader, Tag } from '../../base/der.js';
-import { oids } from '../../base/oids.js';
+import { equalBytes } from '#base/bytes.js';
+import { posixLabel, type PosixSeconds } from '#base/calendar.js';
+import type { TokenHash } from '#base/crypto.js';
+import { context, DerError, DerReader, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
 import {
   checkSignature,
   isTokenOf,

@@ -3,9 +3,9 @@
  * verifiers compute the same hashes only from this form.
  */
 
-import { berElementAt, MAX_BER_DEPTH } from '../../base/ber.js';
-import { concat } from '../../base/bytes.js';
-import { DerError, DerReader, encode, Tag } from '../../base/der.js';
+import { berElementAt, MAX_BER_DEPTH } from '#base/ber.js';
+import { concat } from '#base/bytes.js';
+import { DerError, DerReader, encode, Tag } from '#base/der.js';
 
 const CONSTRUCTED = 0x20;
 

@@ -1,9 +1,9 @@
 /** Verifies an evidence record (RFC 4998 §5.3), and computes when it has to be renewed. */
 
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import type { PosixSeconds } from '../../base/calendar.js';
-import { recordDigest } from '../../base/crypto.js';
-import { DAY_S } from '../../base/time/types.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { recordDigest } from '#base/crypto.js';
+import { DAY_S } from '#base/time/types.js';
 import {
   isTreeStamped,
   leafHasher,

@@ -1,11 +1,11 @@
 /** The algorithms whose signatures are judged in foreign time-stamp tokens, and display names for the others. */
 
-import { berReader, intoBer } from '../../base/ber.js';
-import { equalBytes } from '../../base/bytes.js';
-import { isTokenSigned, type ForeignHash, type TokenHash } from '../../base/crypto.js';
-import { bitString, context, DerError, derNull, DerReader, oid, sequence, Tag } from '../../base/der.js';
-import { isMlDsaKey, isMlDsaSigned, type MlDsaName } from '../../base/ml-dsa.js';
-import { oids } from '../../base/oids.js';
+import { berReader, intoBer } from '#base/ber.js';
+import { equalBytes } from '#base/bytes.js';
+import { isTokenSigned, type ForeignHash, type TokenHash } from '#base/crypto.js';
+import { bitString, context, DerError, derNull, DerReader, oid, sequence, Tag } from '#base/der.js';
+import { isMlDsaKey, isMlDsaSigned, type MlDsaName } from '#base/ml-dsa.js';
+import { oids } from '#base/oids.js';
 
 /** How a signature is verified. */
 export interface SignatureScheme {

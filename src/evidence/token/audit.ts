@@ -6,10 +6,10 @@
  * cannot invent a token, reuse one, or fetch one long in advance. It can still misstate when it sent the request.
  */
 
-import { NS_PER_S } from '../../base/time/types.js';
-import { bytesOf, concat, hexOf } from '../../base/bytes.js';
-import { encode } from '../../base/cbor.js';
-import { tokenDigest, type SignatureVerifier, type TokenHash } from '../../base/crypto.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { bytesOf, concat, hexOf } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { tokenDigest, type SignatureVerifier, type TokenHash } from '#base/crypto.js';
 import type { TimeStampRequest } from './request.js';
 import { acceptedHash, answersRequest, isStampSignedBy, readStamp, type Stamp } from './response.js';
 

@@ -1,9 +1,9 @@
 /** Extracts the time-stamp token from a file in any common encoding, or reports what the file is instead. */
 
-import { fromBase64 } from '../../base/base64.js';
-import { berElementAt, berReader, intoBer } from '../../base/ber.js';
-import { context, DerError, oid, Tag, type DerReader } from '../../base/der.js';
-import { oids, taaOids } from '../../base/oids.js';
+import { fromBase64 } from '#base/base64.js';
+import { berElementAt, berReader, intoBer } from '#base/ber.js';
+import { context, DerError, oid, Tag, type DerReader } from '#base/der.js';
+import { oids, taaOids } from '#base/oids.js';
 import { damaged, rejection, tokenFaults, type TokenFault } from './faults.js';
 
 /** Tokens have a few kilobytes; with the revocation lists that signing tools add, some have megabytes. */

@@ -1,6 +1,6 @@
 /** Why a file is not read as a time-stamp token. Each text is one clause, to be placed in a sentence. */
 
-import { safeText } from '../../base/safe-text.js';
+import { safeText } from '#base/safe-text.js';
 
 export interface TokenFault {
   /** `altered` only if a digest is wrong. An unreadable file is no evidence either way. */

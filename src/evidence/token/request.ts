@@ -1,8 +1,8 @@
 /** Encodes a time-stamp request (RFC 3161 §2.4.1). */
 
-import type { TokenHash } from '../../base/crypto.js';
-import { boolean, derNull, integer, octetString, oid, sequence } from '../../base/der.js';
-import { oids } from '../../base/oids.js';
+import type { TokenHash } from '#base/crypto.js';
+import { boolean, derNull, integer, octetString, oid, sequence } from '#base/der.js';
+import { oids } from '#base/oids.js';
 
 export interface TimeStampRequest {
   /** The function that made `digest`; SHA-256 by default. */

@@ -3,11 +3,11 @@
  * `isStampSignedBy`, so what they accept may change only with a new version, and they use no leap-second table.
  */
 
-import { berReader, intoBer } from '../../base/ber.js';
-import { equalBytes } from '../../base/bytes.js';
-import type { SignatureVerifier, TokenHash } from '../../base/crypto.js';
-import { context, explicit, sequence, Tag } from '../../base/der.js';
-import { oids } from '../../base/oids.js';
+import { berReader, intoBer } from '#base/ber.js';
+import { equalBytes } from '#base/bytes.js';
+import type { SignatureVerifier, TokenHash } from '#base/crypto.js';
+import { context, explicit, sequence, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
 import { hasFeature } from '../features.js';
 import { readSigner, type TimeStampToken } from '../time-stamp-token.js';
 import { isSignedWith, tokenHashes } from './algorithms.js';

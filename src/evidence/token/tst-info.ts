@@ -3,11 +3,11 @@
  * so what it accepts may change only with a new version, and it uses no leap-second table.
  */
 
-import { sharingBerReader } from '../../base/ber.js';
-import { hexOf } from '../../base/bytes.js';
-import { context, DerError, Tag, type DerElement } from '../../base/der.js';
-import { DAY_S, NS_PER_MS, NS_PER_S } from '../../base/time/types.js';
-import { civilFromDays, daysFromCivil } from '../../base/time/utc-label.js';
+import { sharingBerReader } from '#base/ber.js';
+import { hexOf } from '#base/bytes.js';
+import { context, DerError, Tag, type DerElement } from '#base/der.js';
+import { DAY_S, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import { civilFromDays, daysFromCivil } from '#base/time/utc-label.js';
 
 export interface TstInfo {
   /** The imprint: the contents of its AlgorithmIdentifier as the TSA wrote them, the OID in those, and the hash value. */

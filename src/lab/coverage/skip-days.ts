@@ -1,10 +1,10 @@
 /** Switches the laboratory off until today's tokens can be covered. The nodes then derive the statements by their own schedule. */
 
-import { recordsOfType } from '../../operations/auditor/coverage/records.js';
-import type { Narration } from '../../console/view/lab/api.js';
-import { LogReader } from '../../operations/cluster-client/log-reader.js';
-import { HOUR, taiNs } from '../../base/time/types.js';
-import { dayOf, dueAt, formatDay, MAX_MOMENT } from '../../evidence/coverage/statement.js';
+import { recordsOfType } from '#operations/auditor/coverage/records.js';
+import type { Narration } from '#console/view/lab/api.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { HOUR, taiNs } from '#base/time/types.js';
+import { dayOf, dueAt, formatDay, MAX_MOMENT } from '#evidence/coverage/statement.js';
 import type { Laboratory } from '../laboratory.js';
 import { certificateSince, recordsIn } from '../observation.js';
 import { SAMPLE_PDF } from '../rfc3161/sample-pdf.js';

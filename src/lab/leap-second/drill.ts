@@ -3,18 +3,18 @@
  * in a temporary directory. The operator's cluster gets only the register entry.
  */
 
-import { DirectoryAuditor } from '../../operations/auditor/offline/auditor.js';
-import { withScratch } from '../../operations/auditor/offline/scratch.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { packageVersion } from '../../platform/program/version.js';
+import { DirectoryAuditor } from '#operations/auditor/offline/auditor.js';
+import { withScratch } from '#operations/auditor/offline/scratch.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { packageVersion } from '#platform/program/version.js';
 import type { LabCluster } from '../lab-cluster.js';
 import { Laboratory } from '../laboratory.js';
 import { passLeapSecond } from './index.js';
 import { narrateLeapSecond } from '../narration.js';
 import { joinMessages, type LabMessage } from '../messages.js';
-import { verifyGenesis } from '../../evidence/genesis.js';
-import type { ClusterAccess } from '../../operations/cluster-client/connection.js';
-import { drillFailed, type Drill, type DrillContext } from '../../operations/procedures/drills/entry.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { drillFailed, type Drill, type DrillContext } from '#operations/procedures/drills/entry.js';
 
 export async function leapSecondDrill({ connection }: ClusterAccess, withinMs: number): Promise<Drill> {
   const { nodes } = (await connection.call('GetStatus', {})).value;

@@ -3,11 +3,11 @@
  * reference announces the second and inserts it. No node is told anything else. Only the days until the end of the month are skipped.
  */
 
-import { LogReader } from '../../operations/cluster-client/log-reader.js';
-import type { LeapEntry, LeapTable } from '../../base/time/leap-table.js';
-import { NS_PER_S, taiNs } from '../../base/time/types.js';
-import { formatUtc } from '../../base/time/utc-label.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import type { LeapEntry, LeapTable } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { withNextLeap } from '../lab-time.js';
 import type { Laboratory } from '../laboratory.js';
 import { isInserted, type LeapPassage } from './passage.js';
@@ -28,7 +28,7 @@ import {
   waitForArrival,
   type SkipMonitor,
 } from '../skipped-time/time-skip.js';
-import { recordAs } from '../../state-machine/records/index.js';
+import { recordAs } from '#state-machine/records/index.js';
 
 /** How many seconds before the leap second each attempt skips to. If a busy machine misses one, the next month gets a longer lead. */
 const LEADS_S = [15n, 45n, 135n] as const;

@@ -1,7 +1,7 @@
 /** The observations made during a laboratory's leap second, and pure checks that it was handled correctly. */
 
-import { taiMinusUtcAt, type LeapEntry, type LeapTable } from '../../base/time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
+import { taiMinusUtcAt, type LeapEntry, type LeapTable } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import {
   answeringNodes,
   answerOf,

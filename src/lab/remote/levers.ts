@@ -1,8 +1,8 @@
 /** Waits for a laboratory in another process, and pulls its levers through the same routes as its page in the console. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { TOKEN_HEADER, type Failure, type FlatJson, type Route } from '../../console/view/api.js';
-import { labState, useControl, type LabControl, type Narration } from '../../console/view/lab/api.js';
+import { TOKEN_HEADER, type Failure, type FlatJson, type Route } from '#console/view/api.js';
+import { labState, useControl, type LabControl, type Narration } from '#console/view/lab/api.js';
 import { readConsoleAddress } from './settings.js';
 
 const POLL_INTERVAL_MS = 250;

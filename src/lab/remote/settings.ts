@@ -2,7 +2,7 @@
 
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomically } from '../../platform/files/atomic-file.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { Laboratory } from '../laboratory.js';
 
 export const settingsFile = (directory: string): string => join(directory, 'lab-settings.json');

@@ -1,8 +1,8 @@
 /** Answers one RFC 3161 request with a token, or with the reason for its rejection. It reads no clock and opens no socket. */
 
 import { randomBytes, sign } from 'node:crypto';
-import { hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import {
   DerError,
   DerReader,
@@ -15,9 +15,9 @@ import {
   sequence,
   setOf,
   utf8String,
-} from '../../base/der.js';
-import { oids, taaOids } from '../../base/oids.js';
-import { readUnitCertificate } from '../../evidence/time-stamp-token.js';
+} from '#base/der.js';
+import { oids, taaOids } from '#base/oids.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import { encodeGenTime, signToken } from './token.js';
 import type { TimeStampingUnit } from './unit.js';
 

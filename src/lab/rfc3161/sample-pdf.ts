@@ -1,9 +1,9 @@
 /** A one-page invoice with a document time-stamp (ISO 32000-2 §12.8.5). It is not compressed, so a visitor can change its amount in an editor. */
 
-import { bytesOf, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { encodeTimeStampRequest } from '../../evidence/token/request.js';
-import { readTimeStampResponse } from '../../evidence/token/response.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import { readTimeStampResponse } from '#evidence/token/response.js';
 
 /** Its name in the laboratory's directory. */
 export const SAMPLE_PDF = 'sample-invoice.pdf';

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { readWall } from '../../clock/monotonic.js';
+import { readWall } from '#clock/monotonic.js';
 import { answerTimeStampRequest, type TokenProfile } from './responder.js';
 import { createUnit, type TimeStampingUnit } from './unit.js';
 

@@ -1,7 +1,7 @@
 /** Encodes and signs time-stamp tokens: a TSTInfo (RFC 3161) inside CMS SignedData (RFC 5652). */
 
 import { createHash } from 'node:crypto';
-import { bytesOf } from '../../base/bytes.js';
+import { bytesOf } from '#base/bytes.js';
 import {
   Tag,
   context,
@@ -13,9 +13,9 @@ import {
   retag,
   sequence,
   setOf,
-} from '../../base/der.js';
-import { oids } from '../../base/oids.js';
-import { NS_PER_MS, NS_PER_S } from '../../base/time/types.js';
+} from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 
 export interface TokenSigning {
   readonly hash: { readonly name: string; readonly oid: string };

@@ -1,15 +1,11 @@
 /** The key and certificate with which the laboratory's TSA signs, under a root of their own that nobody else trusts. */
 
 import type { KeyObject } from 'node:crypto';
-import { oids } from '../../base/oids.js';
-import { createRoot, type Validity } from '../../platform/pki/ca.js';
-import {
-  assembleSigned,
-  certificateToBeSigned,
-  encodeName,
-} from '../../platform/pki/certificate-encoding.js';
-import { generateKey, softwareSigner, spkiOf } from '../../platform/pki/signer.js';
-import { DAY_S } from '../../base/time/types.js';
+import { oids } from '#base/oids.js';
+import { createRoot, type Validity } from '#platform/pki/ca.js';
+import { assembleSigned, certificateToBeSigned, encodeName } from '#platform/pki/certificate-encoding.js';
+import { generateKey, softwareSigner, spkiOf } from '#platform/pki/signer.js';
+import { DAY_S } from '#base/time/types.js';
 
 export interface TimeStampingUnit {
   /** DER certificate of the root: the `-CAfile` of `openssl ts -verify`. */

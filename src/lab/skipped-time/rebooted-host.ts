@@ -2,8 +2,8 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ContinuityMemory } from '../../clock/core/continuity/continuity.js';
-import { loadMemory, memoryText, readOscillatorIdentity } from '../../clock/memory-file.js';
+import type { ContinuityMemory } from '#clock/core/continuity/continuity.js';
+import { loadMemory, memoryText, readOscillatorIdentity } from '#clock/memory-file.js';
 
 /** Makes the host of a stopped node look rebooted. Otherwise the node's oscillator would prove how little time has passed. */
 export function rebootHost(dataDirectory: string, more: Partial<ContinuityMemory> = {}): void {

@@ -1,9 +1,9 @@
 /** The steps that the leap second and the end of a month have in common: both skip days of a running laboratory. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { detailsOf } from '../../operations/operator/submit-order.js';
-import { leapListOf, type LeapTable } from '../../base/time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
+import { detailsOf } from '#operations/operator/submit-order.js';
+import { leapListOf, type LeapTable } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import type { Laboratory } from '../laboratory.js';
 import { listOf, type LabMessage } from '../messages.js';
 import { allRunning, heldClocks, type LabObservation } from '../observation.js';

@@ -8,8 +8,8 @@
  * Everything follows from the replicated state, so a round survives a restart and a change of the node in turn.
  */
 
-import type { AnchorService } from '../../state-machine/anchors.js';
-import { DAY, HOUR } from '../../base/time/types.js';
+import type { AnchorService } from '#state-machine/anchors.js';
+import { DAY, HOUR } from '#base/time/types.js';
 
 /** Each divides the next, so that a slower service stays in the rounds of a faster one. The first is the default. */
 export const ANCHOR_PACES_H = [6, 12, 24] as const;

@@ -4,20 +4,15 @@
  * ./anchor-schedule.ts says which services are asked.
  */
 
-import { anchorRequest, MAX_ANCHOR_RESPONSE } from '../../state-machine/anchors.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
-import { safeText } from '../../base/safe-text.js';
-import { isServing } from '../../clock/core/peer-relation.js';
-import { durNs, HOUR, MINUTE, NS_PER_S, type ClockReading } from '../../base/time/types.js';
-import { decodeUnits } from '../../evidence/moment/units.js';
-import { readUnitCertificate } from '../../evidence/time-stamp-token.js';
-import { encodeTimeStampRequest } from '../../evidence/token/request.js';
-import {
-  isStampSignedBy,
-  readStamp,
-  readTimeStampResponse,
-  type Stamp,
-} from '../../evidence/token/response.js';
+import { anchorRequest, MAX_ANCHOR_RESPONSE } from '#state-machine/anchors.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { safeText } from '#base/safe-text.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { durNs, HOUR, MINUTE, NS_PER_S, type ClockReading } from '#base/time/types.js';
+import { decodeUnits } from '#evidence/moment/units.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import { isStampSignedBy, readStamp, readTimeStampResponse, type Stamp } from '#evidence/token/response.js';
 import {
   ANCHOR_PACES_H,
   isDue,

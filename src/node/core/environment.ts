@@ -5,14 +5,14 @@
  * Nothing here returns a promise: callbacks let the environment control the order of events, so that a seed determines the whole run.
  */
 
-import type { LedgerStore, WitnessStore } from '../../audit/storage.js';
-import type { ClockRelease } from '../../state-machine/model.js';
-import type { RaftLogStore } from '../../raft/storage.js';
-import type { PeerNetwork } from '../../platform/wire/peer-network.js';
-import { durNs, NS_PER_MS, type ClockReading, type MonoNs, type Timers } from '../../base/time/types.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import type { LedgerStore, WitnessStore } from '#audit/storage.js';
+import type { ClockRelease } from '#state-machine/model.js';
+import type { RaftLogStore } from '#raft/storage.js';
+import type { PeerNetwork } from '#platform/wire/peer-network.js';
+import { durNs, NS_PER_MS, type ClockReading, type MonoNs, type Timers } from '#base/time/types.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import type { TsaTransport } from './token-audits/transport.js';
-import type { DocumentPiece } from '../../platform/wire/node-types.js';
+import type { DocumentPiece } from '#platform/wire/node-types.js';
 
 /** The interval of the periodic tasks, which run even when no message arrives: clock gossip, cosigning, snapshots, issuance. */
 export const TICK = durNs(100n * NS_PER_MS);

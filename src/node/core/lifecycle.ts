@@ -3,10 +3,10 @@
  * snapshot is installed or a damaged log has been repaired; the last one ends with the process.
  */
 
-import { decodeKeptSnapshot } from '../../audit/kept-snapshot.js';
-import type { LedgerOrigin } from '../../audit/storage.js';
-import type { StateMachine } from '../../state-machine/api.js';
-import { restoreStateMachine } from '../../state-machine/state-machine.js';
+import { decodeKeptSnapshot } from '#audit/kept-snapshot.js';
+import type { LedgerOrigin } from '#audit/storage.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
 import { INSTALLING, SHUTTING_DOWN, SUSPECT } from './health/condition.js';
 import { TICK, type SuspectLog } from './environment.js';
 import type { LogRepairDeps } from './catch-up/log-repair.js';

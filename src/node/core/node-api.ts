@@ -1,15 +1,15 @@
 /** The interface between src/node/core and its host, real or simulated: the options of a node, and the hooks that observe it. */
 
-import type { TreeHead } from '../../audit/types.js';
-import type { StateMachineEvent } from '../../state-machine/api.js';
-import type { StatementCodec } from '../../state-machine/audits/statements.js';
-import type { RaftLimits, TimingProfile } from '../../raft/driver-api.js';
-import type { Entry } from '../../raft/types.js';
-import type { LeapTable } from '../../base/time/leap-table.js';
-import type { DurNs } from '../../base/time/types.js';
-import type { Genesis } from '../../evidence/genesis.js';
+import type { TreeHead } from '#audit/types.js';
+import type { StateMachineEvent } from '#state-machine/api.js';
+import type { StatementCodec } from '#state-machine/audits/statements.js';
+import type { RaftLimits, TimingProfile } from '#raft/driver-api.js';
+import type { Entry } from '#raft/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { DurNs } from '#base/time/types.js';
+import type { Genesis } from '#evidence/genesis.js';
 import type { Environment } from './environment.js';
-import type { AuditSummary } from '../../state-machine/audits/summary.js';
+import type { AuditSummary } from '#state-machine/audits/summary.js';
 
 /** Hooks that observe a node. The simulator checks its invariants here, and tests that reintroduce a bug replace a component. */
 export interface NodeCoreHooks {

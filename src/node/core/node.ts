@@ -7,12 +7,12 @@
  *       └──commands── node commands (measurements, clock, sessions), signed orders of people
  */
 
-import type { Ledger } from '../../audit/ledger.js';
-import type { StateMachine } from '../../state-machine/api.js';
-import type { Raft } from '../../raft/driver-api.js';
-import { nodeId } from '../../raft/types.js';
-import { memberOf, votersOf } from '../../evidence/members/membership.js';
-import type { Refusal, SessionResponse } from '../../platform/wire/messages.js';
+import type { Ledger } from '#audit/ledger.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { Raft } from '#raft/driver-api.js';
+import { nodeId } from '#raft/types.js';
+import { memberOf, votersOf } from '#evidence/members/membership.js';
+import type { Refusal, SessionResponse } from '#platform/wire/messages.js';
 import type { DocumentStore, Environment } from './environment.js';
 import { DocumentReplicator } from './catch-up/documents.js';
 import { admissionRefusal, type AdmittedCaller } from './sessions/admission.js';
@@ -48,7 +48,7 @@ import { OwnEvents } from './own-events.js';
 
 export type { NodeCoreHooks, NodeCoreOptions, Observer, SessionCaller } from './node-api.js';
 import { wouldPassForFresh } from './token-audits/late-failure.js';
-import type { SignedCommandSubmission, SessionPeer, ReportedStop } from '../../platform/wire/node-types.js';
+import type { SignedCommandSubmission, SessionPeer, ReportedStop } from '#platform/wire/node-types.js';
 
 export class NodeCore {
   readonly options: NodeCoreOptions;

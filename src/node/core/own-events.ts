@@ -3,10 +3,10 @@
  * start have been handled by the previous process.
  */
 
-import type { StateMachine, StateMachineEvent } from '../../state-machine/api.js';
-import { SUPPORTED_VERSION } from '../../state-machine/state.js';
-import type { Entry } from '../../raft/types.js';
-import { durNs, NS_PER_MS } from '../../base/time/types.js';
+import type { StateMachine, StateMachineEvent } from '#state-machine/api.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { Entry } from '#raft/types.js';
+import { durNs, NS_PER_MS } from '#base/time/types.js';
 import { SHUTTING_DOWN } from './health/condition.js';
 import type { NodeContext, Components } from './components.js';
 

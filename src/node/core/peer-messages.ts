@@ -1,8 +1,8 @@
 /** Demultiplexes the peer network, which several modules share: each message goes to the module that its kind names. */
 
-import type { PeerTransport } from '../../raft/transport.js';
-import { nodeId } from '../../raft/types.js';
-import type { PeerNetwork } from '../../platform/wire/peer-network.js';
+import type { PeerTransport } from '#raft/transport.js';
+import { nodeId } from '#raft/types.js';
+import type { PeerNetwork } from '#platform/wire/peer-network.js';
 
 export interface OtherMessages {
   /** Cosignatures, for the cosigner. */

@@ -3,15 +3,15 @@
  * callers. The rules are in src/audit/cosigner.ts; this file only carries out its effects.
  */
 
-import { Cosigner } from '../../audit/cosigner.js';
-import type { CosignerEffect, CosignerInput } from '../../audit/cosigner-api.js';
-import type { Ledger } from '../../audit/ledger.js';
-import type { WitnessState } from '../../audit/storage.js';
-import type { TreeHead } from '../../audit/types.js';
-import type { ClockReading } from '../../base/time/types.js';
-import { posixSeconds } from '../../base/calendar.js';
-import type { CheckpointPolicy } from '../../evidence/log/checkpoint-policy.js';
-import { readCheckpoint } from '../../evidence/log/checkpoint.js';
+import { Cosigner } from '#audit/cosigner.js';
+import type { CosignerEffect, CosignerInput } from '#audit/cosigner-api.js';
+import type { Ledger } from '#audit/ledger.js';
+import type { WitnessState } from '#audit/storage.js';
+import type { TreeHead } from '#audit/types.js';
+import type { ClockReading } from '#base/time/types.js';
+import { posixSeconds } from '#base/calendar.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
 import { TICK, type Environment } from './environment.js';
 
 export interface PublicationListener {

@@ -4,13 +4,13 @@
  * forgotten a suspension, and could not prove its newest checkpoint.
  */
 
-import { Ledger } from '../../audit/ledger.js';
-import type { AppliedPosition, LedgerSnapshot, LedgerStore } from '../../audit/storage.js';
-import type { DetachedBody } from '../../audit/types.js';
-import type { StateMachine } from '../../state-machine/api.js';
-import { toApplicableEntry } from '../../raft/configuration.js';
-import type { RaftLogStore, StoredLog } from '../../raft/storage.js';
-import { logIndex } from '../../raft/types.js';
+import { Ledger } from '#audit/ledger.js';
+import type { AppliedPosition, LedgerSnapshot, LedgerStore } from '#audit/storage.js';
+import type { DetachedBody } from '#audit/types.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { toApplicableEntry } from '#raft/configuration.js';
+import type { RaftLogStore, StoredLog } from '#raft/storage.js';
+import { logIndex } from '#raft/types.js';
 
 /** Payload bytes read at once. */
 const READ_BYTES = 1 << 20;

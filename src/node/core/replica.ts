@@ -6,15 +6,15 @@
  * While the node runs, only this file appends to the ledger and writes the ledger's database.
  */
 
-import type { Applied, StateMachine, StateMachineEvent } from '../../state-machine/api.js';
-import type { Ledger } from '../../audit/ledger.js';
-import { NO_WRITES, type LedgerStore, type LedgerWrites } from '../../audit/storage.js';
-import type { DetachedBody, TreeHead } from '../../audit/types.js';
-import { toApplicableEntry } from '../../raft/configuration.js';
-import type { Entry } from '../../raft/types.js';
-import { readStateDigestRecord } from '../../evidence/log/audit-records.js';
-import { encodeKeptSnapshot, type RecordedState } from '../../audit/kept-snapshot.js';
-import { type DurNs, type MonoNs, type Timers, NS_PER_S, clamp, durNs } from '../../base/time/types.js';
+import type { Applied, StateMachine, StateMachineEvent } from '#state-machine/api.js';
+import type { Ledger } from '#audit/ledger.js';
+import { NO_WRITES, type LedgerStore, type LedgerWrites } from '#audit/storage.js';
+import type { DetachedBody, TreeHead } from '#audit/types.js';
+import { toApplicableEntry } from '#raft/configuration.js';
+import type { Entry } from '#raft/types.js';
+import { readStateDigestRecord } from '#evidence/log/audit-records.js';
+import { encodeKeptSnapshot, type RecordedState } from '#audit/kept-snapshot.js';
+import { type DurNs, type MonoNs, type Timers, NS_PER_S, clamp, durNs } from '#base/time/types.js';
 
 /** A ledger snapshot is due after this many entries or records. Records of audits cost the most: these take up to four seconds to replay. */
 export const MAX_REPLAY = 6144;

@@ -10,11 +10,11 @@ import {
   reportKey,
   type ReportOnRecord,
   type ReportsState,
-} from '../../state-machine/subscribers/reports.js';
-import { bytesOf, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { beginningOf, monthAt, type Month } from '../../base/time/month.js';
-import { NS_PER_S, taiNs, type TaiNs, MINUTE } from '../../base/time/types.js';
+} from '#state-machine/subscribers/reports.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { beginningOf, monthAt, type Month } from '#base/time/month.js';
+import { NS_PER_S, taiNs, type TaiNs, MINUTE } from '#base/time/types.js';
 
 /** Seconds after midnight: only then is the month over for everybody, whatever TAI − UTC is. */
 const AFTER_MIDNIGHT = 30n;

@@ -3,10 +3,10 @@
  * over when the leader's clock is not trusted, publishing checkpoints, and committing spooled records.
  */
 
-import { isServing } from '../../clock/core/peer-relation.js';
-import { logIndex, nodeId } from '../../raft/types.js';
-import { type ClockReading, HOUR, NS_PER_S } from '../../base/time/types.js';
-import { memberOf, votersOf } from '../../evidence/members/membership.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { logIndex, nodeId } from '#raft/types.js';
+import { type ClockReading, HOUR, NS_PER_S } from '#base/time/types.js';
+import { memberOf, votersOf } from '#evidence/members/membership.js';
 import { ClockHandover } from './cluster-time/clock-handover.js';
 import { ClockStateMonitor, type ClockChange } from './cluster-time/clock-monitor.js';
 import { Denials, type Denial } from './sessions/denials.js';

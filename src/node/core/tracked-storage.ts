@@ -4,7 +4,7 @@
  * storage is shut: nothing more is written, and no completion arrives that could be acknowledged.
  */
 
-import type { BundleCompression, FormerLedger } from '../../audit/storage.js';
+import type { BundleCompression, FormerLedger } from '#audit/storage.js';
 import type { NodeStorage } from './environment.js';
 import type { Progress } from './health/stall-timer.js';
 

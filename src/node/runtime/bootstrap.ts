@@ -1,11 +1,11 @@
 /** The first stage of a node's start: genesis, keys, data directory and clock. Everything is checked before it is opened. */
 
 import { join } from 'node:path';
-import { policyOfGenesis } from '../../state-machine/policy.js';
-import { startClock, type BoundLimits, type ClockService } from '../../clock/index.js';
-import { makeDirectory } from '../../platform/files/atomic-file.js';
+import { policyOfGenesis } from '#state-machine/policy.js';
+import { startClock, type BoundLimits, type ClockService } from '#clock/index.js';
+import { makeDirectory } from '#platform/files/atomic-file.js';
 import type { DataDirectory } from '../store/index.js';
-import type { LeapTable } from '../../base/time/leap-table.js';
+import type { LeapTable } from '#base/time/leap-table.js';
 import type { Logger } from '../core/environment.js';
 import { limitsOf } from './timekeeping/policy-limits.js';
 import { bufferClockEvents } from './timekeeping/records.js';

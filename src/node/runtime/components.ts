@@ -1,11 +1,11 @@
 /** What a running node has beside its core: records of its clock, monitors, delivery, history, and the back ends of its listeners. */
 
 import { join } from 'node:path';
-import { readPassphrase } from '../../platform/pki/key-store.js';
-import type { TlsMaterial } from '../../platform/pki/tls.js';
+import { readPassphrase } from '#platform/pki/key-store.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
 import { promisifyCall, historyDirectoryOf } from '../store/index.js';
-import { indexedLog } from '../../reporting/reports/indexed.js';
-import { memberOf, type Member } from '../../evidence/members/membership.js';
+import { indexedLog } from '#reporting/reports/indexed.js';
+import { memberOf, type Member } from '#evidence/members/membership.js';
 import type { NodeCore } from '../core/node.js';
 import type { AlarmAges } from './metrics/alarm-ages.js';
 import type { FindingBoard } from './findings/board.js';
@@ -23,7 +23,7 @@ import { ComplianceMonitor, createComplianceReader } from './monitors/compliance
 import { CredentialsRenewal } from './keys/credentials-renewal.js';
 import { NodeExpiryBackend } from './backends/expiry.js';
 import { startExpiryLog } from './monitors/expiry.js';
-import { warningsOf } from '../../state-machine/expiry/texts.js';
+import { warningsOf } from '#state-machine/expiry/texts.js';
 import { countDevices } from './metrics/device-counts.js';
 import { IntegrityMonitor } from './integrity/monitor.js';
 import { DiskMonitor, diskSpace } from './monitors/disk-space.js';
@@ -44,8 +44,8 @@ import { ServiceMonitor } from './monitors/service.js';
 import { RebuildSpaceMonitor } from './monitors/rebuild-space.js';
 import { currentSiteSafety } from './backends/node-status.js';
 import { requireSpaceForMove } from '../store/ledger/directory.js';
-import { parseCertificateCached } from '../../base/x509.js';
-import { ed25519Spki } from '../../evidence/log/checkpoint-policy.js';
+import { parseCertificateCached } from '#base/x509.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import { TrustedRoots } from './keys/trusted-roots.js';
 import { StaffReminders } from './delivery/staff-mail.js';
 import type { HostEnvironment, HostOptions } from './environment.js';

@@ -2,13 +2,13 @@
 
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { statementCodec } from '../../state-machine/audits/statements.js';
-import { DEFAULT_LIMITS, LAN_TIMING, WAN_TIMING } from '../../raft/timing.js';
-import { durNs, NS_PER_S, monoNs, type DurNs, type MonoNs, type Timers } from '../../base/time/types.js';
-import { createPeerNetwork } from '../../rpc/peers/peers.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { DEFAULT_LIMITS, LAN_TIMING, WAN_TIMING } from '#raft/timing.js';
+import { durNs, NS_PER_S, monoNs, type DurNs, type MonoNs, type Timers } from '#base/time/types.js';
+import { createPeerNetwork } from '#rpc/peers/peers.js';
 import { DocumentFiles } from '../store/index.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { addressText } from '../../platform/wire/host-port.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { addressText } from '#platform/wire/host-port.js';
 import { NodeCore, type NodeCoreOptions } from '../core/node.js';
 import type { Environment } from '../core/environment.js';
 import { announcementOf, PeerAddressesFile } from './peer-addresses-file.js';

@@ -1,6 +1,6 @@
 /** Opens the configured data directory, and extracts what the node's core and clock need to know about it. */
 
-import { asError } from '../../base/thrown.js';
+import { asError } from '#base/thrown.js';
 import type { SuspectLog, Logger } from '../core/environment.js';
 import type { DamageListener } from '../store/damage/rebuild.js';
 import {
@@ -10,7 +10,7 @@ import {
   requireRecovered,
   type DataDirectory,
 } from '../store/index.js';
-import type { VerifiedGenesis } from '../../evidence/genesis.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
 import type { NodeConfig } from './config/index.js';
 
 export async function openStore(

@@ -5,10 +5,10 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomically } from '../../platform/files/atomic-file.js';
-import type { Announcement, Announcements } from '../../rpc/peers/peer-addresses.js';
-import { isWildcard } from '../../platform/wire/announced-address.js';
-import { addressText, parseHostPort } from '../../platform/wire/host-port.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import type { Announcement, Announcements } from '#rpc/peers/peer-addresses.js';
+import { isWildcard } from '#platform/wire/announced-address.js';
+import { addressText, parseHostPort } from '#platform/wire/host-port.js';
 import type { NodeConfig } from './config/index.js';
 
 /** What this node announces. Its clock is at the same address, unless that listens on a port or a host of its own. */

@@ -1,9 +1,9 @@
 /** Runs a node: starts its core, the listeners, and the monitors and background jobs around them. */
 
 import { setFlagsFromString } from 'node:v8';
-import { startServers, type RunningServers } from '../../rpc/server.js';
-import { hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { startServers, type RunningServers } from '#rpc/server.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import type { NodeCore } from '../core/node.js';
 import { StateChecks } from './findings/state-checks.js';
 import { StartCheck } from './monitors/start-check.js';

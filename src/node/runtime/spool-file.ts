@@ -8,9 +8,9 @@ import { constants, existsSync } from 'node:fs';
 import { open, readFile, rename, writeFile, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { asError, codeOf, messageOf } from '../../base/thrown.js';
-import { syncDirectory, writeFileAtomically } from '../../platform/files/atomic-file.js';
-import { makeDirectorySync } from '../../platform/files/new-file.js';
+import { asError, codeOf, messageOf } from '#base/thrown.js';
+import { syncDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { makeDirectorySync } from '#platform/files/new-file.js';
 import type { SpoolStore } from '../core/environment.js';
 
 const MAGIC = Buffer.from('TSP1', 'ascii');

@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { verifyChecksums, type DamagedFile } from '../../platform/files/checksums.js';
+import { verifyChecksums, type DamagedFile } from '#platform/files/checksums.js';
 import { listDirectory } from './backup/files.js';
 
 export interface KeyFileReport {

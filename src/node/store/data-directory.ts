@@ -14,11 +14,11 @@
 
 import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
-import { equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { codeOf } from '../../base/thrown.js';
-import { makeDirectory, syncDirectory, writeFileAtomically } from '../../platform/files/atomic-file.js';
-import { isDiskFull } from '../../platform/files/disk-full.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { codeOf } from '#base/thrown.js';
+import { makeDirectory, syncDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { isDiskFull } from '#platform/files/disk-full.js';
 import {
   encodeIdentity,
   layoutOf,

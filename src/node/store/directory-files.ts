@@ -7,10 +7,10 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { codeOf, messageOf } from '../../base/thrown.js';
-import { writeFileAtomically } from '../../platform/files/atomic-file.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { codeOf, messageOf } from '#base/thrown.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { DiskEngine } from './engines/engine.js';
 import { REPLACE_NODE_REMEDY, StorageFailedError, StoreError } from './errors.js';
 

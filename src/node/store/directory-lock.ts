@@ -2,8 +2,8 @@
 
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { codeOf } from '../../base/thrown.js';
-import { makeDirectory } from '../../platform/files/atomic-file.js';
+import { codeOf } from '#base/thrown.js';
+import { makeDirectory } from '#platform/files/atomic-file.js';
 import { unusable, type DirectoryLayout } from './directory-files.js';
 import { engineAt } from './engines/engine.js';
 import { StoreError } from './errors.js';

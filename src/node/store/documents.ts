@@ -10,9 +10,9 @@
 import { createHash } from 'node:crypto';
 import { open, readdir, rename, stat, statfs, unlink, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fromHex, hexOf } from '../../base/bytes.js';
-import { codeOf } from '../../base/thrown.js';
-import { makeDirectory, syncDirectory } from '../../platform/files/atomic-file.js';
+import { fromHex, hexOf } from '#base/bytes.js';
+import { codeOf } from '#base/thrown.js';
+import { makeDirectory, syncDirectory } from '#platform/files/atomic-file.js';
 import { deliver } from './promisify.js';
 import { StoreError } from './errors.js';
 

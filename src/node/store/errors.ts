@@ -3,8 +3,8 @@
  * operator should do.
  */
 
-import { messageOf } from '../../base/thrown.js';
-import { isDiskFull } from '../../platform/files/disk-full.js';
+import { messageOf } from '#base/thrown.js';
+import { isDiskFull } from '#platform/files/disk-full.js';
 
 export type StoreErrorCode =
   /** A write, sync or flush failed, now or earlier. What is on disk beyond the last acknowledged write is unknown. */

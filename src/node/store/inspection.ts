@@ -5,10 +5,10 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { WitnessState } from '../../audit/storage.js';
-import { messageOf } from '../../base/thrown.js';
-import type { Entry, HardState, LogIndex } from '../../raft/types.js';
-import { sha256 } from '../../base/crypto.js';
+import type { WitnessState } from '#audit/storage.js';
+import { messageOf } from '#base/thrown.js';
+import type { Entry, HardState, LogIndex } from '#raft/types.js';
+import { sha256 } from '#base/crypto.js';
 import {
   layoutOf,
   readGenesis,
@@ -34,7 +34,7 @@ import {
 } from './raft-log/outline.js';
 import { checkFirstBlock, readMarker, startOfLog, type LogMarker } from './raft-log/trim.js';
 import { openWitnessFile } from './witness-file.js';
-import type { TermRun } from '../../raft/core/log.js';
+import type { TermRun } from '#raft/core/log.js';
 
 export interface InspectedEntry {
   readonly index: number;

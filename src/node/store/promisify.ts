@@ -1,6 +1,6 @@
 /** Converts between callbacks and promises. The node's core and its storage interfaces use only callbacks. */
 
-import { asError } from '../../base/thrown.js';
+import { asError } from '#base/thrown.js';
 
 /** Makes a callback-style call and returns its result as a promise. */
 export function promisifyCall<T>(call: (done: (error: Error | null, value?: T) => void) => void): Promise<T> {

@@ -7,8 +7,8 @@
 import { existsSync } from 'node:fs';
 import { rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeDirectory, syncDirectory } from '../../platform/files/atomic-file.js';
-import { isDiskFull } from '../../platform/files/disk-full.js';
+import { makeDirectory, syncDirectory } from '#platform/files/atomic-file.js';
+import { isDiskFull } from '#platform/files/disk-full.js';
 import { listDirectory } from './backup/files.js';
 import {
   mayPrecedeNode,

@@ -8,8 +8,8 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StoredLog } from '../../raft/storage.js';
-import { logIndex, type Entry } from '../../raft/types.js';
+import type { StoredLog } from '#raft/storage.js';
+import { logIndex, type Entry } from '#raft/types.js';
 import { promisifyCall } from './promisify.js';
 import { copyConsistently } from './ledger/database-copy.js';
 import {

@@ -12,9 +12,9 @@
 
 import { open, type FileHandle } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
-import { equalBytes } from '../../base/bytes.js';
-import { asError, codeOf } from '../../base/thrown.js';
-import { writeFileAtomically } from '../../platform/files/atomic-file.js';
+import { equalBytes } from '#base/bytes.js';
+import { asError, codeOf } from '#base/thrown.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { unusable } from './directory-files.js';
 import { StorageFailedError } from './errors.js';
 import { readUint53, writeUint53 } from './raft-log/block.js';

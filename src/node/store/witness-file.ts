@@ -5,9 +5,9 @@
  * Invariant: the size never decreases, and one size never has two roots.
  */
 
-import type { WitnessState, WitnessStore } from '../../audit/storage.js';
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import { messageOf } from '../../base/thrown.js';
+import type { WitnessState, WitnessStore } from '#audit/storage.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { messageOf } from '#base/thrown.js';
 import { StorageFailedError, StoreError, WitnessError } from './errors.js';
 import { readUint53, writeUint53 } from './raft-log/block.js';
 import { deliver } from './promisify.js';

@@ -3,21 +3,21 @@
  * is a beginning of the log in hand. A source that hides anchors can therefore only make a record look younger.
  */
 
-import { fieldsOf, commonOf } from '../../state-machine/records/index.js';
-import { equalBytes } from '../../base/bytes.js';
-import type { PosixSeconds } from '../../base/calendar.js';
-import { builtinLeapTable, posixNsFromTai } from '../../base/time/leap-table.js';
-import { NS_PER_S, taiNs } from '../../base/time/types.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { readCheckpoint, type Checkpoint } from '../../evidence/log/checkpoint.js';
-import { inclusionRoot, leafHash } from '../../evidence/log/merkle.js';
-import type { ProvenLeaf } from '../../evidence/log/receipt.js';
+import { fieldsOf, commonOf } from '#state-machine/records/index.js';
+import { equalBytes } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { readCheckpoint, type Checkpoint } from '#evidence/log/checkpoint.js';
+import { inclusionRoot, leafHash } from '#evidence/log/merkle.js';
+import type { ProvenLeaf } from '#evidence/log/receipt.js';
 import {
   ANCHOR_LATE_AFTER_S,
   verifyAnchor,
   type AnchoredTree,
   type StampedCheckpoint,
-} from '../../evidence/moment/anchors.js';
+} from '#evidence/moment/anchors.js';
 import type { AuditReport } from './audit-report.js';
 import { fetchProvenLeaf, type ProofSource } from './evidence/leaf-proof.js';
 

@@ -1,7 +1,7 @@
 /** The result of verifying a log: the same for a running node and for a copied data directory. */
 
-import type { TreeHead } from '../../audit/types.js';
-import { hexOf } from '../../base/bytes.js';
+import type { TreeHead } from '#audit/types.js';
+import { hexOf } from '#base/bytes.js';
 import type { RecordChecks, RecordCounts } from './checks/record-checks.js';
 import type { StateReport } from './state/keeper.js';
 

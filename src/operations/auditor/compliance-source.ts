@@ -2,20 +2,20 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExportSource } from './export/write.js';
-import { hexOf } from '../../base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import { conditionFactsIn } from '../cluster-client/device-condition.js';
-import { type ClusterFacts, factsOf } from '../../reporting/compliance/core/cluster-facts.js';
-import { type FindRecords, gather } from '../../reporting/compliance/gather.js';
+import { type ClusterFacts, factsOf } from '#reporting/compliance/core/cluster-facts.js';
+import { type FindRecords, gather } from '#reporting/compliance/gather.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
-import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fetchSalted } from '../cluster-client/documents.js';
 import { fetchExpiries } from '../operator/renewal/list.js';
 import { LogReader } from '../cluster-client/log-reader.js';
-import { drillDaysIn } from '../../state-machine/register/drills.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { drillDaysIn } from '#state-machine/register/drills.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { fetchEntries, type EntryWithTexts } from '../operator/register/entries.js';
-import { historiesIn, withFilingDays } from '../../reporting/compliance/core/entry-history.js';
+import { historiesIn, withFilingDays } from '#reporting/compliance/core/entry-history.js';
 
 export interface ComplianceSource {
   readonly facts: ClusterFacts;

@@ -5,17 +5,17 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { checkBody } from '../../audit/fill.js';
-import { TILE_WIDTH } from '../../audit/tiles.js';
-import { TreeEdge } from '../../audit/tree.js';
-import type { TreeHead } from '../../audit/types.js';
-import { equalBytes } from '../../base/bytes.js';
-import type { CheckpointPolicy } from '../../evidence/log/checkpoint-policy.js';
-import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '../../evidence/log/checkpoint.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import type { Genesis } from '../../evidence/genesis.js';
-import { leafHash, verifyConsistency, verifyInclusion } from '../../evidence/log/merkle.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { checkBody } from '#audit/fill.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import { TreeEdge } from '#audit/tree.js';
+import type { TreeHead } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '#evidence/log/checkpoint.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { leafHash, verifyConsistency, verifyInclusion } from '#evidence/log/merkle.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   uncheckedBodiesFindings,
   newerVersionFindings,

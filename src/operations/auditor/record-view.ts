@@ -3,9 +3,9 @@
  * changes. Bytes become lower-case hex.
  */
 
-import { orNull } from '../../base/cbor-reader.js';
-import { decode, type CborValue } from '../../base/cbor.js';
-import { formatMs } from '../../base/time/duration-text.js';
+import { orNull } from '#base/cbor-reader.js';
+import { decode, type CborValue } from '#base/cbor.js';
+import { formatMs } from '#base/time/duration-text.js';
 
 export type RecordJson =
   | string
@@ -15,7 +15,7 @@ export type RecordJson =
   | { readonly [key: string]: RecordJson };
 export type RecordView = Readonly<Record<string, RecordJson>>;
 
-export { bodyFields } from '../../state-machine/records/declaration.js';
+export { bodyFields } from '#state-machine/records/declaration.js';
 
 /** Null if the leaf is not a map in the project's CBOR profile. */
 export function viewRecord(leaf: Uint8Array): RecordView | null {

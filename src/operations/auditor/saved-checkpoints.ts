@@ -1,20 +1,20 @@
 /** Reads the checkpoints that an auditor saved earlier, and those in the evidence that TSAs and holders have kept. */
 
 import { statSync } from 'node:fs';
-import { withoutArmour } from '../../base/base64.js';
-import { latin1Of } from '../../base/bytes.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { cachingVerifier } from '../../base/signature-cache.js';
-import { fileKinds } from '../../platform/files/named-file.js';
+import { withoutArmour } from '#base/base64.js';
+import { latin1Of } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { cachingVerifier } from '#base/signature-cache.js';
+import { fileKinds } from '#platform/files/named-file.js';
 import { usageError } from '../cluster-client/errors.js';
 import { readFileOf } from '../operator/trust.js';
-import { trustOfGenesis } from '../../evidence/certificate/bundle.js';
-import type { Genesis } from '../../evidence/genesis.js';
-import { logOrigin } from '../../evidence/log/checkpoint-policy.js';
-import { readCheckpoint } from '../../evidence/log/checkpoint.js';
-import type { ReceiptTrust } from '../../evidence/log/receipt.js';
-import { checkpointsIn, isSignedCheckpoint } from '../../evidence/proof/checkpoints.js';
-import { MAX_PROOF_BYTES } from '../../evidence/proof/file.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { logOrigin } from '#evidence/log/checkpoint-policy.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import type { ReceiptTrust } from '#evidence/log/receipt.js';
+import { checkpointsIn, isSignedCheckpoint } from '#evidence/proof/checkpoints.js';
+import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
 import type { KeptCheckpoint } from './checks/kept-checkpoints.js';
 
 export interface CheckpointFiles {

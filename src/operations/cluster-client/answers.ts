@@ -1,13 +1,13 @@
 /** What the nodes answer about themselves and their devices. */
 
 import { createHash } from 'node:crypto';
-import type { RpcError } from '../../platform/wire/rpc-error.js';
-import type { GetStatusResponse__Output } from '../../platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { RpcError } from '#platform/wire/rpc-error.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import type { Connection, ClusterAccess } from './connection.js';
-import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
-import type { Order } from '../../state-machine/orders/index.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import type { Order } from '#state-machine/orders/index.js';
 import { CliError, exitCodes } from './errors.js';
-import type { Issuer } from '../../evidence/doubts/key-history.js';
+import type { Issuer } from '#evidence/doubts/key-history.js';
 
 const prefixes = ['RAFT_ROLE_', 'CLOCK_STATE_', 'LEAP_STATE_', 'VERDICT_', 'TIMESCALE_'];
 
@@ -58,7 +58,7 @@ export async function fetchClients(
 
 /** Fails with an explanation if the cluster's state machine is too old to read the order. */
 export async function requireVersion(connection: Connection, order: Order): Promise<void> {
-  const { versionFor } = await import('../../state-machine/orders/index.js');
+  const { versionFor } = await import('#state-machine/orders/index.js');
   const needed = versionFor(order);
   const { value } = await connection.call('GetStatus', {});
   if (value.stateMachineVersion >= needed) return;
@@ -71,8 +71,8 @@ export async function requireVersion(connection: Connection, order: Order): Prom
 
 /** The members in the genesis, whose issuing keys appear in no record. */
 export async function fetchGenesisMembers(connection: Connection): Promise<readonly Issuer[]> {
-  const { verifyGenesis } = await import('../../evidence/genesis.js');
-  const { nodeVerifier } = await import('../../base/crypto.js');
+  const { verifyGenesis } = await import('#evidence/genesis.js');
+  const { nodeVerifier } = await import('#base/crypto.js');
   const { value } = await connection.call('GetGenesis', {});
   return verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis.members;
 }

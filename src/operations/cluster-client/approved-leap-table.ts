@@ -1,11 +1,11 @@
 /** Fetches the cluster's leap-second table, which may be newer than the one built into this program. */
 
-import { builtinLeapTable, parseLeapTable, type LeapTable } from '../../base/time/leap-table.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { builtinLeapTable, parseLeapTable, type LeapTable } from '#base/time/leap-table.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';
-import { commonOf } from '../../state-machine/records/index.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 /**
  * Returns the last approved table. Falls back to the built-in one if that is as recent, or if the log cannot be searched (subscribers never

@@ -1,15 +1,15 @@
 /** Determines which members must have signed a checkpoint, from the membership changes that the node sent with it. */
 
-import { CborError } from '../../base/cbor.js';
-import { readCheckpoint } from '../../evidence/log/checkpoint.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import type { Genesis } from '../../evidence/genesis.js';
+import { CborError } from '#base/cbor.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { Genesis } from '#evidence/genesis.js';
 import {
   decodeMembershipSteps,
   followMembership,
   membershipTrust,
   type FollowedMembership,
-} from '../../evidence/members/membership-chain.js';
+} from '#evidence/members/membership-chain.js';
 
 /**
  * Follows the changes up to the membership that the checkpoint names. Never throws.

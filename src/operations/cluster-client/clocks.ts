@@ -1,7 +1,7 @@
 /** What the nodes answer about their clocks and their lists of leap seconds. */
 
-import type { GetClockResponse__Output } from '../../platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { LeapStatus__Output } from '../../platform/wire/gen/taa/v1/LeapStatus.js';
+import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { LeapStatus__Output } from '#platform/wire/gen/taa/v1/LeapStatus.js';
 import type { ClusterAccess } from './connection.js';
 import type { NodeAnswer } from './answers.js';
 

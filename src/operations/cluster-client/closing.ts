@@ -1,8 +1,8 @@
 /** Asks a running cluster whether it has closed. */
 
-import { taiNs, type TaiNs } from '../../base/time/types.js';
-import type { Closing } from '../../evidence/doubts/closing.js';
-import type { ListInterruptionsResponse__Output } from '../../platform/wire/gen/taa/v1/ListInterruptionsResponse.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import type { Closing } from '#evidence/doubts/closing.js';
+import type { ListInterruptionsResponse__Output } from '#platform/wire/gen/taa/v1/ListInterruptionsResponse.js';
 import type { Connection } from './connection.js';
 
 export interface ClosedCluster extends Closing {

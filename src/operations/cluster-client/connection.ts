@@ -12,11 +12,11 @@ import {
   type ClientUnaryCall,
   type ServiceError,
 } from '@grpc/grpc-js';
-import { channelOptions, clientCredentials, type TlsMaterial } from '../../platform/pki/tls.js';
-import { openClient, type Clients } from '../../platform/wire/clients.js';
-import type { Services } from '../../platform/wire/descriptor.js';
-import { isStillFetching } from '../../platform/wire/missing-history.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { channelOptions, clientCredentials, type TlsMaterial } from '#platform/pki/tls.js';
+import { openClient, type Clients } from '#platform/wire/clients.js';
+import type { Services } from '#platform/wire/descriptor.js';
+import { isStillFetching } from '#platform/wire/missing-history.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Credentials } from './credentials.js';
 
 /** How long a call waits for its answer before another endpoint is tried. */

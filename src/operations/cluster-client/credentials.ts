@@ -4,17 +4,17 @@
  */
 
 import { createPrivateKey } from 'node:crypto';
-import { holdersIn, ownChain } from '../../platform/files/certificate-chain.js';
-import { fileKinds, readNamedFile } from '../../platform/files/named-file.js';
-import { certificatesOf, encryptCommand, explainWrongFile } from '../../platform/pki/foreign-files.js';
-import { readKeyFile, readPassphrase } from '../../platform/pki/key-store.js';
-import { encodePem } from '../../platform/pki/pem.js';
-import { softwareSigner, type SynchronousSigner } from '../../platform/pki/signer.js';
-import { openSigner } from '../../platform/pki/signers/index.js';
-import type { TlsMaterial } from '../../platform/pki/tls.js';
-import { equalBytes } from '../../base/bytes.js';
-import { parseIdentity, type Identity } from '../../evidence/identity.js';
-import { parseCertificate, type Certificate } from '../../base/x509.js';
+import { holdersIn, ownChain } from '#platform/files/certificate-chain.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
+import { certificatesOf, encryptCommand, explainWrongFile } from '#platform/pki/foreign-files.js';
+import { readKeyFile, readPassphrase } from '#platform/pki/key-store.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { softwareSigner, type SynchronousSigner } from '#platform/pki/signer.js';
+import { openSigner } from '#platform/pki/signers/index.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import { equalBytes } from '#base/bytes.js';
+import { parseIdentity, type Identity } from '#evidence/identity.js';
+import { parseCertificate, type Certificate } from '#base/x509.js';
 
 export { readPassphrase };
 

@@ -1,7 +1,7 @@
 /** Reads the facts of a device's condition from a node's answer. */
 
-import type { ConditionFacts } from '../../state-machine/audits/device-condition.js';
-import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
+import type { ConditionFacts } from '#state-machine/audits/device-condition.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 
 /** An older node reports the time of an audit only if it was certified. Unit: TAI ns. */
 function lastAuditOf(client: Client__Output): bigint | null {

@@ -1,10 +1,10 @@
 /** Resolves what a person typed to a device. Commands accept an id, a name, or an unambiguous prefix of either; the nodes know only ids. */
 
-import { RpcError } from '../../platform/wire/rpc-error.js';
-import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { ClusterAccess } from './connection.js';
 import { usageError, notFoundError } from './errors.js';
-import { normaliseName } from '../../platform/files/device-list.js';
+import { normaliseName } from '#platform/files/device-list.js';
 
 type Named = Pick<Client__Output, 'device' | 'identity'>;
 

@@ -1,6 +1,6 @@
 /** A device as the console and `taactl client list` show it. The browser's code uses this type, so it stands apart from the calls. */
 
-import type { DeviceCondition, EvidenceGap } from '../../state-machine/audits/conditions.js';
+import type { DeviceCondition, EvidenceGap } from '#state-machine/audits/conditions.js';
 
 export interface Device {
   readonly id: string;

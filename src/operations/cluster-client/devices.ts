@@ -1,13 +1,13 @@
 /** Derives a device's current state from a node's ListClients answer. */
 
-import { asEvidenceGap } from '../../state-machine/audits/conditions.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import { taiNs } from '../../base/time/types.js';
-import { formatUtc } from '../../base/time/utc-label.js';
+import { asEvidenceGap } from '#state-machine/audits/conditions.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
 import type { Connection } from './connection.js';
-import { conditionOf } from '../../state-machine/audits/device-condition.js';
-import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { conditionOf } from '#state-machine/audits/device-condition.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Device } from './device-summary.js';
 import { SURVEY_TIMEOUT_MS, type Survey } from './survey.js';
 import { conditionFactsIn } from './device-condition.js';

@@ -1,9 +1,9 @@
 /** Uploads and downloads documents in chunks, so that an interrupted transfer can resume. */
 
-import { concat, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { saltedHash } from '../../base/salted-hash.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { concat, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from './connection.js';
 
 const CHUNK_BYTES = 512 * 1024;

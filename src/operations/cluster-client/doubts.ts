@@ -1,8 +1,8 @@
 /** Fetches doubts from a running cluster. Staff and a subscriber's users make the same calls. */
 
-import type { Doubt } from '../../evidence/doubts/doubt.js';
-import { doubtOf } from '../../platform/wire/doubts.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { doubtOf } from '#platform/wire/doubts.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from './connection.js';
 
 /** The node first has a root recorded and published, which takes a round of consensus and one of cosigning. */

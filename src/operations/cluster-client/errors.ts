@@ -1,6 +1,6 @@
 /** Failures that a person can act on, each with the exit code of the command that meets it. */
 
-import type { RpcError } from '../../platform/wire/rpc-error.js';
+import type { RpcError } from '#platform/wire/rpc-error.js';
 
 export const exitCodes = {
   ok: 0,

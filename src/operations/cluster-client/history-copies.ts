@@ -1,6 +1,6 @@
 /** Which members hold the whole history, according to the answers of the nodes. */
 
-import type { GetStatusResponse__Output } from '../../platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 
 type Status = Pick<GetStatusResponse__Output, 'node' | 'nodes' | 'impairments'>;
 

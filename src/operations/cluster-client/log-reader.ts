@@ -2,9 +2,9 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from './connection.js';
-import { pastAuditsOf, type PastAuditMessage } from '../../platform/wire/past-audits.js';
-import { isWorthRepeating } from '../../platform/wire/missing-history.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { pastAuditsOf, type PastAuditMessage } from '#platform/wire/past-audits.js';
+import { isWorthRepeating } from '#platform/wire/missing-history.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** Leaves requested per call; the server may send fewer. */
 const LEAVES_PER_CALL = 256;

@@ -1,10 +1,10 @@
 /** Compares the accuracy that the tokens of a TSA state with what its last audit by token found. */
 
-import { recordAs } from '../../state-machine/records/index.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { disprovesAccuracy } from '../../evidence/moment/accuracy.js';
-import { readStamp } from '../../evidence/token/response.js';
-import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
+import { recordAs } from '#state-machine/records/index.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { disprovesAccuracy } from '#evidence/moment/accuracy.js';
+import { readStamp } from '#evidence/token/response.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { Connection } from './connection.js';
 
 /** Nodes of earlier releases ignore the types, and so send the later records of the audit too. */

@@ -1,11 +1,11 @@
 /** A subscriber's view of the log: only the records of one of its devices. */
 
-import { DAY } from '../../base/time/types.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { OWN_AUDITS_DAYS } from '../../platform/wire/past-audits.js';
+import { DAY } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { OWN_AUDITS_DAYS } from '#platform/wire/past-audits.js';
 import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';
-import { commonOf } from '../../state-machine/records/index.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 /** Most searches want only the next record, so pages start small. */
 const FIRST_PAGE = 4;

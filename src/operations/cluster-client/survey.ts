@@ -1,9 +1,9 @@
 /** Queries the status and clock of all nodes at once, and picks the most up-to-date node. */
 
 import type { Connection } from './connection.js';
-import type { GetClockResponse__Output } from '../../platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse__Output } from '../../platform/wire/gen/taa/v1/GetStatusResponse.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** An unresponsive node delays every page by this long. */
 export const SURVEY_TIMEOUT_MS = 3_000;

@@ -1,9 +1,9 @@
 /** A node's configuration as plain values, for moving it between machines. `readConfig` cannot serve there, because it opens the named files. */
 
 import { isAbsolute, normalize } from 'node:path';
-import { rootSection } from '../../platform/program/config-section.js';
-import { readYaml } from '../../platform/files/yaml-text.js';
-import { addressText, parseHostPort } from '../../platform/wire/host-port.js';
+import { rootSection } from '#platform/program/config-section.js';
+import { readYaml } from '#platform/files/yaml-text.js';
+import { addressText, parseHostPort } from '#platform/wire/host-port.js';
 
 export type Values = Readonly<Record<string, unknown>>;
 

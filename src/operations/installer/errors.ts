@@ -1,4 +1,4 @@
-import { CodedError } from '../../base/errors.js';
+import { CodedError } from '#base/errors.js';
 
 export class SiteError extends CodedError<
   | 'SITE_NOT_PREPARED'

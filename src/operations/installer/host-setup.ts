@@ -1,9 +1,9 @@
 /** Prepares the host of a node: chronyd, whose slewing the node's clock must be able to bound, and TCP between the sites. */
 
 import { existsSync } from 'node:fs';
-import { bytesOf } from '../../base/bytes.js';
-import { ConfigError } from '../../platform/program/config-section.js';
-import { writeFileAtomically } from '../../platform/files/atomic-file.js';
+import { bytesOf } from '#base/bytes.js';
+import { ConfigError } from '#platform/program/config-section.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { SiteError } from './errors.js';
 import { contentsOf, InstalledFiles } from './installed-files.js';
 import { change, isRunning, run, unitProperty, type Machine } from './machine.js';

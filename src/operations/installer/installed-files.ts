@@ -5,9 +5,9 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { bytesOf } from '../../base/bytes.js';
-import { makeDirectory, writeFileAtomically } from '../../platform/files/atomic-file.js';
-import { checksumOf } from '../../platform/files/checksums.js';
+import { bytesOf } from '#base/bytes.js';
+import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { checksumOf } from '#platform/files/checksums.js';
 
 export type FileState = 'asWanted' | 'replaceable' | 'edited';
 

@@ -2,9 +2,9 @@
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { bytesOf } from '../../base/bytes.js';
-import { writeFileAtomically } from '../../platform/files/atomic-file.js';
-import { findPackageRoot } from '../../platform/files/package-root.js';
+import { bytesOf } from '#base/bytes.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { REQUEST_SUFFIX, type MadeRequest } from '../operator/enrolment/make-request.js';
 import { ACCOUNT, type Machine } from './machine.js';
 import { giveToOperator } from './this-machine.js';

@@ -3,11 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { stringify } from 'yaml';
-import { rootSection, Section } from '../../platform/program/config-section.js';
-import { fileKinds, readNamedFile, readNamedText } from '../../platform/files/named-file.js';
-import { findPackageRoot } from '../../platform/files/package-root.js';
-import { readYaml } from '../../platform/files/yaml-text.js';
-import { configOf } from '../../node/runtime/config/index.js';
+import { rootSection, Section } from '#platform/program/config-section.js';
+import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { readYaml } from '#platform/files/yaml-text.js';
+import { configOf } from '#node/runtime/config/index.js';
 import { PUBLIC_MONITORS } from '../operator/enrolment/node-configuration.js';
 import {
   isMap,

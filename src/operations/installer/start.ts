@@ -1,7 +1,7 @@
 /** Starts the node of a prepared site, waits for it, and makes its first backups through the units that will make all later ones. */
 
 import { existsSync, statSync } from 'node:fs';
-import { backupUnits } from '../../node/runtime/backup/last-runs.js';
+import { backupUnits } from '#node/runtime/backup/last-runs.js';
 import { SiteError } from './errors.js';
 import { pauseAfterChrony } from './host-setup.js';
 import { awaitEnd, change, giveVolume, isRunning, run, unitProperty, type Machine } from './machine.js';

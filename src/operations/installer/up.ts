@@ -5,10 +5,10 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesOf } from '../../base/bytes.js';
-import { codeOf } from '../../base/thrown.js';
-import { ConfigError } from '../../platform/program/config-section.js';
-import { operatorMessage } from '../../platform/program/failure.js';
+import { bytesOf } from '#base/bytes.js';
+import { codeOf } from '#base/thrown.js';
+import { ConfigError } from '#platform/program/config-section.js';
+import { operatorMessage } from '#platform/program/failure.js';
 import { readAnswerFiles } from '../operator/enrolment/install-enrolment.js';
 import { SiteError } from './errors.js';
 import { prepareHost, requireChronyAccepts, requirePackages } from './host-setup.js';

@@ -1,6 +1,6 @@
 /** The ages of the nodes' backups, as people read them. */
 
-import type { BackupStatus__Output } from '../../platform/wire/gen/taa/v1/BackupStatus.js';
+import type { BackupStatus__Output } from '#platform/wire/gen/taa/v1/BackupStatus.js';
 import type { StatusAnswer } from '../cluster-client/answers.js';
 
 function formatAge(seconds: number): string {

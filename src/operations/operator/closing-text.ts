@@ -1,8 +1,8 @@
 /** How `taactl` prints the closing of a cluster. */
 
-import { hexOf } from '../../base/bytes.js';
-import { closingSentences } from '../../evidence/answer/closing-messages.js';
-import type { Closing } from '../../evidence/doubts/closing.js';
+import { hexOf } from '#base/bytes.js';
+import { closingSentences } from '#evidence/answer/closing-messages.js';
+import type { Closing } from '#evidence/doubts/closing.js';
 import { utc } from './time-text.js';
 
 export const closingJson = ({ at, successor }: Closing): { at: string; successor: string | null } => ({

@@ -4,17 +4,17 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import { policyOfGenesis } from '../../state-machine/policy.js';
-import { SUPPORTED_VERSION } from '../../state-machine/state.js';
-import { fileKinds, readNamedText } from '../../platform/files/named-file.js';
-import { readYaml, YamlError } from '../../platform/files/yaml-text.js';
-import { requireIssuer } from '../../platform/pki/ca.js';
-import { pemContents } from '../../platform/pki/pem.js';
-import { builtinLeapTable, taiMinusUtcAtPosix } from '../../base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, taiNs } from '../../base/time/types.js';
-import { equalBytes } from '../../base/bytes.js';
-import { decode, encode, type CborMap, type CborObject } from '../../base/cbor.js';
-import { nodeVerifier } from '../../base/crypto.js';
+import { policyOfGenesis } from '#state-machine/policy.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { fileKinds, readNamedText } from '#platform/files/named-file.js';
+import { readYaml, YamlError } from '#platform/files/yaml-text.js';
+import { requireIssuer } from '#platform/pki/ca.js';
+import { pemContents } from '#platform/pki/pem.js';
+import { builtinLeapTable, taiMinusUtcAtPosix } from '#base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { decode, encode, type CborMap, type CborObject } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
 import {
   encodeGenesis,
   encodeSignedGenesis,
@@ -23,12 +23,12 @@ import {
   type GenesisAdministrator,
   type GenesisMember,
   type VerifiedGenesis,
-} from '../../evidence/genesis.js';
-import { formatIdentity, isIdentityName, parseIdentity } from '../../evidence/identity.js';
-import { isNodeName, MAX_VOTERS, type Member } from '../../evidence/members/membership.js';
-import { CertificateError, checkChain, parseCertificate, type Certificate } from '../../base/x509.js';
+} from '#evidence/genesis.js';
+import { formatIdentity, isIdentityName, parseIdentity } from '#evidence/identity.js';
+import { isNodeName, MAX_VOTERS, type Member } from '#evidence/members/membership.js';
+import { CertificateError, checkChain, parseCertificate, type Certificate } from '#base/x509.js';
 import { certificatesIn, readCertificateFile, type Person } from '../cluster-client/credentials.js';
-import { parseHostPort } from '../../platform/wire/host-port.js';
+import { parseHostPort } from '#platform/wire/host-port.js';
 
 /** An input file of the genesis is wrong. */
 export class GenesisInputError extends Error {

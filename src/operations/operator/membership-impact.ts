@@ -1,8 +1,8 @@
 /** The consequences of an order about members, before it is signed: which members it needs, and which failures the cluster tolerates after it. */
 
-import { nodeVerifier } from '../../base/crypto.js';
-import { verifyGenesis } from '../../evidence/genesis.js';
-import type { MembershipOrder } from '../../evidence/members/membership-orders.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import type { MembershipOrder } from '#evidence/members/membership-orders.js';
 import {
   canPublish,
   changeMembership,
@@ -11,8 +11,8 @@ import {
   describeSiteLoss,
   votersOf,
   type Membership,
-} from '../../evidence/members/membership.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+} from '#evidence/members/membership.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { LogReader } from '../cluster-client/log-reader.js';
 import { membersOf } from '../cluster-client/checkpoint-members.js';

@@ -2,9 +2,9 @@
 
 import type { KeyObject } from 'node:crypto';
 import { existsSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
-import { protectKey } from '../../platform/pki/key-protection.js';
-import { writeSecretFile } from '../../platform/pki/key-store.js';
-import { makeDirectorySync, writeNewFile } from '../../platform/files/new-file.js';
+import { protectKey } from '#platform/pki/key-protection.js';
+import { writeSecretFile } from '#platform/pki/key-store.js';
+import { makeDirectorySync, writeNewFile } from '#platform/files/new-file.js';
 
 /** The file exists already: keys and certificates are never overwritten. */
 export class FileExistsError extends Error {

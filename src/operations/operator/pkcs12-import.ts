@@ -1,10 +1,10 @@
 /** Imports a key and its certificate from a PKCS#12 file (.p12, .pfx) into the files that `taactl` uses. */
 
 import { join } from 'node:path';
-import { requireIssuer } from '../../platform/pki/ca.js';
-import { encodePem } from '../../platform/pki/pem.js';
-import { readPkcs12 } from '../../platform/pki/pkcs12.js';
-import { equalBytes } from '../../base/bytes.js';
+import { requireIssuer } from '#platform/pki/ca.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { readPkcs12 } from '#platform/pki/pkcs12.js';
+import { equalBytes } from '#base/bytes.js';
 import { identityOf } from '../cluster-client/credentials.js';
 import { refuseExisting, writeTogether } from './new-files.js';
 

@@ -1,6 +1,6 @@
 /** A plain clock is a client that is no TSA, such as a server that must prove its clock: a device with no lease and no unit. */
 
-import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 
 export const isPlainClock = ({
   policy,

@@ -1,10 +1,10 @@
 /** Reduces the nodes' answers to the public status: sites and their states, and nothing about a TSA or a subscriber. */
 
-import type { PublicStatus, ServiceState, SiteState } from '../../verifier/pages/status.js';
-import { builtinLeapTable, posixNsFromTai } from '../../base/time/leap-table.js';
-import { NS_PER_S, taiNs } from '../../base/time/types.js';
-import type { GetStatusResponse__Output as View } from '../../platform/wire/gen/taa/v1/GetStatusResponse.js';
-import type { Interruption__Output as Interruption } from '../../platform/wire/gen/taa/v1/Interruption.js';
+import type { PublicStatus, ServiceState, SiteState } from '#verifier/pages/status.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
+import type { GetStatusResponse__Output as View } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { Interruption__Output as Interruption } from '#platform/wire/gen/taa/v1/Interruption.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { usageError } from '../cluster-client/errors.js';
 

@@ -1,18 +1,18 @@
 /** What the signer of an order must know about units whose tokens are recorded, and the one check that the cluster cannot make. */
 
-import { recordAs } from '../../state-machine/records/index.js';
-import { equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { recordAs } from '#state-machine/records/index.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import type { ClusterAccess, Connection } from '../cluster-client/connection.js';
 import { usageError } from '../cluster-client/errors.js';
 import { LogReader } from '../cluster-client/log-reader.js';
-import type { Doubt } from '../../evidence/doubts/doubt.js';
-import { introducesFeature } from '../../evidence/features.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { withoutIssuers, type Units } from '../../evidence/moment/units.js';
-import { readUnitCertificate } from '../../evidence/time-stamp-token.js';
-import type { Client__Output } from '../../platform/wire/gen/taa/v1/Client.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { introducesFeature } from '#evidence/features.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { withoutIssuers, type Units } from '#evidence/moment/units.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { fetchUnits } from './units.js';
 
 type Warn = (text: string) => void;

@@ -6,17 +6,17 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { Person } from '../cluster-client/credentials.js';
-import { verifyChecksums } from '../../platform/files/checksums.js';
-import { readYaml, YamlError } from '../../platform/files/yaml-text.js';
-import { KeyProtectionError } from '../../platform/pki/key-protection.js';
-import { readPassphrase } from '../../platform/pki/key-store.js';
-import type { Signer, SynchronousSigner } from '../../platform/pki/signer.js';
-import { isTokenUri, openSigner } from '../../platform/pki/signers/index.js';
-import { taiFromDate } from '../../base/time/leap-table.js';
-import { taiNs } from '../../base/time/types.js';
-import { equalBytes } from '../../base/bytes.js';
-import type { Genesis } from '../../evidence/genesis.js';
-import { orderToBeSigned } from '../../evidence/orders.js';
+import { verifyChecksums } from '#platform/files/checksums.js';
+import { readYaml, YamlError } from '#platform/files/yaml-text.js';
+import { KeyProtectionError } from '#platform/pki/key-protection.js';
+import { readPassphrase } from '#platform/pki/key-store.js';
+import type { Signer, SynchronousSigner } from '#platform/pki/signer.js';
+import { isTokenUri, openSigner } from '#platform/pki/signers/index.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { orderToBeSigned } from '#evidence/orders.js';
 import {
   encodeRecovery,
   encodeRecoveryOrder,
@@ -25,7 +25,7 @@ import {
   type MemberSignature,
   type Recovery,
   type RecoveryOrder,
-} from '../../evidence/members/recovery.js';
+} from '#evidence/members/recovery.js';
 
 /** By how much the survivor's clock may be ahead of the administrator's. */
 const CLOCK_TOLERANCE_MS = 300_000;

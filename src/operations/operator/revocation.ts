@@ -5,12 +5,12 @@
  */
 
 import { X509Certificate, type KeyObject } from 'node:crypto';
-import { bytesOf, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { context, encode, integer, sequence } from '../../base/der.js';
-import { assembleSigned, encodeName } from '../../platform/pki/certificate-encoding.js';
-import { encodePem } from '../../platform/pki/pem.js';
-import { softwareSigner } from '../../platform/pki/signer.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { context, encode, integer, sequence } from '#base/der.js';
+import { assembleSigned, encodeName } from '#platform/pki/certificate-encoding.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { softwareSigner } from '#platform/pki/signer.js';
 
 export interface Compromise {
   /** DER. */

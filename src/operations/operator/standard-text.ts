@@ -1,7 +1,7 @@
 /** A node's frequency standard in words, for `taactl clock` and `taactl doctor`. */
 
-import { formatRoughly } from '../../base/time/duration-text.js';
-import type { FrequencyStandard__Output } from '../../platform/wire/gen/taa/v1/FrequencyStandard.js';
+import { formatRoughly } from '#base/time/duration-text.js';
+import type { FrequencyStandard__Output } from '#platform/wire/gen/taa/v1/FrequencyStandard.js';
 
 const states: Readonly<Record<string, string>> = {
   ready: 'is ready',

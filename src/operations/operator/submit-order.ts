@@ -1,15 +1,15 @@
 /** Signs a person's order and submits it through any node. Every node verifies the signature when it applies the order. */
 
 import { randomBytes } from 'node:crypto';
-import { statementOf, type Order } from '../../state-machine/orders/index.js';
-import { deviceIdOf } from '../../state-machine/orders/register-client.js';
-import { saltedHash } from '../../base/salted-hash.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { deviceIdOf } from '#state-machine/orders/register-client.js';
+import { saltedHash } from '#base/salted-hash.js';
 import type { Person } from '../cluster-client/credentials.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../../base/time/types.js';
-import { taiFromDate } from '../../base/time/leap-table.js';
-import { orderToBeSigned } from '../../evidence/orders.js';
-import type { WaitingOrder__Output } from '../../platform/wire/gen/taa/v1/WaitingOrder.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { orderToBeSigned } from '#evidence/orders.js';
+import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { mayHaveActed, type Connection } from '../cluster-client/connection.js';
 
 /** An order that is not committed within this time has no effect. */

@@ -1,9 +1,9 @@
 /** Lengths of time and instants as messages to people write them. */
 
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
-import { formatNs } from '../../base/time/duration-text.js';
-import { formatUtc } from '../../base/time/utc-label.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { formatNs } from '#base/time/duration-text.js';
+import { formatUtc } from '#base/time/utc-label.js';
 
 const units = { m: 60_000_000_000n, h: 3_600_000_000_000n, d: 86_400_000_000_000n } as const;
 

@@ -1,8 +1,8 @@
 /** Reads the genesis file, the auditor's root of trust, and other files named by flags. */
 
-import { fileKinds, NamedFileError, readNamedFile, type FileKind } from '../../platform/files/named-file.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../../evidence/genesis.js';
+import { fileKinds, NamedFileError, readNamedFile, type FileKind } from '#platform/files/named-file.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import { CliError, exitCodes, usageError } from '../cluster-client/errors.js';
 
 /** @throws CliError usage if the file is not a genesis, verificationFailed if the genesis does not verify */

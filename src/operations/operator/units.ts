@@ -1,21 +1,21 @@
 /** The certificates of the time-stamping units of a device. */
 
-import { posixLabel } from '../../base/calendar.js';
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { readUnitCertificate, type UnitCertificate } from '../../evidence/time-stamp-token.js';
-import { decodeUnits, type Units, MAX_UNITS, encodeUnits } from '../../evidence/moment/units.js';
+import { posixLabel } from '#base/calendar.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { readUnitCertificate, type UnitCertificate } from '#evidence/time-stamp-token.js';
+import { decodeUnits, type Units, MAX_UNITS, encodeUnits } from '#evidence/moment/units.js';
 import type { ClusterAccess } from '../cluster-client/connection.js';
-import { fileKinds } from '../../platform/files/named-file.js';
+import { fileKinds } from '#platform/files/named-file.js';
 import { readFileOf } from './trust.js';
 import { usageError } from '../cluster-client/errors.js';
-import type { Order } from '../../state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import type { Details } from './submit-order.js';
 import { fetchClients } from '../cluster-client/answers.js';
 import { lookUpDevice } from '../cluster-client/device-lookup.js';
-import { unitCertificatesIn } from '../../platform/files/unit-certificates.js';
+import { unitCertificatesIn } from '#platform/files/unit-certificates.js';
 import { certificateRequestIn, type CertificateRequest } from './enrolment/certificate-request.js';
-import { subjectOf } from '../../platform/files/certificate-chain.js';
+import { subjectOf } from '#platform/files/certificate-chain.js';
 
 /** The subject, hash and expiry of a time-stamping unit's certificate. */
 export function describeUnit(der: Uint8Array): {

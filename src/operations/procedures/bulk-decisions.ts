@@ -3,7 +3,7 @@
  * so a run that was interrupted, or whose orders wait for approval, continues when it is repeated.
  */
 
-import { sha256 } from '../../base/crypto.js';
+import { sha256 } from '#base/crypto.js';
 import { requireVersion } from '../cluster-client/answers.js';
 import type { ClusterAccess, Connection } from '../cluster-client/connection.js';
 import { listDoubts } from '../cluster-client/doubts.js';
@@ -11,12 +11,12 @@ import { withinRate } from '../cluster-client/log-reader.js';
 import { checkOrder, requireAccepted } from '../operator/orders/acceptance.js';
 import { fetchProposal, fetchRecord } from '../operator/orders/proposal.js';
 import { signAndSubmit } from '../operator/submit-order.js';
-import type { Order } from '../../state-machine/orders/index.js';
-import { commonOf } from '../../state-machine/records/index.js';
-import { MAX_WAITING, MAX_WAITING_EACH } from '../../state-machine/state.js';
-import { isOpenEnded, isWithdrawn, type Doubt } from '../../evidence/doubts/doubt.js';
-import { periodToConfirm, withoutProposed } from '../../evidence/doubts/proposals.js';
-import type { WaitingOrder__Output } from '../../platform/wire/gen/taa/v1/WaitingOrder.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { MAX_WAITING, MAX_WAITING_EACH } from '#state-machine/state.js';
+import { isOpenEnded, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
+import { periodToConfirm, withoutProposed } from '#evidence/doubts/proposals.js';
+import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 
 /** Places for waiting orders that a batch leaves free, so that a release or a new key can still be ordered. */
 const RESERVED_PLACES = 4;

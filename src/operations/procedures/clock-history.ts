@@ -2,17 +2,14 @@
 
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
 import { pastAudits } from '../auditor/evidence/history-queries.js';
-import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
-import { DATING_TOLERANCE } from '../../evidence/certificate/dating.js';
-import type { ClockHistory } from '../../evidence/doubts/earlier-versions/clock-history.js';
-import type { DoubtsInLog } from '../../evidence/doubts/doubts-in-log.js';
-import {
-  EarlierClocks,
-  earlierClockRecordTypes,
-} from '../../evidence/doubts/earlier-versions/earlier-clocks.js';
-import { instantIn } from '../../evidence/doubts/record-fields.js';
-import type { ClusterOrigin } from '../../evidence/doubts/written-times.js';
-import { introducesFeature } from '../../evidence/features.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
+import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';
+import type { ClockHistory } from '#evidence/doubts/earlier-versions/clock-history.js';
+import type { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
+import { EarlierClocks, earlierClockRecordTypes } from '#evidence/doubts/earlier-versions/earlier-clocks.js';
+import { instantIn } from '#evidence/doubts/record-fields.js';
+import type { ClusterOrigin } from '#evidence/doubts/written-times.js';
+import { introducesFeature } from '#evidence/features.js';
 import { recordsAt, recordsOf, type Log, type NumberedRecord } from './past-records.js';
 
 /** @returns null if the log was never raised to that version */

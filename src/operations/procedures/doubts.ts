@@ -1,30 +1,30 @@
 /** Lists the doubts of a running cluster, and builds the orders that correct, withdraw or enter them. */
 
-import { isSameDoubt } from '../../evidence/doubts/known-doubts.js';
+import { isSameDoubt } from '#evidence/doubts/known-doubts.js';
 import {
   clockHistoryBody,
   isEmptyHistory,
   type ClockHistory,
-} from '../../evidence/doubts/earlier-versions/clock-history.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { verifyGenesis } from '../../evidence/genesis.js';
-import { periodToConfirm, withoutProposed } from '../../evidence/doubts/proposals.js';
-import { hasFeature } from '../../evidence/features.js';
-import { AWAITS_REVIEW, LACKS_CLOCK_HISTORY } from '../../platform/wire/doubts.js';
-import { correctedPeriod } from '../../evidence/doubts/decisions.js';
-import { type Doubt, doubtBody, type DoubtPeriod } from '../../evidence/doubts/doubt.js';
+} from '#evidence/doubts/earlier-versions/clock-history.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { periodToConfirm, withoutProposed } from '#evidence/doubts/proposals.js';
+import { hasFeature } from '#evidence/features.js';
+import { AWAITS_REVIEW, LACKS_CLOCK_HISTORY } from '#platform/wire/doubts.js';
+import { correctedPeriod } from '#evidence/doubts/decisions.js';
+import { type Doubt, doubtBody, type DoubtPeriod } from '#evidence/doubts/doubt.js';
 import type { ClusterAccess, Connection } from '../cluster-client/connection.js';
 import { type CliError, usageError, notFoundError } from '../cluster-client/errors.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS, periodText } from '../operator/orders/doubt-changes.js';
 import { requireVersion, fetchGenesisMembers } from '../cluster-client/answers.js';
-import type { DoubtsInLog } from '../../evidence/doubts/doubts-in-log.js';
+import type { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
 import { listDoubts } from '../cluster-client/doubts.js';
-import type { TaiNs } from '../../base/time/types.js';
-import type { LeapTable } from '../../base/time/leap-table.js';
-import type { Order } from '../../state-machine/orders/index.js';
-import { MAX_ENTERED } from '../../state-machine/orders/enter-doubts.js';
-import { encode } from '../../base/cbor.js';
-import { MAX_STATEMENT } from '../../evidence/orders.js';
+import type { TaiNs } from '#base/time/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { MAX_ENTERED } from '#state-machine/orders/enter-doubts.js';
+import { encode } from '#base/cbor.js';
+import { MAX_STATEMENT } from '#evidence/orders.js';
 import { fromHistory, LogReader } from '../cluster-client/log-reader.js';
 
 /**

@@ -4,16 +4,16 @@
  */
 
 import { pastAudits } from '../auditor/evidence/history-queries.js';
-import type { CborMap } from '../../base/cbor.js';
-import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
-import { wrongClockOfFault, wrongClockOfWithheld } from '../../state-machine/unchecked-devices.js';
-import { taiNs } from '../../base/time/types.js';
-import { decodeAnyDeviceReport } from '../../evidence/device-reports.js';
-import { OPEN_END } from '../../evidence/doubts/doubt.js';
-import { runsAfter } from '../../evidence/doubts/failure-runs.js';
-import type { ClusterOrigin, UnitClock } from '../../evidence/doubts/written-times.js';
-import { firstVersionWith } from '../../evidence/features.js';
-import { interlockIn } from '../../evidence/interlock-report.js';
+import type { CborMap } from '#base/cbor.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
+import { wrongClockOfFault, wrongClockOfWithheld } from '#state-machine/unchecked-devices.js';
+import { taiNs } from '#base/time/types.js';
+import { decodeAnyDeviceReport } from '#evidence/device-reports.js';
+import { OPEN_END } from '#evidence/doubts/doubt.js';
+import { runsAfter } from '#evidence/doubts/failure-runs.js';
+import type { ClusterOrigin, UnitClock } from '#evidence/doubts/written-times.js';
+import { firstVersionWith } from '#evidence/features.js';
+import { interlockIn } from '#evidence/interlock-report.js';
 import type { EarlierWrongTimes } from './earlier-wrong-times.js';
 import { recordsAt, recordsOf, withFields, type AuditRow, type Log } from './past-records.js';
 

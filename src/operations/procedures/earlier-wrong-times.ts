@@ -5,19 +5,19 @@
 
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
 import { pastAudits } from '../auditor/evidence/history-queries.js';
-import { fieldsOf } from '../../state-machine/records/index.js';
-import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import { fieldsOf } from '#state-machine/records/index.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { listDoubts } from '../cluster-client/doubts.js';
 import { LogReader } from '../cluster-client/log-reader.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
-import { DATING_TOLERANCE } from '../../evidence/certificate/dating.js';
-import { concernsDevice, covers, intersects, type Doubt } from '../../evidence/doubts/doubt.js';
-import { runsAfter } from '../../evidence/doubts/failure-runs.js';
-import type { ClusterOrigin, UnitClock } from '../../evidence/doubts/written-times.js';
-import { firstVersionWith, introducesFeature, type Feature } from '../../evidence/features.js';
-import { verifyGenesis } from '../../evidence/genesis.js';
-import { unitCertificatesIn } from '../../evidence/moment/units.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';
+import { concernsDevice, covers, intersects, type Doubt } from '#evidence/doubts/doubt.js';
+import { runsAfter } from '#evidence/doubts/failure-runs.js';
+import type { ClusterOrigin, UnitClock } from '#evidence/doubts/written-times.js';
+import { firstVersionWith, introducesFeature, type Feature } from '#evidence/features.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { unitCertificatesIn } from '#evidence/moment/units.js';
 import { timesOfEarlierReports } from './earlier-reports.js';
 import {
   recordsAt,

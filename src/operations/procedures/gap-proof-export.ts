@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { makeGapProofs, type GapProofCounts, type GapProofRequest } from '../auditor/coverage/gap-proofs.js';
 import { freeTextIn } from '../auditor/evidence/free-text.js';
 import { ProofError } from '../auditor/evidence/leaf-proof.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { cachingVerifier } from '../../base/signature-cache.js';
-import { writeFileAtomically } from '../../platform/files/atomic-file.js';
-import type { BundleTrust } from '../../evidence/certificate/bundle.js';
-import { checkpointOf, isSignedCheckpoint } from '../../evidence/proof/checkpoints.js';
-import { decodeProofFile } from '../../evidence/proof/file.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { cachingVerifier } from '#base/signature-cache.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import type { BundleTrust } from '#evidence/certificate/bundle.js';
+import { checkpointOf, isSignedCheckpoint } from '#evidence/proof/checkpoints.js';
+import { decodeProofFile } from '#evidence/proof/file.js';
 
 export interface ExportedGapProofs extends GapProofCounts {
   readonly folder: string;

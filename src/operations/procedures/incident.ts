@@ -1,23 +1,23 @@
 /** Investigates an incident from the log: what began it, which certificates it puts in doubt, and its timeline. */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { CborMap } from '../../base/cbor.js';
-import { sha256 } from '../../base/crypto.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
 import type { Connection, ClusterAccess } from '../cluster-client/connection.js';
-import { EVERYBODY } from '../../state-machine/register/entry.js';
-import { NS_PER_S } from '../../base/time/types.js';
-import { type Doubt, concernsDevice, isOpenEnded } from '../../evidence/doubts/doubt.js';
+import { EVERYBODY } from '#state-machine/register/entry.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { type Doubt, concernsDevice, isOpenEnded } from '#evidence/doubts/doubt.js';
 import { fetchRecord } from '../operator/orders/proposal.js';
 import { type EntryWithTexts, fetchEntry } from '../operator/register/entries.js';
-import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
-import type { RecordType } from '../../state-machine/records.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
+import type { RecordType } from '#state-machine/records.js';
 import { LogReader } from '../cluster-client/log-reader.js';
 import { firstAt } from '../auditor/evidence/receipt.js';
 import { pastRecords } from '../auditor/evidence/history-queries.js';
 import { usageError } from '../cluster-client/errors.js';
 import { fetchDoubtsInLog } from './doubts.js';
 import { certificatesInDoubt } from '../auditor/evidence/certificates-in-doubt.js';
-import { incidentCauseNames, type IncidentCause } from '../../state-machine/register/kinds.js';
+import { incidentCauseNames, type IncidentCause } from '#state-machine/register/kinds.js';
 
 /** How far before an incident to look: the timeline includes what led up to it, and a clock fault is detected only after some time. */
 const LOOKBACK_NS = 600n * NS_PER_S;

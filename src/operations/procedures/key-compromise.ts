@@ -3,17 +3,17 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CertificatesInDoubt } from '../auditor/evidence/certificates-in-doubt.js';
-import type { Order } from '../../state-machine/orders/index.js';
-import { equalBytes, hexOf } from '../../base/bytes.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import type { CommittedOrder, Details } from '../operator/submit-order.js';
-import { taiFromDate } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
-import type { KeyUses } from '../../evidence/doubts/causes.js';
-import type { Doubt } from '../../evidence/doubts/doubt.js';
-import { hasFeature } from '../../evidence/features.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
-import { keepsReportedKey } from '../../evidence/members/people.js';
-import { outstandingSuspensionText } from '../../platform/wire/reported-keys.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import type { KeyUses } from '#evidence/doubts/causes.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { hasFeature } from '#evidence/features.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { keepsReportedKey } from '#evidence/members/people.js';
+import { outstandingSuspensionText } from '#platform/wire/reported-keys.js';
 import { fetchPeople } from '../operator/orders/approvers.js';
 import { fetchClosing } from '../cluster-client/closing.js';
 import type { ClusterAccess } from '../cluster-client/connection.js';
@@ -88,7 +88,7 @@ export async function planReport(
 async function requireSupportedVersion({
   connection,
 }: ClusterAccess): Promise<{ readonly version: number; readonly now: bigint }> {
-  const { versionFor } = await import('../../state-machine/orders/index.js');
+  const { versionFor } = await import('#state-machine/orders/index.js');
   const order = { command: 'compromiseKey', spki: new Uint8Array(0), since: null, reason: '' } as const;
   const version = versionFor(order);
   const { value } = await connection.call('GetStatus', {});
@@ -126,9 +126,9 @@ async function resolveKey(connected: ClusterAccess, given: string): Promise<Give
 }
 
 async function readKeyFromFile(file: string): Promise<GivenKey> {
-  const { fileKinds, readNamedFile } = await import('../../platform/files/named-file.js');
-  const { certificatesOf } = await import('../../platform/pki/foreign-files.js');
-  const { readUnitCertificate } = await import('../../evidence/time-stamp-token.js');
+  const { fileKinds, readNamedFile } = await import('#platform/files/named-file.js');
+  const { certificatesOf } = await import('#platform/pki/foreign-files.js');
+  const { readUnitCertificate } = await import('#evidence/time-stamp-token.js');
   const found = certificatesOf(readNamedFile(file, fileKinds.pem)).flatMap((der) => {
     const read = readUnitCertificate(der);
     return read === null ? [] : [read];
@@ -149,7 +149,7 @@ async function holdersOf(connected: ClusterAccess, spki: Uint8Array): Promise<Ke
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
   const { people } = (await connection.call('ListPeople', {})).value;
   const isIt = (key: { readonly spki: Uint8Array }): boolean => equalBytes(new Uint8Array(key.spki), spki);
-  const { readUnitCertificate } = await import('../../evidence/time-stamp-token.js');
+  const { readUnitCertificate } = await import('#evidence/time-stamp-token.js');
   const units: string[] = [];
   for (const client of clients) {
     const certificates = await fetchUnits(connected, new Uint8Array(client.units));
@@ -176,7 +176,7 @@ async function usesOf(
   holders: KeyHolders,
 ): Promise<KeyUses> {
   const { keyUsesFromIndex } = await import('../auditor/evidence/doubts-from-log.js');
-  const { MAX_UNIT_DEVICES } = await import('../../state-machine/orders/compromise-key.js');
+  const { MAX_UNIT_DEVICES } = await import('#state-machine/orders/compromise-key.js');
   const { LogReader } = await import('../cluster-client/log-reader.js');
   const log = new LogReader(connection);
   const found = await keyUsesFromIndex(
@@ -268,8 +268,8 @@ function failSuspension(error: unknown): never {
 /** Removes only the time-stamping units that have this key from the device. */
 async function removeUnitStep(connected: ClusterAccess, device: string, spki: Uint8Array): Promise<Step> {
   const { detailsOf } = await import('../operator/submit-order.js');
-  const { encodeUnits } = await import('../../evidence/moment/units.js');
-  const { readUnitCertificate } = await import('../../evidence/time-stamp-token.js');
+  const { encodeUnits } = await import('#evidence/moment/units.js');
+  const { readUnitCertificate } = await import('#evidence/time-stamp-token.js');
   const { value } = await connected.connection.call('ListClients', { device });
   const hash = new Uint8Array(value.clients[0]?.units ?? []);
   const rest = (await fetchUnits(connected, hash)).filter(
@@ -300,7 +300,7 @@ export async function prepareRevocationRequest(
   since: string | null,
 ): Promise<{ readonly files: readonly string[]; readonly write: () => void } | null> {
   if (certificate === null) return null;
-  const { readUnitCertificate } = await import('../../evidence/time-stamp-token.js');
+  const { readUnitCertificate } = await import('#evidence/time-stamp-token.js');
   const issuer = readUnitCertificate(certificate)?.issuer ?? new Uint8Array(0);
   const roots = credentials.tls.trustAnchors.map((der) => readUnitCertificate(der)?.subject);
   if (roots.some((subject) => subject !== undefined && equalBytes(subject, issuer))) return null;
@@ -311,8 +311,8 @@ export async function prepareRevocationRequest(
   const text = revocationText({ certificate, since, reason: why, by });
   const made = [{ file: `${name}.txt`, contents: text }];
   if (privateKey !== undefined) {
-    const { readKeyFile, readPassphrase } = await import('../../platform/pki/key-store.js');
-    const { spkiOf } = await import('../../platform/pki/signer.js');
+    const { readKeyFile, readPassphrase } = await import('#platform/pki/key-store.js');
+    const { spkiOf } = await import('#platform/pki/signer.js');
     const passphrase =
       privateKeyPassphraseFile === undefined ? null : readPassphrase(privateKeyPassphraseFile);
     const key = readKeyFile(privateKey, passphrase);

@@ -6,14 +6,14 @@ import { ListAnchors } from '../auditor/evidence/anchored-lists.js';
 import { checkpointFields, ProofError } from '../auditor/evidence/leaf-proof.js';
 import { timeAt, type FetchedCheckpoint, type LogSource } from '../auditor/evidence/receipt.js';
 import { listFileOfHour, windowStartAfter } from '../auditor/evidence/token-lists.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { cachingVerifier } from '../../base/signature-cache.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { cachingVerifier } from '#base/signature-cache.js';
 import type { LogReader } from '../cluster-client/log-reader.js';
-import { writeFileAtomically } from '../../platform/files/atomic-file.js';
-import { HOUR } from '../../base/time/types.js';
-import { trustOfGenesis, type BundleTrust } from '../../evidence/certificate/bundle.js';
-import type { Genesis } from '../../evidence/genesis.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { HOUR } from '#base/time/types.js';
+import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import {
   decodeTokenListsFile,
   encodeTokenListsFile,
@@ -22,9 +22,9 @@ import {
   periodOfHour,
   verifyTokenLists,
   type TokenListsFile,
-} from '../../evidence/moment/list-file.js';
-import { recordingKeysIn } from '../../evidence/token-lists.js';
-import { commonOf } from '../../state-machine/records/index.js';
+} from '#evidence/moment/list-file.js';
+import { recordingKeysIn } from '#evidence/token-lists.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 export const READABLE_FOR_ALL = 0o644;
 

@@ -1,9 +1,9 @@
 /** Reads selected records of the log, for the procedures that apply today's rules to earlier findings. */
 
 import { type pastAudits, pastRecords } from '../auditor/evidence/history-queries.js';
-import { decode, encode, type CborMap, type CborObject } from '../../base/cbor.js';
+import { decode, encode, type CborMap, type CborObject } from '#base/cbor.js';
 import type { LogReader } from '../cluster-client/log-reader.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 
 export type Log = Parameters<typeof pastAudits>[0] & Pick<LogReader, 'body'>;
 export type AuditRow = Awaited<ReturnType<typeof pastAudits>>[number];

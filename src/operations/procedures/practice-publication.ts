@@ -1,20 +1,20 @@
 /** Publishes the TAA policy: records a new version as a change of its register entry, and exports the pages for a web server. */
 
-import type { Order } from '../../state-machine/orders/index.js';
-import { bytesOf } from '../../base/bytes.js';
-import { dayText } from '../../platform/files/written-day.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { bytesOf } from '#base/bytes.js';
+import { dayText } from '#platform/files/written-day.js';
 import { type DocumentMaker, fetchDocument } from '../cluster-client/documents.js';
-import { pageName, pageOf } from '../../reporting/practice/page.js';
-import type { PracticeTerms } from '../../reporting/practice/terms.js';
+import { pageName, pageOf } from '#reporting/practice/page.js';
+import type { PracticeTerms } from '#reporting/practice/terms.js';
 import {
   encodeVersion,
   MAX_SUMMARY,
   MAX_URL,
   nextVersion,
   type PracticeVersion,
-} from '../../reporting/practice/version.js';
-import { MAX_FILES } from '../../state-machine/register/entry.js';
-import { entryKinds } from '../../state-machine/register/kinds.js';
+} from '#reporting/practice/version.js';
+import { MAX_FILES } from '#state-machine/register/entry.js';
+import { entryKinds } from '#state-machine/register/kinds.js';
 import { resolveResponsible, fetchKnownNames } from '../operator/register/entry-names.js';
 import { parseDay, keptDocuments, withTexts, nextStepOf } from '../operator/register/entries.js';
 import {
@@ -29,9 +29,9 @@ import { usageError } from '../cluster-client/errors.js';
 import { sendDocuments, textsDocument } from '../operator/register/entry-documents.js';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readInstant } from '../../platform/files/written-instant.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import { writeFileAtomicallySync } from '../../platform/files/new-file.js';
+import { readInstant } from '#platform/files/written-instant.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { writeFileAtomicallySync } from '#platform/files/new-file.js';
 import { refuseExisting, writeTogether } from '../operator/new-files.js';
 
 export interface PublicationInput {

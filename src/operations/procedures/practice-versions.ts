@@ -2,21 +2,17 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { readNamedText } from '../../platform/files/named-file.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { readNamedText } from '#platform/files/named-file.js';
 import { fetchDocument } from '../cluster-client/documents.js';
-import { faultsOf, MAX_SOURCE_BYTES, readSource } from '../../reporting/practice/source.js';
-import type { PracticeTerms } from '../../reporting/practice/terms.js';
-import {
-  decodeVersion,
-  type PracticeText,
-  type RegisteredVersion,
-} from '../../reporting/practice/version.js';
+import { faultsOf, MAX_SOURCE_BYTES, readSource } from '#reporting/practice/source.js';
+import type { PracticeTerms } from '#reporting/practice/terms.js';
+import { decodeVersion, type PracticeText, type RegisteredVersion } from '#reporting/practice/version.js';
 import { fetchNewestEntries, type EntryWithTexts } from '../operator/register/entries.js';
 import type { ClusterAccess } from '../cluster-client/connection.js';
 import { CliError, exitCodes, usageError, notFoundError } from '../cluster-client/errors.js';
-import type { Language } from '../../base/language.js';
+import type { Language } from '#base/language.js';
 
 export type PracticeSource = Omit<PracticeText, 'text'>;
 

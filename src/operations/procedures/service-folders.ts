@@ -9,10 +9,10 @@
 
 import { link, mkdir, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesOf, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { TEMPORARY_SUFFIX, writeFileAtomically } from '../../platform/files/atomic-file.js';
-import { decodeTokenListsFile } from '../../evidence/moment/list-file.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { TEMPORARY_SUFFIX, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { decodeTokenListsFile } from '#evidence/moment/list-file.js';
 import { isListFileName, READABLE_FOR_ALL, type HourlyLists } from './list-publication.js';
 
 export interface ServiceFolder {

@@ -1,9 +1,9 @@
 /** Sorts certificates into a chain. Authorities send them in any order, but TLS needs the leaf first. */
 
-import { equalBytes } from '../../base/bytes.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { isIssuedUnder } from '../../evidence/roots.js';
-import { parseCertificate, type Certificate } from '../../base/x509.js';
+import { equalBytes } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { isIssuedUnder } from '#evidence/roots.js';
+import { parseCertificate, type Certificate } from '#base/x509.js';
 import { X509Certificate } from 'node:crypto';
 import { textOf } from './named-file.js';
 

@@ -5,8 +5,8 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesOf, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 
 export const CHECKSUMS = 'SHA256SUMS';
 

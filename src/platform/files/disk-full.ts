@@ -1,6 +1,6 @@
 /** Recognises a full volume in the errors of the system and of the database engines. */
 
-import { codeOf, messageOf } from '../../base/thrown.js';
+import { codeOf, messageOf } from '#base/thrown.js';
 
 /** Whether the volume is full, which is a temporary condition and not damage. */
 export function isDiskFull(cause: unknown): boolean {

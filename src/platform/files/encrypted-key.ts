@@ -4,9 +4,9 @@
  */
 
 import { createCipheriv, pbkdf2Sync, randomBytes } from 'node:crypto';
-import { requireAllowed } from '../../base/allow-list.js';
-import { derNull, integer, octetString, oid, sequence } from '../../base/der.js';
-import { oids } from '../../base/oids.js';
+import { requireAllowed } from '#base/allow-list.js';
+import { derNull, integer, octetString, oid, sequence } from '#base/der.js';
+import { oids } from '#base/oids.js';
 
 /** OWASP's figure for PBKDF2-HMAC-SHA-256 (2023); about 0.2 s a key. */
 export const minIterations = 600_000;

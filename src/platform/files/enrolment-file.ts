@@ -3,7 +3,7 @@
  * the SDK reads it. It is JSON, so that a client in another language can take it apart, and it holds no secret.
  */
 
-import { fromBase64, toBase64 } from '../../base/base64.js';
+import { fromBase64, toBase64 } from '#base/base64.js';
 
 const FORMAT = 'taa enrolment';
 const VERSION = 1;

@@ -1,6 +1,6 @@
 /** Parses the beginning or end of a period as it is written in Japan: `2026年12月23日`, `令和8年4月`, `R8.4.1 9:30`, `2026年度`. */
 
-import type { LeapTable } from '../../base/time/leap-table.js';
+import type { LeapTable } from '#base/time/leap-table.js';
 import { dayText, readDay } from './written-day.js';
 import { readSpan, type WrittenSpan } from './written-instant.js';
 import { WrittenValueError } from './written-value.js';

@@ -2,10 +2,10 @@
 
 import { X509Certificate } from 'node:crypto';
 import { dirname } from 'node:path';
-import { nodeVerifier } from '../../base/crypto.js';
-import { isRenewalOf } from '../../evidence/certificate-expiry.js';
-import type { Identity } from '../../evidence/identity.js';
-import { posixLabel } from '../../base/calendar.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { isRenewalOf } from '#evidence/certificate-expiry.js';
+import type { Identity } from '#evidence/identity.js';
+import { posixLabel } from '#base/calendar.js';
 import { makeDirectory, writeFileAtomically } from './atomic-file.js';
 import { splitCertificates, tryParseCertificate } from './certificate-chain.js';
 import { fileKinds, readNamedFile } from './named-file.js';

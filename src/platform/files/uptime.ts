@@ -2,7 +2,7 @@
 
 import { openSync, readSync } from 'node:fs';
 import { platform } from 'node:os';
-import { NS_PER_MS } from '../../base/time/types.js';
+import { NS_PER_MS } from '#base/time/types.js';
 
 /**
  * Opens /proc/uptime for good. `os.uptime()` opens the file at each call and, when out of file descriptors, silently returns whole seconds,

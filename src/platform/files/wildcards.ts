@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
-import { codeOf } from '../../base/thrown.js';
+import { codeOf } from '#base/thrown.js';
 
 export const hasWildcard = (path: string): boolean => /[*?]/.test(path);
 

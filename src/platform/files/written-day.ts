@@ -4,7 +4,7 @@
  * explanation.
  */
 
-import { civilFromDays, daysFromCivil } from '../../base/time/utc-label.js';
+import { civilFromDays, daysFromCivil } from '#base/time/utc-label.js';
 import { WrittenValueError } from './written-value.js';
 
 const MAX_LENGTH = 200;

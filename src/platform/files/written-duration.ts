@@ -3,7 +3,7 @@
  * nanosecond; ambiguous input is refused.
  */
 
-import { durNs, type DurNs } from '../../base/time/types.js';
+import { durNs, type DurNs } from '#base/time/types.js';
 import { WrittenValueError } from './written-value.js';
 
 const US = 1_000n;

@@ -3,9 +3,9 @@
  * `journalctl`, `openssl`. The default zone is UTC, as in this program's output. Ambiguous dates are refused.
  */
 
-import type { LeapTable } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
-import { civilFromDays, daysFromCivil, parseUtc } from '../../base/time/utc-label.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { civilFromDays, daysFromCivil, parseUtc } from '#base/time/utc-label.js';
 import { WrittenValueError } from './written-value.js';
 
 const months = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ');

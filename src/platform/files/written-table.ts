@@ -4,7 +4,7 @@
  */
 
 import { CsvError, parse, type Info } from 'csv-parse/sync';
-import { hexOf } from '../../base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import { textOf } from './named-file.js';
 
 export class TableError extends Error {

@@ -7,12 +7,12 @@
 
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import { isAllowed } from '../../base/allow-list.js';
-import type { PosixSeconds } from '../../base/calendar.js';
-import { formatIdentity, type Identity } from '../../evidence/identity.js';
-import { oids, taaOids } from '../../base/oids.js';
-import { keyAlgorithm, parseCertificate, type Certificate } from '../../base/x509.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { isAllowed } from '#base/allow-list.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { formatIdentity, type Identity } from '#evidence/identity.js';
+import { oids, taaOids } from '#base/oids.js';
+import { keyAlgorithm, parseCertificate, type Certificate } from '#base/x509.js';
 import {
   assembleSigned,
   certificateToBeSigned,

@@ -3,9 +3,9 @@
  * key can be anywhere.
  */
 
-import { allowList, requireAllowed } from '../../base/allow-list.js';
-import { encodeTime, type PosixSeconds } from '../../base/calendar.js';
-import { sha256, type SignatureAlgorithm } from '../../base/crypto.js';
+import { allowList, requireAllowed } from '#base/allow-list.js';
+import { encodeTime, type PosixSeconds } from '#base/calendar.js';
+import { sha256, type SignatureAlgorithm } from '#base/crypto.js';
 import {
   DerReader,
   Tag,
@@ -21,10 +21,10 @@ import {
   sequence,
   setOf,
   utf8String,
-} from '../../base/der.js';
-import { bytesOf } from '../../base/bytes.js';
-import { oids } from '../../base/oids.js';
-import { keyAlgorithm, type KeyUsage } from '../../base/x509.js';
+} from '#base/der.js';
+import { bytesOf } from '#base/bytes.js';
+import { oids } from '#base/oids.js';
+import { keyAlgorithm, type KeyUsage } from '#base/x509.js';
 
 export interface CertificateFields {
   /** Positive, at most 20 octets. */

@@ -4,7 +4,7 @@
  */
 
 import { textOf } from '../files/named-file.js';
-import { DerReader, Tag } from '../../base/der.js';
+import { DerReader, Tag } from '#base/der.js';
 import { decodePem } from './pem.js';
 import { minIterations } from './passphrase.js';
 

@@ -7,13 +7,13 @@
 import { createPrivateKey, sign, verify, type KeyObject } from 'node:crypto';
 import { textOf } from '../files/named-file.js';
 import { encryptPrivateKey } from '../files/encrypted-key.js';
-import { DerReader, Tag } from '../../base/der.js';
-import { oids } from '../../base/oids.js';
+import { DerReader, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
 import { encryptCommand, explainWrongFile } from './foreign-files.js';
 import { minIterations, passphraseSpellings, typedPassphrase } from './passphrase.js';
 import { decodePem, encodePem } from './pem.js';
-import { codeOf } from '../../base/thrown.js';
-import { CodedError } from '../../base/errors.js';
+import { codeOf } from '#base/thrown.js';
+import { CodedError } from '#base/errors.js';
 
 export { minIterations };
 

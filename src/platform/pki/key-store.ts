@@ -21,7 +21,7 @@ import {
 } from 'node:fs';
 import { randomBytes, type KeyObject } from 'node:crypto';
 import { dirname, join } from 'node:path';
-import { codeOf, messageOf } from '../../base/thrown.js';
+import { codeOf, messageOf } from '#base/thrown.js';
 import { encodePem } from './pem.js';
 import { openKey, protectKey } from './key-protection.js';
 import { fileKinds, NamedFileError, readNamedFile, textOf, type FileKind } from '../files/named-file.js';
@@ -29,7 +29,7 @@ import { makeDirectorySync, syncDirectorySync, writeNewFile } from '../files/new
 import { typedPassphrase } from './passphrase.js';
 import { generateKey, softwareSigner, spkiOf, type KeyKind, type Signer } from './signer.js';
 import { isTokenUri } from './signers/pkcs11/uri.js';
-import { CodedError } from '../../base/errors.js';
+import { CodedError } from '#base/errors.js';
 
 export class KeyFileError extends CodedError<
   | 'KEY_FILE_MODE'

@@ -6,8 +6,8 @@
 
 import { createHmac, createPrivateKey, type KeyObject } from 'node:crypto';
 import forge from 'node-forge';
-import { equalBytes } from '../../base/bytes.js';
-import { parseCertificate, type Certificate } from '../../base/x509.js';
+import { equalBytes } from '#base/bytes.js';
+import { parseCertificate, type Certificate } from '#base/x509.js';
 import { explainWrongFile } from './foreign-files.js';
 import { passphraseSpellings, decodeUtf8OrNull } from './passphrase.js';
 import { spkiOf } from './signer.js';

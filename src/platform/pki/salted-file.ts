@@ -2,7 +2,7 @@
 
 import { createCipheriv, createDecipheriv, pbkdf2, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
-import { requireAllowed } from '../../base/allow-list.js';
+import { requireAllowed } from '#base/allow-list.js';
 import { minIterations, typedPassphrase } from './passphrase.js';
 
 const CIPHER = 'aes-256-cbc';

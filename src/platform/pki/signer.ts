@@ -4,9 +4,9 @@
  */
 
 import { createPublicKey, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
-import type { SignatureAlgorithm } from '../../base/crypto.js';
-import { asError } from '../../base/thrown.js';
-import { keyAlgorithm } from '../../base/x509.js';
+import type { SignatureAlgorithm } from '#base/crypto.js';
+import { asError } from '#base/thrown.js';
+import { keyAlgorithm } from '#base/x509.js';
 
 export type SignDone = (error: Error | null, signature?: Uint8Array) => void;
 

@@ -7,7 +7,7 @@ import { constants } from 'node:crypto';
 import { createSecureContext, type PeerCertificate, type SecureContextOptions } from 'node:tls';
 import { ServerCredentials, credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { chainToPresent } from '../files/certificate-chain.js';
-import type { Identity } from '../../evidence/identity.js';
+import type { Identity } from '#evidence/identity.js';
 import {
   PeerRefusedError,
   peerOf,
@@ -15,7 +15,7 @@ import {
   tlsContextProfile,
   type ExpectedPeer,
   type Peer,
-} from '../../evidence/peer.js';
+} from '#evidence/peer.js';
 import { encodePem } from './pem.js';
 
 /** One end of a connection: its chain, its key, and whom it trusts. */

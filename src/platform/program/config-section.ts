@@ -4,7 +4,7 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { readDuration } from '../files/written-duration.js';
 import { WrittenValueError } from '../files/written-value.js';
 import { readYaml, YamlError, type YamlText } from '../files/yaml-text.js';
-import { NS_PER_S } from '../../base/time/types.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { hostPortFault, parseHostPort, type HostPort } from '../wire/host-port.js';
 
 /** A mistake in the configuration. The message names the place, the cause and the remedy. */

@@ -1,7 +1,7 @@
 /** Formats the log output of taad and taa-agent: one JSON object per line, readable by log collectors and people. */
 
 import { fstatSync } from 'node:fs';
-import { safeJson } from '../../base/safe-text.js';
+import { safeJson } from '#base/safe-text.js';
 
 export type LogFields = Readonly<Record<string, unknown>>;
 

@@ -3,7 +3,7 @@
  * except that in proto/ it ends with its unit.
  */
 
-import { durNs, type DurNs, type TaiNs } from '../../base/time/types.js';
+import { durNs, type DurNs, type TaiNs } from '#base/time/types.js';
 import { bytesOf, countOf, instantOf, lengthOf, present, spanOf, textOf, type EnumNames } from './fields.js';
 import { MalformedMessage } from './malformed.js';
 import { plainBytes } from './protobuf.js';

@@ -1,6 +1,6 @@
 /** Converts doubts to and from the messages of proto/taa/v1/doubt.proto. */
 
-import { taiNs } from '../../base/time/types.js';
+import { taiNs } from '#base/time/types.js';
 import {
   fromStored,
   isLasting,
@@ -8,7 +8,7 @@ import {
   storedCauses,
   type Doubt,
   type DoubtPeriod,
-} from '../../evidence/doubts/doubt.js';
+} from '#evidence/doubts/doubt.js';
 import type { Doubt as DoubtMessage, Doubt__Output } from './gen/taa/v1/Doubt.js';
 import type { DoubtPeriod as PeriodMessage, DoubtPeriod__Output } from './gen/taa/v1/DoubtPeriod.js';
 import { MalformedMessage } from './malformed.js';

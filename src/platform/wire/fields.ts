@@ -3,7 +3,7 @@
  * function either returns a value within its range, or throws a MalformedMessage that names the field.
  */
 
-import { durNs, taiNs, type DurNs, type TaiNs } from '../../base/time/types.js';
+import { durNs, taiNs, type DurNs, type TaiNs } from '#base/time/types.js';
 import { MalformedMessage } from './malformed.js';
 import { plainBytes } from './protobuf.js';
 

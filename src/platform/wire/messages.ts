@@ -3,9 +3,9 @@
  * and simulator use these; ./mapping/session.ts converts them to protobuf and back.
  */
 
-import type { ClockState, DurNs, LeapState, TaiNs } from '../../base/time/types.js';
-import type { SignedDeviceReport } from '../../evidence/device-reports.js';
-import type { TokenQuota } from '../../evidence/token-lists.js';
+import type { ClockState, DurNs, LeapState, TaiNs } from '#base/time/types.js';
+import type { SignedDeviceReport } from '#evidence/device-reports.js';
+import type { TokenQuota } from '#evidence/token-lists.js';
 
 export interface InstantMessage {
   readonly earliest: TaiNs;

@@ -3,8 +3,8 @@
  * codec, in the thread that found them. Clients decode them like any other message.
  */
 
-import type { DurNs, TaiNs } from '../../base/time/types.js';
-import type { StatementVerdict } from '../../evidence/certificate/statement-facts.js';
+import type { DurNs, TaiNs } from '#base/time/types.js';
+import type { StatementVerdict } from '#evidence/certificate/statement-facts.js';
 import { verdicts } from './mapping/common.js';
 import { countOf, instantOf, lengthOf } from './fields.js';
 import type { ListAuditsResponse__Output } from './gen/taa/v1/ListAuditsResponse.js';

@@ -1,7 +1,7 @@
 /** Downloads a monthly report, which taa.v1.ReportService serves in parts. */
 
-import { concat } from '../../base/bytes.js';
-import { MAX_REPORT_BYTES } from '../../evidence/report-receipt.js';
+import { concat } from '#base/bytes.js';
+import { MAX_REPORT_BYTES } from '#evidence/report-receipt.js';
 import type { GetReportRequest } from './gen/taa/v1/GetReportRequest.js';
 import type { GetReportResponse__Output } from './gen/taa/v1/GetReportResponse.js';
 import { MalformedMessage } from './malformed.js';

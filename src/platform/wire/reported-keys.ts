@@ -1,6 +1,6 @@
 /** What nodes and `taactl` say while a signing key that was reported as compromised still works, which it does until its holder is suspended. */
 
-import type { Person } from '../../evidence/members/people.js';
+import type { Person } from '#evidence/members/people.js';
 
 /** What the key can still do, and the remedy. @param holder a person for whom `keepsReportedKey` holds */
 export function outstandingSuspensionText({ name, suspended }: Person): string {

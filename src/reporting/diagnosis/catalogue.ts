@@ -3,7 +3,7 @@
  * read this catalogue, and test/quick/reporting/diagnosis holds the alerts and the codes that nodes log against it.
  */
 
-import type { Language } from '../../base/language.js';
+import type { Language } from '#base/language.js';
 import { clocks } from './areas/clocks.js';
 import { cluster, links, versions } from './areas/cluster.js';
 import { expiry, signers } from './areas/keys.js';

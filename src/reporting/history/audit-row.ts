@@ -3,19 +3,19 @@
  * whether a node, an auditor or a reader of a copied directory builds them.
  */
 
-import { durNs, taiNs, type DurNs, type TaiInterval, type TaiNs } from '../../base/time/types.js';
-import { fromHex, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { CborError, type CborMap } from '../../base/cbor.js';
-import { asOneOf } from '../../base/cbor-reader.js';
-import { verdicts } from '../../evidence/certificate/statement-facts.js';
-import type { AuditSample } from '../../state-machine/model.js';
-import { bestSample, measuredAt } from '../../state-machine/audits/verdict.js';
-import { commonOf, strictFieldsOf, type StrictRecord } from '../../state-machine/records/index.js';
-import { doubtsAbout, type Doubt } from '../../evidence/doubts/doubt.js';
-import { auditPolicyFields } from '../../state-machine/policy.js';
-import { auditRecords, judgementFields } from '../../state-machine/records/audits.js';
-import { text, type Written } from '../../state-machine/records/fields.js';
+import { durNs, taiNs, type DurNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import { fromHex, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { CborError, type CborMap } from '#base/cbor.js';
+import { asOneOf } from '#base/cbor-reader.js';
+import { verdicts } from '#evidence/certificate/statement-facts.js';
+import type { AuditSample } from '#state-machine/model.js';
+import { bestSample, measuredAt } from '#state-machine/audits/verdict.js';
+import { commonOf, strictFieldsOf, type StrictRecord } from '#state-machine/records/index.js';
+import { doubtsAbout, type Doubt } from '#evidence/doubts/doubt.js';
+import { auditPolicyFields } from '#state-machine/policy.js';
+import { auditRecords, judgementFields } from '#state-machine/records/audits.js';
+import { text, type Written } from '#state-machine/records/fields.js';
 
 /** What became of an audit that was passed. */
 export type AuditEnd =

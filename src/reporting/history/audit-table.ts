@@ -3,8 +3,8 @@
  * once per segment.
  */
 
-import { concat } from '../../base/bytes.js';
-import { durNs, taiNs } from '../../base/time/types.js';
+import { concat } from '#base/bytes.js';
+import { durNs, taiNs } from '#base/time/types.js';
 import {
   type AuditEnd,
   type AuditFact,
@@ -13,7 +13,7 @@ import {
   auditTermFields,
 } from './audit-row.js';
 import { encodeTable, numbersIn, TableReader, type IntegerColumn, type IntegerTable } from './columns.js';
-import { bool, type Written } from '../../state-machine/records/fields.js';
+import { bool, type Written } from '#state-machine/records/fields.js';
 
 export const storedTermFields = {
   ...auditTermFields,

@@ -3,10 +3,10 @@
  * whole log.
  */
 
-import { encode, type CborMap } from '../../base/cbor.js';
-import { type CborReader, decodeMap } from '../../base/cbor-reader.js';
-import { durNs, NS_PER_S, taiNs, type DurNs, type TaiNs, SECONDS_PER_DAY } from '../../base/time/types.js';
-import { strictFieldsOf } from '../../state-machine/records/index.js';
+import { encode, type CborMap } from '#base/cbor.js';
+import { type CborReader, decodeMap } from '#base/cbor-reader.js';
+import { durNs, NS_PER_S, taiNs, type DurNs, type TaiNs, SECONDS_PER_DAY } from '#base/time/types.js';
+import { strictFieldsOf } from '#state-machine/records/index.js';
 
 /** Comparisons of one node: TAA − UTC(NICT). */
 export interface ClockSum {

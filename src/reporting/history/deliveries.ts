@@ -3,9 +3,9 @@
  * because it settles a refused or expired notice in the same way as a delivered one.
  */
 
-import { hexOf } from '../../base/bytes.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import { noticeOutcomes } from '../../state-machine/subscribers/delivery-results.js';
+import { hexOf } from '#base/bytes.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { noticeOutcomes } from '#state-machine/subscribers/delivery-results.js';
 
 /** Nodes report the first three. Apply itself records `lapsed`, which also stands for the earlier notices that waited for that contact. */
 const outcomes = [...noticeOutcomes, 'lapsed'] as const;

@@ -1,11 +1,11 @@
 /** The first part of a stored segment: its position in the log, and the values that its other parts refer to. */
 
-import { encode } from '../../base/cbor.js';
-import { asText, decodeMap, type CborReader } from '../../base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import { asText, decodeMap, type CborReader } from '#base/cbor-reader.js';
 import { type SharedAuditValues, storedTermFields } from './audit-table.js';
 import type { Period } from './segment.js';
 import type { TokenListContents } from './token-list-table.js';
-import { parseFields } from '../../state-machine/records/fields.js';
+import { parseFields } from '#state-machine/records/fields.js';
 
 export interface SegmentContents extends SharedAuditValues {
   readonly first: number;

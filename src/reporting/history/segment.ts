@@ -3,9 +3,9 @@
  * every node, and can be rebuilt at any time.
  */
 
-import type { CborMap } from '../../base/cbor.js';
-import { CborKeyPicker, RepetitionDetector } from '../../base/cbor-pick.js';
-import { leafHash } from '../../evidence/log/merkle.js';
+import type { CborMap } from '#base/cbor.js';
+import { CborKeyPicker, RepetitionDetector } from '#base/cbor-pick.js';
+import { leafHash } from '#evidence/log/merkle.js';
 import { auditKeys, factIn, instantOf, type AuditFact } from './audit-row.js';
 import { AuditTables } from './audit-table.js';
 import {

@@ -1,7 +1,7 @@
 /** The subjects of a segment's records: a list of distinct subjects, and an index into it for each record. */
 
-import { encode, type CborValue } from '../../base/cbor.js';
-import { asText, decodeMap } from '../../base/cbor-reader.js';
+import { encode, type CborValue } from '#base/cbor.js';
+import { asText, decodeMap } from '#base/cbor-reader.js';
 import { matchesFilter, type RecordFilter, type RecordSubject } from './subject.js';
 
 export interface SubjectsOfRecords {

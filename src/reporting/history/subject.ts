@@ -1,6 +1,6 @@
 /** The fields by which records can be searched. */
 
-import type { CborMap } from '../../base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
 
 export interface RecordSubject {
   readonly type: string;

@@ -3,8 +3,8 @@
  * would not do.
  */
 
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { tokenListIn } from '../../evidence/token-lists.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { tokenListIn } from '#evidence/token-lists.js';
 import { extendPeriod, overlaps, type Period } from './period.js';
 
 /** A row is three 64-bit integers: the leaf, and the ends of the period. */

@@ -3,7 +3,7 @@
 import { instantOf, resultOf, type AuditRow } from './audit-row.js';
 import { forEachAudit } from './past-audits.js';
 import { neverSpent, type IsSpent, type Period, type Segment } from './segment.js';
-import { DAY } from '../../base/time/types.js';
+import { DAY } from '#base/time/types.js';
 
 export interface TrendQuery {
   readonly of: { readonly device: string } | { readonly node: string };

@@ -1,12 +1,12 @@
 /** Renders notices as messages for subscribers. */
 
-import type { NoticeKind } from '../../state-machine/subscribers/notice-kinds.js';
+import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 import { fill, parseTemplate, type Message, type Template } from './template.js';
 import { textsEn } from './texts-en.js';
 import { textsJa } from './texts-ja.js';
 import type { Values } from './variables.js';
-import type { Language } from '../../base/language.js';
-import { safeText } from '../../base/safe-text.js';
+import type { Language } from '#base/language.js';
+import { safeText } from '#base/safe-text.js';
 
 /** The text that is sent unless an operator has given another one. */
 export const builtinText = (kind: NoticeKind, language: Language): string =>

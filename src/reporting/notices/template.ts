@@ -3,8 +3,8 @@
  * brace for the brace itself. A line is left out if the notice lacks one of its values.
  */
 
-import type { NoticeKind } from '../../state-machine/subscribers/notice-kinds.js';
-import { safeLines, safeText } from '../../base/safe-text.js';
+import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
+import { safeLines, safeText } from '#base/safe-text.js';
 import { variablesOf, type Values } from './variables.js';
 
 const MAX_SUBJECT = 200;

@@ -1,6 +1,6 @@
 /** The built-in English templates, which operators can replace. ./template.ts describes the syntax. */
 
-import type { NoticeKind } from '../../state-machine/subscribers/notice-kinds.js';
+import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 
 const template = (subject: string, text: string): string => `[Time audit] ${subject}
 To {subscriber}

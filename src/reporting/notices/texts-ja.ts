@@ -1,6 +1,6 @@
 /** The built-in Japanese templates, which operators can replace. ./template.ts describes the syntax. */
 
-import type { NoticeKind } from '../../state-machine/subscribers/notice-kinds.js';
+import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 
 const template = (subject: string, text: string): string => `【時刻監査】${subject}
 {subscriber} 様

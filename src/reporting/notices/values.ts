@@ -1,24 +1,20 @@
 /** Converts the facts in a notice's record into readable values in the recipient's language. */
 
-import { asEvidenceGap, evidenceGapTexts } from '../../state-machine/audits/conditions.js';
-import { causeTitle } from '../../state-machine/concerns/titles.js';
-import {
-  noticeKinds,
-  type NoticeFacts,
-  type NoticeKind,
-} from '../../state-machine/subscribers/notice-kinds.js';
-import type { CborMap, CborValue } from '../../base/cbor.js';
-import { isMap } from '../../base/cbor-reader.js';
-import type { LeapTable } from '../../base/time/leap-table.js';
-import { formatNs } from '../../base/time/duration-text.js';
-import { taiNs } from '../../base/time/types.js';
-import { formatJst, formatUtc } from '../../base/time/utc-label.js';
-import { tsaFailureTitles } from '../../evidence/answer/token-audit-messages.js';
-import { tsaFailures } from '../../evidence/token/audit.js';
+import { asEvidenceGap, evidenceGapTexts } from '#state-machine/audits/conditions.js';
+import { causeTitle } from '#state-machine/concerns/titles.js';
+import { noticeKinds, type NoticeFacts, type NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { formatNs } from '#base/time/duration-text.js';
+import { taiNs } from '#base/time/types.js';
+import { formatJst, formatUtc } from '#base/time/utc-label.js';
+import { tsaFailureTitles } from '#evidence/answer/token-audit-messages.js';
+import { tsaFailures } from '#evidence/token/audit.js';
 import { oneLine } from './template.js';
 import type { Values } from './variables.js';
-import type { Language } from '../../base/language.js';
-import { commonOf, recordAs } from '../../state-machine/records/index.js';
+import type { Language } from '#base/language.js';
+import { commonOf, recordAs } from '#state-machine/records/index.js';
 
 /** A decoded `notice` record. */
 export interface NoticeRecord {

@@ -1,6 +1,6 @@
 /** The variables that the template of each kind of notice can use. */
 
-import type { NoticeFacts, NoticeKind } from '../../state-machine/subscribers/notice-kinds.js';
+import type { NoticeFacts, NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 
 /** The variables that every template can use. */
 export const commonVariables = ['subscriber', 'service', 'number', 'at', 'contact'] as const;

@@ -1,7 +1,7 @@
 /** The items that the accreditation criteria demand of a TAA policy (運用規程), in their order. */
 
 import type { VariableName } from './terms.js';
-import type { Language } from '../../base/language.js';
+import type { Language } from '#base/language.js';
 
 export interface Item extends Readonly<Record<Language, string>> {
   readonly id: string;

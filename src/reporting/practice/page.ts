@@ -1,11 +1,11 @@
 /** Renders a version of the TAA policy as one self-contained HTML file, with no scripts or external resources and with all text escaped. */
 
 import { colours } from '../reports/rendering/colours.js';
-import { civilFromDays } from '../../base/time/utc-label.js';
+import { civilFromDays } from '#base/time/utc-label.js';
 import { readSource, type Section } from './source.js';
 import type { PracticeText, Revision, PracticeVersion } from './version.js';
-import type { Language } from '../../base/language.js';
-import { escapeHtml } from '../../base/safe-text.js';
+import type { Language } from '#base/language.js';
+import { escapeHtml } from '#base/safe-text.js';
 
 const messages = {
   ja: {

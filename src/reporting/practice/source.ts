@@ -6,7 +6,7 @@
 
 import { items } from './items.js';
 import { variableNames, variables, type PracticeTerms, type VariableName } from './terms.js';
-import type { Language } from '../../base/language.js';
+import type { Language } from '#base/language.js';
 
 /** Enough for a few hundred printed pages. */
 export const MAX_SOURCE_BYTES = 1_000_000;

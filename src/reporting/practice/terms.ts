@@ -1,10 +1,10 @@
 /** The cluster's values that a TAA policy can use as variables: `{limit}` in a text stands for the limit in force. */
 
-import type { AuditPolicy } from '../../state-machine/model.js';
-import { recordCatalogue, retentionClasses, type RetentionClass } from '../../state-machine/records.js';
-import { formatNs } from '../../base/time/duration-text.js';
-import { NS_PER_S } from '../../base/time/types.js';
-import type { Language } from '../../base/language.js';
+import type { AuditPolicy } from '#state-machine/model.js';
+import { recordCatalogue, retentionClasses, type RetentionClass } from '#state-machine/records.js';
+import { formatNs } from '#base/time/duration-text.js';
+import { NS_PER_S } from '#base/time/types.js';
+import type { Language } from '#base/language.js';
 
 /** Durations are in ns. */
 export interface PracticeTerms extends Readonly<Record<Exclude<keyof AuditPolicy, 'voidAfter'>, bigint>> {

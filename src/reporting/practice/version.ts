@@ -4,13 +4,13 @@
  * says.
  */
 
-import { languages } from '../../state-machine/subscribers/details.js';
-import { encode } from '../../base/cbor.js';
-import { asText, decodeMap, isMap, orNull, type CborReader } from '../../base/cbor-reader.js';
-import type { Day } from '../../state-machine/register/entry.js';
+import { languages } from '#state-machine/subscribers/details.js';
+import { encode } from '#base/cbor.js';
+import { asText, decodeMap, isMap, orNull, type CborReader } from '#base/cbor-reader.js';
+import type { Day } from '#state-machine/register/entry.js';
 import { faultsOf, fillPlaceholders, MAX_SOURCE_BYTES, readSource, variablesUsedBy } from './source.js';
 import { variables, type PracticeTerms } from './terms.js';
-import type { Language } from '../../base/language.js';
+import type { Language } from '#base/language.js';
 
 export interface PracticeText {
   readonly language: Language;

@@ -1,14 +1,14 @@
 /** Derives reports from any log: a node's own, a copied directory, or one read over a connection. */
 
-import type { CborMap } from '../../base/cbor.js';
-import { equalBytes } from '../../base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { equalBytes } from '#base/bytes.js';
 import type { AuditRow } from '../history/audit-row.js';
 import type { ClockSum } from '../history/clock-sums.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
-import { beginningOf, type Month } from '../../base/time/month.js';
-import { hasFeature } from '../../evidence/features.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { leafHash } from '../../evidence/log/merkle.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { beginningOf, type Month } from '#base/time/month.js';
+import { hasFeature } from '#evidence/features.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { leafHash } from '#evidence/log/merkle.js';
 import { ReportContext, contextRecordTypes, type EarlierReport } from './core/report-context.js';
 import { clocksOfMonth } from './core/clock-month.js';
 import {
@@ -26,7 +26,7 @@ import { TokenMonth } from './core/token-month.js';
 import { clockTypes, UtcBoundary } from './core/utc-boundary.js';
 import type { Spans } from './core/spans.js';
 import { outagesOf, silencesIn } from './outages.js';
-import { commonOf } from '../../state-machine/records/index.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 export interface PlacedLeaf {
   readonly index: number;

@@ -7,7 +7,7 @@ import type { ClockQuery } from '../history/past-clocks.js';
 import type { RecordAnswer, RecordQuery } from '../history/past-records.js';
 import type { PlacedLeaf, ReportLog } from './derive.js';
 import { firstAt, scannedLog, type ReadLeaves } from './scan.js';
-import { HOUR } from '../../base/time/types.js';
+import { HOUR } from '#base/time/types.js';
 
 export interface HistoryIndex {
   readonly rows: (query: AuditQuery) => Promise<AuditAnswer>;

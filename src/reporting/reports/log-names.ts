@@ -1,17 +1,17 @@
 /** Looks up the names with which a report is rendered. They are stored beside the log and may have been erased. */
 
-import { decodeOrderStatement } from '../../state-machine/orders/index.js';
-import { decodeDetails } from '../../state-machine/subscribers/details.js';
-import { hexOf } from '../../base/bytes.js';
-import { orNull } from '../../base/cbor-reader.js';
-import type { CborMap } from '../../base/cbor.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { decodeUnits } from '../../evidence/moment/units.js';
+import { decodeOrderStatement } from '#state-machine/orders/index.js';
+import { decodeDetails } from '#state-machine/subscribers/details.js';
+import { hexOf } from '#base/bytes.js';
+import { orNull } from '#base/cbor-reader.js';
+import type { CborMap } from '#base/cbor.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { decodeUnits } from '#evidence/moment/units.js';
 import type { MonthlyReport } from './core/format.js';
 import type { ReportLog } from './derive.js';
 import type { DeviceNames, ReportNames } from './rendering/names.js';
-import type { Language } from '../../base/language.js';
-import { commonOf, fieldsOf } from '../../state-machine/records/index.js';
+import type { Language } from '#base/language.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 
 /** A detached body by its hash; null if it is not kept any more. */
 export type ReadBody = (hash: Uint8Array) => Promise<Uint8Array | null>;

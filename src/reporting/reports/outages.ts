@@ -2,7 +2,7 @@
 
 import { setImmediate as pause } from 'node:timers/promises';
 import type { Concern } from '../history/concerns/concern.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import type { CausedSpan, Span } from './core/format.js';
 import { intersectSpans, type Spans } from './core/spans.js';
 import type { ReportLog } from './derive.js';

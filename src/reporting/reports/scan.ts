@@ -1,14 +1,14 @@
 /** A ReportLog that scans any log sequentially. ./indexed.ts is faster where an index exists. */
 
 import { setImmediate as pause } from 'node:timers/promises';
-import { CborKeyPicker } from '../../base/cbor-pick.js';
-import type { CborMap } from '../../base/cbor.js';
+import { CborKeyPicker } from '#base/cbor-pick.js';
+import type { CborMap } from '#base/cbor.js';
 import { auditKeys, factIn } from '../history/audit-row.js';
 import { ClockSums, comparisonIn, comparisonKeys } from '../history/clock-sums.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { AuditQueue } from './core/audit-queue.js';
 import type { PlacedLeaf, ReportLog } from './derive.js';
-import { commonOf } from '../../state-machine/records/index.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 /** Reads between one and `count` leaves from `start`. */
 export type ReadLeaves = (start: number, count: number) => Promise<readonly Uint8Array[]>;

@@ -6,8 +6,8 @@
  * while this one was away, and can prove it with the signed history of the members that it presents (`onHistory`).
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { PeerDirectory, PeerMember } from '../../platform/wire/peer-network.js';
+import { equalBytes } from '#base/bytes.js';
+import type { PeerDirectory, PeerMember } from '#platform/wire/peer-network.js';
 
 export interface PeerCaller {
   readonly name: string;

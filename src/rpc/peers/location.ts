@@ -7,8 +7,8 @@
 import { promises as dns } from 'node:dns';
 import { isIP } from 'node:net';
 import { experimental } from '@grpc/grpc-js';
-import type { HostPort } from '../../platform/wire/host-port.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import type { HostPort } from '#platform/wire/host-port.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 export class PeerLocation {
   readonly #peer: HostPort;

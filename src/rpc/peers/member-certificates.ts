@@ -10,18 +10,18 @@
  */
 
 import type { PeerCertificate, TLSSocket } from 'node:tls';
-import { equalBytes } from '../../base/bytes.js';
-import { posixLabel } from '../../base/calendar.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { asError } from '../../base/thrown.js';
-import { peerOf, PeerRefusedError, type Peer } from '../../evidence/peer.js';
+import { equalBytes } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { asError } from '#base/thrown.js';
+import { peerOf, PeerRefusedError, type Peer } from '#evidence/peer.js';
 import {
   CertificateError,
   checkChain,
   parseCertificate,
   type Certificate,
   type ChainRequest,
-} from '../../base/x509.js';
+} from '#base/x509.js';
 
 /** The newest valid certificate that each member has presented. It must be persistent, or restarting all nodes could end the cluster. */
 export interface KnownCertificates {

@@ -15,8 +15,8 @@ import {
   secureContextOptions,
   Tls13ServerCredentials,
   type TlsMaterial,
-} from '../../platform/pki/tls.js';
-import { PeerRefusedError, serverRefusal, type ExpectedPeer } from '../../evidence/peer.js';
+} from '#platform/pki/tls.js';
+import { PeerRefusedError, serverRefusal, type ExpectedPeer } from '#evidence/peer.js';
 
 /** Why a peer is refused that the TLS library did not authorise; null if it is accepted all the same. */
 export type PeerVerifier = (socket: TLSSocket) => Error | null;

@@ -4,7 +4,7 @@
  * use. Whoever answers must prove the member's key in either case.
  */
 
-import { addressText, type HostPort } from '../../platform/wire/host-port.js';
+import { addressText, type HostPort } from '#platform/wire/host-port.js';
 
 export interface Announcement {
   /** The listener for peers. */

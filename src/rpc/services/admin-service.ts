@@ -1,24 +1,24 @@
 /** taa.v1.AdminService: status and signed commands. A command is authorised by its signature, not by who submits it. */
 
-import { maxBodyOf } from '../../state-machine/file-rules.js';
-import type { WaitingView } from '../../state-machine/api.js';
-import { noticeTime } from '../../state-machine/subscribers/outbox.js';
-import { taiNs } from '../../base/time/types.js';
-import { auditPolicyToProto, verdicts } from '../../platform/wire/mapping/common.js';
-import { bytesOf, countOf, textOf } from '../../platform/wire/fields.js';
-import type { AdminServiceDefinition } from '../../platform/wire/gen/taa/v1/AdminService.js';
-import type { Client } from '../../platform/wire/gen/taa/v1/Client.js';
-import type { WaitingOrder } from '../../platform/wire/gen/taa/v1/WaitingOrder.js';
+import { maxBodyOf } from '#state-machine/file-rules.js';
+import type { WaitingView } from '#state-machine/api.js';
+import { noticeTime } from '#state-machine/subscribers/outbox.js';
+import { taiNs } from '#base/time/types.js';
+import { auditPolicyToProto, verdicts } from '#platform/wire/mapping/common.js';
+import { bytesOf, countOf, textOf } from '#platform/wire/fields.js';
+import type { AdminServiceDefinition } from '#platform/wire/gen/taa/v1/AdminService.js';
+import type { Client } from '#platform/wire/gen/taa/v1/Client.js';
+import type { WaitingOrder } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import type { ClientView, NodeBackend, SubscriberView } from '../backend.js';
-import { contactFault } from '../../state-machine/subscribers/details.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { contactFault } from '#state-machine/subscribers/details.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { encodeClientList } from './client-list.js';
 import { entryPage } from './entry-page.js';
 import type { SeenCertificates } from '../seen-certificates.js';
 import type { AuthInterceptor } from '../authorize.js';
 import { unary } from '../handlers.js';
 import { deliveriesTo } from './deliveries.js';
-import type { Interruption } from '../../state-machine/subscribers/interruption-state.js';
+import type { Interruption } from '#state-machine/subscribers/interruption-state.js';
 import { policyToProto } from './policy-mapping.js';
 
 /** Bounds of a signed command. Unit: bytes, or characters for texts. */

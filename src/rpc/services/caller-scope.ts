@@ -3,8 +3,8 @@
  * limited by it.
  */
 
-import { personNamed } from '../../evidence/members/people.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { personNamed } from '#evidence/members/people.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AdminBackend, Caller, ClientView } from '../backend.js';
 
 export class CallerScope {

@@ -1,9 +1,9 @@
 /** Encodes a list of devices in slices. With thousands of devices, doing it at once would hold up the heartbeats of consensus. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { serviceDefinition } from '../../platform/wire/descriptor.js';
-import type { Client } from '../../platform/wire/gen/taa/v1/Client.js';
-import type { ListClientsResponse } from '../../platform/wire/gen/taa/v1/ListClientsResponse.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
+import type { Client } from '#platform/wire/gen/taa/v1/Client.js';
+import type { ListClientsResponse } from '#platform/wire/gen/taa/v1/ListClientsResponse.js';
 
 const SLICE = 128;
 

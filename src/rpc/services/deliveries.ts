@@ -1,8 +1,8 @@
 /** The part of a ListNotices response that says what has not reached a subscriber. Operators and the subscriber get the same. */
 
-import { hexOf } from '../../base/bytes.js';
-import type { DeliveryResult } from '../../reporting/history/deliveries.js';
-import type { ListNoticesResponse } from '../../platform/wire/gen/taa/v1/ListNoticesResponse.js';
+import { hexOf } from '#base/bytes.js';
+import type { DeliveryResult } from '#reporting/history/deliveries.js';
+import type { ListNoticesResponse } from '#platform/wire/gen/taa/v1/ListNoticesResponse.js';
 import type { NodeBackend } from '../backend.js';
 
 /** Keeps the response small for a subscriber whose only address has been wrong for years. */

@@ -1,7 +1,7 @@
 /** Splits the register's entries into pages. With long notes, the whole list is far larger than a client accepts. */
 
-import { countOf } from '../../platform/wire/fields.js';
-import type { ListEntriesRequest__Output } from '../../platform/wire/gen/taa/v1/ListEntriesRequest.js';
+import { countOf } from '#platform/wire/fields.js';
+import type { ListEntriesRequest__Output } from '#platform/wire/gen/taa/v1/ListEntriesRequest.js';
 import type { RegisterBackend } from '../backend.js';
 
 /** A character takes at most three bytes, and a client accepts 16 MiB. */

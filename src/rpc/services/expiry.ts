@@ -1,10 +1,10 @@
 /** The calls about what ends or fills up, and about renewed certificates. */
 
-import { MAX_TLS_CERTIFICATE } from '../../state-machine/expiry/commands.js';
-import { urgencyOf, type Expiry } from '../../state-machine/expiry/expiry.js';
-import { bytesOf, countOf } from '../../platform/wire/fields.js';
-import type { AdminServiceDefinition } from '../../platform/wire/gen/taa/v1/AdminService.js';
-import { MalformedMessage } from '../../platform/wire/malformed.js';
+import { MAX_TLS_CERTIFICATE } from '#state-machine/expiry/commands.js';
+import { urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';
+import { bytesOf, countOf } from '#platform/wire/fields.js';
+import type { AdminServiceDefinition } from '#platform/wire/gen/taa/v1/AdminService.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
 import type { AuthInterceptor } from '../authorize.js';
 import type { NodeBackend } from '../backend.js';
 import { unary } from '../handlers.js';

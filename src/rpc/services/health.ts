@@ -4,11 +4,11 @@
  */
 
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import type { HealthDefinition } from '../../platform/wire/gen/grpc/health/v1/Health.js';
-import type { HealthCheckRequest__Output } from '../../platform/wire/gen/grpc/health/v1/HealthCheckRequest.js';
-import type { HealthCheckResponse } from '../../platform/wire/gen/grpc/health/v1/HealthCheckResponse.js';
-import { textOf } from '../../platform/wire/fields.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import type { HealthDefinition } from '#platform/wire/gen/grpc/health/v1/Health.js';
+import type { HealthCheckRequest__Output } from '#platform/wire/gen/grpc/health/v1/HealthCheckRequest.js';
+import type { HealthCheckResponse } from '#platform/wire/gen/grpc/health/v1/HealthCheckResponse.js';
+import { textOf } from '#platform/wire/fields.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from '../authorize.js';
 import { failureStatus, requireReadable, unary, type Unreadable } from '../handlers.js';
 

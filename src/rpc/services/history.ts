@@ -1,20 +1,20 @@
 /** The searches of the log by its index, shared by LogService and SubscriberService. */
 
 import type { MethodDefinition } from '@grpc/proto-loader';
-import type { FindEntriesRequest__Output } from '../../platform/wire/gen/taa/v1/FindEntriesRequest.js';
+import type { FindEntriesRequest__Output } from '#platform/wire/gen/taa/v1/FindEntriesRequest.js';
 import type {
   ListAuditsRequest,
   ListAuditsRequest__Output,
-} from '../../platform/wire/gen/taa/v1/ListAuditsRequest.js';
-import type { ListAuditsResponse__Output } from '../../platform/wire/gen/taa/v1/ListAuditsResponse.js';
-import type { LogServiceDefinition } from '../../platform/wire/gen/taa/v1/LogService.js';
-import { MalformedMessage } from '../../platform/wire/malformed.js';
-import { taiNs } from '../../base/time/types.js';
-import { bytesOf, countOf, instantOf, textOf } from '../../platform/wire/fields.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { includesHash, tokenListIn, type TokenListRecord } from '../../evidence/token-lists.js';
-import { firstAt } from '../../reporting/reports/scan.js';
+} from '#platform/wire/gen/taa/v1/ListAuditsRequest.js';
+import type { ListAuditsResponse__Output } from '#platform/wire/gen/taa/v1/ListAuditsResponse.js';
+import type { LogServiceDefinition } from '#platform/wire/gen/taa/v1/LogService.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
+import { taiNs } from '#base/time/types.js';
+import { bytesOf, countOf, instantOf, textOf } from '#platform/wire/fields.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { includesHash, tokenListIn, type TokenListRecord } from '#evidence/token-lists.js';
+import { firstAt } from '#reporting/reports/scan.js';
 import type { NodeBackend, RecordSearch } from '../backend.js';
 import type { AuthInterceptor } from '../authorize.js';
 import { unary } from '../handlers.js';

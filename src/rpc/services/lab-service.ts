@@ -4,9 +4,9 @@
  */
 
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import type { LabAcknowledgement, LabAppend } from '../../platform/wire/lab-messages.js';
+import type { LabAcknowledgement, LabAppend } from '#platform/wire/lab-messages.js';
 import type { LabBackend } from '../backend.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from '../authorize.js';
 import { failureStatus, requireReadable, type Unreadable } from '../handlers.js';
 

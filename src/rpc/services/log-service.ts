@@ -2,16 +2,16 @@
 
 import { once } from 'node:events';
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import { bytesOf, countOf, textOf } from '../../platform/wire/fields.js';
-import type { GetCheckpointRequest__Output } from '../../platform/wire/gen/taa/v1/GetCheckpointRequest.js';
-import type { GetInclusionProofRequest__Output } from '../../platform/wire/gen/taa/v1/GetInclusionProofRequest.js';
-import type { LogServiceDefinition } from '../../platform/wire/gen/taa/v1/LogService.js';
-import type { TailRequest__Output } from '../../platform/wire/gen/taa/v1/TailRequest.js';
-import type { TailResponse } from '../../platform/wire/gen/taa/v1/TailResponse.js';
-import { MalformedMessage } from '../../platform/wire/malformed.js';
+import { bytesOf, countOf, textOf } from '#platform/wire/fields.js';
+import type { GetCheckpointRequest__Output } from '#platform/wire/gen/taa/v1/GetCheckpointRequest.js';
+import type { GetInclusionProofRequest__Output } from '#platform/wire/gen/taa/v1/GetInclusionProofRequest.js';
+import type { LogServiceDefinition } from '#platform/wire/gen/taa/v1/LogService.js';
+import type { TailRequest__Output } from '#platform/wire/gen/taa/v1/TailRequest.js';
+import type { TailResponse } from '#platform/wire/gen/taa/v1/TailResponse.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
 import type { Caller, LogBackend, NodeBackend } from '../backend.js';
 import { listDoubts } from '../doubts.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from '../authorize.js';
 import { serverStream, unary, type Unreadable } from '../handlers.js';
 

@@ -1,21 +1,21 @@
 /** A subscriber's view of the log: the audits of its own devices and the records that are evidence of them, in bounded pages. */
 
-import { NS_PER_S } from '../../base/time/types.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { countOf, instantOf, textOf } from '../../platform/wire/fields.js';
-import type { FindEntriesRequest__Output } from '../../platform/wire/gen/taa/v1/FindEntriesRequest.js';
-import type { GetInclusionProofRequest__Output } from '../../platform/wire/gen/taa/v1/GetInclusionProofRequest.js';
-import type { GetTrendRequest__Output } from '../../platform/wire/gen/taa/v1/GetTrendRequest.js';
-import type { ListAuditsRequest__Output } from '../../platform/wire/gen/taa/v1/ListAuditsRequest.js';
-import type { ListAuditsResponse } from '../../platform/wire/gen/taa/v1/ListAuditsResponse.js';
-import { MalformedMessage } from '../../platform/wire/malformed.js';
-import { OWN_AUDITS_DAYS } from '../../platform/wire/past-audits.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { countOf, instantOf, textOf } from '#platform/wire/fields.js';
+import type { FindEntriesRequest__Output } from '#platform/wire/gen/taa/v1/FindEntriesRequest.js';
+import type { GetInclusionProofRequest__Output } from '#platform/wire/gen/taa/v1/GetInclusionProofRequest.js';
+import type { GetTrendRequest__Output } from '#platform/wire/gen/taa/v1/GetTrendRequest.js';
+import type { ListAuditsRequest__Output } from '#platform/wire/gen/taa/v1/ListAuditsRequest.js';
+import type { ListAuditsResponse } from '#platform/wire/gen/taa/v1/ListAuditsResponse.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
+import { OWN_AUDITS_DAYS } from '#platform/wire/past-audits.js';
 import { handleListAudits, handleFindEntries, type SearchLimits } from './history.js';
 import { notInScope, type CallerScope } from './caller-scope.js';
 import type { NodeBackend } from '../backend.js';
 import { handleGetInclusionProof } from './log-service.js';
 import { handleGetTrend } from './trend.js';
-import { commonOf } from '../../state-machine/records/index.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 type EvidenceBackend = Pick<NodeBackend, 'log' | 'history'>;
 

@@ -1,8 +1,8 @@
 /** A TSA's search for its own token lists, by which it learns whether a token has lost its record. */
 
-import { textOf } from '../../platform/wire/fields.js';
-import type { LogServiceDefinition } from '../../platform/wire/gen/taa/v1/LogService.js';
-import { MalformedMessage } from '../../platform/wire/malformed.js';
+import { textOf } from '#platform/wire/fields.js';
+import type { LogServiceDefinition } from '#platform/wire/gen/taa/v1/LogService.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
 import type { AuthInterceptor } from '../authorize.js';
 import type { NodeBackend } from '../backend.js';
 import type { FairQueue } from '../fair-queue.js';

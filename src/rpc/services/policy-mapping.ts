@@ -7,9 +7,9 @@ import {
   tokenPolicyOf,
   type ClusterPolicy,
   type ProtoName,
-} from '../../state-machine/policy.js';
-import { auditPolicyToProto } from '../../platform/wire/mapping/common.js';
-import type { GetPolicyResponse } from '../../platform/wire/gen/taa/v1/GetPolicyResponse.js';
+} from '#state-machine/policy.js';
+import { auditPolicyToProto } from '#platform/wire/mapping/common.js';
+import type { GetPolicyResponse } from '#platform/wire/gen/taa/v1/GetPolicyResponse.js';
 
 export function policyToProto(policy: ClusterPolicy): GetPolicyResponse {
   // This type does not compile while admin.proto lacks the field of a policy key.

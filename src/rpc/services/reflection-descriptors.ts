@@ -4,7 +4,7 @@
  */
 
 import { createRequire } from 'node:module';
-import { loadDefinitions } from '../../platform/wire/definitions.js';
+import { loadDefinitions } from '#platform/wire/definitions.js';
 
 /** The parts of google/protobuf/descriptor.proto that are corrected here. */
 export interface FileDescriptor {

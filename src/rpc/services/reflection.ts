@@ -8,7 +8,7 @@ import { createRequire } from 'node:module';
 import type { handleBidiStreamingCall, MethodDefinition, Server, ServerDuplexStream } from '@grpc/grpc-js';
 import type { PackageDefinition } from '@grpc/proto-loader';
 import type * as Library from '@grpc/reflection';
-import type { ServiceName } from '../../platform/wire/descriptor.js';
+import type { ServiceName } from '#platform/wire/descriptor.js';
 import { reflectedFiles } from './reflection-descriptors.js';
 
 const METHOD = 'ServerReflectionInfo';

@@ -1,13 +1,13 @@
 /** taa.v1.ReportService: the monthly reports of the caller's subscriber. The file was derived once, and is read from the documents. */
 
-import { formatMonth, parseMonth } from '../../base/time/month.js';
-import { decodeMembershipSteps } from '../../evidence/members/membership-chain.js';
-import { encodeReportReceipt } from '../../evidence/report-receipt.js';
-import { countOf, textOf } from '../../platform/wire/fields.js';
-import type { GetReportRequest__Output } from '../../platform/wire/gen/taa/v1/GetReportRequest.js';
-import type { ReportServiceDefinition } from '../../platform/wire/gen/taa/v1/ReportService.js';
-import { MalformedMessage } from '../../platform/wire/malformed.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { formatMonth, parseMonth } from '#base/time/month.js';
+import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
+import { encodeReportReceipt } from '#evidence/report-receipt.js';
+import { countOf, textOf } from '#platform/wire/fields.js';
+import type { GetReportRequest__Output } from '#platform/wire/gen/taa/v1/GetReportRequest.js';
+import type { ReportServiceDefinition } from '#platform/wire/gen/taa/v1/ReportService.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { CallerScope } from './caller-scope.js';
 import type { ConfirmedReport, LogBackend, NodeBackend } from '../backend.js';
 import type { AuthInterceptor } from '../authorize.js';

@@ -3,17 +3,17 @@
  * not leak to subscribers.
  */
 
-import { noticeTime } from '../../state-machine/subscribers/outbox.js';
-import { EVERYBODY } from '../../state-machine/register/entry.js';
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import type { Concern } from '../../reporting/history/concerns/concern.js';
-import { NS_PER_S } from '../../base/time/types.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { bytesOf, countOf, textOf } from '../../platform/wire/fields.js';
-import type { Concern as ConcernMessage } from '../../platform/wire/gen/taa/v1/Concern.js';
-import type { GetClockResponse } from '../../platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { StoredDocument } from '../../platform/wire/gen/taa/v1/StoredDocument.js';
-import type { SubscriberServiceDefinition } from '../../platform/wire/gen/taa/v1/SubscriberService.js';
+import { noticeTime } from '#state-machine/subscribers/outbox.js';
+import { EVERYBODY } from '#state-machine/register/entry.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import type { Concern } from '#reporting/history/concerns/concern.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { bytesOf, countOf, textOf } from '#platform/wire/fields.js';
+import type { Concern as ConcernMessage } from '#platform/wire/gen/taa/v1/Concern.js';
+import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { StoredDocument } from '#platform/wire/gen/taa/v1/StoredDocument.js';
+import type { SubscriberServiceDefinition } from '#platform/wire/gen/taa/v1/SubscriberService.js';
 import { clientToProto, subscriberToProto } from './admin-service.js';
 import { CallerScope, notInScope } from './caller-scope.js';
 import type { Caller, ClockMessage, NodeBackend } from '../backend.js';
@@ -24,7 +24,7 @@ import { handleGetCheckpoint } from './log-service.js';
 import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
 import { deliveriesTo } from './deliveries.js';
 import type { FairQueue } from '../fair-queue.js';
-import { recordAs } from '../../state-machine/records/index.js';
+import { recordAs } from '#state-machine/records/index.js';
 
 export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, queue: FairQueue) {
   const { admin, log, register } = backend;

@@ -4,12 +4,12 @@
  */
 
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import { clockReason, isContradicted, type ClockReading } from '../../base/time/types.js';
-import type { TimeServiceDefinition } from '../../platform/wire/gen/taa/v1/TimeService.js';
-import type { SessionRequest__Output } from '../../platform/wire/gen/taa/v1/SessionRequest.js';
-import type { SessionResponse as ProtoResponse } from '../../platform/wire/gen/taa/v1/SessionResponse.js';
+import { clockReason, isContradicted, type ClockReading } from '#base/time/types.js';
+import type { TimeServiceDefinition } from '#platform/wire/gen/taa/v1/TimeService.js';
+import type { SessionRequest__Output } from '#platform/wire/gen/taa/v1/SessionRequest.js';
+import type { SessionResponse as ProtoResponse } from '#platform/wire/gen/taa/v1/SessionResponse.js';
 import type { NodeBackend } from '../backend.js';
-import { RpcError } from '../../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { errorOfRefusal, type AuthInterceptor } from '../authorize.js';
 import { failureStatus, requireReadable, unary, type Unreadable } from '../handlers.js';
 import { TokenBucket, type RpcLimits } from '../limits.js';
@@ -19,8 +19,8 @@ import {
   responseToProto,
   timeRequestFromProto,
   timeToProto,
-} from '../../platform/wire/mapping/session.js';
-import type { SessionPeer } from '../../platform/wire/node-types.js';
+} from '#platform/wire/mapping/session.js';
+import type { SessionPeer } from '#platform/wire/node-types.js';
 
 /** @throws RpcError while the clock serves no time, or none with which a client may confirm another site's */
 export function requireServable(reading: ClockReading): void {

@@ -1,10 +1,10 @@
 /** The GetTrend handler, shared by LogService and SubscriberService. */
 
-import { FIVE_MINUTES } from '../../reporting/history/clock-sums.js';
-import { countOf, instantOf, lengthOf, textOf } from '../../platform/wire/fields.js';
-import type { GetTrendRequest__Output } from '../../platform/wire/gen/taa/v1/GetTrendRequest.js';
-import type { GetTrendResponse } from '../../platform/wire/gen/taa/v1/GetTrendResponse.js';
-import { MalformedMessage } from '../../platform/wire/malformed.js';
+import { FIVE_MINUTES } from '#reporting/history/clock-sums.js';
+import { countOf, instantOf, lengthOf, textOf } from '#platform/wire/fields.js';
+import type { GetTrendRequest__Output } from '#platform/wire/gen/taa/v1/GetTrendRequest.js';
+import type { GetTrendResponse } from '#platform/wire/gen/taa/v1/GetTrendResponse.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
 import type { HistoryBackend } from '../backend.js';
 
 const MAX_STEPS = 2_000n;

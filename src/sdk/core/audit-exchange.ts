@@ -3,10 +3,10 @@
  * could not finish is resumed with the next, under the same number (./audit-schedule.ts).
  */
 
-import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../base/time/types.js';
-import type { HostReport } from '../../evidence/host-report.js';
-import type { OutcomeMessage, SessionResponse } from '../../platform/wire/messages.js';
-import { isErrorReason, reasonInfo, type ErrorReason } from '../../platform/wire/reasons.js';
+import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
+import type { HostReport } from '#evidence/host-report.js';
+import type { OutcomeMessage, SessionResponse } from '#platform/wire/messages.js';
+import { isErrorReason, reasonInfo, type ErrorReason } from '#platform/wire/reasons.js';
 import type { AuditSchedule, AuditResult, RequestedAudit } from './audit-schedule.js';
 import type { Effects } from './effects.js';
 import type { Endpoints } from './endpoints.js';

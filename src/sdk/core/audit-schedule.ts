@@ -4,8 +4,8 @@
  * again under its number, and the lease counts from the first request.
  */
 
-import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../base/time/types.js';
-import type { AuditPolicyMessage } from '../../platform/wire/messages.js';
+import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
+import type { AuditPolicyMessage } from '#platform/wire/messages.js';
 import type { ProbeReading } from './statements.js';
 
 /** Shortest time without progress after which an audit is taken to another node. */

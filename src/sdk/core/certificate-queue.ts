@@ -3,7 +3,7 @@
  * later ones, so that neither a full disk nor a crash leaves a gap among the stored certificates.
  */
 
-import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '../../base/time/types.js';
+import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
 import type { RequestedAudit } from './audit-schedule.js';
 import type { VerifiedCertificate } from './events.js';
 

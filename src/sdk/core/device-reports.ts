@@ -3,13 +3,13 @@
  * and sends the difference until there is none. So a lost message, a change of node or a cluster that is not upgraded yet only delay it.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { saltedHash } from '../../base/salted-hash.js';
-import { HOUR, MINUTE, NS_PER_S, clamp, type MonoNs, type TaiNs } from '../../base/time/types.js';
-import { MAX_ANNOUNCED_UNITS, encodeDeviceReport } from '../../evidence/device-reports.js';
-import type { DeviceReport, SignerProblem, TokenFault, WrongTokens } from '../../evidence/device-reports.js';
-import { encodeUnits, type Units } from '../../evidence/moment/units.js';
-import type { DeviceStateMessage } from '../../platform/wire/messages.js';
+import { equalBytes } from '#base/bytes.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { HOUR, MINUTE, NS_PER_S, clamp, type MonoNs, type TaiNs } from '#base/time/types.js';
+import { MAX_ANNOUNCED_UNITS, encodeDeviceReport } from '#evidence/device-reports.js';
+import type { DeviceReport, SignerProblem, TokenFault, WrongTokens } from '#evidence/device-reports.js';
+import { encodeUnits, type Units } from '#evidence/moment/units.js';
+import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import type { Effects } from './effects.js';
 import type { ClientPorts } from './events.js';
 import type { LiveSession, NodeLink } from './node-link.js';

@@ -6,22 +6,17 @@
  * A stolen node therefore cannot cut a client off from the nodes that it has reached before.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { asBytes, decodeMap, orNull } from '../../base/cbor-reader.js';
-import { encode } from '../../base/cbor.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
-import { trustOfGenesis } from '../../evidence/certificate/bundle.js';
-import type { Genesis } from '../../evidence/genesis.js';
-import { historyOf, laterMembers, readHistory, settledPart } from '../../evidence/members/member-history.js';
-import type { MembershipStep } from '../../evidence/members/membership-chain.js';
-import {
-  MAX_MEMBERS,
-  memberOf,
-  membershipOfGenesis,
-  type Membership,
-} from '../../evidence/members/membership.js';
-import { trustedRoots, verifyDistrustProof } from '../../evidence/roots.js';
-import type { NodeAddress } from '../../platform/wire/messages.js';
+import { equalBytes } from '#base/bytes.js';
+import { asBytes, decodeMap, orNull } from '#base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { historyOf, laterMembers, readHistory, settledPart } from '#evidence/members/member-history.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
+import { MAX_MEMBERS, memberOf, membershipOfGenesis, type Membership } from '#evidence/members/membership.js';
+import { trustedRoots, verifyDistrustProof } from '#evidence/roots.js';
+import type { NodeAddress } from '#platform/wire/messages.js';
 
 const VERSION = 1;
 

@@ -13,7 +13,7 @@
  * between the two times. The same happens if the served time is proven to be ahead by more than half of the policy's limit.
  */
 
-import { builtinLeapTable, nextLeap, taiMinusUtcAt, type LeapTable } from '../../base/time/leap-table.js';
+import { builtinLeapTable, nextLeap, taiMinusUtcAt, type LeapTable } from '#base/time/leap-table.js';
 import {
   type DurNs,
   type LeapState,
@@ -26,9 +26,9 @@ import {
   clockReason,
   durNs,
   taiNs,
-} from '../../base/time/types.js';
-import { nextPossibleLeap } from '../../base/time/utc-label.js';
-import type { TimeMessage } from '../../platform/wire/messages.js';
+} from '#base/time/types.js';
+import { nextPossibleLeap } from '#base/time/utc-label.js';
+import type { TimeMessage } from '#platform/wire/messages.js';
 import { TimeBound, carry, type DatedInterval, type ExchangeResult } from './time-bound.js';
 
 /** Distributed time. Instants are nanoseconds since 1970-01-01T00:00:00 TAI. */

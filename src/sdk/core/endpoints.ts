@@ -4,7 +4,7 @@
  * waiting. A busy node is not dialled for as long as it asked, even if it is fit, because early retries make other clients wait longer.
  */
 
-import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../base/time/types.js';
+import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
 import type { Survey } from './events.js';
 
 /** Shortest and longest backoff before the same node is dialled again. */

@@ -1,16 +1,16 @@
 /** The interface of the client's state machine: events (in), effects (out), and ports (synchronous reads and computations). */
 
-import type { DurNs, MonoNs, TaiNs } from '../../base/time/types.js';
-import type { ClockConfirmation } from '../../evidence/certificate/confirmation.js';
-import type { SignerProblem, TokenFault, WrongTokens } from '../../evidence/device-reports.js';
-import type { InterlockReport } from '../../evidence/interlock-report.js';
-import type { TokenListRecord } from '../../evidence/token-lists.js';
+import type { DurNs, MonoNs, TaiNs } from '#base/time/types.js';
+import type { ClockConfirmation } from '#evidence/certificate/confirmation.js';
+import type { SignerProblem, TokenFault, WrongTokens } from '#evidence/device-reports.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
+import type { TokenListRecord } from '#evidence/token-lists.js';
 import type {
   DeviceStateMessage,
   OutcomeMessage,
   SessionRequest,
   SessionResponse,
-} from '../../platform/wire/messages.js';
+} from '#platform/wire/messages.js';
 import type { InterlockStatus, LocalClocks, Stop } from './interlock.js';
 import type { TimeExchange } from './time-bound.js';
 import type { TokenEntry } from './tokens/token-entry.js';

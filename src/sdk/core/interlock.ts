@@ -6,8 +6,8 @@
  * clock from when the audit was requested, so a slow response makes it shorter, never longer.
  */
 
-import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../base/time/types.js';
-import { MAX_INTERVALS_APART } from '../../evidence/moment/audits.js';
+import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
+import { MAX_INTERVALS_APART } from '#evidence/moment/audits.js';
 
 /** Why the interlock is closed. The names are stable: alarms depend on them. */
 export type ClosedCode =

@@ -12,12 +12,12 @@
  * Invariant: nothing here closes the interlock. A second history does not make the time wrong, and would stop every TSA at once.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { HOUR, type MonoNs } from '../../base/time/types.js';
-import { readCheckpoint } from '../../evidence/log/checkpoint.js';
-import { verifyConsistency } from '../../evidence/log/merkle.js';
-import { decodeReceipt } from '../../evidence/log/receipt.js';
-import { decodeRecoveryOrder } from '../../evidence/members/recovery.js';
+import { equalBytes } from '#base/bytes.js';
+import { HOUR, type MonoNs } from '#base/time/types.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { verifyConsistency } from '#evidence/log/merkle.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
+import { decodeRecoveryOrder } from '#evidence/members/recovery.js';
 import type { Arrival, VerifiedCertificate } from './events.js';
 
 /** Bounds the calls after a time without proofs. The base and the newest receipts are kept. */

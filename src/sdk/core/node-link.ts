@@ -3,13 +3,13 @@
  * connection while another program uses the store.
  */
 
-import { type DurNs, type MonoNs, NS_PER_S, durNs } from '../../base/time/types.js';
+import { type DurNs, type MonoNs, NS_PER_S, durNs } from '#base/time/types.js';
 import type {
   AuditPolicyMessage,
   SessionRequest,
   SessionResponse,
   StopOrderMessage,
-} from '../../platform/wire/messages.js';
+} from '#platform/wire/messages.js';
 import type { Effects } from './effects.js';
 import type { Endpoints } from './endpoints.js';
 import type { LinkFailure } from './events.js';

@@ -4,8 +4,8 @@
  * session needs a commit and therefore a quorum.
  */
 
-import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '../../base/time/types.js';
-import type { ErrorReason } from '../../platform/wire/reasons.js';
+import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
+import type { ErrorReason } from '#platform/wire/reasons.js';
 import type { Endpoints } from './endpoints.js';
 
 /** How long a node may be without time or unable to certify before the client searches for another. */

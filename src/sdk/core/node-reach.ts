@@ -3,7 +3,7 @@
  * and another site. A node that was not tried is in neither list.
  */
 
-import type { ReachReport } from '../../platform/wire/messages.js';
+import type { ReachReport } from '#platform/wire/messages.js';
 
 /** One failure may be a node that restarts, or a busy moment of this machine. */
 const FAILURES_TO_REPORT = 2;

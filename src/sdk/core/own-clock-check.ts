@@ -3,8 +3,8 @@
  * interlock closes at once, however long its lease still runs.
  */
 
-import { type DurNs, type MonoNs, NS_PER_MS } from '../../base/time/types.js';
-import type { HostReport } from '../../evidence/host-report.js';
+import { type DurNs, type MonoNs, NS_PER_MS } from '#base/time/types.js';
+import type { HostReport } from '#evidence/host-report.js';
 import type { AuditSchedule } from './audit-schedule.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import type { ClientPorts } from './events.js';

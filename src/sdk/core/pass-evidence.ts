@@ -3,9 +3,9 @@
  * without evidence on disk.
  */
 
-import { messageOf } from '../../base/thrown.js';
-import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '../../base/time/types.js';
-import type { OutcomeMessage } from '../../platform/wire/messages.js';
+import { messageOf } from '#base/thrown.js';
+import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
+import type { OutcomeMessage } from '#platform/wire/messages.js';
 import type { RequestedAudit } from './audit-schedule.js';
 import { CertificateQueue } from './certificate-queue.js';
 import type { Effects } from './effects.js';

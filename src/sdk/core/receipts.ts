@@ -4,17 +4,17 @@
  * is believed without proof.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { taiNs } from '../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { taiNs } from '#base/time/types.js';
 import {
   verifyCertificateBundle,
   type BundleTrust,
   type VerifiedBundle,
-} from '../../evidence/certificate/bundle.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
-import type { TimeAuditStatement } from '../../evidence/certificate/statement.js';
-import { certificateIn, clientStatementOf, recordOf } from '../../evidence/log/audit-records.js';
-import { recordingKeysIn } from '../../evidence/token-lists.js';
+} from '#evidence/certificate/bundle.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
+import { certificateIn, clientStatementOf, recordOf } from '#evidence/log/audit-records.js';
+import { recordingKeysIn } from '#evidence/token-lists.js';
 import type { ReceiptClaim, VerifiedCertificate } from './events.js';
 
 type AuditNumber = Pick<ReceiptClaim, 'device' | 'sequence'>;

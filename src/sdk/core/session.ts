@@ -13,9 +13,9 @@
  * before it is stored, and is acknowledged only once it is stored. A pass opens the interlock only once its receipt is verified and stored.
  */
 
-import { type DurNs, type MonoNs, NS_PER_MS, clockReason, type TaiInterval } from '../../base/time/types.js';
-import type { HostReport } from '../../evidence/host-report.js';
-import type { SessionResponse } from '../../platform/wire/messages.js';
+import { type DurNs, type MonoNs, NS_PER_MS, clockReason, type TaiInterval } from '#base/time/types.js';
+import type { HostReport } from '#evidence/host-report.js';
+import type { SessionResponse } from '#platform/wire/messages.js';
 import { AuditSchedule } from './audit-schedule.js';
 import { AuditExchange } from './audit-exchange.js';
 import { DeviceReports } from './device-reports.js';

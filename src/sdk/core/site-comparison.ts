@@ -13,8 +13,8 @@
  * round has ended, because it may be the one that is wrong.
  */
 
-import { MINUTE, NS_PER_MS, NS_PER_S, NS_PER_US, clamp, taiNs } from '../../base/time/types.js';
-import type { DurNs, MonoNs, TaiInterval } from '../../base/time/types.js';
+import { MINUTE, NS_PER_MS, NS_PER_S, NS_PER_US, clamp, taiNs } from '#base/time/types.js';
+import type { DurNs, MonoNs, TaiInterval } from '#base/time/types.js';
 import type { AuditSchedule } from './audit-schedule.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import type { Effects } from './effects.js';

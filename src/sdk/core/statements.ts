@@ -3,10 +3,10 @@
  * order. They are deterministic CBOR (proto/taa/v1/time.proto); the bytes that are signed are also those sent and stored.
  */
 
-import type { TaiNs } from '../../base/time/types.js';
-import { encode } from '../../base/cbor.js';
-import type { HostReport } from '../../evidence/host-report.js';
-import type { InterlockReport } from '../../evidence/interlock-report.js';
+import type { TaiNs } from '#base/time/types.js';
+import { encode } from '#base/cbor.js';
+import type { HostReport } from '#evidence/host-report.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
 
 const VERSION = 1;
 

@@ -3,7 +3,7 @@
  * and is removed from disk only after a node has confirmed its release.
  */
 
-import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '../../base/time/types.js';
+import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
 import type { Interlock, Stop, StoredStop } from './interlock.js';
 
 /** Pause before a stop that could not be stored is written again. */

@@ -4,8 +4,8 @@
  * meanwhile, which a later run reports. ./tokens/confirmation.ts does the same for each recorded token.
  */
 
-import type { MonoNs, TaiInterval } from '../../base/time/types.js';
-import type { TokenFault } from '../../evidence/device-reports.js';
+import type { MonoNs, TaiInterval } from '#base/time/types.js';
+import type { TokenFault } from '#evidence/device-reports.js';
 import { errorOfCheck } from './tokens/confirmation.js';
 import type { TimeCheck } from './tokens/token-entry.js';
 import { withMargin } from './unconfirmed-times.js';

@@ -6,15 +6,8 @@
  * intersection proves that an assumption is wrong; then only the newest exchange is kept.
  */
 
-import {
-  type DurNs,
-  type MonoNs,
-  type TaiInterval,
-  type TaiNs,
-  durNs,
-  taiNs,
-} from '../../base/time/types.js';
-import type { InstantMessage } from '../../platform/wire/messages.js';
+import { type DurNs, type MonoNs, type TaiInterval, type TaiNs, durNs, taiNs } from '#base/time/types.js';
+import type { InstantMessage } from '#platform/wire/messages.js';
 
 /** One time query and its answer; `sent` and `arrived` are read from this machine's monotonic clock. */
 export interface TimeExchange {

@@ -3,9 +3,9 @@
  * consensus, so a healthy node answers at once; one that does not is left for another.
  */
 
-import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, clamp, durNs, monoNs } from '../../base/time/types.js';
-import { hexOf } from '../../base/bytes.js';
-import type { TimeMessage } from '../../platform/wire/messages.js';
+import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, clamp, durNs, monoNs } from '#base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import type { TimeMessage } from '#platform/wire/messages.js';
 import { EXCHANGES_NEEDED, type DisciplinedClock } from './disciplined-clock.js';
 import type { ExchangeResult } from './time-bound.js';
 

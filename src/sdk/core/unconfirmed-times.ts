@@ -9,15 +9,8 @@
  * times of the tokens that it has inherited in the journal.
  */
 
-import {
-  clamp,
-  NS_PER_S,
-  type DurNs,
-  type MonoNs,
-  type TaiInterval,
-  type TaiNs,
-} from '../../base/time/types.js';
-import type { TokenFault } from '../../evidence/device-reports.js';
+import { clamp, NS_PER_S, type DurNs, type MonoNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import type { TokenFault } from '#evidence/device-reports.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import { gapBetween, type DatedInterval } from './time-bound.js';
 

@@ -1,18 +1,18 @@
 /** The last step of joining: the TSA checks the operator's enrolment file against its own key, and keeps it for `connect`. */
 
 import { existsSync } from 'node:fs';
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import { posixLabel } from '../../base/calendar.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { CertificateError, checkChain, parseCertificate, type Certificate } from '../../base/x509.js';
-import { ownChain } from '../../platform/files/certificate-chain.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { CertificateError, checkChain, parseCertificate, type Certificate } from '#base/x509.js';
+import { ownChain } from '#platform/files/certificate-chain.js';
 import {
   EnrolmentFileError,
   formatEnrolment,
   parseEnrolment,
   type EnrolmentFile,
-} from '../../platform/files/enrolment-file.js';
-import type { Genesis } from '../../evidence/genesis.js';
+} from '#platform/files/enrolment-file.js';
+import type { Genesis } from '#evidence/genesis.js';
 import { SdkError, type SdkErrorCode } from '../errors.js';
 import { checkOptions, openGenesis, type ConnectOptions, type Endpoint } from '../options.js';
 import { parseCertificates, parsePrivateKey, spkiOf } from '../tls.js';

@@ -1,9 +1,9 @@
 /** The directory in which a TSA keeps its identity: private key, certificate request and enrolment file. */
 
 import { dirname, join } from 'node:path';
-import { messageOf } from '../../base/thrown.js';
-import { NamedFileError, fileKinds, readNamedText } from '../../platform/files/named-file.js';
-import { makeDirectorySync, writeNewFile, writeFileAtomicallySync } from '../../platform/files/new-file.js';
+import { messageOf } from '#base/thrown.js';
+import { NamedFileError, fileKinds, readNamedText } from '#platform/files/named-file.js';
+import { makeDirectorySync, writeNewFile, writeFileAtomicallySync } from '#platform/files/new-file.js';
 import { SdkError, type SdkErrorCode } from '../errors.js';
 
 export const filesIn = (directory: string) => ({

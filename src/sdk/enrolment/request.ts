@@ -2,13 +2,13 @@
 
 import { generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { encodeCertificateRequest } from '../../base/certificate-request.js';
-import { oids } from '../../base/oids.js';
-import { encryptPrivateKey } from '../../platform/files/encrypted-key.js';
-import { isIdentityName } from '../../evidence/identity.js';
-import type { Units } from '../../evidence/moment/units.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { encodeCertificateRequest } from '#base/certificate-request.js';
+import { oids } from '#base/oids.js';
+import { encryptPrivateKey } from '#platform/files/encrypted-key.js';
+import { isIdentityName } from '#evidence/identity.js';
+import type { Units } from '#evidence/moment/units.js';
 import { SdkError } from '../errors.js';
 import { pemOf, parsePrivateKey, spkiOf } from '../tls.js';
 import { parseUnits, type UnitFiles } from '../units.js';

@@ -5,7 +5,7 @@
  * covers all. No list is deleted or left out before `begin` says that it is missing.
  */
 
-import { DAY } from '../../base/time/types.js';
+import { DAY } from '#base/time/types.js';
 import { lengthOfList, type ProvenList, type ProvenLists } from '../store/proven-lists.js';
 
 export interface KeepingLimits {

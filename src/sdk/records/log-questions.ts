@@ -1,11 +1,11 @@
 /** The two questions that a TSA asks the nodes about its records. A Yes needs a proof under a verified checkpoint, from any node. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import { recordOf } from '../../evidence/log/audit-records.js';
-import { HASH_BYTES, leafHash, verifyConsistency, verifyInclusion } from '../../evidence/log/merkle.js';
-import type { ProvenLeaf } from '../../evidence/log/receipt.js';
-import { countsFor, tokenListIn } from '../../evidence/token-lists.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { HASH_BYTES, leafHash, verifyConsistency, verifyInclusion } from '#evidence/log/merkle.js';
+import type { ProvenLeaf } from '#evidence/log/receipt.js';
+import { countsFor, tokenListIn } from '#evidence/token-lists.js';
 import type { LogView } from '../core/log-watch.js';
 import type { TokenEntry } from '../core/tokens/token-entry.js';
 import type { ProvenList, Tree } from '../store/proven-lists.js';

@@ -12,13 +12,13 @@
  * record would vouch for a token whose audits the TAA may have lost too.
  */
 
-import { decode, type CborMap } from '../../base/cbor.js';
-import { messageOf } from '../../base/thrown.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import { taiNs } from '../../base/time/types.js';
-import { formatUtc } from '../../base/time/utc-label.js';
-import { readCheckpoint } from '../../evidence/log/checkpoint.js';
-import { readProvenLeaf } from '../../evidence/log/receipt.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import { messageOf } from '#base/thrown.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { readProvenLeaf } from '#evidence/log/receipt.js';
 import type { Arrival } from '../core/events.js';
 import { EXPIRED_FILE, UNCHECKED_FOLDER, type TokenEntry } from '../core/tokens/token-entry.js';
 import type { TokenLogStatus } from '../core/tokens/token-log.js';

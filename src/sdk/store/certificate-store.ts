@@ -8,16 +8,16 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { messageOf } from '../../base/thrown.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import { utcParts } from '../../base/time/utc-label.js';
-import { bytesOf, hexOf } from '../../base/bytes.js';
-import { orNull } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
-import { opensslFiles } from '../../evidence/openssl-files.js';
-import { decodeReceipt } from '../../evidence/log/receipt.js';
+import { messageOf } from '#base/thrown.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { utcParts } from '#base/time/utc-label.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { orNull } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { opensslFiles } from '#evidence/openssl-files.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
 import type { VerifiedCertificate } from '../core/events.js';
-import { TEMPORARY_SUFFIX } from '../../platform/files/atomic-file.js';
+import { TEMPORARY_SUFFIX } from '#platform/files/atomic-file.js';
 import { isMissing, writeDurably } from './durable-file.js';
 import { SdkError } from '../errors.js';
 

@@ -1,6 +1,6 @@
 /** The directory in which a client keeps its files. Writes run in the background, and each reports its result as an event or an error. */
 
-import { messageOf } from '../../base/thrown.js';
+import { messageOf } from '#base/thrown.js';
 import { probeDirectory } from './durable-file.js';
 import { SdkError } from '../errors.js';
 import type { ClientEvent, VerifiedCertificate, VerdictEvent } from '../core/events.js';
@@ -9,7 +9,7 @@ import { CertificateStore } from './certificate-store.js';
 import { StopStore } from './stop-store.js';
 import { FailureStore, failureOf } from './failure-store.js';
 import { FaultStore } from './fault-store.js';
-import type { TokenFault } from '../../evidence/device-reports.js';
+import type { TokenFault } from '#evidence/device-reports.js';
 import { TokenJournal } from './token-journal.js';
 import type { TokenEntry } from '../core/tokens/token-entry.js';
 import { DirectoryStore } from './directory-store.js';
@@ -19,8 +19,8 @@ import type { Directory } from '../core/directory.js';
 import { StoreLock } from './store-lock.js';
 import type { Stop } from '../core/interlock.js';
 import type { ServedTime } from '../core/disciplined-clock.js';
-import { formatUtcOf } from '../../base/time/utc-label.js';
-import type { NoticeMessage, SessionRequest } from '../../platform/wire/messages.js';
+import { formatUtcOf } from '#base/time/utc-label.js';
+import type { NoticeMessage, SessionRequest } from '#platform/wire/messages.js';
 
 export interface StoreListener {
   /** Gets what the client's state machine must know: the result of a write, or that another program uses the store. */

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { equalBytes } from '../../base/bytes.js';
+import { equalBytes } from '#base/bytes.js';
 import type { Directory } from '../core/directory.js';
 import { isMissing, writeDurably } from './durable-file.js';
 

@@ -3,8 +3,8 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { makeDirectory, syncDirectory, writeFileAtomically } from '../../platform/files/atomic-file.js';
-import { makeDirectorySync } from '../../platform/files/new-file.js';
+import { makeDirectory, syncDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { makeDirectorySync } from '#platform/files/new-file.js';
 
 /** The probe is as large as a receipt, because a full disk may still have space for an empty file. */
 const PROBE_BYTES = 16_384;

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { makeDirectory, syncDirectory } from '../../platform/files/atomic-file.js';
+import { makeDirectory, syncDirectory } from '#platform/files/atomic-file.js';
 import { listDirectory } from './certificate-store.js';
 import type { VerdictEvent } from '../core/events.js';
 import { SdkError } from '../errors.js';

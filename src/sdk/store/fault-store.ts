@@ -2,9 +2,9 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { decodeMap } from '../../base/cbor-reader.js';
-import { encode } from '../../base/cbor.js';
-import type { TokenFault } from '../../evidence/device-reports.js';
+import { decodeMap } from '#base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import type { TokenFault } from '#evidence/device-reports.js';
 import { isMissing, removeDurably, writeDurably } from './durable-file.js';
 
 const VERSION = 1;

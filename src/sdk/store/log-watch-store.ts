@@ -6,10 +6,10 @@
 
 import { readFile, readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesOf, hexOf } from '../../base/bytes.js';
-import { TEMPORARY_SUFFIX } from '../../platform/files/atomic-file.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import { formatUtc } from '../../base/time/utc-label.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { TEMPORARY_SUFFIX } from '#platform/files/atomic-file.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { formatUtc } from '#base/time/utc-label.js';
 import type { LogConflict, LogView } from '../core/log-watch.js';
 import { isMissing, writeDurably } from './durable-file.js';
 

@@ -5,7 +5,7 @@
 
 import type { CertificateStore } from './certificate-store.js';
 import type { VerifiedCertificate } from '../core/events.js';
-import type { OutcomeMessage } from '../../platform/wire/messages.js';
+import type { OutcomeMessage } from '#platform/wire/messages.js';
 
 /** Number of audits of a device whose receipts every node has at hand (proto/taa/v1/audit.proto, GetReceipt). */
 const RECEIPTS_KEPT_BY_NODES = 8;

@@ -1,7 +1,7 @@
 /** Tracks a TSA's newest certificate: from this run or, before the first one arrives, from its store. */
 
-import type { BundleTrust } from '../../evidence/certificate/bundle.js';
-import { nodeVerifier } from '../../base/crypto.js';
+import type { BundleTrust } from '#evidence/certificate/bundle.js';
+import { nodeVerifier } from '#base/crypto.js';
 import type { CertificateStore } from './certificate-store.js';
 import type { VerifiedCertificate } from '../core/events.js';
 import { readReceipt } from '../core/receipts.js';

@@ -6,9 +6,9 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeMap, parse } from '../../base/cbor-reader.js';
-import { encode } from '../../base/cbor.js';
-import type { NoticeMessage, SessionRequest } from '../../platform/wire/messages.js';
+import { decodeMap, parse } from '#base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import type { NoticeMessage, SessionRequest } from '#platform/wire/messages.js';
 import { writeDurably } from './durable-file.js';
 
 /** A message from the time authority to its subscriber. */

@@ -11,9 +11,9 @@
 import { open, readFile, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { makeDirectory, syncDirectory } from '../../platform/files/atomic-file.js';
-import { HASH_BYTES } from '../../evidence/log/merkle.js';
-import { MAX_LIST_HASHES } from '../../evidence/token-lists.js';
+import { makeDirectory, syncDirectory } from '#platform/files/atomic-file.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
+import { MAX_LIST_HASHES } from '#evidence/token-lists.js';
 import type { TokenEntry } from '../core/tokens/token-entry.js';
 import { nullIfMissing, removeDurably, writeDurably } from './durable-file.js';
 

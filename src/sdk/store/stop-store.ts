@@ -5,11 +5,11 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { equalBytes } from '../../base/bytes.js';
-import { decodeMap } from '../../base/cbor-reader.js';
-import { encode } from '../../base/cbor.js';
-import { sha256 } from '../../base/crypto.js';
-import { messageOf } from '../../base/thrown.js';
+import { equalBytes } from '#base/bytes.js';
+import { decodeMap } from '#base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { messageOf } from '#base/thrown.js';
 import type { Stop, StoredStop } from '../core/interlock.js';
 import { isMissing, removeDurably, writeDurably } from './durable-file.js';
 

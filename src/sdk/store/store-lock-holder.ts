@@ -1,6 +1,6 @@
 /** Holds the lock of a store (./store-lock.ts) while a client runs, and reports when another program has it. */
 
-import { messageOf } from '../../base/thrown.js';
+import { messageOf } from '#base/thrown.js';
 import type { StoreLock } from './store-lock.js';
 
 export class StoreLockHolder {

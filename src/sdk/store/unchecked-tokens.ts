@@ -5,9 +5,9 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesOf } from '../../base/bytes.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import { parseUtc } from '../../base/time/utc-label.js';
+import { bytesOf } from '#base/bytes.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { parseUtc } from '#base/time/utc-label.js';
 import { UNCHECKED_FOLDER, type TokenEntry } from '../core/tokens/token-entry.js';
 import { listDirectory } from './certificate-store.js';
 import { nullIfMissing, removeDurably, writeDurably } from './durable-file.js';

@@ -10,7 +10,7 @@
  * The required number is capped at the number of eligible people; otherwise no order could be given any more.
  */
 
-import { personNamed, type People, type Person } from '../../evidence/members/people.js';
+import { personNamed, type People, type Person } from '#evidence/members/people.js';
 import type { Approval, Approvals } from '../model.js';
 
 /** One signature is enough. Administrators vote on orders that began to wait while more signatures were required. */

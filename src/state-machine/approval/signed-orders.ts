@@ -3,16 +3,16 @@
  * only before it expires, and only if the signer's role allows it.
  */
 
-import { saltedHash } from '../../base/salted-hash.js';
-import { taiNs, NS_PER_S, type TaiInterval, type TaiNs } from '../../base/time/types.js';
-import { isAllowed } from '../../base/allow-list.js';
-import { equalBytes } from '../../base/bytes.js';
-import { parse } from '../../base/cbor-reader.js';
-import { sha256, type SignatureAlgorithm, type SignatureVerifier } from '../../base/crypto.js';
-import { hasFeature } from '../../evidence/features.js';
-import type { Genesis } from '../../evidence/genesis.js';
-import { orderToBeSigned } from '../../evidence/orders.js';
-import { personNamed, type Person } from '../../evidence/members/people.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { taiNs, NS_PER_S, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import { isAllowed } from '#base/allow-list.js';
+import { equalBytes } from '#base/bytes.js';
+import { parse } from '#base/cbor-reader.js';
+import { sha256, type SignatureAlgorithm, type SignatureVerifier } from '#base/crypto.js';
+import { hasFeature } from '#evidence/features.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { orderToBeSigned } from '#evidence/orders.js';
+import { personNamed, type Person } from '#evidence/members/people.js';
 import type { OrderCommand } from '../commands/commands.js';
 import {
   detailsOf,

@@ -6,10 +6,10 @@
  * A waiting order ends without effect when it is rejected once, withdrawn, a week old, or superseded by another order (`lapseCausedBy`).
  */
 
-import { taiNs, NS_PER_S } from '../../base/time/types.js';
-import { hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { personNamed, type Person } from '../../evidence/members/people.js';
+import { taiNs, NS_PER_S } from '#base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { personNamed, type Person } from '#evidence/members/people.js';
 import { approversOf, mayApprove, signaturesNeeded, type ApprovalRequirement } from './approvals.js';
 import { MAX_BODY } from '../file-rules.js';
 import {

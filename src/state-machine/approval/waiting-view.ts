@@ -1,8 +1,8 @@
 /** A read-only view of the orders that wait for more signatures, as nodes show them to people. */
 
-import { hexOf } from '../../base/bytes.js';
-import { orNull } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
+import { hexOf } from '#base/bytes.js';
+import { orNull } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
 import type { WaitingView } from '../api.js';
 import { approversOf, signaturesNeeded } from './approvals.js';
 import { decodeOrderStatement, approvalRequirementOf } from '../orders/index.js';

@@ -4,14 +4,14 @@
  * accepted only if it states the committed facts and is signed with the registered key of the node that measured.
  */
 
-import { taiNs, type ClockState } from '../../base/time/types.js';
-import { equalBytes } from '../../base/bytes.js';
-import { isDatedAhead } from '../../evidence/certificate/dating.js';
-import { isMeasurementSigned, interlockOfReadings } from '../../evidence/device-statements.js';
-import { hasFeature } from '../../evidence/features.js';
-import { hostReportOfReadings } from '../../evidence/host-report.js';
-import type { Member } from '../../evidence/members/membership.js';
-import { leafHash } from '../../evidence/log/merkle.js';
+import { taiNs, type ClockState } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { isDatedAhead } from '#evidence/certificate/dating.js';
+import { isMeasurementSigned, interlockOfReadings } from '#evidence/device-statements.js';
+import { hasFeature } from '#evidence/features.js';
+import { hostReportOfReadings } from '#evidence/host-report.js';
+import type { Member } from '#evidence/members/membership.js';
+import { leafHash } from '#evidence/log/merkle.js';
 import { confirmedBy } from './issuance.js';
 import { doubtWrittenTimes } from '../doubts.js';
 import { mayChangeRun, uncheckedField } from '../unchecked-devices.js';
@@ -35,7 +35,7 @@ import {
 } from '../state.js';
 import { restrictionFields, deviceStateFields, withAudit, withRestriction } from './device-state.js';
 import { contentOf, wasSignerValid, type StatementCodec } from './statements.js';
-import { featureOfReport } from '../../evidence/interlock-report.js';
+import { featureOfReport } from '#evidence/interlock-report.js';
 import { certificateFields, withCertificate, withRecordedState } from './leases.js';
 import { noteCertifying } from './token-log.js';
 import { isOfNewUnit, withAuditedUnit } from '../units.js';
@@ -45,7 +45,7 @@ import { deviceFailed, devicePassed } from '../subscribers/alerts.js';
 import type { ApplyContext } from '../apply-context.js';
 import { bestSample, clockReason, judge, measuredAt, type InconclusiveReason } from './verdict.js';
 import { interruptionAt } from '../subscribers/interruption-state.js';
-import type { TokenFacts } from '../../evidence/token/audit.js';
+import type { TokenFacts } from '#evidence/token/audit.js';
 import { withoutEvidence } from '../token-audits/encoding.js';
 import {
   isContradicted,

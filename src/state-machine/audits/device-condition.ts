@@ -1,6 +1,6 @@
 /** The present condition of an audited device. Metrics, the console, `taactl client list` and the compliance table all take it from here. */
 
-import { MAX_INTERVALS_APART } from '../../evidence/moment/audits.js';
+import { MAX_INTERVALS_APART } from '#evidence/moment/audits.js';
 import type { StateMachine } from '../api.js';
 import type { Device, Judgement } from '../model.js';
 import type { DeviceCondition } from './conditions.js';

@@ -1,7 +1,7 @@
 /** Suspends, restores and revokes the keys of devices. */
 
-import { equalBytes } from '../../base/bytes.js';
-import { compareKeys } from '../../base/cbor.js';
+import { equalBytes } from '#base/bytes.js';
+import { compareKeys } from '#base/cbor.js';
 import { voidForKey } from './apply.js';
 import { changeDevice } from './sessions.js';
 import type { Credential } from '../model.js';

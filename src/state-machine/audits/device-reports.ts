@@ -3,14 +3,14 @@
  * only once people have registered it.
  */
 
-import type { CborReader } from '../../base/cbor-reader.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
-import { NS_PER_S } from '../../base/time/types.js';
-import { MAX_ANNOUNCED_UNITS, decodeDeviceReport, signerProblems } from '../../evidence/device-reports.js';
-import type { DeviceReport, SignedDeviceReport, TokenList } from '../../evidence/device-reports.js';
-import { isSignedByOneOf } from '../../evidence/device-statements.js';
-import { unitsOf } from '../../evidence/moment/units.js';
-import { readUnitCertificate } from '../../evidence/time-stamp-token.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { MAX_ANNOUNCED_UNITS, decodeDeviceReport, signerProblems } from '#evidence/device-reports.js';
+import type { DeviceReport, SignedDeviceReport, TokenList } from '#evidence/device-reports.js';
+import { isSignedByOneOf } from '#evidence/device-statements.js';
+import { unitsOf } from '#evidence/moment/units.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import type { ApplyContext } from '../apply-context.js';
 import { doubtReportedTimes, doubtWrittenTimes } from '../doubts.js';
 import type { Device, LastReport } from '../model.js';
@@ -20,9 +20,9 @@ import { wrongTokensReported } from '../subscribers/alerts.js';
 import { uncheckedFieldOfReport, uncheckedFieldOfWrongTokens } from '../unchecked-devices.js';
 import { changeDevice } from './sessions.js';
 import { unitsAtVersion } from '../units.js';
-import { hasFeature, type Feature } from '../../evidence/features.js';
-import { tokenCount, windowEnd, windowStart } from '../../evidence/token-lists.js';
-import { readInterlockReport } from '../../evidence/interlock-report.js';
+import { hasFeature, type Feature } from '#evidence/features.js';
+import { tokenCount, windowEnd, windowStart } from '#evidence/token-lists.js';
+import { readInterlockReport } from '#evidence/interlock-report.js';
 import { leasesOf } from './leases.js';
 import { isOverQuota, readTokenLog, withList } from './token-log.js';
 

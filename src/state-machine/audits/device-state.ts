@@ -4,10 +4,10 @@
  * between them (src/evidence/moment/index.ts). From version 8 on, a `standing` record says the same without an audit.
  */
 
-import { DAY, MINUTE } from '../../base/time/types.js';
-import { hasFeature } from '../../evidence/features.js';
-import type { RecordedDeviceHistory } from '../../evidence/log/audit-records.js';
-import { STOPS_SETTLE_AFTER } from '../../evidence/moment/restriction.js';
+import { DAY, MINUTE } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import type { RecordedDeviceHistory } from '#evidence/log/audit-records.js';
+import { STOPS_SETTLE_AFTER } from '#evidence/moment/restriction.js';
 import type { ApplyContext } from '../apply-context.js';
 import type { Audit, Device } from '../model.js';
 import type { RecordFields } from '../records.js';

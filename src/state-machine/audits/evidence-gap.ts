@@ -1,6 +1,6 @@
 /** Why the tokens that a TSA issues now would get no Yes, although no audit has failed and nobody has stopped it. */
 
-import { hexOf } from '../../base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import type { Device } from '../model.js';
 import { policyFor, type DeviceState, type State } from '../state.js';
 import type { EvidenceGap } from './conditions.js';

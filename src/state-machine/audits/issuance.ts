@@ -9,8 +9,8 @@
 
 import type { StateMachine, IssuanceStep } from '../api.js';
 import type { Audit, ConfirmBy, MeasurementFacts } from '../model.js';
-import { equalBytes } from '../../base/bytes.js';
-import { isBackdated } from '../../evidence/certificate/dating.js';
+import { equalBytes } from '#base/bytes.js';
+import { isBackdated } from '#evidence/certificate/dating.js';
 import { bestSample, measuredAt } from './verdict.js';
 
 /** The present state of the node's clock. */

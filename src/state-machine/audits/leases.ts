@@ -3,9 +3,9 @@
  * happen: that no certificate was left out, or that the device held no lease for a while.
  */
 
-import type { CborReader } from '../../base/cbor-reader.js';
-import { NS_PER_S } from '../../base/time/types.js';
-import { hasFeature, introducesFeature } from '../../evidence/features.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { hasFeature, introducesFeature } from '#evidence/features.js';
 import type { ApplyContext } from '../apply-context.js';
 import type { Audit, Device } from '../model.js';
 import type { RecordFields } from '../records.js';

@@ -1,8 +1,8 @@
 /** Encodes and decodes the facts of a measurement for commands, records and snapshots. */
 
-import { CborError } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import type { ClockReading, TaiNs } from '../../base/time/types.js';
+import { CborError } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import type { ClockReading, TaiNs } from '#base/time/types.js';
 import { isInstant, MAX_LENGTH } from '../commands/values.js';
 import type { AuditSample, MeasurementFacts } from '../model.js';
 import { factFields } from '../records/audits.js';

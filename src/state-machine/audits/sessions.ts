@@ -1,7 +1,7 @@
 /** Applies what nodes report about devices: opened and closed sessions, and acknowledgements of stop orders. */
 
-import { equalBytes } from '../../base/bytes.js';
-import { isStopSigned } from '../../evidence/device-statements.js';
+import { equalBytes } from '#base/bytes.js';
+import { isStopSigned } from '#evidence/device-statements.js';
 import type { Device } from '../model.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { keysInUse, type DeviceState } from '../state.js';

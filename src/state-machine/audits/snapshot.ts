@@ -1,12 +1,12 @@
 /** Encodes and decodes devices and their audits, which make up nearly all of a snapshot. */
 
-import { hasFeature } from '../../evidence/features.js';
+import { hasFeature } from '#evidence/features.js';
 import { readUnitClocks, unitClocksBody } from '../token-audits/unit-clocks.js';
-import { durNs, taiNs } from '../../base/time/types.js';
-import { encodeOnce, type CborInput, type CborObject, type EncodedCbor } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import { confirmations } from '../../evidence/certificate/confirmation.js';
-import type { RecordedDeviceHistory } from '../../evidence/log/audit-records.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { encodeOnce, type CborInput, type CborObject, type EncodedCbor } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { confirmations } from '#evidence/certificate/confirmation.js';
+import type { RecordedDeviceHistory } from '#evidence/log/audit-records.js';
 import { leafOrNull, orNull } from '../snapshot-readers.js';
 import type {
   Audit,

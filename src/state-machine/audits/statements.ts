@@ -3,16 +3,16 @@
  * that apply can compare a certificate with them instead of trusting the node that signed it.
  */
 
-import { NS_PER_S, durNs, taiNs, type DurNs, type TaiNs } from '../../base/time/types.js';
-import { civilFromDays } from '../../base/time/utc-label.js';
-import type { ClockConfirmation } from '../../evidence/certificate/confirmation.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
-import { isAllowed } from '../../base/allow-list.js';
-import { posixSeconds } from '../../base/calendar.js';
-import type { Genesis } from '../../evidence/genesis.js';
-import { readSignedData } from '../../evidence/certificate/cms.js';
-import { issuerFault, keyFault, memberFault } from '../../evidence/members/member-fault.js';
-import type { Member } from '../../evidence/members/membership.js';
+import { NS_PER_S, durNs, taiNs, type DurNs, type TaiNs } from '#base/time/types.js';
+import { civilFromDays } from '#base/time/utc-label.js';
+import type { ClockConfirmation } from '#evidence/certificate/confirmation.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import { isAllowed } from '#base/allow-list.js';
+import { posixSeconds } from '#base/calendar.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { readSignedData } from '#evidence/certificate/cms.js';
+import { issuerFault, keyFault, memberFault } from '#evidence/members/member-fault.js';
+import type { Member } from '#evidence/members/membership.js';
 import {
   StatementError,
   differenceOf,
@@ -20,17 +20,17 @@ import {
   midpoint,
   type LabelledInstant,
   type TimeAuditStatement,
-} from '../../evidence/certificate/statement.js';
+} from '#evidence/certificate/statement.js';
 import {
   assembleStatement,
   isStatementBy,
   statementToBeSigned,
-} from '../../evidence/certificate/signed-statement.js';
-import { parseCertificate, parseCertificateCached, type Certificate } from '../../base/x509.js';
-import { readUnitCertificate } from '../../evidence/time-stamp-token.js';
+} from '#evidence/certificate/signed-statement.js';
+import { parseCertificate, parseCertificateCached, type Certificate } from '#base/x509.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import type { Audit, Device } from '../model.js';
 import { bestSample, measuredAt } from './verdict.js';
-import { resolutionOf } from '../../evidence/token/audit.js';
+import { resolutionOf } from '#evidence/token/audit.js';
 
 /** The first and the last second in which something is valid. */
 export type Validity = Pick<Certificate, 'notBefore' | 'notAfter'>;

@@ -3,9 +3,9 @@
  * and the certificate are in the log. In the state they would make every snapshot eight times as large.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { encode } from '../../base/cbor.js';
-import { sha256 } from '../../base/crypto.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
 import type { Audit, AuditPolicy, AuditSample, MeasurementFacts } from '../model.js';
 import { withoutEvidence } from '../token-audits/encoding.js';
 import { factsBody } from './measurement-facts.js';

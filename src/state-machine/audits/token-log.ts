@@ -4,11 +4,11 @@
  * generous, so that it has room for every token that did leave.
  */
 
-import type { CborReader } from '../../base/cbor-reader.js';
-import { MINUTE, NS_PER_S } from '../../base/time/types.js';
-import type { TokenList } from '../../evidence/device-reports.js';
-import { hasFeature } from '../../evidence/features.js';
-import { certifyingAfter, hashCount, type Certifying, type TokenQuota } from '../../evidence/token-lists.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { MINUTE, NS_PER_S } from '#base/time/types.js';
+import type { TokenList } from '#evidence/device-reports.js';
+import { hasFeature } from '#evidence/features.js';
+import { certifyingAfter, hashCount, type Certifying, type TokenQuota } from '#evidence/token-lists.js';
 import type { ApplyContext } from '../apply-context.js';
 import type { TokenLog } from '../model.js';
 

@@ -9,17 +9,10 @@
  * `inconclusive`.
  */
 
-import { insideLimit, outsideLimit } from '../../base/time/interval.js';
-import {
-  NS_PER_MS,
-  NS_PER_S,
-  clockReason,
-  durNs,
-  type DurNs,
-  SECONDS_PER_DAY,
-} from '../../base/time/types.js';
+import { insideLimit, outsideLimit } from '#base/time/interval.js';
+import { NS_PER_MS, NS_PER_S, clockReason, durNs, type DurNs, SECONDS_PER_DAY } from '#base/time/types.js';
 import type { AuditPolicy, AuditSample, AuditVerdict, Judgement, MeasurementFacts } from '../model.js';
-import { floorDiv } from '../../base/time/utc-label.js';
+import { floorDiv } from '#base/time/utc-label.js';
 
 export { clockReason };
 

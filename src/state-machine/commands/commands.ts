@@ -7,9 +7,9 @@
  * the proposer gets an answer.
  */
 
-import { CborError, encode, type CborValue } from '../../base/cbor.js';
-import { decodeMap, parse, readMap, type CborReader } from '../../base/cbor-reader.js';
-import type { TaiInterval } from '../../base/time/types.js';
+import { CborError, encode, type CborValue } from '#base/cbor.js';
+import { decodeMap, parse, readMap, type CborReader } from '#base/cbor-reader.js';
+import type { TaiInterval } from '#base/time/types.js';
 import { maxBodyOf } from '../file-rules.js';
 import { needsNodeSignature, decodeSignedCommand, type SignedPayload } from './node-signature.js';
 import {

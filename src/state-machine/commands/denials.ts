@@ -1,8 +1,8 @@
 /** Records denied access without flooding the log: one record per minute, identity and reason. Further denials are counted. */
 
-import { taiNs, MINUTE } from '../../base/time/types.js';
-import { compareKeys } from '../../base/cbor.js';
-import { hasFeature } from '../../evidence/features.js';
+import { taiNs, MINUTE } from '#base/time/types.js';
+import { compareKeys } from '#base/cbor.js';
+import { hasFeature } from '#evidence/features.js';
 import { settleCoveredDevices } from '../subscribers/coverage.js';
 import { recordIdleDevices } from '../audits/device-state.js';
 import { recordDailyDoubtRoot } from '../doubts.js';

@@ -3,15 +3,15 @@
  * command is refused. The limits keep every later sum of instants and durations within 64 bits, and every record within one leaf.
  */
 
-import type { CborInput, CborObject } from '../../base/cbor.js';
-import { asBytes, type CborReader } from '../../base/cbor-reader.js';
-import { formatMonth, type Month } from '../../base/time/month.js';
-import type { TaiNs } from '../../base/time/types.js';
-import { readStatements } from '../../evidence/coverage/tree.js';
-import { hasFeature } from '../../evidence/features.js';
-import { MAX_NOTE_BYTES } from '../../evidence/log/note.js';
-import { MAX_RECOVERY_BYTES } from '../../evidence/members/recovery.js';
-import { MAX_UNITS_BYTES } from '../../evidence/moment/units.js';
+import type { CborInput, CborObject } from '#base/cbor.js';
+import { asBytes, type CborReader } from '#base/cbor-reader.js';
+import { formatMonth, type Month } from '#base/time/month.js';
+import type { TaiNs } from '#base/time/types.js';
+import { readStatements } from '#evidence/coverage/tree.js';
+import { hasFeature } from '#evidence/features.js';
+import { MAX_NOTE_BYTES } from '#evidence/log/note.js';
+import { MAX_RECOVERY_BYTES } from '#evidence/members/recovery.js';
+import { MAX_UNITS_BYTES } from '#evidence/moment/units.js';
 import { readAnchorAttempt } from '../anchors.js';
 import { factsBody, readFacts } from '../audits/measurement-facts.js';
 import { MAX_TLS_CERTIFICATE } from '../expiry/commands.js';

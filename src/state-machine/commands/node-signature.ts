@@ -11,10 +11,10 @@
  * remembered cannot be submitted again by somebody who kept it.
  */
 
-import { bytesOf, concat } from '../../base/bytes.js';
-import { hasFeature } from '../../evidence/features.js';
-import { ed25519Spki } from '../../evidence/log/checkpoint-policy.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import { bytesOf, concat } from '#base/bytes.js';
+import { hasFeature } from '#evidence/features.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import type { Command } from './commands.js';
 
 const SINGLE_TAG = 1;

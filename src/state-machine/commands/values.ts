@@ -1,9 +1,9 @@
 /** Readers for values that several node commands share. The limits on instants and durations keep every later sum within 64 bits. */
 
-import { CborError, type CborValue } from '../../base/cbor.js';
-import { type CborReader, asInt64 } from '../../base/cbor-reader.js';
-import { parseMonth, type Month } from '../../base/time/month.js';
-import { durNs, taiNs, type DurNs, type TaiNs } from '../../base/time/types.js';
+import { CborError, type CborValue } from '#base/cbor.js';
+import { type CborReader, asInt64 } from '#base/cbor-reader.js';
+import { parseMonth, type Month } from '#base/time/month.js';
+import { durNs, taiNs, type DurNs, type TaiNs } from '#base/time/types.js';
 
 const MAX_INSTANT = 1n << 62n;
 export const MAX_LENGTH = 1n << 60n;

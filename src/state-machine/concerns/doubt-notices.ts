@@ -1,8 +1,8 @@
 /** Notifies subscribers that certificates are in doubt, and marks the monthly reports on that period for correction. */
 
-import type { LeafIndex } from '../../audit/types.js';
-import type { TaiNs } from '../../base/time/types.js';
-import { hasFeature } from '../../evidence/features.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { TaiNs } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
 import { notify } from '../subscribers/outbox.js';
 import { markReportsAffectedSince } from '../subscribers/reports.js';
 import type { ApplyContext } from '../apply-context.js';

@@ -1,9 +1,9 @@
 /** The titles of concerns and their causes, shared by notices, the console and reports. */
 
 import { concerns } from './table.js';
-import type { Language } from '../../base/language.js';
+import type { Language } from '#base/language.js';
 import { incidentCauses } from '../register/kinds.js';
-import type { Doubt } from '../../evidence/doubts/doubt.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
 
 type Translations = Readonly<Record<Language, string>>;
 

@@ -1,7 +1,7 @@
 /** Encodes the entries of the register for a snapshot. They are stored as rows, because field names would make up half of the size. */
 
-import { CborError, decode, encode, type CborInput, type CborValue } from '../../base/cbor.js';
-import { asBytes, asInt64, asOneOf, asText, asUint, parse } from '../../base/cbor-reader.js';
+import { CborError, decode, encode, type CborInput, type CborValue } from '#base/cbor.js';
+import { asBytes, asInt64, asOneOf, asText, asUint, parse } from '#base/cbor-reader.js';
 import {
   LAST_DAY,
   MAX_FILES,

@@ -1,9 +1,9 @@
 /** The register in the replicated state and in its snapshot. ./register.ts has the rules for changing it. */
 
-import type { LeafIndex } from '../../audit/types.js';
-import { hexOf } from '../../base/bytes.js';
-import type { CborObject } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
+import type { LeafIndex } from '#audit/types.js';
+import { hexOf } from '#base/bytes.js';
+import type { CborObject } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
 import type { Entry } from '../register/entry.js';
 import { packEntries, unpackEntries } from './entry-rows.js';
 import { malformedState } from '../errors.js';

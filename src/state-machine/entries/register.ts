@@ -3,8 +3,8 @@
  * full history. The orders that change it are ../orders/open-entry.ts and its siblings.
  */
 
-import type { LeafIndex } from '../../audit/types.js';
-import { hexOf } from '../../base/bytes.js';
+import type { LeafIndex } from '#audit/types.js';
+import { hexOf } from '#base/bytes.js';
 import {
   UNREGISTERED_PERSON,
   EVERYBODY,
@@ -13,9 +13,9 @@ import {
   type EntryFields,
 } from '../register/entry.js';
 import { type IncidentCause, entryKinds, firstStage, type EntryKind } from '../register/kinds.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
-import { hasFeature } from '../../evidence/features.js';
-import { personNamed } from '../../evidence/members/people.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import { personNamed } from '#evidence/members/people.js';
 import { MAX_ENTRIES } from './entry-rows.js';
 import { refuse, type CommandRefusal } from '../refusals.js';
 import { MAX_DOCUMENTS, MAX_ERASED, type NamedDocument, type RegisterState } from './register-state.js';

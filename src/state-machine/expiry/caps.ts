@@ -1,15 +1,15 @@
 /** The limits of the replicated state that a cluster approaches over the years, and how much of each is used. */
 
-import { MAX_COVERED_DEVICES } from '../../evidence/coverage/tree.js';
+import { MAX_COVERED_DEVICES } from '#evidence/coverage/tree.js';
 import {
   countOf,
   doubtCapUsage,
   MAX_CLOCK_DOUBTS_EACH,
   MAX_WITHOUT_ORDER,
   MAX_WRONG_TIME_DOUBTS_EACH,
-} from '../../evidence/doubts/caps.js';
-import { MAX_MEMBERSHIP_VERSION } from '../../evidence/members/membership.js';
-import { MAX_FORMER_KEYS, MAX_PEOPLE, MAX_SUBSCRIBER_PEOPLE } from '../../evidence/members/people.js';
+} from '#evidence/doubts/caps.js';
+import { MAX_MEMBERSHIP_VERSION } from '#evidence/members/membership.js';
+import { MAX_FORMER_KEYS, MAX_PEOPLE, MAX_SUBSCRIBER_PEOPLE } from '#evidence/members/people.js';
 import { MAX_ENTRIES } from '../entries/entry-rows.js';
 import { MAX_DOCUMENTS } from '../entries/register-state.js';
 import { RESERVED_FOR_INCIDENTS } from '../entries/register.js';

@@ -5,12 +5,12 @@
  * Dates are not compared with cluster time. A false reference may have moved that years ahead, and nothing could be renewed any more.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import type { Certificate } from '../../base/x509.js';
-import { isIssuedLater } from '../../evidence/certificate-expiry.js';
-import { peerOf, PeerRefusedError, type Peer } from '../../evidence/peer.js';
-import { isIssuedUnder, trustedRoots } from '../../evidence/roots.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import type { Certificate } from '#base/x509.js';
+import { isIssuedLater } from '#evidence/certificate-expiry.js';
+import { peerOf, PeerRefusedError, type Peer } from '#evidence/peer.js';
+import { isIssuedUnder, trustedRoots } from '#evidence/roots.js';
 import type { ApplyContext } from '../apply-context.js';
 import { memberInForce } from '../members/members.js';
 import { isKeyRetired } from '../members/retired-keys.js';

@@ -1,7 +1,7 @@
 /** One entry in the list of everything that ends or fills up, and the rule that says when it needs attention. */
 
-import type { PosixSeconds } from '../../base/calendar.js';
-import { ALARM_DAYS, daysLeft, WARNING_DAYS } from '../../evidence/certificate-expiry.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { ALARM_DAYS, daysLeft, WARNING_DAYS } from '#evidence/certificate-expiry.js';
 
 export const expiryKinds = [
   'person',

@@ -1,10 +1,10 @@
 /** Who has a claim to a TLS certificate, and for which keys. Suspended, stolen, replaced and unregistered keys have none. */
 
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { formatIdentity, type Identity } from '../../evidence/identity.js';
-import type { Member } from '../../evidence/members/membership.js';
-import { personNamed, type Person } from '../../evidence/members/people.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { formatIdentity, type Identity } from '#evidence/identity.js';
+import type { Member } from '#evidence/members/membership.js';
+import { personNamed, type Person } from '#evidence/members/people.js';
 import { currentMembership, memberInForce } from '../members/members.js';
 import { tlsKeyInForce } from '../members/tls-keys.js';
 import type { Device } from '../model.js';

@@ -3,9 +3,9 @@
  * not to lock out the people who would have to do that.
  */
 
-import { posixSeconds, type PosixSeconds } from '../../base/calendar.js';
-import { NS_PER_S } from '../../base/time/types.js';
-import { hasFeature } from '../../evidence/features.js';
+import { posixSeconds, type PosixSeconds } from '#base/calendar.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
 import type { ApplyContext } from '../apply-context.js';
 import { memberInForce } from '../members/members.js';
 import type { Device } from '../model.js';

@@ -1,12 +1,12 @@
 /** The one list of everything that ends or fills up. Status, console, criteria, metrics, log lines and notices all read it. */
 
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import { posixSeconds, type PosixSeconds } from '../../base/calendar.js';
-import { sha256 } from '../../base/crypto.js';
-import { leapCoverageEnd } from '../../base/time/leap-renewal.js';
-import { isFinalList } from '../../base/time/leap-table.js';
-import { DAY_S } from '../../base/time/types.js';
-import { readUnitCertificate } from '../../evidence/time-stamp-token.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { posixSeconds, type PosixSeconds } from '#base/calendar.js';
+import { sha256 } from '#base/crypto.js';
+import { leapCoverageEnd } from '#base/time/leap-renewal.js';
+import { isFinalList } from '#base/time/leap-table.js';
+import { DAY_S } from '#base/time/types.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import { currentMembership } from '../members/members.js';
 import { unitsToEnter } from '../units.js';
 import type { Device } from '../model.js';

@@ -1,9 +1,9 @@
 /** Tells subscribers that the certificate of a TSA or of a time-stamping unit ends: 60, 30 and 7 days before, and when it has ended. */
 
-import { posixSeconds, type PosixSeconds } from '../../base/calendar.js';
-import { HOUR, NS_PER_S, taiNs } from '../../base/time/types.js';
-import { ALARM_DAYS, daysLeft, WARNING_DAYS } from '../../evidence/certificate-expiry.js';
-import { hasFeature } from '../../evidence/features.js';
+import { posixSeconds, type PosixSeconds } from '#base/calendar.js';
+import { HOUR, NS_PER_S, taiNs } from '#base/time/types.js';
+import { ALARM_DAYS, daysLeft, WARNING_DAYS } from '#evidence/certificate-expiry.js';
+import { hasFeature } from '#evidence/features.js';
 import type { ApplyContext } from '../apply-context.js';
 import { notify } from '../subscribers/outbox.js';
 import { deviceExpiries } from './list.js';

@@ -1,9 +1,9 @@
 /** What the state keeps about the certificates of people, nodes and TSAs, from version 8 on: dates and hashes, never a certificate. */
 
-import type { PosixSeconds } from '../../base/calendar.js';
-import type { EncodedCbor } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import { hasFeature } from '../../evidence/features.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import type { EncodedCbor } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { hasFeature } from '#evidence/features.js';
 import { encodedOnce } from '../audits/snapshot.js';
 import { readMapOf } from '../snapshot-readers.js';
 

@@ -1,8 +1,8 @@
 /** Turns the list into warnings in both languages. Entries with the same remedy share one warning, however many TSAs there are. */
 
-import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
-import type { Language } from '../../base/language.js';
-import { daysLeft, WARNING_DAYS } from '../../evidence/certificate-expiry.js';
+import { posixLabel, type PosixSeconds } from '#base/calendar.js';
+import type { Language } from '#base/language.js';
+import { daysLeft, WARNING_DAYS } from '#evidence/certificate-expiry.js';
 import { urgencies, urgencyOf, type Expiry, type Urgency } from './expiry.js';
 
 type Text = Readonly<Record<Language, string>>;

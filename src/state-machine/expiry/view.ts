@@ -1,9 +1,9 @@
 /** What a node may ask the state machine about certificates and their ends. */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { PosixSeconds } from '../../base/calendar.js';
-import { sha256 } from '../../base/crypto.js';
-import type { Identity } from '../../evidence/identity.js';
+import { equalBytes } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { sha256 } from '#base/crypto.js';
+import type { Identity } from '#evidence/identity.js';
 import { viewOf } from '../members/members.js';
 import { isKeyRetired } from '../members/retired-keys.js';
 import {

@@ -1,10 +1,10 @@
 /** Recorded backups. A node reports that it made a backup, read it back and verified it; only its operators know where the copy is. */
 
-import type { LeafIndex } from '../../audit/types.js';
-import type { CborObject, CborValue } from '../../base/cbor.js';
-import { readMap, type CborReader } from '../../base/cbor-reader.js';
-import type { TaiNs } from '../../base/time/types.js';
-import { firstVersionWith, hasFeature } from '../../evidence/features.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { CborObject, CborValue } from '#base/cbor.js';
+import { readMap, type CborReader } from '#base/cbor-reader.js';
+import type { TaiNs } from '#base/time/types.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
 import { asMap } from '../snapshot-readers.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { readInstant } from '../commands/values.js';

@@ -1,11 +1,11 @@
 /** The roots of the genesis that orders have distrusted (../orders/distrust-root.ts). The list only grows. */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { CborObject } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
-import { hasFeature } from '../../evidence/features.js';
-import type { Genesis } from '../../evidence/genesis.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborObject } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { hasFeature } from '#evidence/features.js';
+import type { Genesis } from '#evidence/genesis.js';
 import type { ApplyContext } from '../apply-context.js';
 
 export interface DistrustedRoot {

@@ -8,7 +8,7 @@ import {
   possibleMeasurers,
   readCheckpoint,
   verifyCheckpoint,
-} from '../../evidence/log/checkpoint.js';
+} from '#evidence/log/checkpoint.js';
 import {
   isVoter,
   memberOf,
@@ -16,7 +16,7 @@ import {
   votersOf,
   type Member,
   type Membership,
-} from '../../evidence/members/membership.js';
+} from '#evidence/members/membership.js';
 import type { Configuration } from '../api.js';
 import { voidForNode } from '../audits/apply.js';
 import {

@@ -4,18 +4,18 @@
  * them.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { CheckpointPolicy } from '../../evidence/log/checkpoint-policy.js';
-import { membershipAfter, recoveryOf, type MembershipStep } from '../../evidence/members/membership-chain.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { membershipAfter, recoveryOf, type MembershipStep } from '#evidence/members/membership-chain.js';
 import {
   memberOf,
   policyOfMembership,
   type FormerMember,
   type Member,
   type Membership,
-} from '../../evidence/members/membership.js';
-import type { SignedOrder } from '../../evidence/orders.js';
-import type { MemberSignature } from '../../evidence/members/recovery.js';
+} from '#evidence/members/membership.js';
+import type { SignedOrder } from '#evidence/orders.js';
+import type { MemberSignature } from '#evidence/members/recovery.js';
 import type { MembershipView } from '../api.js';
 import type { State } from '../state.js';
 

@@ -3,7 +3,7 @@
  * in force and attested, so that a verifier can follow them one by one (src/evidence/members/membership-chain.ts).
  */
 
-import { ed25519Spki } from '../../evidence/log/checkpoint-policy.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import {
   MAX_MEMBERS,
   MAX_VOTERS,
@@ -13,8 +13,8 @@ import {
   votersOf,
   type Member,
   type Membership,
-} from '../../evidence/members/membership.js';
-import type { MembershipOrder } from '../../evidence/members/membership-orders.js';
+} from '#evidence/members/membership.js';
+import type { MembershipOrder } from '#evidence/members/membership-orders.js';
 import { trustedGenesis } from './distrusted-roots.js';
 import { currentMembership, issuerWith, targetMembership, type MembersState } from './members.js';
 import type { GivenFor } from '../orders/kind.js';

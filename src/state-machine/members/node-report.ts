@@ -3,10 +3,10 @@
  * src/reporting/compliance decides whether they meet the criteria. The node command and the record have the same fields.
  */
 
-import type { PosixSeconds } from '../../base/calendar.js';
-import { asText, asUint, type CborReader } from '../../base/cbor-reader.js';
-import type { DurNs } from '../../base/time/types.js';
-import { firstVersionWith, hasFeature } from '../../evidence/features.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { asText, asUint, type CborReader } from '#base/cbor-reader.js';
+import type { DurNs } from '#base/time/types.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
 import type { RecordFields } from '../records.js';
 import { readLength } from '../commands/values.js';
 

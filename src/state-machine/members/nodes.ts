@@ -1,8 +1,8 @@
 /** Applies the commands in which nodes report on themselves and their clocks. */
 
-import { sha256 } from '../../base/crypto.js';
-import { hasFeature } from '../../evidence/features.js';
-import { personNamed } from '../../evidence/members/people.js';
+import { sha256 } from '#base/crypto.js';
+import { hasFeature } from '#evidence/features.js';
+import { personNamed } from '#evidence/members/people.js';
 import { voidForClock, voidForRun } from '../audits/apply.js';
 import { updateDoubts } from '../doubts.js';
 import { nodeReportBody } from './node-report.js';

@@ -12,12 +12,12 @@
  * The beginning is taken from the log and not from the node's word, so a stolen node cannot reach further back than it has been silent.
  */
 
-import type { LeafIndex } from '../../audit/types.js';
-import type { CborObject } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import { clamp, clockReason, HOUR, taiNs, type TaiNs } from '../../base/time/types.js';
-import { CLOCK_FAULT_PERIOD } from '../../evidence/doubts/clock-faults.js';
-import { hasFeature } from '../../evidence/features.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { CborObject } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { clamp, clockReason, HOUR, taiNs, type TaiNs } from '#base/time/types.js';
+import { CLOCK_FAULT_PERIOD } from '#evidence/doubts/clock-faults.js';
+import { hasFeature } from '#evidence/features.js';
 import type { ApplyContext } from '../apply-context.js';
 import type { NodeCommand } from '../commands/node-commands.js';
 import { updateDoubts } from '../doubts.js';

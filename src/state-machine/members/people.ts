@@ -4,17 +4,17 @@
  * needs them to accept orders of administrators whom the genesis does not name.
  */
 
-import type { Genesis } from '../../evidence/genesis.js';
-import { MAX_STEP_PEOPLE } from '../../evidence/members/membership-chain.js';
-import type { SignedOrder } from '../../evidence/orders.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { MAX_STEP_PEOPLE } from '#evidence/members/membership-chain.js';
+import type { SignedOrder } from '#evidence/orders.js';
 import {
   changePeople,
   peopleOfGenesis,
   personNamed,
   unconfirmed,
   type People,
-} from '../../evidence/members/people.js';
-import type { PersonOrder } from '../../evidence/members/person-orders.js';
+} from '#evidence/members/people.js';
+import type { PersonOrder } from '#evidence/members/person-orders.js';
 import { isUnconfirmed } from '../approval/approvals.js';
 import type { GivenFor } from '../orders/kind.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';

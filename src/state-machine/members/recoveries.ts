@@ -3,13 +3,13 @@
  * machine version 7 on, apply also makes sure that the loss of records lifts no restriction.
  */
 
-import { parse } from '../../base/cbor-reader.js';
+import { parse } from '#base/cbor-reader.js';
 import { EVERYBODY } from '../register/entry.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
-import { hasFeature } from '../../evidence/features.js';
-import { recoveredMembership } from '../../evidence/members/membership-chain.js';
-import { personNamed } from '../../evidence/members/people.js';
-import { decodeRecovery, decodeRecoveryOrder, signaturesBody } from '../../evidence/members/recovery.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import { recoveredMembership } from '#evidence/members/membership-chain.js';
+import { personNamed } from '#evidence/members/people.js';
+import { decodeRecovery, decodeRecoveryOrder, signaturesBody } from '#evidence/members/recovery.js';
 import { updateDoubts } from '../doubts.js';
 import { currentMembership, policyAt } from './members.js';
 import { notify } from '../subscribers/outbox.js';

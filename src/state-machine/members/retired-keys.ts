@@ -6,10 +6,10 @@
  * `heldBy` that node.
  */
 
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import type { CborObject, CborValue } from '../../base/cbor.js';
-import { readMap } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import type { CborObject, CborValue } from '#base/cbor.js';
+import { readMap } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
 import { asMap } from '../snapshot-readers.js';
 import { accept, refuse, type CommandOutcome, type CommandRefusal } from '../refusals.js';
 import type { State } from '../state.js';

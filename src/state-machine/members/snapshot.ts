@@ -1,19 +1,14 @@
 /** Encodes and decodes the members and people in a snapshot. */
 
-import { type CborObject, type CborValue } from '../../base/cbor.js';
-import { asBytes, type CborReader } from '../../base/cbor-reader.js';
-import { roles } from '../../evidence/identity.js';
-import { MAX_STEP_PEOPLE, membershipAfter, recoveryOf } from '../../evidence/members/membership-chain.js';
-import { memberBody, readMember } from '../../evidence/members/membership-orders.js';
-import { MAX_MEMBERS, MAX_MEMBERSHIP_VERSION, type Membership } from '../../evidence/members/membership.js';
-import { readSignedOrder, type SignedOrder } from '../../evidence/orders.js';
-import {
-  MAX_FORMER_KEYS,
-  MAX_PEOPLE,
-  MAX_SUBSCRIBER_PEOPLE,
-  type Person,
-} from '../../evidence/members/people.js';
-import { readSignatures, signaturesBody, type MemberSignature } from '../../evidence/members/recovery.js';
+import { type CborObject, type CborValue } from '#base/cbor.js';
+import { asBytes, type CborReader } from '#base/cbor-reader.js';
+import { roles } from '#evidence/identity.js';
+import { MAX_STEP_PEOPLE, membershipAfter, recoveryOf } from '#evidence/members/membership-chain.js';
+import { memberBody, readMember } from '#evidence/members/membership-orders.js';
+import { MAX_MEMBERS, MAX_MEMBERSHIP_VERSION, type Membership } from '#evidence/members/membership.js';
+import { readSignedOrder, type SignedOrder } from '#evidence/orders.js';
+import { MAX_FORMER_KEYS, MAX_PEOPLE, MAX_SUBSCRIBER_PEOPLE, type Person } from '#evidence/members/people.js';
+import { readSignatures, signaturesBody, type MemberSignature } from '#evidence/members/recovery.js';
 import { malformedState } from '../errors.js';
 import { asMap, orNull, readMapOf } from '../snapshot-readers.js';
 import {

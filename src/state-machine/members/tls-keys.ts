@@ -6,12 +6,12 @@
  * stolen signing key therefore also ends every TLS key that the thief has set with it.
  */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { CborObject } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
-import { hasFeature } from '../../evidence/features.js';
-import type { Person } from '../../evidence/members/people.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborObject } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { hasFeature } from '#evidence/features.js';
+import type { Person } from '#evidence/members/people.js';
 
 export interface PersonTlsKey {
   readonly name: string;

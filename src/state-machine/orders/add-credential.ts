@@ -1,5 +1,5 @@
-import { equalBytes } from '../../base/bytes.js';
-import { orderFormat, spki } from '../../evidence/order-fields.js';
+import { equalBytes } from '#base/bytes.js';
+import { orderFormat, spki } from '#evidence/order-fields.js';
 import { changeDevice } from '../audits/sessions.js';
 import { accept, refuse } from '../refusals.js';
 import { MAX_CREDENTIALS } from '../state.js';

@@ -1,7 +1,7 @@
-import type { TaiNs } from '../../base/time/types.js';
-import { countOf } from '../../evidence/doubts/caps.js';
-import { MAX_DOUBTS } from '../../evidence/doubts/lists.js';
-import { optional, orderFormat, orNull, reason, text } from '../../evidence/order-fields.js';
+import type { TaiNs } from '#base/time/types.js';
+import { countOf } from '#evidence/doubts/caps.js';
+import { MAX_DOUBTS } from '#evidence/doubts/lists.js';
+import { optional, orderFormat, orNull, reason, text } from '#evidence/order-fields.js';
 import { updateDoubts } from '../doubts.js';
 import { currentOrFormerMember } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';

@@ -1,5 +1,5 @@
-import { LeapTableError, parseLeapTable, type LeapTable } from '../../base/time/leap-table.js';
-import { orderFormat, text } from '../../evidence/order-fields.js';
+import { LeapTableError, parseLeapTable, type LeapTable } from '#base/time/leap-table.js';
+import { orderFormat, text } from '#evidence/order-fields.js';
 import { fileRulesOf, latin1 } from '../file-rules.js';
 import { accept, refuse } from '../refusals.js';
 import { details } from './fields.js';

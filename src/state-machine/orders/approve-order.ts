@@ -1,4 +1,4 @@
-import { bytes, orderFormat } from '../../evidence/order-fields.js';
+import { bytes, orderFormat } from '#evidence/order-fields.js';
 import { orderKind } from './kind.js';
 
 /** Approves a waiting order; the last required approval executes it. `ClusterPolicy.approvals` says who may approve. */

@@ -1,4 +1,4 @@
-import { oneOf, orderFormat, orNull, text, uint, type Field } from '../../evidence/order-fields.js';
+import { oneOf, orderFormat, orNull, text, uint, type Field } from '#evidence/order-fields.js';
 import { readFields, writeFields, type EntryFields } from '../register/entry.js';
 import { entryKindNames, entryKinds, firstStage, stagesOf, versionOfKind } from '../register/kinds.js';
 import { checkAudienceKept, notifyEntryChange } from '../subscribers/entry-notices.js';

@@ -1,4 +1,4 @@
-import { oneOf, orderFormat, reason, uint } from '../../evidence/order-fields.js';
+import { oneOf, orderFormat, reason, uint } from '#evidence/order-fields.js';
 import { outcomes } from '../register/entry.js';
 import { entryKindNames, entryKinds, versionOfKind } from '../register/kinds.js';
 import { notifyEntryChange } from '../subscribers/entry-notices.js';

@@ -1,4 +1,4 @@
-import { bytes, optional, orderFormat, reason } from '../../evidence/order-fields.js';
+import { bytes, optional, orderFormat, reason } from '#evidence/order-fields.js';
 import { recordRoot } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { obstaclesToClosing } from '../subscribers/closing.js';

@@ -1,19 +1,19 @@
-import { equalBytes } from '../../base/bytes.js';
-import { asText } from '../../base/cbor-reader.js';
+import { equalBytes } from '#base/bytes.js';
+import { asText } from '#base/cbor-reader.js';
 import { EVERYBODY } from '../register/entry.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
-import { firstVersionWith, hasFeature } from '../../evidence/features.js';
-import { ed25519Spki } from '../../evidence/log/checkpoint-policy.js';
-import type { KeyUses } from '../../evidence/doubts/causes.js';
-import { bytes, optional, orderFormat, orNull, reason, type Field } from '../../evidence/order-fields.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
+import type { KeyUses } from '#evidence/doubts/causes.js';
+import { bytes, optional, orderFormat, orNull, reason, type Field } from '#evidence/order-fields.js';
 import {
   canPublish,
   majorityOf,
   votersOf,
   type Member,
   type Membership,
-} from '../../evidence/members/membership.js';
-import { personWithKey } from '../../evidence/members/people.js';
+} from '#evidence/members/membership.js';
+import { personWithKey } from '#evidence/members/people.js';
 import { updateDoubts } from '../doubts.js';
 import { viewOf } from '../members/members.js';
 import { notify } from '../subscribers/outbox.js';

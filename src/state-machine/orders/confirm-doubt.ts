@@ -1,5 +1,5 @@
-import { periodToConfirm } from '../../evidence/doubts/proposals.js';
-import { orderFormat, orNull, reason, uint } from '../../evidence/order-fields.js';
+import { periodToConfirm } from '#evidence/doubts/proposals.js';
+import { orderFormat, orNull, reason, uint } from '#evidence/order-fields.js';
 import { decideDoubt, fieldsOfDecision } from '../doubts.js';
 import { refuse } from '../refusals.js';
 import { instant } from './fields.js';

@@ -1,7 +1,7 @@
-import type { StatedPeriod } from '../../evidence/doubts/decisions.js';
-import { statesNewBeginning, statesNewEnd } from '../../evidence/doubts/measured-error.js';
-import { firstVersionWith } from '../../evidence/features.js';
-import { optional, orderFormat, orNull, reason, uint } from '../../evidence/order-fields.js';
+import type { StatedPeriod } from '#evidence/doubts/decisions.js';
+import { statesNewBeginning, statesNewEnd } from '#evidence/doubts/measured-error.js';
+import { firstVersionWith } from '#evidence/features.js';
+import { optional, orderFormat, orNull, reason, uint } from '#evidence/order-fields.js';
 import { decideDoubt, doubtsNumbered, fieldsOfDecision } from '../doubts.js';
 import { refuse } from '../refusals.js';
 import { instant } from './fields.js';

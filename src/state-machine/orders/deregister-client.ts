@@ -1,4 +1,4 @@
-import { orderFormat, reason } from '../../evidence/order-fields.js';
+import { orderFormat, reason } from '#evidence/order-fields.js';
 import { recordHeldKeys } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { optOut } from '../subscribers/coverage.js';

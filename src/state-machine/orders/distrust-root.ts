@@ -1,6 +1,6 @@
-import { hexOf } from '../../base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import { EVERYBODY } from '../register/entry.js';
-import { bytes, orderFormat, reason } from '../../evidence/order-fields.js';
+import { bytes, orderFormat, reason } from '#evidence/order-fields.js';
 import { openIncident } from '../entries/register.js';
 import { trustedGenesis } from '../members/distrusted-roots.js';
 import { currentMembership, memberInForce, targetMembership } from '../members/members.js';

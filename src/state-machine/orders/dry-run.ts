@@ -3,16 +3,16 @@
  * record, and only then changes the state (see `ApplyContext.record`). A dry run ends at that record, so it changes nothing.
  */
 
-import { hexOf } from '../../base/bytes.js';
-import { parse } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
-import type { Genesis } from '../../evidence/genesis.js';
-import { personNamed } from '../../evidence/members/people.js';
+import { hexOf } from '#base/bytes.js';
+import { parse } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { personNamed } from '#evidence/members/people.js';
 import { refuse, type CommandOutcome, type CommandRefusal } from '../refusals.js';
 import type { State } from '../state.js';
 import { ApplyContext, type StateMachineDeps } from '../apply-context.js';
 import { propose, signaturesFor, voteOn } from '../approval/waiting-orders.js';
-import type { TaiNs } from '../../base/time/types.js';
+import type { TaiNs } from '#base/time/types.js';
 import { mayOrder, applyOrder, decodeOrderStatement, type SubmittedOrder } from './index.js';
 
 export interface UnsignedOrder {

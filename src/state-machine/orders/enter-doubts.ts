@@ -1,13 +1,13 @@
-import { countOf } from '../../evidence/doubts/caps.js';
+import { countOf } from '#evidence/doubts/caps.js';
 import {
   clockHistoryBody,
   readClockHistory,
   type ClockHistory,
-} from '../../evidence/doubts/earlier-versions/clock-history.js';
-import { doubtBody, readDoubt, type Doubt } from '../../evidence/doubts/doubt.js';
-import { MAX_DOUBTS } from '../../evidence/doubts/lists.js';
-import { firstVersionWith } from '../../evidence/features.js';
-import { optional, orderFormat, orNull, uint, type Field } from '../../evidence/order-fields.js';
+} from '#evidence/doubts/earlier-versions/clock-history.js';
+import { doubtBody, readDoubt, type Doubt } from '#evidence/doubts/doubt.js';
+import { MAX_DOUBTS } from '#evidence/doubts/lists.js';
+import { firstVersionWith } from '#evidence/features.js';
+import { optional, orderFormat, orNull, uint, type Field } from '#evidence/order-fields.js';
 import { updateDoubts } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import type { ApplyContext } from '../apply-context.js';

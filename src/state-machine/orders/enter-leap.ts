@@ -1,12 +1,12 @@
-import { CborError } from '../../base/cbor.js';
-import { monthEndsBetween } from '../../base/time/leap-renewal.js';
-import { civilFromDays } from '../../base/time/utc-label.js';
-import { firstVersionWith, hasFeature } from '../../evidence/features.js';
-import { optional, orderFormat, text, type Field } from '../../evidence/order-fields.js';
+import { CborError } from '#base/cbor.js';
+import { monthEndsBetween } from '#base/time/leap-renewal.js';
+import { civilFromDays } from '#base/time/utc-label.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
+import { optional, orderFormat, text, type Field } from '#evidence/order-fields.js';
 import type { LeapEntry } from '../model.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';
-import { SECONDS_PER_DAY } from '../../base/time/types.js';
+import { SECONDS_PER_DAY } from '#base/time/types.js';
 
 /** Year 2100, POSIX seconds. */
 const MAX_MIDNIGHT = 4_102_444_800n;

@@ -1,6 +1,6 @@
-import { hexOf } from '../../base/bytes.js';
-import { saltedHash } from '../../base/salted-hash.js';
-import { orderFormat, reason, text } from '../../evidence/order-fields.js';
+import { hexOf } from '#base/bytes.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { orderFormat, reason, text } from '#evidence/order-fields.js';
 import { erasePersonalData } from '../subscribers/personal-data.js';
 import { accept, refuse } from '../refusals.js';
 import type { State } from '../state.js';

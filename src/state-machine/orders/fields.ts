@@ -1,7 +1,7 @@
 /** Fields that only orders of this folder have. See src/evidence/order-fields.ts. */
 
-import { taiNs, type TaiNs } from '../../base/time/types.js';
-import { bytes, text, type Field } from '../../evidence/order-fields.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { bytes, text, type Field } from '#evidence/order-fields.js';
 import type { AuditPolicy } from '../model.js';
 import { readAuditOverrides } from '../policy.js';
 import { serviceScopes, type ServiceScope } from '../subscribers/interruption-state.js';

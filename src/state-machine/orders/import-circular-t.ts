@@ -1,7 +1,7 @@
-import { sha256 } from '../../base/crypto.js';
-import { parseCircularT } from '../../base/time/circular-t.js';
-import { orderFormat } from '../../evidence/order-fields.js';
-import { posixOfMjd } from '../../base/time/transfer-text.js';
+import { sha256 } from '#base/crypto.js';
+import { parseCircularT } from '#base/time/circular-t.js';
+import { orderFormat } from '#evidence/order-fields.js';
+import { posixOfMjd } from '#base/time/transfer-text.js';
 import { fileRulesOf, latin1, refuseUnreadable } from '../file-rules.js';
 import { accept } from '../refusals.js';
 import { markReportsAffected } from '../subscribers/reports.js';

@@ -4,14 +4,14 @@
  * them offline (see src/evidence/members/membership-orders.ts for the reason).
  */
 
-import type { LeafIndex } from '../../audit/types.js';
-import { CborError, type CborObject } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import { equalBytes } from '../../base/bytes.js';
-import type { Role } from '../../evidence/identity.js';
-import { decodeOrder, encodeOrder, type OrderHead, type SignedOrder } from '../../evidence/orders.js';
-import type { People, Person } from '../../evidence/members/people.js';
-import { personOrders } from '../../evidence/members/person-orders.js';
+import type { LeafIndex } from '#audit/types.js';
+import { CborError, type CborObject } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { equalBytes } from '#base/bytes.js';
+import type { Role } from '#evidence/identity.js';
+import { decodeOrder, encodeOrder, type OrderHead, type SignedOrder } from '#evidence/orders.js';
+import type { People, Person } from '#evidence/members/people.js';
+import { personOrders } from '#evidence/members/person-orders.js';
 import { SINGLE_SIGNATURE, type ApprovalRequirement, type OrderAboutPerson } from '../approval/approvals.js';
 import type { Approvals } from '../model.js';
 import type { RecordType } from '../records.js';

@@ -1,16 +1,16 @@
 /** The interface that defines one kind of order. Each kind has a file in this folder, and ./index.ts lists them. */
 
-import type { LeafIndex } from '../../audit/types.js';
-import type { OrderFormat } from '../../evidence/order-fields.js';
-import type { SignedOrder } from '../../evidence/orders.js';
-import type { People, Person } from '../../evidence/members/people.js';
-import type { PersonRole } from '../../evidence/members/person-orders.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { OrderFormat } from '#evidence/order-fields.js';
+import type { SignedOrder } from '#evidence/orders.js';
+import type { People, Person } from '#evidence/members/people.js';
+import type { PersonRole } from '#evidence/members/person-orders.js';
 import type { Approvals } from '../model.js';
 import type { RecordFields, RecordType } from '../records.js';
 import type { CommandOutcome } from '../refusals.js';
 import type { ApplyContext } from '../apply-context.js';
 import type { Exact } from '../records/fields.js';
-import type { CborObject } from '../../base/cbor.js';
+import type { CborObject } from '#base/cbor.js';
 
 /**
  * Restrictions (`atOnce`) take effect with one signature. Permissions and rule changes (`permits`) and operators' routine work (`routine`)

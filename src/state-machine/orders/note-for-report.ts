@@ -1,5 +1,5 @@
-import { orderFormat, text, type Field } from '../../evidence/order-fields.js';
-import { beginningOf, formatMonth, type Month } from '../../base/time/month.js';
+import { orderFormat, text, type Field } from '#evidence/order-fields.js';
+import { beginningOf, formatMonth, type Month } from '#base/time/month.js';
 import { accept, refuse } from '../refusals.js';
 import { markReportsAffected, isSubscriber } from '../subscribers/reports.js';
 import { readMonth } from '../commands/values.js';

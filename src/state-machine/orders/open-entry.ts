@@ -1,4 +1,4 @@
-import { orderFormat, type Field } from '../../evidence/order-fields.js';
+import { orderFormat, type Field } from '#evidence/order-fields.js';
 import { readFields, writeFields } from '../register/entry.js';
 import { entryKindNames, entryKinds, firstStage, strictest, versionOfKind } from '../register/kinds.js';
 import { notifyEntryChange } from '../subscribers/entry-notices.js';

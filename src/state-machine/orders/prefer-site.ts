@@ -1,4 +1,4 @@
-import { orderFormat, orNull, text } from '../../evidence/order-fields.js';
+import { orderFormat, orNull, text } from '#evidence/order-fields.js';
 import { viewOf } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';

@@ -1,4 +1,4 @@
-import { membershipOrders } from '../../evidence/members/membership-orders.js';
+import { membershipOrders } from '#evidence/members/membership-orders.js';
 import { applyMembershipOrder } from '../members/membership-order.js';
 import { orderKind } from './kind.js';
 

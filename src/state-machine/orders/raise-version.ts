@@ -1,5 +1,5 @@
-import { introducesFeature } from '../../evidence/features.js';
-import { orderFormat, uint } from '../../evidence/order-fields.js';
+import { introducesFeature } from '#evidence/features.js';
+import { orderFormat, uint } from '#evidence/order-fields.js';
 import { beginLeases } from '../audits/leases.js';
 import { beginDoubts } from '../doubts.js';
 import { newerVersion } from '../errors.js';

@@ -1,6 +1,6 @@
-import { orNull } from '../../base/cbor-reader.js';
+import { orNull } from '#base/cbor-reader.js';
 import { decodeSignedMinutes, MAX_MINUTES_BYTES, missingSigner } from '../register/ceremony.js';
-import { bytes, orderFormat } from '../../evidence/order-fields.js';
+import { bytes, orderFormat } from '#evidence/order-fields.js';
 import { isKeyRetired } from '../members/retired-keys.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';

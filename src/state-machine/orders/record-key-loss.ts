@@ -1,5 +1,5 @@
-import { hexOf } from '../../base/bytes.js';
-import { bytes, orderFormat, reason } from '../../evidence/order-fields.js';
+import { hexOf } from '#base/bytes.js';
+import { bytes, orderFormat, reason } from '#evidence/order-fields.js';
 import { retireKey } from '../members/retired-keys.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';

@@ -1,9 +1,9 @@
-import { hexOf, concat } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { hasFeature } from '../../evidence/features.js';
-import { IdentityError, parseIdentity } from '../../evidence/identity.js';
-import { orderFormat, orNull, spki, text } from '../../evidence/order-fields.js';
-import { orderDomain } from '../../evidence/orders.js';
+import { hexOf, concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { hasFeature } from '#evidence/features.js';
+import { IdentityError, parseIdentity } from '#evidence/identity.js';
+import { orderFormat, orNull, spki, text } from '#evidence/order-fields.js';
+import { orderDomain } from '#evidence/orders.js';
 import type { Device } from '../model.js';
 import { holdIfUnconfirmed } from '../recovery/hold.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';

@@ -1,4 +1,4 @@
-import { personOrders } from '../../evidence/members/person-orders.js';
+import { personOrders } from '#evidence/members/person-orders.js';
 import { applyPersonOrder } from '../members/people.js';
 import { refuse } from '../refusals.js';
 import type { State } from '../state.js';

@@ -1,6 +1,6 @@
-import { sha256 } from '../../base/crypto.js';
-import { firstVersionWith } from '../../evidence/features.js';
-import { optional, orderFormat, text } from '../../evidence/order-fields.js';
+import { sha256 } from '#base/crypto.js';
+import { firstVersionWith } from '#evidence/features.js';
+import { optional, orderFormat, text } from '#evidence/order-fields.js';
 import type { AuditPolicy } from '../model.js';
 import { refuse } from '../refusals.js';
 import { isTsaUrl, MAX_URL_LENGTH } from '../token-audits/policy.js';

@@ -1,13 +1,13 @@
-import { equalBytes } from '../../base/bytes.js';
-import { orderFormat, orNull, optional } from '../../evidence/order-fields.js';
-import { decodeUnits, unitCertificatesIn } from '../../evidence/moment/units.js';
+import { equalBytes } from '#base/bytes.js';
+import { orderFormat, orNull, optional } from '#evidence/order-fields.js';
+import { decodeUnits, unitCertificatesIn } from '#evidence/moment/units.js';
 import { recordFailingUnits, recordHeldKeys } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { recordedHistoryOf } from '../audits/device-state.js';
 import { changeUnits, refusalOfUnits, readKeyHashes, refusalOfRecording, unitsAtVersion } from '../units.js';
 import { details, device } from './fields.js';
 import { orderKind } from './kind.js';
-import { firstVersionWith } from '../../evidence/features.js';
+import { firstVersionWith } from '#evidence/features.js';
 
 export interface UnitsChange {
   readonly device: string;

@@ -1,4 +1,4 @@
-import { bytes, orderFormat, reason } from '../../evidence/order-fields.js';
+import { bytes, orderFormat, reason } from '#evidence/order-fields.js';
 import { orderKind } from './kind.js';
 
 /** Ends a waiting order. Whoever may approve it may also reject it, and one rejection is enough. */

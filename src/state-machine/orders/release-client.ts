@@ -1,4 +1,4 @@
-import { orderFormat, reason } from '../../evidence/order-fields.js';
+import { orderFormat, reason } from '#evidence/order-fields.js';
 import { notify } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
 import { stopIfInterrupted } from '../subscribers/interruptions.js';

@@ -1,4 +1,4 @@
-import { oneOf, orderFormat, reason } from '../../evidence/order-fields.js';
+import { oneOf, orderFormat, reason } from '#evidence/order-fields.js';
 import { memberInForce } from '../members/members.js';
 import { clockReleases } from '../model.js';
 import { accept, refuse } from '../refusals.js';

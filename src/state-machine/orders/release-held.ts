@@ -1,12 +1,12 @@
-import { asText } from '../../base/cbor-reader.js';
-import { orderFormat, reason, type Field } from '../../evidence/order-fields.js';
-import { MAX_PEOPLE, type People } from '../../evidence/members/people.js';
+import { asText } from '#base/cbor-reader.js';
+import { orderFormat, reason, type Field } from '#evidence/order-fields.js';
+import { MAX_PEOPLE, type People } from '#evidence/members/people.js';
 import { updateDoubts } from '../doubts.js';
 import { endHold } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
-import type { LeafIndex } from '../../audit/types.js';
+import type { LeafIndex } from '#audit/types.js';
 import { notify } from '../subscribers/outbox.js';
 import type { ApplyContext } from '../apply-context.js';
 

@@ -1,7 +1,7 @@
-import { equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { bytes, orderFormat } from '../../evidence/order-fields.js';
-import { personWithKey } from '../../evidence/members/people.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { bytes, orderFormat } from '#evidence/order-fields.js';
+import { personWithKey } from '#evidence/members/people.js';
 import { trustedGenesis } from '../members/distrusted-roots.js';
 import { issuerWith, memberInForce } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';

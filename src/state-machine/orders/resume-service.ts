@@ -1,4 +1,4 @@
-import { orderFormat, reason, uint } from '../../evidence/order-fields.js';
+import { orderFormat, reason, uint } from '#evidence/order-fields.js';
 import { notify } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
 import {

@@ -1,8 +1,8 @@
-import type { LeafIndex } from '../../audit/types.js';
-import { equalBytes } from '../../base/bytes.js';
-import type { TaiNs } from '../../base/time/types.js';
-import { firstVersionWith, hasFeature } from '../../evidence/features.js';
-import { optional, orderFormat, reason, spki } from '../../evidence/order-fields.js';
+import type { LeafIndex } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { TaiNs } from '#base/time/types.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
+import { optional, orderFormat, reason, spki } from '#evidence/order-fields.js';
 import { setCredentialStatus, revokeOnOtherDevices } from '../audits/device-keys.js';
 import { updateDoubts } from '../doubts.js';
 import { notify } from '../subscribers/outbox.js';

@@ -1,4 +1,4 @@
-import { personOrders, personRoles } from '../../evidence/members/person-orders.js';
+import { personOrders, personRoles } from '#evidence/members/person-orders.js';
 import { applyPersonOrder } from '../members/people.js';
 import { orderKind } from './kind.js';
 

@@ -1,5 +1,5 @@
-import { orderFormat, oneOf, orNull, text, type OrderOf } from '../../evidence/order-fields.js';
-import type { TaiNs } from '../../base/time/types.js';
+import { orderFormat, oneOf, orNull, text, type OrderOf } from '#evidence/order-fields.js';
+import type { TaiNs } from '#base/time/types.js';
 import { currentMembership } from '../members/members.js';
 import { notify } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';

@@ -1,4 +1,4 @@
-import { orderFormat, uint, type Field } from '../../evidence/order-fields.js';
+import { orderFormat, uint, type Field } from '#evidence/order-fields.js';
 import { canApprove } from '../approval/approvals.js';
 import { changePolicy, newestKeyOf, policyFault, readChange, type PolicyChange } from '../policy.js';
 import { accept, refuse } from '../refusals.js';

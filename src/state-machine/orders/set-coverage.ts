@@ -1,5 +1,5 @@
-import { MAX_COVERED_DEVICES } from '../../evidence/coverage/tree.js';
-import { oneOf, orderFormat, reason } from '../../evidence/order-fields.js';
+import { MAX_COVERED_DEVICES } from '#evidence/coverage/tree.js';
+import { oneOf, orderFormat, reason } from '#evidence/order-fields.js';
 import { accept, refuse } from '../refusals.js';
 import { hasOptedIn, optIn, optOut } from '../subscribers/coverage.js';
 import { device } from './fields.js';

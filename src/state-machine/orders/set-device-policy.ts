@@ -1,5 +1,5 @@
-import { firstVersionWith } from '../../evidence/features.js';
-import { optional, orderFormat } from '../../evidence/order-fields.js';
+import { firstVersionWith } from '#evidence/features.js';
+import { optional, orderFormat } from '#evidence/order-fields.js';
 import { changeDevice } from '../audits/sessions.js';
 import { accept, refuse } from '../refusals.js';
 import { policyFor } from '../state.js';

@@ -1,4 +1,4 @@
-import { oneOf, orderFormat, reason } from '../../evidence/order-fields.js';
+import { oneOf, orderFormat, reason } from '#evidence/order-fields.js';
 import { changeDevice } from '../audits/sessions.js';
 import { accept, refuse } from '../refusals.js';
 import { device } from './fields.js';

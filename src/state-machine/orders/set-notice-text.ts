@@ -1,4 +1,4 @@
-import { oneOf, orderFormat, orNull } from '../../evidence/order-fields.js';
+import { oneOf, orderFormat, orNull } from '#evidence/order-fields.js';
 import { noticeKinds, versionOfNotice } from '../subscribers/notice-kinds.js';
 import { textKey } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';

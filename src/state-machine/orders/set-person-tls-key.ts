@@ -1,10 +1,10 @@
-import { isAllowed } from '../../base/allow-list.js';
-import { equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { keyFault } from '../../evidence/members/member-fault.js';
-import { personNamed, personWithKey } from '../../evidence/members/people.js';
-import { personRoles } from '../../evidence/members/person-orders.js';
-import { bytes, orderFormat, reason, spki, text } from '../../evidence/order-fields.js';
+import { isAllowed } from '#base/allow-list.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { keyFault } from '#evidence/members/member-fault.js';
+import { personNamed, personWithKey } from '#evidence/members/people.js';
+import { personRoles } from '#evidence/members/person-orders.js';
+import { bytes, orderFormat, reason, spki, text } from '#evidence/order-fields.js';
 import { tlsKeyInForce, tlsKeyOwner } from '../members/tls-keys.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';

@@ -1,5 +1,5 @@
-import { equalBytes } from '../../base/bytes.js';
-import { orderFormat, orNull, text, uint } from '../../evidence/order-fields.js';
+import { equalBytes } from '#base/bytes.js';
+import { orderFormat, orNull, text, uint } from '#evidence/order-fields.js';
 import { trackPersonalData, checkPersonalDataLimit } from '../subscribers/personal-data.js';
 import { accept, refuse } from '../refusals.js';
 import { contactFault, decodeDetails, type SubscriberDetails } from '../subscribers/details.js';

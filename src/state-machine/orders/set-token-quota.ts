@@ -1,4 +1,4 @@
-import { orderFormat, uint } from '../../evidence/order-fields.js';
+import { orderFormat, uint } from '#evidence/order-fields.js';
 import { MAX_TOKEN_QUOTA } from '../audits/token-log.js';
 import { changeDevice } from '../audits/sessions.js';
 import { accept, refuse } from '../refusals.js';

@@ -1,7 +1,7 @@
-import { bytesOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { firstVersionWith, hasFeature } from '../../evidence/features.js';
-import { orderFormat } from '../../evidence/order-fields.js';
+import { bytesOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
+import { orderFormat } from '#evidence/order-fields.js';
 import { changeDevice } from '../audits/sessions.js';
 import type { TokenDevice } from '../model.js';
 import { accept, refuse } from '../refusals.js';

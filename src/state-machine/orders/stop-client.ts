@@ -1,11 +1,11 @@
-import type { LeafIndex } from '../../audit/types.js';
-import { hasFeature } from '../../evidence/features.js';
-import { orderFormat, reason } from '../../evidence/order-fields.js';
+import type { LeafIndex } from '#audit/types.js';
+import { hasFeature } from '#evidence/features.js';
+import { orderFormat, reason } from '#evidence/order-fields.js';
 import { voidForStop } from '../audits/apply.js';
 import type { Happened } from '../commands/commands.js';
 import { interlockFact } from '../subscribers/notice-kinds.js';
 import { notify } from '../subscribers/outbox.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import { isOrderedStop } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
 import { markReportsAffected } from '../subscribers/reports.js';

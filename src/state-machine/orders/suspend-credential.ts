@@ -1,4 +1,4 @@
-import { orderFormat, reason, spki } from '../../evidence/order-fields.js';
+import { orderFormat, reason, spki } from '#evidence/order-fields.js';
 import { setCredentialStatus } from '../audits/device-keys.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';

@@ -1,4 +1,4 @@
-import { orNull, orderFormat, reason } from '../../evidence/order-fields.js';
+import { orNull, orderFormat, reason } from '#evidence/order-fields.js';
 import { allSubscribers } from '../subscribers/entry-notices.js';
 import { openIncident } from '../entries/register.js';
 import { accept, refuse } from '../refusals.js';

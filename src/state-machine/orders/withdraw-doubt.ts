@@ -1,5 +1,5 @@
-import { isWithdrawn } from '../../evidence/doubts/doubt.js';
-import { orderFormat, reason, uint } from '../../evidence/order-fields.js';
+import { isWithdrawn } from '#evidence/doubts/doubt.js';
+import { orderFormat, reason, uint } from '#evidence/order-fields.js';
 import { decideDoubt, doubtsNumbered, fieldsOfDecision } from '../doubts.js';
 import { refuse } from '../refusals.js';
 import { orderKind } from './kind.js';

@@ -1,4 +1,4 @@
-import { bytes, orderFormat, reason } from '../../evidence/order-fields.js';
+import { bytes, orderFormat, reason } from '#evidence/order-fields.js';
 import { orderKind } from './kind.js';
 
 /** Withdraws one of the signer's own waiting orders. */

@@ -1,6 +1,6 @@
 /** The records of an audit: measurement, confirmation, and then certificate or voiding. */
 
-import { referenceAnomalies, type DurNs } from '../../base/time/types.js';
+import { referenceAnomalies, type DurNs } from '#base/time/types.js';
 import { clockConditions, clockFields, clockState, peerRounds, standardPpb } from './clocks.js';
 import {
   device,
@@ -26,8 +26,8 @@ import {
   instant,
   type RecordField,
 } from './fields.js';
-import { tsaFailures } from '../../evidence/token/audit.js';
-import { interlockChecks } from '../../evidence/interlock-report.js';
+import { tsaFailures } from '#evidence/token/audit.js';
+import { interlockChecks } from '#evidence/interlock-report.js';
 import { auditPolicyFields } from '../policy.js';
 import { MAX_FAILURE_DETAIL, MAX_TOKEN_BYTES, MAX_TOKENS } from '../token-audits/policy.js';
 

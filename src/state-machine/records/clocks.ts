@@ -1,6 +1,6 @@
 /** The records of the nodes' clocks, of leap seconds, and of corrections that become known later. */
 
-import { clockStates, leapStates, peerVerdicts } from '../../base/time/types.js';
+import { clockStates, leapStates, peerVerdicts } from '#base/time/types.js';
 import { recordedRoles, rolesAt } from '../members/node-report.js';
 import { delayFields, detail, evidence, operation, ordered, reason, freeText } from './declaration.js';
 import {

@@ -1,6 +1,6 @@
 /** The records of audited devices: their registration, keys, sessions and stops. */
 
-import { signerProblems } from '../../evidence/device-reports.js';
+import { signerProblems } from '#evidence/device-reports.js';
 import {
   access,
   acknowledgement,

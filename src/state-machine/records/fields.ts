@@ -15,10 +15,10 @@ import {
   readMap,
   type CborReader,
   type LengthBounds,
-} from '../../base/cbor-reader.js';
-import { type DurNs, type TaiNs } from '../../base/time/types.js';
+} from '#base/cbor-reader.js';
+import { type DurNs, type TaiNs } from '#base/time/types.js';
 import { asInstant, asLength } from '../commands/values.js';
-import { CborError, type CborMap, type CborValue } from '../../base/cbor.js';
+import { CborError, type CborMap, type CborValue } from '#base/cbor.js';
 
 export interface RecordField<Written = unknown> {
   readonly cbor: string;

@@ -3,7 +3,7 @@
  * writer's type, the readers and the page docs/reference/records.md. Readers ignore fields that they do not know.
  */
 
-import type { CborMap } from '../../base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
 import { auditRecords } from './audits.js';
 import { clockRecords } from './clocks.js';
 import { device, headFields, optionalOrderFields, reason } from './declaration.js';

@@ -1,11 +1,11 @@
 /** The recoveries that a cluster has gone through, in the replicated state and in its snapshot. */
 
-import type { LeafIndex } from '../../audit/types.js';
-import type { CborObject } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
-import { MAX_MEMBERSHIP_VERSION } from '../../evidence/members/membership.js';
-import { decodeRecoveryOrder, orderedAt } from '../../evidence/members/recovery.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { CborObject } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { MAX_MEMBERSHIP_VERSION } from '#evidence/members/membership.js';
+import { decodeRecoveryOrder, orderedAt } from '#evidence/members/recovery.js';
 import { leafOrNull } from '../snapshot-readers.js';
 import type { State } from '../state.js';
 

@@ -6,7 +6,7 @@
  * verifiers of every release treat the hold like any other stop.
  */
 
-import type { LeafIndex } from '../../audit/types.js';
+import type { LeafIndex } from '#audit/types.js';
 import { voidForStop } from '../audits/apply.js';
 import type { Stop } from '../model.js';
 import { stopIfInterrupted } from '../subscribers/interruptions.js';

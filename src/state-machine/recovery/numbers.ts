@@ -4,8 +4,8 @@
  * rate that counting does not reach. They are therefore higher than all numbers of every earlier history.
  */
 
-import type { LeafIndex } from '../../audit/types.js';
-import { NS_PER_S } from '../../base/time/types.js';
+import type { LeafIndex } from '#audit/types.js';
+import { NS_PER_S } from '#base/time/types.js';
 import type { Recovery } from './history.js';
 
 /** A node audits a device at most ten times a second (src/node/core/sessions/audit-session.ts). */

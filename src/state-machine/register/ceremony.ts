@@ -3,13 +3,13 @@
  * "Minutes of a key ceremony"). The file needs no cluster, so it can come from a machine without a network.
  */
 
-import { bytesOf, concat, equalBytes } from '../../base/bytes.js';
-import type { PosixSeconds } from '../../base/calendar.js';
-import { CborError, encode } from '../../base/cbor.js';
-import { asText, decodeMap, type CborReader } from '../../base/cbor-reader.js';
-import type { SignatureAlgorithm, SignatureVerifier } from '../../base/crypto.js';
-import type { Language } from '../../base/language.js';
-import { personNamed, type People } from '../../evidence/members/people.js';
+import { bytesOf, concat, equalBytes } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { CborError, encode } from '#base/cbor.js';
+import { asText, decodeMap, type CborReader } from '#base/cbor-reader.js';
+import type { SignatureAlgorithm, SignatureVerifier } from '#base/crypto.js';
+import type { Language } from '#base/language.js';
+import { personNamed, type People } from '#evidence/members/people.js';
 import { NAME } from './entry.js';
 
 /** `imported`: the key was moved to a token, and its file destroyed. */

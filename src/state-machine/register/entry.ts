@@ -3,7 +3,7 @@
  * and its documents are files outside the log, named by salted hashes, so that they can be erased. The records hold its history.
  */
 
-import { asBytes, asText, type CborReader } from '../../base/cbor-reader.js';
+import { asBytes, asText, type CborReader } from '#base/cbor-reader.js';
 import type { EntryKind } from './kinds.js';
 
 /** Days since 1970-01-01, UTC. */

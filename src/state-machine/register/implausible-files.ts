@@ -1,6 +1,6 @@
 /** Heuristics for files that obviously cannot be the document that an entry requires. Only an examiner can judge a file's content. */
 
-import { hexOf } from '../../base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import type { EntryKind } from './kinds.js';
 
 /** A smaller file has less than two lines of text. */

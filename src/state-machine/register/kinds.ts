@@ -6,7 +6,7 @@
  * machine version; everything else may change at any time.
  */
 
-import { firstVersionWith } from '../../evidence/features.js';
+import { firstVersionWith } from '#evidence/features.js';
 import type { Readers } from './entry.js';
 
 /**

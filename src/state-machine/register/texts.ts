@@ -3,8 +3,8 @@
  * so that they can be erased.
  */
 
-import { encode } from '../../base/cbor.js';
-import { decodeMap, orNull, asText } from '../../base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap, orNull, asText } from '#base/cbor-reader.js';
 import { MAX_FILES } from './entry.js';
 
 export interface EntryTexts {

@@ -5,19 +5,11 @@
  * few ends in a day are notified at once; later ones only after the recovery has lasted.
  */
 
-import type { LeafIndex } from '../../audit/types.js';
-import {
-  clockReason,
-  NS_PER_S,
-  taiNs,
-  type ClockState,
-  type TaiNs,
-  HOUR,
-  DAY,
-} from '../../base/time/types.js';
-import { compareKeys } from '../../base/cbor.js';
-import { hasFeature } from '../../evidence/features.js';
-import { tsaFailures, type TsaFailure } from '../../evidence/token/audit.js';
+import type { LeafIndex } from '#audit/types.js';
+import { clockReason, NS_PER_S, taiNs, type ClockState, type TaiNs, HOUR, DAY } from '#base/time/types.js';
+import { compareKeys } from '#base/cbor.js';
+import { hasFeature } from '#evidence/features.js';
+import { tsaFailures, type TsaFailure } from '#evidence/token/audit.js';
 import { asEvidenceGap, evidenceGaps, type EvidenceGap } from '../audits/conditions.js';
 import { evidenceGapOf } from '../audits/evidence-gap.js';
 import { allSubscribers } from './entry-notices.js';

@@ -7,13 +7,13 @@
  * only themselves, such as their starts and the keys that they destroy.
  */
 
-import type { CborReader } from '../../base/cbor-reader.js';
-import { posixLabel } from '../../base/calendar.js';
-import { builtinLeapTable, posixNsFromTai } from '../../base/time/leap-table.js';
-import { formatMonth } from '../../base/time/month.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../../base/time/types.js';
-import { dayOf, formatDay } from '../../evidence/coverage/statement.js';
-import { CLOSING_WAIT, type Closing } from '../../evidence/doubts/closing.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { posixLabel } from '#base/calendar.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { formatMonth } from '#base/time/month.js';
+import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
+import { dayOf, formatDay } from '#evidence/coverage/statement.js';
+import { CLOSING_WAIT, type Closing } from '#evidence/doubts/closing.js';
 import type { Command } from '../commands/commands.js';
 import type { State } from '../state.js';
 import { monthOfTai } from './reports.js';

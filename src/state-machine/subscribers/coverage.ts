@@ -3,25 +3,25 @@
  * two nodes have derived the same bytes, so a single node can neither forge it nor hold it up.
  */
 
-import { bytesOf, concat, equalBytes } from '../../base/bytes.js';
-import type { CborObject } from '../../base/cbor.js';
-import { orNull, type CborReader } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
-import { SALT_BYTES } from '../../evidence/coverage/file.js';
+import { bytesOf, concat, equalBytes } from '#base/bytes.js';
+import type { CborObject } from '#base/cbor.js';
+import { orNull, type CborReader } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { SALT_BYTES } from '#evidence/coverage/file.js';
 import {
   dayOf,
   decodeCoverageStatement,
   dueAt,
   hasRecordingUnit,
   type CoverageTask,
-} from '../../evidence/coverage/statement.js';
-import { hasFeature, introducesFeature } from '../../evidence/features.js';
+} from '#evidence/coverage/statement.js';
+import { hasFeature, introducesFeature } from '#evidence/features.js';
 import {
   digestOfStatements,
   encodeDayStatements,
   MAX_COVERED_DEVICES,
   treeOf,
-} from '../../evidence/coverage/tree.js';
+} from '#evidence/coverage/tree.js';
 import type { ApplyContext } from '../apply-context.js';
 import { recordDeviceState } from '../audits/device-state.js';
 import { leasesOf } from '../audits/leases.js';

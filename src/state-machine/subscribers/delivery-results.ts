@@ -1,6 +1,6 @@
 /** What nodes report about the delivery of notices. */
 
-import type { CborReader } from '../../base/cbor-reader.js';
+import type { CborReader } from '#base/cbor-reader.js';
 
 /** The number of delivery results that fit into one record. */
 export const MAX_NOTICES_SENT = 100;

@@ -3,9 +3,9 @@
  * Records and state hold only SHA-256(salt ‖ body).
  */
 
-import { encode, type CborObject, type CborValue } from '../../base/cbor.js';
-import { decodeMap, parse, readMap, type CborReader } from '../../base/cbor-reader.js';
-import type { Language } from '../../base/language.js';
+import { encode, type CborObject, type CborValue } from '#base/cbor.js';
+import { decodeMap, parse, readMap, type CborReader } from '#base/cbor-reader.js';
+import type { Language } from '#base/language.js';
 
 export const MAX_CONTACTS = 16;
 const LIMITS = { maxBytes: 16_384, maxDepth: 3 };

@@ -3,11 +3,11 @@
  * an automatically opened incident is announced by the notice about its cause; its recovery and end are announced here.
  */
 
-import type { LeafIndex } from '../../audit/types.js';
-import { equalBytes } from '../../base/bytes.js';
+import type { LeafIndex } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
 import { EVERYBODY, type Entry } from '../register/entry.js';
-import { taiNs } from '../../base/time/types.js';
-import { hasFeature } from '../../evidence/features.js';
+import { taiNs } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
 import { notify } from './outbox.js';
 import { refuse, type CommandRefusal } from '../refusals.js';
 import { markReportsAffectedSince } from './reports.js';

@@ -1,7 +1,7 @@
 /** Records the notices that expired before they reached a contact. Apply records this outcome itself, without a node command. */
 
-import type { LeafIndex } from '../../audit/types.js';
-import { compareKeys } from '../../base/cbor.js';
+import type { LeafIndex } from '#audit/types.js';
+import { compareKeys } from '#base/cbor.js';
 import type { Notice } from './outbox.js';
 import type { ApplyContext } from '../apply-context.js';
 import { MAX_NOTICES_SENT } from './delivery-results.js';

@@ -1,7 +1,7 @@
 /** What the state keeps of an interruption of the service. ./interruptions.ts changes it. */
 
-import type { LeafIndex } from '../../audit/types.js';
-import type { TaiNs } from '../../base/time/types.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { State } from '../state.js';
 
 export const serviceScopes = ['all', 'site', 'subscriber', 'device'] as const;

@@ -4,10 +4,10 @@
  * time-stamps shows it (src/evidence/moment/restriction.ts).
  */
 
-import type { LeafIndex } from '../../audit/types.js';
-import type { TaiNs } from '../../base/time/types.js';
-import { hasFeature } from '../../evidence/features.js';
-import type { Member } from '../../evidence/members/membership.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { TaiNs } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import type { Member } from '#evidence/members/membership.js';
 import { voidForStop } from '../audits/apply.js';
 import { viewOf } from '../members/members.js';
 import type { Device } from '../model.js';

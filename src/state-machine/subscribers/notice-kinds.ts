@@ -3,7 +3,7 @@
  * recipient's language (src/reporting/notices). All values are stored in the log, so none of them may name a person or a client.
  */
 
-import type { TaiNs } from '../../base/time/types.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { AuditPolicy, Device } from '../model.js';
 
 /** The scope of a suspension, an interruption or a termination. An absent field means all sites or all devices. */

@@ -1,11 +1,11 @@
 /** Encodes and decodes the outbox in a snapshot. */
 
-import { taiNs } from '../../base/time/types.js';
-import { encodeOnce, type CborObject, type EncodedCbor } from '../../base/cbor.js';
-import { asBytes, asText, asUint, type CborReader } from '../../base/cbor-reader.js';
+import { taiNs } from '#base/time/types.js';
+import { encodeOnce, type CborObject, type EncodedCbor } from '#base/cbor.js';
+import { asBytes, asText, asUint, type CborReader } from '#base/cbor-reader.js';
 import { asMap, readMapOf } from '../snapshot-readers.js';
 import { evidenceGaps } from '../audits/conditions.js';
-import { tsaFailures } from '../../evidence/token/audit.js';
+import { tsaFailures } from '#evidence/token/audit.js';
 import { emptyOutbox, enqueueNotice, type Notice, type Outbox } from './outbox.js';
 import type { SubscriberState } from './subscribers.js';
 import type { SubscriberAlert } from './alerts.js';

@@ -3,14 +3,14 @@
  * its leaf is its number. The state keeps who has still to receive it, and until when.
  */
 
-import type { LeafIndex } from '../../audit/types.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../../base/time/types.js';
+import type { LeafIndex } from '#audit/types.js';
+import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { versionOfNotice, type NoticeFacts, type NoticeKind } from './notice-kinds.js';
 import { recordExpiredNotices } from './expired-notices.js';
 import type { SubscriberState } from './subscribers.js';
 import type { SubscriberAlert } from './alerts.js';
 import type { ApplyContext } from '../apply-context.js';
-import type { Language } from '../../base/language.js';
+import type { Language } from '#base/language.js';
 import type { RecordFields } from '../records.js';
 
 /** How long an undelivered notice stays queued. */

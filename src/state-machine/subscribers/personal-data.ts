@@ -3,10 +3,10 @@
  * body can be erased, because the others are evidence.
  */
 
-import type { LeafIndex } from '../../audit/types.js';
-import { hexOf } from '../../base/bytes.js';
-import type { CborObject } from '../../base/cbor.js';
-import { asBytes, type CborReader } from '../../base/cbor-reader.js';
+import type { LeafIndex } from '#audit/types.js';
+import { hexOf } from '#base/bytes.js';
+import type { CborObject } from '#base/cbor.js';
+import { asBytes, type CborReader } from '#base/cbor-reader.js';
 import { refuse, type CommandRefusal } from '../refusals.js';
 
 /** Four bodies for each possible subscriber. */

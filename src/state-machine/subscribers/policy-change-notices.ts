@@ -1,6 +1,6 @@
 /** Notifies the affected subscribers when the audit policy changes, with the old and new values. */
 
-import type { LeafIndex } from '../../audit/types.js';
+import type { LeafIndex } from '#audit/types.js';
 import type { AuditPolicy, Device } from '../model.js';
 import { notify } from './outbox.js';
 import type { ApplyContext } from '../apply-context.js';

@@ -1,9 +1,9 @@
 /** Encodes and decodes the recorded reports in a snapshot. */
 
-import { encodeOnce, type CborObject, type EncodedCbor } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import { formatMonth, type Month } from '../../base/time/month.js';
-import { taiNs } from '../../base/time/types.js';
+import { encodeOnce, type CborObject, type EncodedCbor } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import { formatMonth, type Month } from '#base/time/month.js';
+import { taiNs } from '#base/time/types.js';
 import { leafOrNull } from '../snapshot-readers.js';
 import { readMonth } from '../commands/values.js';
 import { reportKey, type LaterFact, type ReportOnRecord, type ReportsState } from './reports.js';

@@ -3,11 +3,11 @@
  * number, so that a month never has two reports with the same number, whichever node makes them or leads.
  */
 
-import type { LeafIndex } from '../../audit/types.js';
-import { equalBytes } from '../../base/bytes.js';
-import { beginningOf, formatMonth, monthAt, type Month } from '../../base/time/month.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
-import { hasFeature } from '../../evidence/features.js';
+import type { LeafIndex } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { beginningOf, formatMonth, monthAt, type Month } from '#base/time/month.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
 import { currentMembership, knownMember } from '../members/members.js';
 import { notify } from './outbox.js';
 import { MAX_DOCUMENTS } from '../entries/register-state.js';

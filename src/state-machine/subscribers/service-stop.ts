@@ -3,8 +3,8 @@
  * only while its samples, or its outage of the reference, keep appearing in the log.
  */
 
-import { MINUTE } from '../../base/time/types.js';
-import { votersOf } from '../../evidence/members/membership.js';
+import { MINUTE } from '#base/time/types.js';
+import { votersOf } from '#evidence/members/membership.js';
 import type { ApplyContext } from '../apply-context.js';
 import { currentMembership } from '../members/members.js';
 

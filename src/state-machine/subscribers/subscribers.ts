@@ -1,8 +1,8 @@
 /** Tracks the delivery of notices to each subscriber: the results that nodes report, and the acknowledgements of devices. */
 
-import type { LeafIndex } from '../../audit/types.js';
-import { equalBytes } from '../../base/bytes.js';
-import { isNoticeSigned } from '../../evidence/device-statements.js';
+import type { LeafIndex } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { isNoticeSigned } from '#evidence/device-statements.js';
 import { noticesTo, type Notice, type Outbox } from './outbox.js';
 import { noticeLeaf } from '../recovery/numbers.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';

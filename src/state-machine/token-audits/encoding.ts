@@ -1,7 +1,7 @@
 /** What the state keeps of audits by token and of their devices. */
 
-import { asBytes, type CborReader } from '../../base/cbor-reader.js';
-import { MAX_UNITS } from '../../evidence/moment/units.js';
+import { asBytes, type CborReader } from '#base/cbor-reader.js';
+import { MAX_UNITS } from '#evidence/moment/units.js';
 import type { Audit, TokenDevice } from '../model.js';
 
 /** A finished audit as the state keeps it. The tokens stay in its record; in the state they would multiply the size of every snapshot. */

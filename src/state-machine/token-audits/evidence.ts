@@ -1,10 +1,10 @@
 /** What apply demands of an audit by token before it records it, and what the audit changes in its device. */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
-import type { CheckpointPolicy } from '../../evidence/log/checkpoint-policy.js';
-import { readCheckpoint, verifyCheckpoint } from '../../evidence/log/checkpoint.js';
-import { tokenFault, type TokenFacts } from '../../evidence/token/audit.js';
+import { equalBytes } from '#base/bytes.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { readCheckpoint, verifyCheckpoint } from '#evidence/log/checkpoint.js';
+import { tokenFault, type TokenFacts } from '#evidence/token/audit.js';
 import type { ApplyContext } from '../apply-context.js';
 import { bestSample, measuredAt } from '../audits/verdict.js';
 import { policyAt } from '../members/members.js';

@@ -1,8 +1,8 @@
 /** Applies an audit by token that found a wrong clock or signer, and that may have waited on its node's disk for any time. */
 
-import { equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import { tokenFault } from '../../evidence/token/audit.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { tokenFault } from '#evidence/token/audit.js';
 import type { ApplyContext } from '../apply-context.js';
 import { applyMeasure, judgeFor } from '../audits/apply.js';
 import { factsBody } from '../audits/measurement-facts.js';

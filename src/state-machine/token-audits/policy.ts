@@ -1,6 +1,6 @@
 /** The limits of audits by token: their tokens, the URL of a TSA, and the age of a checkpoint. */
 
-import { MINUTE } from '../../base/time/types.js';
+import { MINUTE } from '#base/time/types.js';
 
 /** The largest budget of one audit. More tokens would add nothing: ten narrow a second down to the round trip of a local network. */
 export const MAX_TOKENS = 16;

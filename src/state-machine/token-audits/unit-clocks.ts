@@ -1,9 +1,9 @@
 /** The clocks of a device's time-stamping units in a snapshot of the state. */
 
-import type { CborObject } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
-import type { UnitClock } from '../../evidence/doubts/written-times.js';
-import { MAX_UNITS } from '../../evidence/moment/units.js';
+import type { CborObject } from '#base/cbor.js';
+import type { CborReader } from '#base/cbor-reader.js';
+import type { UnitClock } from '#evidence/doubts/written-times.js';
+import { MAX_UNITS } from '#evidence/moment/units.js';
 
 export const unitClocksBody = (clocks: readonly UnitClock[] | undefined): readonly CborObject[] | undefined =>
   clocks?.map((clock) => ({

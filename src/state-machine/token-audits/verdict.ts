@@ -10,8 +10,8 @@
  *   intersection                                      [──]             −0.03 … +0.03
  */
 
-import { outsideLimit } from '../../base/time/interval.js';
-import { durNs } from '../../base/time/types.js';
+import { outsideLimit } from '#base/time/interval.js';
+import { durNs } from '#base/time/types.js';
 import { clockDoubt, decide, type VerdictCriteria } from '../audits/verdict.js';
 import type { AuditSample, Judgement, MeasurementFacts } from '../model.js';
 

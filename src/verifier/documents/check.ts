@@ -1,9 +1,9 @@
 /** Checks time-stamped documents: is each unchanged, since when, and was the clock of its TSA vouched for? */
 
-import type { TaiNs } from '../../base/time/types.js';
+import type { TaiNs } from '#base/time/types.js';
 import { examineFolder, type ExaminedFile } from './examine-folder.js';
 import { openFolder, type Folder } from './folder.js';
-import type { TokenJudge } from '../../evidence/answer/token-verdict.js';
+import type { TokenJudge } from '#evidence/answer/token-verdict.js';
 import { lookAhead } from './look-ahead.js';
 import { judgeDocument } from './result.js';
 import { isCovered, type CheckRow, type DocumentResult } from './rows.js';

@@ -6,14 +6,14 @@ import {
   keyAtStake,
   type TaaAnswer,
   type Theft,
-} from '../../evidence/answer/several-taas.js';
+} from '#evidence/answer/several-taas.js';
 import {
   byPrecedence,
   type TaaName,
   type TokenJudge,
   type TokenVerdict,
-} from '../../evidence/answer/token-verdict.js';
-import type { TimeStampToken } from '../../evidence/time-stamp-token.js';
+} from '#evidence/answer/token-verdict.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { inHolderTerms } from './holder-terms.js';
 
 /** Makes one judge of several, for evidence about several TSAs. To add up evidence about one TSA, use an `EvidencePool`. */

@@ -5,9 +5,9 @@
  * Invariant: the demand makes no answer better, and leaves every answer that speaks against a token.
  */
 
-import { shownAnswer } from '../../evidence/answer/plain-yes.js';
-import { bilingual } from '../../evidence/answer/text.js';
-import type { TokenVerdict } from '../../evidence/answer/token-verdict.js';
+import { shownAnswer } from '#evidence/answer/plain-yes.js';
+import { bilingual } from '#evidence/answer/text.js';
+import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
 import { isCovered } from './rows.js';
 import { headwords } from './table.js';
 

@@ -1,10 +1,10 @@
 /** A check for a spreadsheet. Each stamp has a row, which repeats the circumstances, so that it stays a record when rows are filtered. */
 
-import { csvOf } from '../../base/csv.js';
-import { languages, type Language } from '../../base/language.js';
-import type { TaiNs } from '../../base/time/types.js';
-import { basisNames } from '../../evidence/answer/basis-messages.js';
-import { bilingual, joinSentences, type Bilingual } from '../../evidence/answer/text.js';
+import { csvOf } from '#base/csv.js';
+import { languages, type Language } from '#base/language.js';
+import type { TaiNs } from '#base/time/types.js';
+import { basisNames } from '#evidence/answer/basis-messages.js';
+import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
 import { hasSeveralTaas, laboratoryLine, type CheckRecord } from './record.js';
 import type { CheckRow, DocumentResult, StampKind } from './rows.js';
 import { readBetween, type ByteSource } from './source.js';

@@ -1,13 +1,13 @@
 /** Evidence in files. Proofs and hourly lists can be many, so they are read when a token needs them. */
 
-import { hexOf } from '../../base/bytes.js';
-import { kindOfEvidence } from '../../evidence/file-kinds.js';
-import { decodeProofFile, MAX_PROOF_BYTES } from '../../evidence/proof/file.js';
-import type { AddedEvidence } from '../../evidence/proof/pool.js';
-import { shareOf, type Sorted, type TaaPool, type TaaPools } from '../../evidence/proof/taa-pools.js';
-import { tokenHash, type TimeStampToken } from '../../evidence/time-stamp-token.js';
+import { hexOf } from '#base/bytes.js';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
+import { decodeProofFile, MAX_PROOF_BYTES } from '#evidence/proof/file.js';
+import type { AddedEvidence } from '#evidence/proof/pool.js';
+import { shareOf, type Sorted, type TaaPool, type TaaPools } from '#evidence/proof/taa-pools.js';
+import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { reworded } from './holder-terms.js';
-import type { TokenVerdict } from '../../evidence/answer/token-verdict.js';
+import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
 import type { TaaEvidence } from './combine-judges.js';
 import { addTo, baseName } from './names.js';
 import type { RefusedEvidence } from './record.js';

@@ -1,7 +1,7 @@
 /** Examines each document of a folder together with the stamp files that belong to it. No evidence is needed for that. */
 
-import { hexOf } from '../../base/bytes.js';
-import { bilingual, joinClauses, type Bilingual } from '../../evidence/answer/text.js';
+import { hexOf } from '#base/bytes.js';
+import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import { examineDocument, lacksOnlyStamp, type Examined } from './examine.js';
 import { isAsked, type Folder } from './folder.js';
 import { addTo, baseName } from './names.js';

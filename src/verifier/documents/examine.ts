@@ -1,7 +1,7 @@
 /** Finds the time-stamps in and beside one document, and compares them with it. No evidence is needed for that. */
 
-import { hexOf, latin1Of } from '../../base/bytes.js';
-import type { Bilingual } from '../../evidence/answer/text.js';
+import { hexOf, latin1Of } from '#base/bytes.js';
+import type { Bilingual } from '#evidence/answer/text.js';
 import { revisionComparer } from './pdf/revisions.js';
 import { examineLink, examineStampFile, type Link } from './pairing/detached.js';
 import type { CopyFinder } from './pairing/copies.js';

@@ -3,8 +3,8 @@
  * document knows neither, so a check of documents gives the same reasons in plain words.
  */
 
-import type { Language } from '../../base/language.js';
-import { bilingual, type Bilingual } from '../../evidence/answer/text.js';
+import type { Language } from '#base/language.js';
+import { bilingual, type Bilingual } from '#evidence/answer/text.js';
 
 /** Longer terms come first. */
 const plainTerms: Readonly<Record<Language, readonly (readonly [term: RegExp, plain: string])[]>> = {

@@ -1,6 +1,6 @@
 /** Examines documents ahead of their judgement, so that a judge that asks a cluster can fetch the evidence of many tokens at once. */
 
-import type { TokenJudge } from '../../evidence/answer/token-verdict.js';
+import type { TokenJudge } from '#evidence/answer/token-verdict.js';
 import type { ExaminedFile } from './examine-folder.js';
 import { isStamp, type FoundStamp } from './stamp.js';
 

@@ -1,8 +1,8 @@
 /** What a check can find out without evidence about the TSA's clock, in both languages. */
 
-import { DerError } from '../../base/der.js';
-import { bidiIsolate, bilingual, type Bilingual } from '../../evidence/answer/text.js';
-import type { TokenFault } from '../../evidence/token/faults.js';
+import { DerError } from '#base/der.js';
+import { bidiIsolate, bilingual, type Bilingual } from '#evidence/answer/text.js';
+import type { TokenFault } from '#evidence/token/faults.js';
 import { LimitError } from './limits.js';
 import type { Fault, Outcome, RowAnswer } from './rows.js';
 import { ReadError } from './source.js';

@@ -1,16 +1,16 @@
 /** The record of one check: its results and its circumstances. The table, the CSV file, the report and the page are made from it. */
 
-import { hexOf } from '../../base/bytes.js';
-import { safeText } from '../../base/safe-text.js';
-import type { TaiNs } from '../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { safeText } from '#base/safe-text.js';
+import type { TaiNs } from '#base/time/types.js';
 import {
   bilingual,
   instant,
   joinSentences,
   laboratoryCaveat,
   type Bilingual,
-} from '../../evidence/answer/text.js';
-import type { VerifiedGenesis } from '../../evidence/genesis.js';
+} from '#evidence/answer/text.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
 import type { CheckedDocument } from './check.js';
 import type { Folder } from './folder.js';
 import {
@@ -24,8 +24,8 @@ import {
   type Totals,
 } from './rows.js';
 import { counted, isExpired, timeText, totalsAfter } from './table.js';
-import { closingSentences } from '../../evidence/answer/closing-messages.js';
-import { contradictionWarning } from '../../evidence/answer/contradiction-messages.js';
+import { closingSentences } from '#evidence/answer/closing-messages.js';
+import { contradictionWarning } from '#evidence/answer/contradiction-messages.js';
 
 /** A TAA whose evidence was trusted. */
 export interface TrustedTaa {

@@ -9,9 +9,9 @@
  *    Beside any of the others, it is only a remark, or a warning if it could hide an edit.
  */
 
-import { bilingual, joinClauses, type Bilingual } from '../../evidence/answer/text.js';
+import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import type { Examined } from './examine.js';
-import type { TokenJudge } from '../../evidence/answer/token-verdict.js';
+import type { TokenJudge } from '#evidence/answer/token-verdict.js';
 import { isCovered, type CheckRow, type DocumentResult, type RowAnswer } from './rows.js';
 import { judgeClock, rowOf, type JudgedFinding } from './stamp-row.js';
 import { isStamp, type Finding, type Found } from './stamp.js';

@@ -1,13 +1,13 @@
 /** The result of checking documents: a row for each stamp and for each thing that could not be checked, and their totals. */
 
-import type { TaiNs } from '../../base/time/types.js';
-import type { Answer } from '../../evidence/answer/answer.js';
-import { shownAnswer, type Shown } from '../../evidence/answer/plain-yes.js';
-import type { Bilingual } from '../../evidence/answer/text.js';
-import type { OtherTaa, TaaName, TokenVerdict } from '../../evidence/answer/token-verdict.js';
-import type { Closing } from '../../evidence/doubts/closing.js';
-import type { Contradiction } from '../../evidence/doubts/histories.js';
-import type { AuditAnchor } from '../../evidence/moment/anchors.js';
+import type { TaiNs } from '#base/time/types.js';
+import type { Answer } from '#evidence/answer/answer.js';
+import { shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
+import type { Bilingual } from '#evidence/answer/text.js';
+import type { OtherTaa, TaaName, TokenVerdict } from '#evidence/answer/token-verdict.js';
+import type { Closing } from '#evidence/doubts/closing.js';
+import type { Contradiction } from '#evidence/doubts/histories.js';
+import type { AuditAnchor } from '#evidence/moment/anchors.js';
 
 /** What a time-stamp in or beside a document covers. */
 export type StampKind =

@@ -1,7 +1,7 @@
 /** Access to the bytes of a document. It is read in chunks, so its size does not decide how much memory a check takes. */
 
-import { createHasher, type HashName } from '../../base/crypto.js';
-import { messageOf } from '../../base/thrown.js';
+import { createHasher, type HashName } from '#base/crypto.js';
+import { messageOf } from '#base/thrown.js';
 
 /** Random access to the bytes of a file, so that a large document need not be in memory. */
 export interface ByteSource {

@@ -1,11 +1,11 @@
 /** Reads a file that is a token or a CAdES signature, whatever its name. */
 
-import { latin1Of } from '../../base/bytes.js';
-import { oid, Tag } from '../../base/der.js';
-import { oids } from '../../base/oids.js';
-import { decodedText, isPadding, MAX_TOKEN_BYTES, openEnvelope } from '../../evidence/token/envelope.js';
-import { tokenFaults } from '../../evidence/token/faults.js';
-import { readTstInfo, unlessMalformed } from '../../evidence/token/tst-info.js';
+import { latin1Of } from '#base/bytes.js';
+import { oid, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { decodedText, isPadding, MAX_TOKEN_BYTES, openEnvelope } from '#evidence/token/envelope.js';
+import { tokenFaults } from '#evidence/token/faults.js';
+import { readTstInfo, unlessMalformed } from '#evidence/token/tst-info.js';
 import { LimitError, MAX_CADES_BYTES } from './limits.js';
 import { isCadesName, isPdfName, isTokenName } from './names.js';
 import { outcomeOfFault, outcomes } from './outcomes.js';

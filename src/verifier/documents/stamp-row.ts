@@ -1,18 +1,18 @@
 /** Joins the two answers about one stamp into its row: what became of the document, and what the evidence says of the token. */
 
-import { taiFromDate } from '../../base/time/leap-table.js';
-import { bilingual, joinClauses, type Bilingual } from '../../evidence/answer/text.js';
-import { unitName } from '../../evidence/answer/tsa-name.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
+import { unitName } from '#evidence/answer/tsa-name.js';
 import type { Addition } from './pdf/revisions.js';
 import {
   carriedCertificates,
   checkSignature,
   isNamed,
   type TimeStampToken,
-} from '../../evidence/time-stamp-token.js';
+} from '#evidence/time-stamp-token.js';
 import { demandConfirmed, type DemandedVerdict } from './confirmed.js';
 import { inHolderTerms } from './holder-terms.js';
-import { forgedToken, type TokenJudge } from '../../evidence/answer/token-verdict.js';
+import { forgedToken, type TokenJudge } from '#evidence/answer/token-verdict.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
 import { isCovered, type CheckRow, type Integrity, type Outcome, type RowAnswer } from './rows.js';
 import { faultOf, isStamp, type Finding } from './stamp.js';

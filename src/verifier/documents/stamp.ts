@@ -1,23 +1,17 @@
 /** A time-stamp that was found in a file, and the comparison of its imprint with the bytes that it should cover. */
 
-import { equalBytes } from '../../base/bytes.js';
-import type { TaiNs } from '../../base/time/types.js';
-import type { Bilingual } from '../../evidence/answer/text.js';
+import { equalBytes } from '#base/bytes.js';
+import type { TaiNs } from '#base/time/types.js';
+import type { Bilingual } from '#evidence/answer/text.js';
 import type { LaterRevisions } from './pdf/revisions.js';
-import { readToken, type TimeStampToken } from '../../evidence/time-stamp-token.js';
-import {
-  hashNameOf,
-  mlDsaNamedBy,
-  notJudged,
-  SHAKE_256,
-  tokenHashes,
-} from '../../evidence/token/algorithms.js';
-import { readTstInfo } from '../../evidence/token/tst-info.js';
+import { readToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { hashNameOf, mlDsaNamedBy, notJudged, SHAKE_256, tokenHashes } from '#evidence/token/algorithms.js';
+import { readTstInfo } from '#evidence/token/tst-info.js';
 import { algorithmNotJudged, outcomeOfFault, outcomes } from './outcomes.js';
 import type { Fault, Outcome, StampKind } from './rows.js';
 import type { Content } from './source.js';
-import type { HashName } from '../../base/crypto.js';
-import { oids } from '../../base/oids.js';
+import type { HashName } from '#base/crypto.js';
+import { oids } from '#base/oids.js';
 import { octetsOf, valuesOf, type SignerInfo } from './signatures/signed-data.js';
 
 export interface Imprint {

@@ -1,18 +1,12 @@
 /** The results of a check as text, for the terminal, the report and the page alike. */
 
-import type { Language } from '../../base/language.js';
-import { safeText } from '../../base/safe-text.js';
-import { builtinLeapTable } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
-import { answers, type AnswerWords } from '../../evidence/answer/messages.js';
-import { shownAnswer, type Shown } from '../../evidence/answer/plain-yes.js';
-import {
-  bilingual,
-  joinClauses,
-  wholeSecond,
-  type Bilingual,
-  type Tone,
-} from '../../evidence/answer/text.js';
+import type { Language } from '#base/language.js';
+import { safeText } from '#base/safe-text.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { answers, type AnswerWords } from '#evidence/answer/messages.js';
+import { shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
+import { bilingual, joinClauses, wholeSecond, type Bilingual, type Tone } from '#evidence/answer/text.js';
 import { baseName, withoutExtension } from './names.js';
 import {
   isCovered,

@@ -3,8 +3,8 @@
  * document can have it stamped again. A warning names a sign of such an edit, or a place where the check could not look for one.
  */
 
-import type { TaiNs } from '../../base/time/types.js';
-import { bidiIsolate, bilingual, type Bilingual } from '../../evidence/answer/text.js';
+import type { TaiNs } from '#base/time/types.js';
+import { bidiIsolate, bilingual, type Bilingual } from '#evidence/answer/text.js';
 import { addTo } from './names.js';
 import type { DocumentWarning } from './rows.js';
 import { faultOf, isStamp, type BareSignature, type Finding } from './stamp.js';

@@ -1,7 +1,7 @@
 /** Lists the files in a ZIP file (PKWARE's APPNOTE 6.3, with ZIP64). Each is unpacked in memory when it is opened, and never written. */
 
-import { equalBytes } from '../../base/bytes.js';
-import { inflate } from '../../base/inflate.js';
+import { equalBytes } from '#base/bytes.js';
+import { inflate } from '#base/inflate.js';
 import { LimitError, ZIP_LIMITS } from './limits.js';
 import { decodeName, isSkippedName } from './names.js';
 import {

@@ -1,23 +1,23 @@
 /** The messages of the page that checks time-stamped documents. */
 
-import { hexOf } from '../../base/bytes.js';
-import { safeText } from '../../base/safe-text.js';
-import type { TaiNs } from '../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { safeText } from '#base/safe-text.js';
+import type { TaiNs } from '#base/time/types.js';
 import {
   bilingual,
   joinSentences,
   untranslated,
   type Bilingual,
   type Section,
-} from '../../evidence/answer/text.js';
-import { MAX_DOUBTS_AGE } from '../../evidence/answer/findings.js';
-import type { EvidenceSummary } from '../../evidence/coverage/judge.js';
+} from '#evidence/answer/text.js';
+import { MAX_DOUBTS_AGE } from '#evidence/answer/findings.js';
+import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import { abridged } from '../documents/record.js';
 import { counted, timeText } from '../documents/table.js';
-import type { VerifiedGenesis } from '../../evidence/genesis.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { reportTitle } from './check-report.js';
 import type { Headline } from './markup.js';
-import { closingLines } from '../../evidence/answer/closing-messages.js';
+import { closingLines } from '#evidence/answer/closing-messages.js';
 
 export const checkWords = {
   title: bilingual('Check time-stamped documents', 'タイムスタンプ付き文書の検証'),

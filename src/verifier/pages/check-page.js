@@ -1,9 +1,9 @@
 // The script of the page for checking: documents, certificates and moments, with or without a genesis and evidence in the page.
 
-import { fromBase64 } from '../../base/base64.js';
-import { taiFromDate } from '../../base/time/leap-table.js';
-import { DAY_MS } from '../../base/time/types.js';
-import { joinSentences } from '../../evidence/answer/text.js';
+import { fromBase64 } from '#base/base64.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { DAY_MS } from '#base/time/types.js';
+import { joinSentences } from '#evidence/answer/text.js';
 import { missingListsOf } from '../documents/record.js';
 import {
   checkWords,

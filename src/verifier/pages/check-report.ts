@@ -1,7 +1,7 @@
 /** The result of a check as an examiner gets it: on a page, on paper, or from `taactl check --report`. */
 
-import type { Language } from '../../base/language.js';
-import { safeText } from '../../base/safe-text.js';
+import type { Language } from '#base/language.js';
+import { safeText } from '#base/safe-text.js';
 import {
   bidiIsolate,
   bilingual,
@@ -11,7 +11,7 @@ import {
   type Bilingual,
   type Line,
   type Section,
-} from '../../evidence/answer/text.js';
+} from '#evidence/answer/text.js';
 import {
   byName,
   contradictionLine,

@@ -1,17 +1,17 @@
 /** Checks the documents that a visitor gave to the page, with the evidence among them and in the page. */
 
-import { nodeVerifier } from '../../base/crypto.js';
-import type { TaiNs } from '../../base/time/types.js';
-import type { EvidenceSummary } from '../../evidence/coverage/judge.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { TaiNs } from '#base/time/types.js';
+import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import { checkFolder, type CheckOptions } from '../documents/check.js';
 import { combineTaas } from '../documents/combine-judges.js';
 import { FileEvidence, type ListFinder } from '../documents/evidence.js';
 import { openFolder } from '../documents/folder.js';
 import { isEvidenceName } from '../documents/names.js';
 import { recordCheck, trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';
-import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../../evidence/genesis.js';
-import type { PoolOptions } from '../../evidence/proof/pool.js';
-import { distinctGeneses, TaaPools } from '../../evidence/proof/taa-pools.js';
+import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
+import type { PoolOptions } from '#evidence/proof/pool.js';
+import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
 import { genesesIn, type BuiltIn, type TrustedGenesis } from './examination.js';
 import type { PageFile } from './given-files.js';
 

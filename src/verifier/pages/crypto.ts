@@ -11,10 +11,10 @@ import { bytesToNumberBE, bytesToNumberLE, numberToBytesBE } from '@noble/curves
 import { md5 as legacyMd5, ripemd160, sha1 } from '@noble/hashes/legacy.js';
 import * as sha2 from '@noble/hashes/sha2.js';
 import { sha3_256, sha3_384, sha3_512, shake256 as nobleShake256 } from '@noble/hashes/sha3.js';
-import { concat, equalBytes } from '../../base/bytes.js';
-import type * as OfNode from '../../base/crypto.js';
-import { DerReader, derNull, octetString, oid, sequence, Tag } from '../../base/der.js';
-import { oids } from '../../base/oids.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import type * as OfNode from '#base/crypto.js';
+import { DerReader, derNull, octetString, oid, sequence, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
 
 type Signed = readonly [message: Uint8Array, signature: Uint8Array];
 

@@ -3,46 +3,41 @@
  * `taactl cert verify`. No flags say which file is which, so each is recognised by its contents.
  */
 
-import { withoutArmour } from '../../base/base64.js';
-import { bytesOf, equalBytes, hexOf } from '../../base/bytes.js';
-import { orNull } from '../../base/cbor-reader.js';
-import { nodeVerifier } from '../../base/crypto.js';
+import { withoutArmour } from '#base/base64.js';
+import { bytesOf, equalBytes, hexOf } from '#base/bytes.js';
+import { orNull } from '#base/cbor-reader.js';
+import { nodeVerifier } from '#base/crypto.js';
 import type { CheckOptions } from '../documents/check.js';
 import { demandConfirmed } from '../documents/confirmed.js';
-import { readInstant } from '../../platform/files/written-instant.js';
-import { WrittenValueError } from '../../platform/files/written-value.js';
-import { builtinLeapTable, taiFromDate } from '../../base/time/leap-table.js';
-import type { TaiNs } from '../../base/time/types.js';
+import { readInstant } from '#platform/files/written-instant.js';
+import { WrittenValueError } from '#platform/files/written-value.js';
+import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import {
   trustOfGenesis,
   verifyCertificateBundle,
   type VerifiedBundle,
-} from '../../evidence/certificate/bundle.js';
-import { answerOfRefusal } from '../../evidence/answer/answer.js';
-import { judgeCertificate, type JudgedCertificate } from '../../evidence/answer/certificate.js';
-import { parseTypedMoment } from '../../evidence/answer/leap-seconds.js';
-import type { Refusal } from '../../evidence/answer/refusal-messages.js';
+} from '#evidence/certificate/bundle.js';
+import { answerOfRefusal } from '#evidence/answer/answer.js';
+import { judgeCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
+import { parseTypedMoment } from '#evidence/answer/leap-seconds.js';
+import type { Refusal } from '#evidence/answer/refusal-messages.js';
 import {
   isBracket,
   isSignedData,
   isSupplement,
   kindOfEvidence,
   looksLikeToken,
-} from '../../evidence/file-kinds.js';
-import {
-  decodeSignedGenesis,
-  GenesisError,
-  verifyGenesis,
-  type VerifiedGenesis,
-} from '../../evidence/genesis.js';
-import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '../../evidence/moment/index.js';
-import { decodeReceipt } from '../../evidence/log/receipt.js';
-import type { OutsideEvidence } from '../../evidence/answer/anchor-messages.js';
-import { readAnchorsFile } from '../../evidence/moment/anchors.js';
-import { verdictOfMoment, type TokenVerdict } from '../../evidence/answer/token-verdict.js';
-import type { PoolOptions } from '../../evidence/proof/pool.js';
-import { distinctGeneses, TaaPools } from '../../evidence/proof/taa-pools.js';
-import { readToken, readUnitCertificate } from '../../evidence/time-stamp-token.js';
+} from '#evidence/file-kinds.js';
+import { decodeSignedGenesis, GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
+import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '#evidence/moment/index.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
+import type { OutsideEvidence } from '#evidence/answer/anchor-messages.js';
+import { readAnchorsFile } from '#evidence/moment/anchors.js';
+import { verdictOfMoment, type TokenVerdict } from '#evidence/answer/token-verdict.js';
+import type { PoolOptions } from '#evidence/proof/pool.js';
+import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
+import { readToken, readUnitCertificate } from '#evidence/time-stamp-token.js';
 import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
 
 export type FileKind =

@@ -1,10 +1,10 @@
 /** The files that a visitor gives to the page. They may be thousands of large documents, so only what may be evidence is read here. */
 
-import { equalBytes, latin1Of } from '../../base/bytes.js';
+import { equalBytes, latin1Of } from '#base/bytes.js';
 import { baseName, isEvidenceName, isSkippedName } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
-import { MAX_PROOF_BYTES } from '../../evidence/proof/file.js';
+import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
 import { certificatesIn, recognise, type FileKind, type GivenFile } from './examination.js';
 
 /** The same limit as `taactl` sets for a genesis and for evidence. */

@@ -1,7 +1,7 @@
 // Fetches hourly lists of tokens from the folder of the page. This is the only request that a page ever makes, and only after a click.
 
 import { blobSource } from '../documents/source.js';
-import { MAX_TOKEN_LISTS_BYTES } from '../../evidence/moment/list-file.js';
+import { MAX_TOKEN_LISTS_BYTES } from '#evidence/moment/list-file.js';
 
 const TIMEOUT_MS = 60_000;
 const PARALLEL_REQUESTS = 4;

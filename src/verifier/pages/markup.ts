@@ -1,8 +1,8 @@
 /** Elements as data, so that a page and a saved report show the same. A string in them only ever becomes text. */
 
-import type { Language } from '../../base/language.js';
-import { escapeHtml } from '../../base/safe-text.js';
-import type { Line, Presentation, Section, Tone } from '../../evidence/answer/text.js';
+import type { Language } from '#base/language.js';
+import { escapeHtml } from '#base/safe-text.js';
+import type { Line, Presentation, Section, Tone } from '#evidence/answer/text.js';
 import { toneMarks } from './page-messages.js';
 
 export interface Tag {

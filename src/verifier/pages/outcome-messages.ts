@@ -1,10 +1,10 @@
 /** Turns a verification outcome into text: the answer first, then the evidence for it. */
 
-import { hexOf } from '../../base/bytes.js';
-import { taiNs, type TaiNs } from '../../base/time/types.js';
-import type { VerifiedBundle } from '../../evidence/certificate/bundle.js';
-import type { RecoveredBoundary } from '../../evidence/members/membership-chain.js';
-import type { TimeAuditStatement } from '../../evidence/certificate/statement.js';
+import { hexOf } from '#base/bytes.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import type { VerifiedBundle } from '#evidence/certificate/bundle.js';
+import type { RecoveredBoundary } from '#evidence/members/membership-chain.js';
+import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import {
   instant,
   bidiIsolate,
@@ -17,21 +17,21 @@ import {
   type Line,
   type Bilingual,
   type Section,
-} from '../../evidence/answer/text.js';
-import { describeOutsideEvidence } from '../../evidence/answer/anchor-messages.js';
-import { methodLine } from '../../evidence/answer/token-audit-messages.js';
-import type { JudgedCertificate } from '../../evidence/answer/certificate.js';
-import { leapTableOf } from '../../evidence/answer/leap-seconds.js';
-import type { Refusal } from '../../evidence/answer/refusal-messages.js';
+} from '#evidence/answer/text.js';
+import { describeOutsideEvidence } from '#evidence/answer/anchor-messages.js';
+import { methodLine } from '#evidence/answer/token-audit-messages.js';
+import type { JudgedCertificate } from '#evidence/answer/certificate.js';
+import { leapTableOf } from '#evidence/answer/leap-seconds.js';
+import type { Refusal } from '#evidence/answer/refusal-messages.js';
 import {
   describeCertificate,
   describeMoment,
   describeRefusal,
   type AnswerWords,
-} from '../../evidence/answer/messages.js';
+} from '#evidence/answer/messages.js';
 import { inHolderTerms } from '../documents/holder-terms.js';
 import { outcomes } from '../documents/outcomes.js';
-import { shownAnswer } from '../../evidence/answer/plain-yes.js';
+import { shownAnswer } from '#evidence/answer/plain-yes.js';
 import { headwords, timeText } from '../documents/table.js';
 import type { VerifyOutcome, TrustedGenesis } from './examination.js';
 import { inputProblemMessages } from './input-messages.js';

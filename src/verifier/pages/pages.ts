@@ -1,12 +1,12 @@
 /** Builds the public pages as self-contained HTML files, whose content security policy forbids network access, except for lists of tokens. */
 
 import { readFileSync } from 'node:fs';
-import { toBase64 } from '../../base/base64.js';
-import { bytesOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
-import type { Language } from '../../base/language.js';
-import { packageVersion } from '../../platform/program/version.js';
-import { joinSentences } from '../../evidence/answer/text.js';
+import { toBase64 } from '#base/base64.js';
+import { bytesOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import type { Language } from '#base/language.js';
+import { packageVersion } from '#platform/program/version.js';
+import { joinSentences } from '#evidence/answer/text.js';
 import type { CheckRecord } from '../documents/record.js';
 import { checkWords } from './check-messages.js';
 import { reportMarkup, reportTitle, resultHeadline } from './check-report.js';

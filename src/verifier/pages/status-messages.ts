@@ -1,7 +1,7 @@
 /** Turns a verified status into text. It makes claims about the present only while the status is fresh. */
 
-import { taiFromDate } from '../../base/time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../../base/time/types.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import {
   instant,
   bidiIsolate,
@@ -12,7 +12,7 @@ import {
   type Line,
   type Bilingual,
   type Tone,
-} from '../../evidence/answer/text.js';
+} from '#evidence/answer/text.js';
 import type { PublicStatus, ServiceState, SiteState, VerifiedStatus } from './status.js';
 
 /** How far a visitor's clock may be slow before the page warns about it. */

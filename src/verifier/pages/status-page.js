@@ -1,7 +1,7 @@
 // The script of the status page. It shows only data that it has verified against the signature.
 
-import { fromBase64 } from '../../base/base64.js';
-import { taiFromDate } from '../../base/time/leap-table.js';
+import { fromBase64 } from '#base/base64.js';
+import { taiFromDate } from '#base/time/leap-table.js';
 import { inLanguage, show } from './drawing.js';
 import { examine } from './examination.js';
 import { answerOf } from './outcome-messages.js';

@@ -3,13 +3,13 @@
  * type has no field for a TSA, a subscriber or free text, so none of these can leak.
  */
 
-import { fromBase64, toBase64 } from '../../base/base64.js';
-import { bytesOf, concat, hexOf } from '../../base/bytes.js';
-import { nodeVerifier } from '../../base/crypto.js';
-import { DerError } from '../../base/der.js';
-import { CertificateError, checkChain, keyAlgorithm, parseCertificate } from '../../base/x509.js';
-import type { VerifiedGenesis } from '../../evidence/genesis.js';
-import { IdentityError, parseIdentity, type Identity, type Role } from '../../evidence/identity.js';
+import { fromBase64, toBase64 } from '#base/base64.js';
+import { bytesOf, concat, hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { DerError } from '#base/der.js';
+import { CertificateError, checkChain, keyAlgorithm, parseCertificate } from '#base/x509.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
+import { IdentityError, parseIdentity, type Identity, type Role } from '#evidence/identity.js';
 
 export const serviceStates = [
   'operating',

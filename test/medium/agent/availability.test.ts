@@ -1,10 +1,10 @@
 /** What a load balancer learns about the TSA behind a gate, on simulated time. */
 
 import test from 'ava';
-import { ProbeSchedule } from '../../../src/agent/core/probe-schedule.js';
-import { SYSTEM_FAILURE, TIME_NOT_AVAILABLE } from '../../../src/agent/core/tokens.js';
-import { UpstreamTimeout } from '../../../src/agent/upstream.js';
-import { DAY, HOUR, NS_PER_S } from '../../../src/base/time/types.js';
+import { ProbeSchedule } from '#agent/core/probe-schedule.js';
+import { SYSTEM_FAILURE, TIME_NOT_AVAILABLE } from '#agent/core/tokens.js';
+import { UpstreamTimeout } from '#agent/upstream.js';
+import { DAY, HOUR, NS_PER_S } from '#base/time/types.js';
 import { SimulatedAgent, type Mishap } from '../../support/agent/simulated-agent.js';
 
 const answer = (status: number, body: Uint8Array = new Uint8Array(0)): Mishap => ({

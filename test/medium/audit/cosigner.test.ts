@@ -1,20 +1,20 @@
 import test from 'ava';
-import type { CosignerEffect, CosignerInput, CosignerStart } from '../../../src/audit/cosigner-api.js';
-import { Cosigner } from '../../../src/audit/cosigner.js';
+import type { CosignerEffect, CosignerInput, CosignerStart } from '#audit/cosigner-api.js';
+import { Cosigner } from '#audit/cosigner.js';
 import {
   decodeMessage,
   encodeMessage,
   type CheckpointMessage,
   type SignedHead,
-} from '../../../src/audit/cosignature-messages.js';
-import { CborError } from '../../../src/base/cbor.js';
+} from '#audit/cosignature-messages.js';
+import { CborError } from '#base/cbor.js';
 import {
   cosignatureMessage,
   plainMessage,
   readCheckpoint,
   verifyCheckpoint,
-} from '../../../src/evidence/log/checkpoint.js';
-import { parseNote } from '../../../src/evidence/log/note.js';
+} from '#evidence/log/checkpoint.js';
+import { parseNote } from '#evidence/log/note.js';
 import { Random, text } from '../../support/evidence/random.js';
 import {
   World,

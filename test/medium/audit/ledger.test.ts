@@ -1,11 +1,11 @@
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { LedgerError } from '../../../src/audit/errors.js';
-import { Ledger } from '../../../src/audit/ledger.js';
+import { LedgerError } from '#audit/errors.js';
+import { Ledger } from '#audit/ledger.js';
 import { MemoryLedgerStore } from '../../support/audit/memory-ledger-store.js';
-import type { LedgerSnapshot } from '../../../src/audit/storage.js';
-import type { Done, LedgerReader } from '../../../src/audit/tile-reader.js';
-import { EMPTY_ROOT, leafHash, verifyInclusion } from '../../../src/evidence/log/merkle.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import type { Done, LedgerReader } from '#audit/tile-reader.js';
+import { EMPTY_ROOT, leafHash, verifyInclusion } from '#evidence/log/merkle.js';
 import { Random } from '../../support/evidence/random.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { runs } from '../../support/runs.js';

@@ -8,7 +8,7 @@ import crypto, {
 import { syncBuiltinESMExports } from 'node:module';
 import { mock } from 'node:test';
 import test from 'ava';
-import { nodeVerifier, sha256, type SignatureAlgorithm } from '../../../src/base/crypto.js';
+import { nodeVerifier, sha256, type SignatureAlgorithm } from '#base/crypto.js';
 import { Random, hex } from '../../support/evidence/random.js';
 
 const spkiOf = (key: KeyObject): Uint8Array => new Uint8Array(key.export({ format: 'der', type: 'spki' }));

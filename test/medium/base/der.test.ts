@@ -1,9 +1,9 @@
 import test from 'ava';
-import { generateKey, softwareSigner } from '../../../src/platform/pki/signer.js';
-import { createRoot } from '../../../src/platform/pki/ca.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { decodeTime, encodeTime, posixLabel, posixSeconds } from '../../../src/base/calendar.js';
-import { readSignedData, CmsError } from '../../../src/evidence/certificate/cms.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { createRoot } from '#platform/pki/ca.js';
+import { taiNs } from '#base/time/types.js';
+import { decodeTime, encodeTime, posixLabel, posixSeconds } from '#base/calendar.js';
+import { readSignedData, CmsError } from '#evidence/certificate/cms.js';
 import {
   DerError,
   DerReader,
@@ -17,10 +17,10 @@ import {
   sequence,
   setOf,
   utf8String,
-} from '../../../src/base/der.js';
-import { taaOids } from '../../../src/base/oids.js';
-import { StatementError, decodeStatement } from '../../../src/evidence/certificate/statement.js';
-import { CertificateError, keyAlgorithm, parseCertificate } from '../../../src/base/x509.js';
+} from '#base/der.js';
+import { taaOids } from '#base/oids.js';
+import { StatementError, decodeStatement } from '#evidence/certificate/statement.js';
+import { CertificateError, keyAlgorithm, parseCertificate } from '#base/x509.js';
 import { Random, hex, unhex } from '../../support/evidence/random.js';
 import { runs } from '../../support/runs.js';
 

@@ -1,7 +1,7 @@
 /** How long a site with the supplied policy serves with and without NICT, at the ends of the ranges that the README states. */
 
 import test from 'ava';
-import { HOUR, MINUTE } from '../../../src/base/time/types.js';
+import { HOUR, MINUTE } from '#base/time/types.js';
 import { alertDelay, distantSite } from '../../support/clock/distant-site.js';
 import { runs } from '../../support/runs.js';
 

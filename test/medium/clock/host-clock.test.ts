@@ -7,9 +7,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { checkHostClock, startClock, type ClockEvent, type ClockService } from '../../../src/clock/index.js';
-import { readClockAdjustments } from '../../../src/clock/chronyd/configuration.js';
-import { parseChronyConf, maxCoveredSlewPpm } from '../../../src/clock/core/host-clock/chrony-conf.js';
+import { checkHostClock, startClock, type ClockEvent, type ClockService } from '#clock/index.js';
+import { readClockAdjustments } from '#clock/chronyd/configuration.js';
+import { parseChronyConf, maxCoveredSlewPpm } from '#clock/core/host-clock/chrony-conf.js';
 import {
   chronyFloat,
   decodeChronydReply,
@@ -17,21 +17,21 @@ import {
   type ChronydRequest,
   type ChronydSource,
   type ChronydTracking,
-} from '../../../src/clock/core/packets/chronyd-packets.js';
+} from '#clock/core/packets/chronyd-packets.js';
 import {
   hostTests,
   judgeHostReport,
   type HostLimits,
   type HostReport,
   type HostTest,
-} from '../../../src/clock/core/host-clock/host-report.js';
-import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { queryChronyd, type ChronydView } from '../../../src/clock/chronyd/query.js';
-import { checkHostSync, type HostSyncTest } from '../../../src/clock/core/host-clock/host-sync.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
-import { monoNs } from '../../../src/base/time/types.js';
-import { startReferenceServer } from '../../../src/lab/reference-server.js';
+} from '#clock/core/host-clock/host-report.js';
+import { refidFromText } from '#clock/core/packets/ntp-packet.js';
+import { profiles } from '#clock/core/profile.js';
+import { queryChronyd, type ChronydView } from '#clock/chronyd/query.js';
+import { checkHostSync, type HostSyncTest } from '#clock/core/host-clock/host-sync.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { monoNs } from '#base/time/types.js';
+import { startReferenceServer } from '#lab/reference-server.js';
 import { chronydPath } from '../../support/clock/chronyd-launcher.js';
 import {
   chronyTest,

@@ -1,10 +1,10 @@
 /** Servers that smear a leap second only after it: nothing marks them but the second by which they are off. */
 
 import test from 'ava';
-import { builtinLeapTable, withLeap } from '../../../src/base/time/leap-table.js';
-import { NS_PER_S } from '../../../src/base/time/types.js';
-import type { TaiNs } from '../../../src/base/time/types.js';
-import { parseUtc } from '../../../src/base/time/utc-label.js';
+import { builtinLeapTable, withLeap } from '#base/time/leap-table.js';
+import { NS_PER_S } from '#base/time/types.js';
+import type { TaiNs } from '#base/time/types.js';
+import { parseUtc } from '#base/time/utc-label.js';
 import { SimulatedWorld } from '../../support/clock/simulated-world.js';
 
 const MIDNIGHT = 1_814_400_000n;

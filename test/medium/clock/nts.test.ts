@@ -9,14 +9,9 @@ import { join } from 'node:path';
 import { createServer } from 'node:tls';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { ClockError, startClock } from '../../../src/clock/index.js';
-import type { ClockEvent, ClockOptions, ClockService } from '../../../src/clock/index.js';
-import {
-  MODE_SERVER,
-  encodeNtp,
-  encodeRequest,
-  refidFromText,
-} from '../../../src/clock/core/packets/ntp-packet.js';
+import { ClockError, startClock } from '#clock/index.js';
+import type { ClockEvent, ClockOptions, ClockService } from '#clock/index.js';
+import { MODE_SERVER, encodeNtp, encodeRequest, refidFromText } from '#clock/core/packets/ntp-packet.js';
 import {
   appendAuthenticator,
   parseCookies,
@@ -25,23 +20,19 @@ import {
   placeholdersFor,
   readFields,
   parseEncryptedResponse,
-} from '../../../src/clock/core/packets/nts-fields.js';
-import {
-  decodeKeResponse,
-  encodeKeRequest,
-  keMessageComplete,
-} from '../../../src/clock/core/packets/nts-records.js';
-import type { KeRefusal } from '../../../src/clock/core/packets/nts-records.js';
-import { aesCmac } from '../../../src/clock/mac.js';
-import { open, seal } from '../../../src/clock/nts/aead.js';
-import { establishKeys } from '../../../src/clock/nts/key-establishment.js';
-import { NtsLink } from '../../../src/clock/nts/link.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import type { LinkHost } from '../../../src/clock/source-link.js';
-import type { NtsServer } from '../../../src/clock/nts/key-establishment.js';
-import { NtsSession } from '../../../src/clock/nts/session.js';
-import type { NtsKeys } from '../../../src/clock/nts/session.js';
-import { startReferenceServer } from '../../../src/lab/reference-server.js';
+} from '#clock/core/packets/nts-fields.js';
+import { decodeKeResponse, encodeKeRequest, keMessageComplete } from '#clock/core/packets/nts-records.js';
+import type { KeRefusal } from '#clock/core/packets/nts-records.js';
+import { aesCmac } from '#clock/mac.js';
+import { open, seal } from '#clock/nts/aead.js';
+import { establishKeys } from '#clock/nts/key-establishment.js';
+import { NtsLink } from '#clock/nts/link.js';
+import { profiles } from '#clock/core/profile.js';
+import type { LinkHost } from '#clock/source-link.js';
+import type { NtsServer } from '#clock/nts/key-establishment.js';
+import { NtsSession } from '#clock/nts/session.js';
+import type { NtsKeys } from '#clock/nts/session.js';
+import { startReferenceServer } from '#lab/reference-server.js';
 import { ntsCertificate } from '../../support/clock/chronyd-launcher.js';
 import { chronydServer, ntsTest, opensslTest } from '../../support/clock/chronyd-process.js';
 import type { ChronydServer } from '../../support/clock/chronyd-process.js';

@@ -1,9 +1,9 @@
 /** One server of several is wrong, and no peer vouches for the oscillator: the clock is disrupted once, and goes on with the others. */
 
 import test from 'ava';
-import type { TransitionEvent } from '../../../src/clock/core/events.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { NS_PER_MS } from '../../../src/base/time/types.js';
+import type { TransitionEvent } from '#clock/core/events.js';
+import { profiles } from '#clock/core/profile.js';
+import { NS_PER_MS } from '#base/time/types.js';
 import { SimulatedWorld, symmetricPath } from '../../support/clock/simulated-world.js';
 import { runs } from '../../support/runs.js';
 

@@ -1,7 +1,7 @@
 /** A sample of `npm run clock-worlds -- --overlaps all`, and the limits of its oracle. */
 
 import test from 'ava';
-import { HOUR, MINUTE, NS_PER_MS } from '../../../src/base/time/types.js';
+import { HOUR, MINUTE, NS_PER_MS } from '#base/time/types.js';
 import { faultsOf } from '../../support/clock/overlaps/oracle.js';
 import { sceneOf, type Scene } from '../../support/clock/overlaps/scenes.js';
 import { allScenes, sweep } from '../../support/clock/overlaps/sweep.js';

@@ -9,23 +9,19 @@ import { join } from 'node:path';
 import { mock } from 'node:test';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import {
-  PEER_PACKET_BYTES,
-  decodePeerPacket,
-  encodePeerPacket,
-} from '../../../src/clock/core/packets/peer-packet.js';
-import type { PeerPacket } from '../../../src/clock/core/packets/peer-packet.js';
-import type { PeerExchange } from '../../../src/clock/core/peer-relation.js';
-import { DisruptionMarker, parseVmClock } from '../../../src/clock/core/packets/vmclock.js';
-import { watchVmClock } from '../../../src/clock/host-probes.js';
-import { aesCmac } from '../../../src/clock/mac.js';
-import { readMono } from '../../../src/clock/monotonic.js';
-import { PeerKeyAgreement, decodeOffer, encodeOffer } from '../../../src/clock/peer-keys.js';
-import type { PeerKey } from '../../../src/clock/peer-keys.js';
-import { PeerSocket } from '../../../src/clock/peer-socket.js';
-import type { PeerSocketOptions } from '../../../src/clock/peer-socket.js';
-import { monoNs, taiNs } from '../../../src/base/time/types.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { PEER_PACKET_BYTES, decodePeerPacket, encodePeerPacket } from '#clock/core/packets/peer-packet.js';
+import type { PeerPacket } from '#clock/core/packets/peer-packet.js';
+import type { PeerExchange } from '#clock/core/peer-relation.js';
+import { DisruptionMarker, parseVmClock } from '#clock/core/packets/vmclock.js';
+import { watchVmClock } from '#clock/host-probes.js';
+import { aesCmac } from '#clock/mac.js';
+import { readMono } from '#clock/monotonic.js';
+import { PeerKeyAgreement, decodeOffer, encodeOffer } from '#clock/peer-keys.js';
+import type { PeerKey } from '#clock/peer-keys.js';
+import { PeerSocket } from '#clock/peer-socket.js';
+import type { PeerSocketOptions } from '#clock/peer-socket.js';
+import { monoNs, taiNs } from '#base/time/types.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { Random } from '../../support/clock/random.js';
 
 const fixture = (name: string): Uint8Array =>

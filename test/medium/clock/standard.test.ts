@@ -1,9 +1,9 @@
 /** One clock with a frequency standard, on virtual time. test/slow/clock/standard.test.ts has three sites and outages of days. */
 
 import test from 'ava';
-import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
-import { ClockAlarms } from '../../../src/node/runtime/timekeeping/alarms.js';
-import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import { decodeMemory, encodeMemory, freshMemory } from '#clock/core/memory.js';
+import { ClockAlarms } from '#node/runtime/timekeeping/alarms.js';
+import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { distantSite, type Site } from '../../support/clock/distant-site.js';
 import { symmetricPath, type SimulatedWorld } from '../../support/clock/simulated-world.js';
 import { SimulatedStandard } from '../../support/clock/sites-with-standards.js';

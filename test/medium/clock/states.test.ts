@@ -1,7 +1,7 @@
 import test from 'ava';
 import { Random } from '../../support/clock/random.js';
 import { SimulatedWorld, symmetricPath } from '../../support/clock/simulated-world.js';
-import { AddressMonitor } from '../../../src/clock/core/sources/address-monitor.js';
+import { AddressMonitor } from '#clock/core/sources/address-monitor.js';
 import {
   afterKiss,
   fullBudget,
@@ -10,22 +10,17 @@ import {
   questionsLeft,
   refill,
   spend,
-} from '../../../src/clock/core/budget.js';
-import { Discipline } from '../../../src/clock/core/discipline.js';
-import { machineStep } from '../../../src/clock/core/machine.js';
-import type {
-  Assessment,
-  ClockMachine,
-  MachineEvent,
-  MachineLimits,
-} from '../../../src/clock/core/machine.js';
-import { freshMemory } from '../../../src/clock/core/memory.js';
-import { isServing } from '../../../src/clock/core/peer-relation.js';
-import { SourcePolling } from '../../../src/clock/core/sources/polling.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
-import { clockStates, monoNs, NS_PER_S } from '../../../src/base/time/types.js';
-import type { ClockReading, ClockState } from '../../../src/base/time/types.js';
+} from '#clock/core/budget.js';
+import { Discipline } from '#clock/core/discipline.js';
+import { machineStep } from '#clock/core/machine.js';
+import type { Assessment, ClockMachine, MachineEvent, MachineLimits } from '#clock/core/machine.js';
+import { freshMemory } from '#clock/core/memory.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { SourcePolling } from '#clock/core/sources/polling.js';
+import { profiles } from '#clock/core/profile.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { clockStates, monoNs, NS_PER_S } from '#base/time/types.js';
+import type { ClockReading, ClockState } from '#base/time/types.js';
 import { runs } from '../../support/runs.js';
 
 const HOUR = 3600n * 1_000_000_000n;

@@ -1,16 +1,16 @@
 /** What a court asks about one moment, answered from files alone: was the clock vouched for, and was the TSA allowed to issue? */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { bracketFromLog } from '../../../src/operations/auditor/evidence/bracket.js';
-import { receiptFromLog } from '../../../src/operations/auditor/evidence/receipt.js';
-import { readMeasurementRecord } from '../../../src/evidence/log/audit-records.js';
-import { decodeBracket, encodeBracket, type Bracket } from '../../../src/evidence/moment/bracket.js';
-import { bytesOf } from '../../../src/base/bytes.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { isOfOneLog } from '../../../src/evidence/moment/evidence.js';
-import { judgeMoment, type JudgedMoment } from '../../../src/evidence/moment/index.js';
-import { decodeReceipt, encodeReceipt } from '../../../src/evidence/log/receipt.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { readMeasurementRecord } from '#evidence/log/audit-records.js';
+import { decodeBracket, encodeBracket, type Bracket } from '#evidence/moment/bracket.js';
+import { bytesOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { isOfOneLog } from '#evidence/moment/evidence.js';
+import { judgeMoment, type JudgedMoment } from '#evidence/moment/index.js';
+import { decodeReceipt, encodeReceipt } from '#evidence/log/receipt.js';
 import { S } from '../../support/state-machine/cluster.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../support/evidence/audited-device.js';
 

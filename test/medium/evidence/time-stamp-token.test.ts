@@ -6,21 +6,21 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { bracketFromLog } from '../../../src/operations/auditor/evidence/bracket.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
-import { formatUtc } from '../../../src/base/time/utc-label.js';
-import { decodeBracket, encodeBracket } from '../../../src/evidence/moment/bracket.js';
-import { trustOfGenesis } from '../../../src/evidence/certificate/bundle.js';
-import { verifyGenesis } from '../../../src/evidence/genesis.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { judgeMoment } from '../../../src/evidence/moment/index.js';
+import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { judgeMoment } from '#evidence/moment/index.js';
 import {
   isTokenOf,
   readTimeStampToken,
   readUnitCertificate,
   type TimeStampToken,
   type UnitCertificate,
-} from '../../../src/evidence/time-stamp-token.js';
+} from '#evidence/time-stamp-token.js';
 import { S } from '../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../support/evidence/audited-device.js';
 import { fixture } from '../../support/evidence/fixtures.js';

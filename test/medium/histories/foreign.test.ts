@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { parseForeignHistory } from '../../support/histories/foreign.js';
 import { HISTORY_FORMAT, HISTORY_VERSION } from '../../support/histories/history.js';
 import { directoryFor } from '../../support/directory-for.js';

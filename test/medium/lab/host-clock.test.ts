@@ -1,7 +1,7 @@
 import test from 'ava';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { builtinLeapTable, posixNsFromTai } from '../../../src/base/time/leap-table.js';
-import { NS_PER_MS, taiNs } from '../../../src/base/time/types.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { NS_PER_MS, taiNs } from '#base/time/types.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const DAY_MS = 86_400_000;

@@ -1,15 +1,15 @@
 /** The driver on virtual time, without random faults: each test is one story. */
 
 import test from 'ava';
-import { encodeMessage, clusterTag, type Sender } from '../../../src/raft/codec.js';
-import { createRaft } from '../../../src/raft/driver.js';
-import type { ProposeResult, RaftEvent } from '../../../src/raft/driver-api.js';
-import type { Message } from '../../../src/raft/core/messages.js';
-import { incarnationBytes } from '../../../src/raft/membership.js';
+import { encodeMessage, clusterTag, type Sender } from '#raft/codec.js';
+import { createRaft } from '#raft/driver.js';
+import type { ProposeResult, RaftEvent } from '#raft/driver-api.js';
+import type { Message } from '#raft/core/messages.js';
+import { incarnationBytes } from '#raft/membership.js';
 import { MemoryLogStore } from '../../support/raft/memory-log-store.js';
-import { DEFAULT_LIMITS, LAN_TIMING } from '../../../src/raft/timing.js';
-import { logIndex, nodeId, term, type Entry, type NodeId } from '../../../src/raft/types.js';
-import { monoNs } from '../../../src/base/time/types.js';
+import { DEFAULT_LIMITS, LAN_TIMING } from '#raft/timing.js';
+import { logIndex, nodeId, term, type Entry, type NodeId } from '#raft/types.js';
+import { monoNs } from '#base/time/types.js';
 import { incarnationNamed, votersNamed } from '../../support/raft/members.js';
 import { EventQueue } from '../../support/raft/events.js';
 import { MS, nobodyWatches, payload, payloadNumber, World, type SimNode } from '../../support/raft/world.js';

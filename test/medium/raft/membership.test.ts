@@ -2,14 +2,9 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'ava';
-import { MembershipLog } from '../../../src/raft/core/membership/membership-log.js';
-import {
-  firstStep,
-  leaveJoint,
-  problemOf,
-  problemOfChange,
-} from '../../../src/raft/core/membership/membership-rules.js';
-import { Prng } from '../../../src/raft/core/prng.js';
+import { MembershipLog } from '#raft/core/membership/membership-log.js';
+import { firstStep, leaveJoint, problemOf, problemOfChange } from '#raft/core/membership/membership-rules.js';
+import { Prng } from '#raft/core/prng.js';
 import {
   decodeMembership,
   encodeMembership,
@@ -18,8 +13,8 @@ import {
   type MembershipAt,
   type MembershipTarget,
   type Voter,
-} from '../../../src/raft/membership.js';
-import { logIndex, nodeId, term, type Entry } from '../../../src/raft/types.js';
+} from '#raft/membership.js';
+import { logIndex, nodeId, term, type Entry } from '#raft/types.js';
 import { incarnationNamed, staging, standby, voter, votersNamed } from '../../support/raft/members.js';
 import { quorumsIntersect } from '../../support/raft/naive-members.js';
 import { runs } from '../../support/runs.js';

@@ -1,16 +1,16 @@
 /** Certificates of nodes that run out, or are renewed, while the cluster runs: on real sockets. */
 
 import test, { type ExecutionContext } from 'ava';
-import { freePorts } from '../../../src/lab/ports.js';
-import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
-import { encodePem } from '../../../src/platform/pki/pem.js';
-import { channelOptions, clientCredentials, type TlsMaterial } from '../../../src/platform/pki/tls.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
-import { inMemoryCertificates, type KnownCertificates } from '../../../src/rpc/peers/member-certificates.js';
-import { createPeerNetwork, type PeerEvent } from '../../../src/rpc/peers/peers.js';
-import { startServers } from '../../../src/rpc/server.js';
-import { parseCertificate } from '../../../src/base/x509.js';
-import { openClient } from '../../../src/platform/wire/clients.js';
+import { freePorts } from '#lab/ports.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { channelOptions, clientCredentials, type TlsMaterial } from '#platform/pki/tls.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { inMemoryCertificates, type KnownCertificates } from '#rpc/peers/member-certificates.js';
+import { createPeerNetwork, type PeerEvent } from '#rpc/peers/peers.js';
+import { startServers } from '#rpc/server.js';
+import { parseCertificate } from '#base/x509.js';
+import { openClient } from '#platform/wire/clients.js';
 import { nowSeconds, testCluster } from '../../support/platform/pki/material.js';
 import { answerOf, cluster, clusterId, fakeNode, unobserved, until } from '../../support/rpc/fake-node.js';
 

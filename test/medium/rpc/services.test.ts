@@ -1,19 +1,19 @@
 import test from 'ava';
-import type { HealthCheckResponse__Output } from '../../../src/platform/wire/gen/grpc/health/v1/HealthCheckResponse.js';
-import type { GetClockResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetEntriesResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetEntriesResponse.js';
-import type { GetPolicyResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetPolicyResponse.js';
-import type { GetReceiptResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetReceiptResponse.js';
-import type { GetStatusResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
-import type { ListClientsResponse__Output } from '../../../src/platform/wire/gen/taa/v1/ListClientsResponse.js';
-import type { SubmitCommandResponse__Output } from '../../../src/platform/wire/gen/taa/v1/SubmitCommandResponse.js';
-import type { TailResponse__Output } from '../../../src/platform/wire/gen/taa/v1/TailResponse.js';
-import type { LabBackend } from '../../../src/rpc/backend.js';
-import type { LabAcknowledgement } from '../../../src/platform/wire/lab-messages.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import type { HealthCheckResponse__Output } from '#platform/wire/gen/grpc/health/v1/HealthCheckResponse.js';
+import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetEntriesResponse__Output } from '#platform/wire/gen/taa/v1/GetEntriesResponse.js';
+import type { GetPolicyResponse__Output } from '#platform/wire/gen/taa/v1/GetPolicyResponse.js';
+import type { GetReceiptResponse__Output } from '#platform/wire/gen/taa/v1/GetReceiptResponse.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { ListClientsResponse__Output } from '#platform/wire/gen/taa/v1/ListClientsResponse.js';
+import type { SubmitCommandResponse__Output } from '#platform/wire/gen/taa/v1/SubmitCommandResponse.js';
+import type { TailResponse__Output } from '#platform/wire/gen/taa/v1/TailResponse.js';
+import type { LabBackend } from '#rpc/backend.js';
+import type { LabAcknowledgement } from '#platform/wire/lab-messages.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { answerOf, endOf, startFake, until } from '../../support/rpc/fake-node.js';
 import { planted } from '../../support/node/core/contained-faults.js';
-import type { SignedCommandSubmission } from '../../../src/platform/wire/node-types.js';
+import type { SignedCommandSubmission } from '#platform/wire/node-types.js';
 
 const reasonOf = (answer: unknown): string => (answer instanceof RpcError ? answer.reason : 'OK');
 

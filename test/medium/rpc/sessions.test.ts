@@ -1,15 +1,15 @@
 import { mock } from 'node:test';
 import test from 'ava';
 import type { ClientDuplexStream } from '@grpc/grpc-js';
-import { durNs, taiNs } from '../../../src/base/time/types.js';
-import type { GetTimeResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetTimeResponse.js';
-import type { SessionRequest as ProtoRequest } from '../../../src/platform/wire/gen/taa/v1/SessionRequest.js';
-import type { SessionResponse__Output } from '../../../src/platform/wire/gen/taa/v1/SessionResponse.js';
-import type { SessionResponse } from '../../../src/platform/wire/messages.js';
-import type { Clients } from '../../../src/platform/wire/clients.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import type { GetTimeResponse__Output } from '#platform/wire/gen/taa/v1/GetTimeResponse.js';
+import type { SessionRequest as ProtoRequest } from '#platform/wire/gen/taa/v1/SessionRequest.js';
+import type { SessionResponse__Output } from '#platform/wire/gen/taa/v1/SessionResponse.js';
+import type { SessionResponse } from '#platform/wire/messages.js';
+import type { Clients } from '#platform/wire/clients.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { answerOf, clusterId, endOf, policy, startFake, until } from '../../support/rpc/fake-node.js';
-import { requestToProto, responseFromProto } from '../../../src/platform/wire/mapping/session.js';
+import { requestToProto, responseFromProto } from '#platform/wire/mapping/session.js';
 import { timeFromProto } from '../../support/platform/wire/time-answer.js';
 
 const hello = {

@@ -3,21 +3,17 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { bytesOf, hexOf } from '../../../src/base/bytes.js';
-import { nodeVerifier, sha256 } from '../../../src/base/crypto.js';
-import { encodePem } from '../../../src/platform/pki/pem.js';
-import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
-import type { TlsMaterial } from '../../../src/platform/pki/tls.js';
-import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
-import { startServers } from '../../../src/rpc/server.js';
-import { connect } from '../../../src/sdk/index.js';
-import { recordOf } from '../../../src/evidence/log/audit-records.js';
-import {
-  decodeReportReceipt,
-  encodeReportReceipt,
-  verifyReport,
-} from '../../../src/evidence/report-receipt.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import { createPeerNetwork } from '#rpc/peers/peers.js';
+import { startServers } from '#rpc/server.js';
+import { connect } from '#sdk/index.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { decodeReportReceipt, encodeReportReceipt, verifyReport } from '#evidence/report-receipt.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { exampleReport } from '../../support/reporting/reports/example.js';
 import { fakeNode, unobserved } from '../../support/rpc/fake-node.js';
@@ -25,9 +21,9 @@ import { MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { taactl } from '../../support/taactl/run.js';
 import { DAY } from '../../support/evidence/audited-device.js';
 import { born, clusterId } from '../../support/evidence/genesis-fixture.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
-import { trustOfGenesis } from '../../../src/evidence/certificate/bundle.js';
-import { verifyGenesis } from '../../../src/evidence/genesis.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { verifyGenesis } from '#evidence/genesis.js';
 import { pemOf } from '../../support/sdk/real-cluster.js';
 import { nowSeconds } from '../../support/platform/pki/material.js';
 

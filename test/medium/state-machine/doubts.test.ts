@@ -1,16 +1,16 @@
 /** Doubts in the state machine: what causes them, who may change them, and when their root is recorded. */
 
 import test from 'ava';
-import type { Happened } from '../../../src/state-machine/commands/commands.js';
-import type { Order } from '../../../src/state-machine/orders/index.js';
-import type { CborMap } from '../../../src/base/cbor.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { taiNs, type ClockState } from '../../../src/base/time/types.js';
-import { recordOf } from '../../../src/evidence/log/audit-records.js';
-import { MAX_CLOCK_DOUBTS_EACH } from '../../../src/evidence/doubts/caps.js';
-import type { KeyUses } from '../../../src/evidence/doubts/causes.js';
-import type { Doubt } from '../../../src/evidence/doubts/doubt.js';
-import { DoubtsInLog } from '../../../src/evidence/doubts/doubts-in-log.js';
+import type { Happened } from '#state-machine/commands/commands.js';
+import type { Order } from '#state-machine/orders/index.js';
+import type { CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { taiNs, type ClockState } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { MAX_CLOCK_DOUBTS_EACH } from '#evidence/doubts/caps.js';
+import type { KeyUses } from '#evidence/doubts/causes.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
 import {
   Cluster,
   bornAt,

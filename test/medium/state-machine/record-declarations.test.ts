@@ -1,10 +1,10 @@
 /** The declarations of the record types agree with what is written, and the compiler and the readers enforce them. */
 
 import test from 'ava';
-import { ApplyContext } from '../../../src/state-machine/apply-context.js';
-import { orderKind } from '../../../src/state-machine/orders/kind.js';
-import { headFields } from '../../../src/state-machine/records/declaration.js';
-import type { FieldTable } from '../../../src/state-machine/records/fields.js';
+import { ApplyContext } from '#state-machine/apply-context.js';
+import { orderKind } from '#state-machine/orders/kind.js';
+import { headFields } from '#state-machine/records/declaration.js';
+import type { FieldTable } from '#state-machine/records/fields.js';
 import {
   commonOf,
   fieldsOf,
@@ -12,18 +12,11 @@ import {
   recordTypes,
   strictFieldsOf,
   type RecordType,
-} from '../../../src/state-machine/records/index.js';
-import { accept } from '../../../src/state-machine/refusals.js';
-import { isMap } from '../../../src/base/cbor-reader.js';
-import {
-  CborError,
-  decode,
-  encode,
-  type CborInput,
-  type CborMap,
-  type CborValue,
-} from '../../../src/base/cbor.js';
-import { orderFormat, uint } from '../../../src/evidence/order-fields.js';
+} from '#state-machine/records/index.js';
+import { accept } from '#state-machine/refusals.js';
+import { isMap } from '#base/cbor-reader.js';
+import { CborError, decode, encode, type CborInput, type CborMap, type CborValue } from '#base/cbor.js';
+import { orderFormat, uint } from '#evidence/order-fields.js';
 import { goldenStories } from '../../support/state-machine/recorded-story.js';
 import { runSeed } from '../../support/simulation/world.js';
 import { releasedVersions } from '../../support/cluster/released-program.js';

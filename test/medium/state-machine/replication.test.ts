@@ -4,15 +4,15 @@
  */
 
 import test from 'ava';
-import { bootstrapStateMachine, restoreStateMachine } from '../../../src/state-machine/state-machine.js';
-import { StateMachineError } from '../../../src/state-machine/errors.js';
-import { MAX_LEAF_BYTES } from '../../../src/audit/tiles.js';
-import type { Applied } from '../../../src/state-machine/api.js';
-import type { Audit } from '../../../src/state-machine/model.js';
-import { SNAPSHOT_VERSION } from '../../../src/state-machine/snapshot.js';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
+import { bootstrapStateMachine, restoreStateMachine } from '#state-machine/state-machine.js';
+import { StateMachineError } from '#state-machine/errors.js';
+import { MAX_LEAF_BYTES } from '#audit/tiles.js';
+import type { Applied } from '#state-machine/api.js';
+import type { Audit } from '#state-machine/model.js';
+import { SNAPSHOT_VERSION } from '#state-machine/snapshot.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { taiNs } from '#base/time/types.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
 import { Random, hex, text } from '../../support/evidence/random.js';
 import {
   everyVersion,

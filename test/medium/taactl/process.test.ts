@@ -7,7 +7,7 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test from 'ava';
-import { encodePem } from '../../../src/platform/pki/pem.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { needs } from '../../support/needs.js';
 import { testCluster } from '../../support/platform/pki/material.js';
 import { copiedDirectory } from '../../support/taactl/copied-directory.js';

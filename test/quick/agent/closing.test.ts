@@ -3,9 +3,9 @@
 import { chownSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { closeAfterEnd, noteOutputs } from '../../../src/agent/closing.js';
-import { readAgentConfig } from '../../../src/agent/config.js';
-import type { AgentEvent } from '../../../src/agent/log.js';
+import { closeAfterEnd, noteOutputs } from '#agent/closing.js';
+import { readAgentConfig } from '#agent/config.js';
+import type { AgentEvent } from '#agent/log.js';
 import { SignServerStandIn } from '../../support/agent/sign-server.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { needs } from '../../support/needs.js';

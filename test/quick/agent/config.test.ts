@@ -5,11 +5,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { checkHostFiles } from '../../../src/agent/check.js';
-import { configKeys, parseAgentConfig } from '../../../src/agent/config.js';
-import { agentMetrics } from '../../../src/agent/outputs/metrics.js';
-import { gateOutcomes } from '../../../src/agent/shared-state.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { checkHostFiles } from '#agent/check.js';
+import { configKeys, parseAgentConfig } from '#agent/config.js';
+import { agentMetrics } from '#agent/outputs/metrics.js';
+import { gateOutcomes } from '#agent/shared-state.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { needs } from '../../support/needs.js';
 

@@ -3,11 +3,11 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import test from 'ava';
-import { OtherProgramWatch } from '../../../src/agent/core/other-program.js';
-import { statusAt } from '../../../src/agent/core/status.js';
-import { createStatusServer } from '../../../src/agent/outputs/status-server.js';
-import type { Observation, SharedState } from '../../../src/agent/shared-state.js';
-import type { TokenRefusal } from '../../../src/sdk/core/tokens/token-log.js';
+import { OtherProgramWatch } from '#agent/core/other-program.js';
+import { statusAt } from '#agent/core/status.js';
+import { createStatusServer } from '#agent/outputs/status-server.js';
+import type { Observation, SharedState } from '#agent/shared-state.js';
+import type { TokenRefusal } from '#sdk/core/tokens/token-log.js';
 import { SimulatedAgent } from '../../support/agent/simulated-agent.js';
 import { NOON_MS, clocksAt, snapshotOf } from '../../support/agent/snapshots.js';
 

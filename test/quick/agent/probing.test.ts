@@ -1,11 +1,11 @@
 /** The gate's probes against a TSA that writes whole seconds, in virtual time. The limit is 500 ms. */
 
 import test from 'ava';
-import { TsaProbing, type ProbingState } from '../../../src/agent/core/probing.js';
-import { statusAt, type Open } from '../../../src/agent/core/status.js';
-import { contradiction, type TokenTime } from '../../../src/agent/core/tokens.js';
-import { NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
-import type { TokenFault } from '../../../src/evidence/device-reports.js';
+import { TsaProbing, type ProbingState } from '#agent/core/probing.js';
+import { statusAt, type Open } from '#agent/core/status.js';
+import { contradiction, type TokenTime } from '#agent/core/tokens.js';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import type { TokenFault } from '#evidence/device-reports.js';
 import { NOON_MS, clocksAt, snapshotOf, timeOf } from '../../support/agent/snapshots.js';
 
 const openAt = (ms: number): Open => statusAt(snapshotOf(clocksAt(ms)), clocksAt(ms)) as Open;

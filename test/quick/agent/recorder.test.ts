@@ -2,7 +2,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
-import { Recorder, unpackBatch } from '../../../src/agent/tokens/recorder.js';
+import { Recorder, unpackBatch } from '#agent/tokens/recorder.js';
 
 const check = { at: 2n, time: 3n, limit: 4n };
 

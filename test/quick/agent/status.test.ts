@@ -1,13 +1,7 @@
 import test from 'ava';
-import {
-  leapToday,
-  statusAt,
-  timeAt,
-  type HostClocks,
-  type Snapshot,
-} from '../../../src/agent/core/status.js';
-import { SharedState } from '../../../src/agent/shared-state.js';
-import { NS_PER_MS, monoNs } from '../../../src/base/time/types.js';
+import { leapToday, statusAt, timeAt, type HostClocks, type Snapshot } from '#agent/core/status.js';
+import { SharedState } from '#agent/shared-state.js';
+import { NS_PER_MS, monoNs } from '#base/time/types.js';
 import { NOON_MS, clocksAt, snapshotOf, stopped, timeOf } from '../../support/agent/snapshots.js';
 
 function codeAt(snapshot: Snapshot, clocks: HostClocks): string {

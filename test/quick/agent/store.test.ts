@@ -3,12 +3,12 @@
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { Inbox } from '../../../src/agent/inbox.js';
-import type { AgentEvent } from '../../../src/agent/log.js';
-import { pruneReceipts } from '../../../src/agent/pruning.js';
-import { HostClock, type Notice, type Report } from '../../../src/sdk/index.js';
-import { taiFromDate } from '../../../src/base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import { Inbox } from '#agent/inbox.js';
+import type { AgentEvent } from '#agent/log.js';
+import { pruneReceipts } from '#agent/pruning.js';
+import { HostClock, type Notice, type Report } from '#sdk/index.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { timeOf } from '../../support/agent/snapshots.js';
 import { directoryFor } from '../../support/directory-for.js';
 

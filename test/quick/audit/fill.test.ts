@@ -1,13 +1,13 @@
 /** Whatever a node fetches for its ledger is checked against its tree, no matter who sent it. */
 
 import test from 'ava';
-import { checkBody, checkBundle, checkTile } from '../../../src/audit/fill.js';
-import { Ledger } from '../../../src/audit/ledger.js';
+import { checkBody, checkBundle, checkTile } from '#audit/fill.js';
+import { Ledger } from '#audit/ledger.js';
 import { MemoryLedgerStore } from '../../support/audit/memory-ledger-store.js';
-import { encodeBundle, TILE_WIDTH } from '../../../src/audit/tiles.js';
-import { concat } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { HASH_BYTES, leafHash } from '../../../src/evidence/log/merkle.js';
+import { encodeBundle, TILE_WIDTH } from '#audit/tiles.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { HASH_BYTES, leafHash } from '#evidence/log/merkle.js';
 import { Random } from '../../support/evidence/random.js';
 
 const random = new Random(8);

@@ -2,18 +2,18 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { Ledger } from '../../../src/audit/ledger.js';
-import { decodeMessage, encodeMessage } from '../../../src/audit/cosignature-messages.js';
+import { Ledger } from '#audit/ledger.js';
+import { decodeMessage, encodeMessage } from '#audit/cosignature-messages.js';
 import { MemoryLedgerStore } from '../../support/audit/memory-ledger-store.js';
-import { decodeBundle, encodeBundle } from '../../../src/audit/tiles.js';
-import { decode, encode } from '../../../src/base/cbor.js';
-import { checkpointPolicy } from '../../../src/evidence/log/checkpoint-policy.js';
-import { verifyCheckpoint } from '../../../src/evidence/log/checkpoint.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { leafHash } from '../../../src/evidence/log/merkle.js';
-import { formatNote, parseNote, parseVerifierKey } from '../../../src/evidence/log/note.js';
-import { encodeReceipt, verifyReceipt } from '../../../src/evidence/log/receipt.js';
-import { formatTlogProof, parseTlogProof } from '../../../src/evidence/log/tlog-proof.js';
+import { decodeBundle, encodeBundle } from '#audit/tiles.js';
+import { decode, encode } from '#base/cbor.js';
+import { checkpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { verifyCheckpoint } from '#evidence/log/checkpoint.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { leafHash } from '#evidence/log/merkle.js';
+import { formatNote, parseNote, parseVerifierKey } from '#evidence/log/note.js';
+import { encodeReceipt, verifyReceipt } from '#evidence/log/receipt.js';
+import { formatTlogProof, parseTlogProof } from '#evidence/log/tlog-proof.js';
 import { golden } from '../../support/audit/golden.js';
 
 const file = (name: string): Uint8Array =>

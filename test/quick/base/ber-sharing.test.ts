@@ -1,8 +1,8 @@
 /** The state machine reads tokens with `sharingBerReader`, so that must accept exactly what `berReader` does. */
 
 import test from 'ava';
-import { berReader, sharingBerReader } from '../../../src/base/ber.js';
-import { hexOf } from '../../../src/base/bytes.js';
+import { berReader, sharingBerReader } from '#base/ber.js';
+import { hexOf } from '#base/bytes.js';
 
 function elementsBy(open: typeof berReader, bytes: Uint8Array): readonly string[] {
   const found: string[] = [];

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { bytesOf, equalBytes } from '../../../src/base/bytes.js';
+import { bytesOf, equalBytes } from '#base/bytes.js';
 
 test('byte strings differ if any one octet does, whatever their length and their place in a buffer', (t) => {
   for (const length of [1, 255, 256, 257, 259, 260]) {

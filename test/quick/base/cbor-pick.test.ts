@@ -1,6 +1,6 @@
 import test from 'ava';
-import { CborKeyPicker, RepetitionDetector } from '../../../src/base/cbor-pick.js';
-import { CborError, decode, encode, type CborInput, type CborMap } from '../../../src/base/cbor.js';
+import { CborKeyPicker, RepetitionDetector } from '#base/cbor-pick.js';
+import { CborError, decode, encode, type CborInput, type CborMap } from '#base/cbor.js';
 import { Random } from '../../support/evidence/random.js';
 
 /** Anything that a record may hold. */

@@ -8,8 +8,8 @@ import {
   type CborErrorCode,
   type CborInput,
   type CborValue,
-} from '../../../src/base/cbor.js';
-import { decodeMap, parse, type CborReader } from '../../../src/base/cbor-reader.js';
+} from '#base/cbor.js';
+import { decodeMap, parse, type CborReader } from '#base/cbor-reader.js';
 import { Random, hex, unhex } from '../../support/evidence/random.js';
 import { runs } from '../../support/runs.js';
 

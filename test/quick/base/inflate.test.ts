@@ -1,6 +1,6 @@
 import { deflateRawSync } from 'node:zlib';
 import test from 'ava';
-import { inflate } from '../../../src/base/inflate.js';
+import { inflate } from '#base/inflate.js';
 import { Random } from '../../support/clock/random.js';
 
 test('inflate undoes zlib at each level, up to exactly its limit', (t) => {

@@ -2,11 +2,11 @@ import test from 'ava';
 import { parse } from 'yaml';
 import { printDocument, printStreamed } from '../../../cmd/shared/output/output.js';
 import { renderFields } from '../../../cmd/shared/output/table.js';
-import { csvOf } from '../../../src/base/csv.js';
-import { safeLines, safeText } from '../../../src/base/safe-text.js';
-import { h, textOf } from '../../../src/console/view/html.js';
-import { formatLogLine } from '../../../src/platform/program/logger.js';
-import { fill, parseTemplate } from '../../../src/reporting/notices/template.js';
+import { csvOf } from '#base/csv.js';
+import { safeLines, safeText } from '#base/safe-text.js';
+import { h, textOf } from '#console/view/html.js';
+import { formatLogLine } from '#platform/program/logger.js';
+import { fill, parseTemplate } from '#reporting/notices/template.js';
 
 const NAME = 'Mirai\u202e KK\r\nverdict\u2028pass\u2066\u009b';
 const SHOWN = 'Mirai KK verdict pass\ufffd';

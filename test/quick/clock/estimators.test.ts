@@ -7,8 +7,8 @@ import {
   scaleDown,
   scaleUp,
   withRate,
-} from '../../../src/clock/core/bound.js';
-import { overlayAt, seedOverlay, steer } from '../../../src/clock/core/overlay.js';
+} from '#clock/core/bound.js';
+import { overlayAt, seedOverlay, steer } from '#clock/core/overlay.js';
 import {
   countRuns,
   criticalRuns,
@@ -17,10 +17,10 @@ import {
   isCurved,
   predict,
   tQuantile,
-} from '../../../src/clock/core/regression.js';
-import type { Point } from '../../../src/clock/core/regression.js';
-import type { Sample } from '../../../src/clock/core/sample.js';
-import { monoNs, taiNs } from '../../../src/base/time/types.js';
+} from '#clock/core/regression.js';
+import type { Point } from '#clock/core/regression.js';
+import type { Sample } from '#clock/core/sample.js';
+import { monoNs, taiNs } from '#base/time/types.js';
 import { Random } from '../../support/clock/random.js';
 
 function sampleAt(mid: bigint, theta: bigint, delay = 100_000n, error = 1_000n): Sample {

@@ -1,13 +1,13 @@
 /** Leap seconds end on 2027-05-20, so a list that reaches that day never expires. */
 
 import test from 'ava';
-import { indicatorVote, listVote } from '../../../src/clock/core/leap/leap-policy.js';
-import { LeapTracker } from '../../../src/clock/core/leap/leap-tracker.js';
-import { freshMemory } from '../../../src/clock/core/memory.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { builtinLeapTable, taiFromDate, withLeap } from '../../../src/base/time/leap-table.js';
-import { decideLeap } from '../../../src/base/time/leap-votes.js';
-import { DAY, HOUR, MINUTE, NS_PER_S, taiNs, type TaiNs } from '../../../src/base/time/types.js';
+import { indicatorVote, listVote } from '#clock/core/leap/leap-policy.js';
+import { LeapTracker } from '#clock/core/leap/leap-tracker.js';
+import { freshMemory } from '#clock/core/memory.js';
+import { profiles } from '#clock/core/profile.js';
+import { builtinLeapTable, taiFromDate, withLeap } from '#base/time/leap-table.js';
+import { decideLeap } from '#base/time/leap-votes.js';
+import { DAY, HOUR, MINUTE, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { SimulatedWorld, type WorldOptions } from '../../support/clock/simulated-world.js';
 
 const posix = (date: string): bigint => BigInt(Date.parse(date)) / 1000n;

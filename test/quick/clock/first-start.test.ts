@@ -1,9 +1,9 @@
 /** A node may start at once on a new host, whose chronyd will correct the oscillator's frequency only an hour later. */
 
 import test from 'ava';
-import type { HostView } from '../../../src/clock/core/host-clock/host-sync.js';
-import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
-import { HOUR, MINUTE, NS_PER_S } from '../../../src/base/time/types.js';
+import type { HostView } from '#clock/core/host-clock/host-sync.js';
+import { decodeMemory, encodeMemory, freshMemory } from '#clock/core/memory.js';
+import { HOUR, MINUTE, NS_PER_S } from '#base/time/types.js';
 import { followingView } from '../../support/clock/chronyd-view.js';
 import { distantSite, type Site } from '../../support/clock/distant-site.js';
 import type { SimulatedWorld } from '../../support/clock/simulated-world.js';

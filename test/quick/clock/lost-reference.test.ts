@@ -1,20 +1,14 @@
 /** What a node can do when NICT refuses it, loses a packet, or is silent at its start. */
 
 import test from 'ava';
-import {
-  excludeAddress,
-  afterKiss,
-  mayAsk,
-  noBackOff,
-  withoutDenials,
-} from '../../../src/clock/core/budget.js';
-import { Discipline } from '../../../src/clock/core/discipline.js';
-import type { HostView } from '../../../src/clock/core/host-clock/host-sync.js';
-import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
-import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
-import { hostProfile, profiles } from '../../../src/clock/core/profile.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
-import { HOUR, MINUTE, monoNs, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import { excludeAddress, afterKiss, mayAsk, noBackOff, withoutDenials } from '#clock/core/budget.js';
+import { Discipline } from '#clock/core/discipline.js';
+import type { HostView } from '#clock/core/host-clock/host-sync.js';
+import { decodeMemory, encodeMemory, freshMemory } from '#clock/core/memory.js';
+import { refidFromText } from '#clock/core/packets/ntp-packet.js';
+import { hostProfile, profiles } from '#clock/core/profile.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { HOUR, MINUTE, monoNs, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { followingView } from '../../support/clock/chronyd-view.js';
 import { NOVEMBER_2026, SimulatedWorld } from '../../support/clock/simulated-world.js';
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { freshMemory } from '../../../src/clock/core/memory.js';
-import { interpretMemory, memoryText, readMachineId } from '../../../src/clock/memory-file.js';
+import { freshMemory } from '#clock/core/memory.js';
+import { interpretMemory, memoryText, readMachineId } from '#clock/memory-file.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const ID = '0123456789abcdef0123456789abcdef';

@@ -4,15 +4,15 @@
  */
 
 import test from 'ava';
-import type { ClockEvent } from '../../../src/clock/core/events.js';
-import { Discipline } from '../../../src/clock/core/discipline.js';
-import type { HostReport } from '../../../src/clock/core/host-clock/host-report.js';
-import { freshMemory } from '../../../src/clock/core/memory.js';
-import { hostProfile, profiles } from '../../../src/clock/core/profile.js';
-import { readingAt } from '../../../src/clock/core/reading.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, monoNs, taiNs } from '../../../src/base/time/types.js';
-import type { ClockReading, TaiNs } from '../../../src/base/time/types.js';
+import type { ClockEvent } from '#clock/core/events.js';
+import { Discipline } from '#clock/core/discipline.js';
+import type { HostReport } from '#clock/core/host-clock/host-report.js';
+import { freshMemory } from '#clock/core/memory.js';
+import { hostProfile, profiles } from '#clock/core/profile.js';
+import { readingAt } from '#clock/core/reading.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, monoNs, taiNs } from '#base/time/types.js';
+import type { ClockReading, TaiNs } from '#base/time/types.js';
 import { followingView } from '../../support/clock/chronyd-view.js';
 import { SimulatedCluster } from '../../support/clock/simulated-cluster.js';
 

@@ -10,13 +10,13 @@ import {
   posixNsFromNtp,
   refidFromText,
   refidText,
-} from '../../../src/clock/core/packets/ntp-packet.js';
-import type { NtpPacket } from '../../../src/clock/core/packets/ntp-packet.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { validateResponse, packetTests } from '../../../src/clock/core/packet-tests.js';
-import type { Exchange, ResponseLimits, PacketTest } from '../../../src/clock/core/packet-tests.js';
-import { aesCmac, macIsGood, makeMac } from '../../../src/clock/mac.js';
-import { monoNs } from '../../../src/base/time/types.js';
+} from '#clock/core/packets/ntp-packet.js';
+import type { NtpPacket } from '#clock/core/packets/ntp-packet.js';
+import { profiles } from '#clock/core/profile.js';
+import { validateResponse, packetTests } from '#clock/core/packet-tests.js';
+import type { Exchange, ResponseLimits, PacketTest } from '#clock/core/packet-tests.js';
+import { aesCmac, macIsGood, makeMac } from '#clock/mac.js';
+import { monoNs } from '#base/time/types.js';
 import { Random } from '../../support/clock/random.js';
 import { runs } from '../../support/runs.js';
 

@@ -1,11 +1,11 @@
 /** `taaAlarm` and `taaStop` of the policy decide when a clock warns and when it stops. */
 
 import test from 'ava';
-import type { PolicyLimits } from '../../../src/clock/core/machine.js';
-import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { followPolicy } from '../../../src/node/runtime/timekeeping/policy-limits.js';
-import { durNs, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import type { PolicyLimits } from '#clock/core/machine.js';
+import { decodeMemory, encodeMemory, freshMemory } from '#clock/core/memory.js';
+import { profiles } from '#clock/core/profile.js';
+import { followPolicy } from '#node/runtime/timekeeping/policy-limits.js';
+import { durNs, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { SimulatedWorld, type WorldOptions } from '../../support/clock/simulated-world.js';
 
 const limitsOf = (policyVersion: number, alarmMs: bigint, stopMs: bigint): PolicyLimits => ({

@@ -1,10 +1,10 @@
 /** A source whose time cannot be used is told once, with the reason and what to do; and when it can be used again. */
 import test from 'ava';
-import type { RejectionTest } from '../../../src/clock/core/events.js';
-import { refusalReasons, refusalText } from '../../../src/clock/core/sources/refusal-reasons.js';
-import { RefusalMonitor } from '../../../src/clock/core/sources/refusal-monitor.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { NS_PER_S, monoNs } from '../../../src/base/time/types.js';
+import type { RejectionTest } from '#clock/core/events.js';
+import { refusalReasons, refusalText } from '#clock/core/sources/refusal-reasons.js';
+import { RefusalMonitor } from '#clock/core/sources/refusal-monitor.js';
+import { profiles } from '#clock/core/profile.js';
+import { NS_PER_S, monoNs } from '#base/time/types.js';
 import { SimulatedWorld } from '../../support/clock/simulated-world.js';
 
 const MINUTE = 60n * NS_PER_S;

@@ -1,7 +1,7 @@
 /** How the addresses of a source are found: all of a name, again after a while, and trouble told when there is none. */
 import test from 'ava';
-import { AddressResolver } from '../../../src/clock/source-link.js';
-import type { LinkHost } from '../../../src/clock/source-link.js';
+import { AddressResolver } from '#clock/source-link.js';
+import type { LinkHost } from '#clock/source-link.js';
 
 interface Heard {
   readonly inputs: Parameters<LinkHost['handle']>[0][];

@@ -3,9 +3,9 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
-import { readMono } from '../../../src/clock/monotonic.js';
-import { SharedStateReader, createSharedState } from '../../../src/clock/shared-state.js';
-import { startStallMonitor } from '../../../src/clock/stall-monitor.js';
+import { readMono } from '#clock/monotonic.js';
+import { SharedStateReader, createSharedState } from '#clock/shared-state.js';
+import { startStallMonitor } from '#clock/stall-monitor.js';
 
 const MS = 1_000_000n;
 

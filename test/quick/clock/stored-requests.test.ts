@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { startClock } from '../../../src/clock/index.js';
-import { StoredRequests } from '../../../src/clock/stored-requests.js';
-import { NS_PER_S } from '../../../src/base/time/types.js';
+import { profiles } from '#clock/core/profile.js';
+import { startClock } from '#clock/index.js';
+import { StoredRequests } from '#clock/stored-requests.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 

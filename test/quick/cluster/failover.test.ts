@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import test from 'ava';
-import { auditDirectory } from '../../../src/operations/auditor/offline/audit.js';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
+import { auditDirectory } from '#operations/auditor/offline/audit.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
 import { leaderOf, timeOf, wholeLog } from '../../support/cluster/one-node.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';

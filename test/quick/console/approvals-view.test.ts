@@ -1,9 +1,9 @@
 /** An order that waits, as the Register page offers it to different people. */
 
 import test from 'ava';
-import { flat, textOf, type Child, type Tag } from '../../../src/console/view/html.js';
-import { approvalsCard, type LoadedOrder } from '../../../src/console/view/register/approvals.js';
-import type { Visit } from '../../../src/console/view/visit.js';
+import { flat, textOf, type Child, type Tag } from '#console/view/html.js';
+import { approvalsCard, type LoadedOrder } from '#console/view/register/approvals.js';
+import type { Visit } from '#console/view/visit.js';
 
 const waiting: LoadedOrder = {
   ...{ order: 7, command: 'setClusterPolicy', signer: 'ada', approvedBy: [], approvers: ['bob'], missing: 1 },

@@ -1,11 +1,11 @@
 /** A TSA's page, after the TSA was cut off for a while. The lease is three minutes. */
 
 import test, { type ExecutionContext } from 'ava';
-import { textOf } from '../../../src/console/view/html.js';
-import * as tsas from '../../../src/console/view/tsas/api.js';
-import { auditTable, deviceStatus } from '../../../src/console/view/tsas/device.js';
-import { listView } from '../../../src/console/view/tsas/list.js';
-import { HOUR, MINUTE } from '../../../src/console/view/window.js';
+import { textOf } from '#console/view/html.js';
+import * as tsas from '#console/view/tsas/api.js';
+import { auditTable, deviceStatus } from '#console/view/tsas/device.js';
+import { listView } from '#console/view/tsas/list.js';
+import { HOUR, MINUTE } from '#console/view/window.js';
 import { consoleOf, nodeOf } from '../../support/console/world.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { MS, S } from '../../support/state-machine/cluster.js';

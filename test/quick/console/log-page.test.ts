@@ -1,15 +1,15 @@
 /** The Log page on a real log: what it says of a record, and what the verifier that is bundled for browsers makes of its proof. */
 
 import test from 'ava';
-import { recordCatalogue } from '../../../src/state-machine/records.js';
-import { toBase64 } from '../../../src/base/base64.js';
-import { encode } from '../../../src/base/cbor.js';
-import { recordOf } from '../../../src/console/routes/log.js';
-import { textOf } from '../../../src/console/view/html.js';
-import type { Language } from '../../../src/console/view/language.js';
-import type { LogRecord, Proof } from '../../../src/console/view/log/api.js';
-import { describeProvenance, describeRecord } from '../../../src/console/view/log/sentences.js';
-import { inJapanese } from '../../../src/console/view/log/types.js';
+import { recordCatalogue } from '#state-machine/records.js';
+import { toBase64 } from '#base/base64.js';
+import { encode } from '#base/cbor.js';
+import { recordOf } from '#console/routes/log.js';
+import { textOf } from '#console/view/html.js';
+import type { Language } from '#console/view/language.js';
+import type { LogRecord, Proof } from '#console/view/log/api.js';
+import { describeProvenance, describeRecord } from '#console/view/log/sentences.js';
+import { inJapanese } from '#console/view/log/types.js';
 import { verifyRecord } from '../../../src/console/view/log/verifier.js';
 import { AuditedDevice } from '../../support/evidence/audited-device.js';
 

@@ -1,38 +1,33 @@
 import test from 'ava';
 import { findingLines } from '../../../cmd/taactl/commands/doctor/lines.js';
-import { clockFindings } from '../../../src/operations/operator/doctor/clocks.js';
-import type { Device } from '../../../src/operations/cluster-client/device-summary.js';
-import type { HostClockCode } from '../../../src/clock/chronyd/host-check.js';
-import type { AnomalyCode } from '../../../src/clock/core/events.js';
-import type { TransitionReason } from '../../../src/clock/core/machine.js';
-import { assess, type StaffOverviewFacts } from '../../../src/console/routes/assessment.js';
-import { deviceOf } from '../../../src/operations/cluster-client/devices.js';
-import {
-  surveyOf,
-  type Clock,
-  type SurveyedNode,
-  type Status,
-} from '../../../src/operations/cluster-client/survey.js';
-import { anomalies, transitionReasons } from '../../../src/console/view/clocks/events.js';
-import { clockNowOf } from '../../../src/console/routes/clock-state.js';
-import { clockPlot, clocksView, eventTable } from '../../../src/console/view/clocks/page.js';
-import { length, momentText, signed, span, time, timeLeft } from '../../../src/console/view/format.js';
-import { flat, h, textOf, type Child, type Tag } from '../../../src/console/view/html.js';
-import { newExpiry } from '../../../src/state-machine/expiry/expiry.js';
-import { warningsOf } from '../../../src/state-machine/expiry/texts.js';
-import { languages } from '../../../src/console/view/language.js';
-import { overviewView } from '../../../src/console/view/overview/page.js';
-import { withGaps } from '../../../src/console/view/history-panel.js';
-import { listView } from '../../../src/console/view/tsas/list.js';
-import { moveWindow, SECOND, parseWindow, YEAR, zoomWindow } from '../../../src/console/view/window.js';
-import { serviceDefinition } from '../../../src/platform/wire/descriptor.js';
-import type { Client } from '../../../src/platform/wire/gen/taa/v1/Client.js';
-import type { GetClockResponse } from '../../../src/platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse } from '../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
-import { catalogue } from '../../../src/reporting/diagnosis/catalogue.js';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import type { Overview } from '../../../src/console/view/overview/api.js';
+import { clockFindings } from '#operations/operator/doctor/clocks.js';
+import type { Device } from '#operations/cluster-client/device-summary.js';
+import type { HostClockCode } from '#clock/chronyd/host-check.js';
+import type { AnomalyCode } from '#clock/core/events.js';
+import type { TransitionReason } from '#clock/core/machine.js';
+import { assess, type StaffOverviewFacts } from '#console/routes/assessment.js';
+import { deviceOf } from '#operations/cluster-client/devices.js';
+import { surveyOf, type Clock, type SurveyedNode, type Status } from '#operations/cluster-client/survey.js';
+import { anomalies, transitionReasons } from '#console/view/clocks/events.js';
+import { clockNowOf } from '#console/routes/clock-state.js';
+import { clockPlot, clocksView, eventTable } from '#console/view/clocks/page.js';
+import { length, momentText, signed, span, time, timeLeft } from '#console/view/format.js';
+import { flat, h, textOf, type Child, type Tag } from '#console/view/html.js';
+import { newExpiry } from '#state-machine/expiry/expiry.js';
+import { warningsOf } from '#state-machine/expiry/texts.js';
+import { languages } from '#console/view/language.js';
+import { overviewView } from '#console/view/overview/page.js';
+import { withGaps } from '#console/view/history-panel.js';
+import { listView } from '#console/view/tsas/list.js';
+import { moveWindow, SECOND, parseWindow, YEAR, zoomWindow } from '#console/view/window.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
+import type { Client } from '#platform/wire/gen/taa/v1/Client.js';
+import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { catalogue } from '#reporting/diagnosis/catalogue.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { Overview } from '#console/view/overview/api.js';
 import { contradiction } from '../../support/console/world.js';
 
 const { GetStatus, GetClock, ListClients } = serviceDefinition('taa.v1.AdminService');

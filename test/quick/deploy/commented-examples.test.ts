@@ -3,10 +3,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { parseAgentConfig } from '../../../src/agent/config.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
-import { readYaml } from '../../../src/platform/files/yaml-text.js';
-import { readConfig } from '../../../src/node/runtime/config/index.js';
+import { parseAgentConfig } from '#agent/config.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { readYaml } from '#platform/files/yaml-text.js';
+import { readConfig } from '#node/runtime/config/index.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 /** A key or an item of a list, however it is indented. A line with a placeholder explains a key, and is no example. */

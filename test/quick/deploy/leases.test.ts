@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import type { CborMap } from '../../../src/base/cbor.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
-import { readYaml } from '../../../src/platform/files/yaml-text.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
+import type { CborMap } from '#base/cbor.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { readYaml } from '#platform/files/yaml-text.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
 
 test('a lease lasts 180 s under the supplied policy, and 3 s in the laboratory', (t) => {
   const supplied = readFileSync(join(findPackageRoot(), 'deploy/policy.yaml'), 'utf8');

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const root = findPackageRoot();

@@ -2,17 +2,17 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { encode } from '../../../src/base/cbor.js';
-import { CborReader } from '../../../src/base/cbor-reader.js';
-import { decodeSignedMinutes, encodeSignedMinutes } from '../../../src/state-machine/register/ceremony.js';
-import { decodeDoubtsFile } from '../../../src/evidence/doubts/file.js';
-import { decodeDoubtList } from '../../../src/evidence/doubts/lists.js';
-import { nodeVerifier, verifyGenesis } from '../../../src/verifier/index.js';
-import { decodeReceipt } from '../../../src/evidence/log/receipt.js';
-import { decodeBracket } from '../../../src/evidence/moment/bracket.js';
-import { decodeSupplement } from '../../../src/evidence/moment/supplement.js';
-import { decodeTokenListsFile } from '../../../src/evidence/moment/list-file.js';
-import { decodeProofFile } from '../../../src/evidence/proof/file.js';
+import { encode } from '#base/cbor.js';
+import { CborReader } from '#base/cbor-reader.js';
+import { decodeSignedMinutes, encodeSignedMinutes } from '#state-machine/register/ceremony.js';
+import { decodeDoubtsFile } from '#evidence/doubts/file.js';
+import { decodeDoubtList } from '#evidence/doubts/lists.js';
+import { nodeVerifier, verifyGenesis } from '#verifier/index.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
+import { decodeBracket } from '#evidence/moment/bracket.js';
+import { decodeSupplement } from '#evidence/moment/supplement.js';
+import { decodeTokenListsFile } from '#evidence/moment/list-file.js';
+import { decodeProofFile } from '#evidence/proof/file.js';
 import { fixture } from '../../support/evidence/fixtures.js';
 
 const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(`formats/${name}.cbor`)));

@@ -1,23 +1,18 @@
 /** The one decision about what is in doubt, and the file that proves the doubts of a device. */
 
 import test from 'ava';
-import { doubtsFileFromLog } from '../../../src/operations/auditor/evidence/doubts-from-log.js';
-import { hexOf } from '../../../src/base/bytes.js';
-import { encode } from '../../../src/base/cbor.js';
-import { nodeVerifier, sha256 } from '../../../src/base/crypto.js';
-import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
-import { taiNs, type TaiInterval } from '../../../src/base/time/types.js';
-import { doubtsAfter } from '../../../src/evidence/doubts/causes.js';
-import { NO_DOUBTS, withDoubts } from '../../../src/evidence/doubts/known-doubts.js';
-import {
-  doubtsAbout,
-  liftedDoubtsAbout,
-  type Doubt,
-  type DoubtQuery,
-} from '../../../src/evidence/doubts/doubt.js';
-import { decodeDoubtsFile, encodeDoubtsFile, verifyDoubts } from '../../../src/evidence/doubts/file.js';
-import { DoubtTree, MAX_DOUBTS } from '../../../src/evidence/doubts/lists.js';
-import { leafHash, verifyInclusion } from '../../../src/evidence/log/merkle.js';
+import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
+import { hexOf } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { taiNs, type TaiInterval } from '#base/time/types.js';
+import { doubtsAfter } from '#evidence/doubts/causes.js';
+import { NO_DOUBTS, withDoubts } from '#evidence/doubts/known-doubts.js';
+import { doubtsAbout, liftedDoubtsAbout, type Doubt, type DoubtQuery } from '#evidence/doubts/doubt.js';
+import { decodeDoubtsFile, encodeDoubtsFile, verifyDoubts } from '#evidence/doubts/file.js';
+import { DoubtTree, MAX_DOUBTS } from '#evidence/doubts/lists.js';
+import { leafHash, verifyInclusion } from '#evidence/log/merkle.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { clusterId, S, START } from '../../support/state-machine/cluster.js';
 import { clockChange } from '../../support/state-machine/doubt-stories.js';

@@ -3,16 +3,16 @@
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { MAX_BER_DEPTH, MAX_BER_ELEMENTS, berElementAt, berReader } from '../../../src/base/ber.js';
-import { bytesOf, concat, hexOf } from '../../../src/base/bytes.js';
-import * as ofNode from '../../../src/base/crypto.js';
-import { bitString, integer, octetString, oid, sequence, utf8String } from '../../../src/base/der.js';
-import { oids } from '../../../src/base/oids.js';
-import * as ofBrowser from '../../../src/verifier/pages/crypto.js';
-import { NS_PER_S } from '../../../src/base/time/types.js';
-import { readSignedData } from '../../../src/evidence/certificate/cms.js';
-import { looksLikeToken } from '../../../src/evidence/file-kinds.js';
-import { judgeSigner } from '../../../src/evidence/moment/signer.js';
+import { MAX_BER_DEPTH, MAX_BER_ELEMENTS, berElementAt, berReader } from '#base/ber.js';
+import { bytesOf, concat, hexOf } from '#base/bytes.js';
+import * as ofNode from '#base/crypto.js';
+import { bitString, integer, octetString, oid, sequence, utf8String } from '#base/der.js';
+import { oids } from '#base/oids.js';
+import * as ofBrowser from '#verifier/pages/crypto.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { readSignedData } from '#evidence/certificate/cms.js';
+import { looksLikeToken } from '#evidence/file-kinds.js';
+import { judgeSigner } from '#evidence/moment/signer.js';
 import {
   checkSignature,
   isTokenOf,
@@ -20,10 +20,10 @@ import {
   readUnitCertificate,
   type TimeStampToken,
   type UnitCertificate,
-} from '../../../src/evidence/time-stamp-token.js';
-import { decodeBracket } from '../../../src/evidence/moment/bracket.js';
-import { decodeReceipt } from '../../../src/evidence/log/receipt.js';
-import { MAX_TOKEN_BYTES } from '../../../src/evidence/token/envelope.js';
+} from '#evidence/time-stamp-token.js';
+import { decodeBracket } from '#evidence/moment/bracket.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
+import { MAX_TOKEN_BYTES } from '#evidence/token/envelope.js';
 import { fixture } from '../../support/evidence/fixtures.js';
 import { inBer, indefinite, makeToken, unitCertificate } from '../../support/evidence/token-maker.js';
 

@@ -1,9 +1,9 @@
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { generateKey, softwareSigner } from '../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { encode } from '../../../src/base/cbor.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import { encode } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
 import {
   GenesisError,
   decodeGenesis,
@@ -15,7 +15,7 @@ import {
   verifyGenesis,
   type Genesis,
   type GenesisMember,
-} from '../../../src/evidence/genesis.js';
+} from '#evidence/genesis.js';
 import { genesisFixture, signGenesis } from '../../support/evidence/genesis-fixture.js';
 import { Random } from '../../support/evidence/random.js';
 

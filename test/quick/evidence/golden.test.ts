@@ -2,10 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { encodeGenesis, verifyGenesis } from '../../../src/evidence/genesis.js';
-import { verifyStatement } from '../../../src/evidence/certificate/signed-statement.js';
-import { decodeStatement, encodeStatement } from '../../../src/evidence/certificate/statement.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { encodeGenesis, verifyGenesis } from '#evidence/genesis.js';
+import { verifyStatement } from '#evidence/certificate/signed-statement.js';
+import { decodeStatement, encodeStatement } from '#evidence/certificate/statement.js';
 import { fixture } from '../../support/evidence/fixtures.js';
 import { hex } from '../../support/evidence/random.js';
 import { confirmedStatement, statement } from '../../support/evidence/statement-fixture.js';

@@ -1,17 +1,12 @@
 import { generateKeyPairSync } from 'node:crypto';
 import test from 'ava';
-import { generateKey, softwareSigner } from '../../../src/platform/pki/signer.js';
-import {
-  AlgorithmNotAllowedError,
-  allowList,
-  isAllowed,
-  requireAllowed,
-} from '../../../src/base/allow-list.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { DerError, Tag, bitString, encode, oid, sequence } from '../../../src/base/der.js';
-import { IdentityError, formatIdentity, parseIdentity, roles } from '../../../src/evidence/identity.js';
-import { oids } from '../../../src/base/oids.js';
-import { CertificateError, keyAlgorithm } from '../../../src/base/x509.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { AlgorithmNotAllowedError, allowList, isAllowed, requireAllowed } from '#base/allow-list.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { DerError, Tag, bitString, encode, oid, sequence } from '#base/der.js';
+import { IdentityError, formatIdentity, parseIdentity, roles } from '#evidence/identity.js';
+import { oids } from '#base/oids.js';
+import { CertificateError, keyAlgorithm } from '#base/x509.js';
 
 test('an identity has one text and a text one identity', (t) => {
   for (const role of roles) {

@@ -2,17 +2,17 @@
 
 import { generateKeyPairSync, sign } from 'node:crypto';
 import test from 'ava';
-import * as ofNode from '../../../src/base/crypto.js';
-import { bitString, derNull, oid, sequence } from '../../../src/base/der.js';
-import { oids } from '../../../src/base/oids.js';
-import { readSignedData, readSignerInfo } from '../../../src/verifier/documents/signatures/signed-data.js';
-import { subjectOf } from '../../../src/platform/files/certificate-chain.js';
-import { unitCertificatesIn } from '../../../src/platform/files/unit-certificates.js';
-import type { TokenSigning } from '../../../src/lab/rfc3161/token.js';
-import * as ofBrowser from '../../../src/verifier/pages/crypto.js';
-import { verifyOutsideToken } from '../../../src/evidence/renewal/outside-token.js';
-import { checkSignature, readToken, type TimeStampToken } from '../../../src/evidence/time-stamp-token.js';
-import { partsOf, unjudgedKey } from '../../../src/evidence/token/algorithms.js';
+import * as ofNode from '#base/crypto.js';
+import { bitString, derNull, oid, sequence } from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { readSignedData, readSignerInfo } from '#verifier/documents/signatures/signed-data.js';
+import { subjectOf } from '#platform/files/certificate-chain.js';
+import { unitCertificatesIn } from '#platform/files/unit-certificates.js';
+import type { TokenSigning } from '#lab/rfc3161/token.js';
+import * as ofBrowser from '#verifier/pages/crypto.js';
+import { verifyOutsideToken } from '#evidence/renewal/outside-token.js';
+import { checkSignature, readToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { partsOf, unjudgedKey } from '#evidence/token/algorithms.js';
 import { recordOf, replaced, sample, tokenOver } from '../../support/verifier/documents/documents.js';
 import {
   mlDsaOid,

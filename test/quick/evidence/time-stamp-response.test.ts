@@ -1,19 +1,19 @@
 import { generateKeyPairSync } from 'node:crypto';
 import test from 'ava';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { integer, sequence } from '../../../src/base/der.js';
-import { answerTimeStampRequest, rejection } from '../../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { spkiOf } from '../../../src/platform/pki/signer.js';
-import { NS_PER_S } from '../../../src/base/time/types.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { integer, sequence } from '#base/der.js';
+import { answerTimeStampRequest, rejection } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { spkiOf } from '#platform/pki/signer.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import {
   answersRequest,
   isStampSignedBy,
   readStamp,
   readTimeStampResponse,
   withoutCertificates,
-} from '../../../src/evidence/token/response.js';
+} from '#evidence/token/response.js';
 import { inBer, makeToken } from '../../support/evidence/token-maker.js';
 
 const unit = createUnit('Test TSA');

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { check } from '../../support/histories/checker.js';
 import type { Rule } from '../../support/histories/checker.js';
 import { HISTORY_FORMAT, HISTORY_VERSION, parseHistory } from '../../support/histories/history.js';

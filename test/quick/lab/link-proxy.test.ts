@@ -3,7 +3,7 @@
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import test from 'ava';
-import { LinkProxy } from '../../../src/lab/link-proxy.js';
+import { LinkProxy } from '#lab/link-proxy.js';
 
 test('data that is sent just before a connection ends arrives, whatever the delay of the link', async (t) => {
   const server = createServer((socket) => socket.end('the last words'));

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { skipTarget } from '../../../src/lab/month-end.js';
+import { skipTarget } from '#lab/month-end.js';
 
 test('the end of the month skips to the report day, and always far enough to settle earlier answers', (t) => {
   const target = (now: string, reportDay: number): string =>

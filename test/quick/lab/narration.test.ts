@@ -1,31 +1,20 @@
 /** A laboratory says only what it has seen. A real one never fails here, so these sights are made by hand. */
 
 import test from 'ava';
-import { withNextLeap } from '../../../src/lab/lab-time.js';
-import { leapListOf } from '../../../src/base/time/leap-table.js';
-import type { LeapPassage } from '../../../src/lab/leap-second/passage.js';
+import { withNextLeap } from '#lab/lab-time.js';
+import { leapListOf } from '#base/time/leap-table.js';
+import type { LeapPassage } from '#lab/leap-second/passage.js';
 import {
   releasableClocks,
   type NodeAnswer,
   type SeenCertificate,
   type LabObservation,
   type TsaObservation,
-} from '../../../src/lab/observation.js';
-import {
-  extendTrail,
-  narrateLeapSecond,
-  narrate,
-  startTrail,
-  type SimpleControl,
-} from '../../../src/lab/narration.js';
-import { joinMessages } from '../../../src/lab/messages.js';
-import {
-  builtinLeapTable,
-  parseLeapTable,
-  taiFromDate,
-  type LeapEntry,
-} from '../../../src/base/time/leap-table.js';
-import { NS_PER_MS, taiNs } from '../../../src/base/time/types.js';
+} from '#lab/observation.js';
+import { extendTrail, narrateLeapSecond, narrate, startTrail, type SimpleControl } from '#lab/narration.js';
+import { joinMessages } from '#lab/messages.js';
+import { builtinLeapTable, parseLeapTable, taiFromDate, type LeapEntry } from '#base/time/leap-table.js';
+import { NS_PER_MS, taiNs } from '#base/time/types.js';
 
 const NODES = ['tokyo', 'osaka', 'fukuoka'];
 const table = withNextLeap(builtinLeapTable, taiFromDate(Date.UTC(2031, 1, 10)));

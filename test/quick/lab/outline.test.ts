@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { readOutline } from '../../../src/lab/cluster-files.js';
+import { readOutline } from '#lab/cluster-files.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 test('a laboratory directory that is a file, or belongs to another program, is refused with the remedy', (t) => {

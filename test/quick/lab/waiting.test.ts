@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { retry } from '../../../src/lab/retry.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { retry } from '#lab/retry.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { until } from '../../support/cluster/until.js';
 
 /** A call that runs each of the failures once, and then succeeds. */

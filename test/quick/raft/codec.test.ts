@@ -1,12 +1,12 @@
 /** Bytes on the wire: everything comes back, nothing that is not a message becomes one. */
 
 import test from 'ava';
-import { clusterTag, decodeMessage, encodeMessage } from '../../../src/raft/codec.js';
-import type { Message } from '../../../src/raft/core/messages.js';
-import { Prng } from '../../../src/raft/core/prng.js';
-import { encodeMembership, incarnationOf } from '../../../src/raft/membership.js';
-import type { Learner, Membership, Voter } from '../../../src/raft/membership.js';
-import { logIndex, nodeId, term } from '../../../src/raft/types.js';
+import { clusterTag, decodeMessage, encodeMessage } from '#raft/codec.js';
+import type { Message } from '#raft/core/messages.js';
+import { Prng } from '#raft/core/prng.js';
+import { encodeMembership, incarnationOf } from '#raft/membership.js';
+import type { Learner, Membership, Voter } from '#raft/membership.js';
+import { logIndex, nodeId, term } from '#raft/types.js';
 import { incarnation, messages, sender, tag } from '../../support/raft/every-message.js';
 import { runs } from '../../support/runs.js';
 

@@ -1,7 +1,7 @@
 /** Each rule of conduct is shown what breaks it, and what comes close and does not. */
 import test from 'ava';
-import type { Message } from '../../../src/raft/core/messages.js';
-import { logIndex, nodeId, term, type Entry } from '../../../src/raft/types.js';
+import type { Message } from '#raft/core/messages.js';
+import { logIndex, nodeId, term, type Entry } from '#raft/types.js';
 import { Conduct, type Observed } from '../../support/raft/conduct.js';
 
 const MS = 1e6;

@@ -4,10 +4,10 @@
  */
 
 import test from 'ava';
-import type { Input } from '../../../src/raft/core/effects.js';
-import type { Message } from '../../../src/raft/core/messages.js';
-import { step } from '../../../src/raft/core/step.js';
-import { logIndex, nodeId, term, type Entry } from '../../../src/raft/types.js';
+import type { Input } from '#raft/core/effects.js';
+import type { Message } from '#raft/core/messages.js';
+import { step } from '#raft/core/step.js';
+import { logIndex, nodeId, term, type Entry } from '#raft/types.js';
 import { incarnationNamed } from '../../support/raft/members.js';
 import { ScriptWorld } from '../../support/raft/script.js';
 

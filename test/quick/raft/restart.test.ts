@@ -4,12 +4,12 @@
  */
 
 import test from 'ava';
-import type { LoadedCore } from '../../../src/raft/core/state.js';
-import { loadCore } from '../../../src/raft/loading.js';
-import { encodeMembership } from '../../../src/raft/membership.js';
+import type { LoadedCore } from '#raft/core/state.js';
+import { loadCore } from '#raft/loading.js';
+import { encodeMembership } from '#raft/membership.js';
 import { MemoryLogStore } from '../../support/raft/memory-log-store.js';
-import type { LogBase } from '../../../src/raft/storage.js';
-import { logIndex, nodeId, term, type Entry } from '../../../src/raft/types.js';
+import type { LogBase } from '#raft/storage.js';
+import { logIndex, nodeId, term, type Entry } from '#raft/types.js';
 import { votersNamed } from '../../support/raft/members.js';
 
 const hardState = { term: term(2), vote: nodeId('n1'), commit: logIndex(0) };

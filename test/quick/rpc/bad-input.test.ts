@@ -6,13 +6,13 @@ import { makeClientConstructor } from '@grpc/grpc-js';
 import type { Client } from '@grpc/grpc-js';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { channelOptions, clientCredentials, secureContextOptions } from '../../../src/platform/pki/tls.js';
-import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
-import { startServers } from '../../../src/rpc/server.js';
-import type { ListenerName } from '../../../src/rpc/access.js';
-import type { LabBackend } from '../../../src/rpc/backend.js';
-import type { Role } from '../../../src/evidence/identity.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { channelOptions, clientCredentials, secureContextOptions } from '#platform/pki/tls.js';
+import { createPeerNetwork } from '#rpc/peers/peers.js';
+import { startServers } from '#rpc/server.js';
+import type { ListenerName } from '#rpc/access.js';
+import type { LabBackend } from '#rpc/backend.js';
+import type { Role } from '#evidence/identity.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { Random } from '../../support/evidence/random.js';
 import {
   answerOf,

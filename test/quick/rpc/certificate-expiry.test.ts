@@ -1,9 +1,9 @@
 /** A connection outlives the certificate with which it was opened, and what the state said of its caller. */
 
 import test from 'ava';
-import type { Role } from '../../../src/evidence/identity.js';
-import { whenExpired } from '../../../src/rpc/certificate-expiry.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import type { Role } from '#evidence/identity.js';
+import { whenExpired } from '#rpc/certificate-expiry.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { nowSeconds } from '../../support/platform/pki/material.js';
 import { answerOf, cluster, clusterId, endOf, startFake, until } from '../../support/rpc/fake-node.js';
 

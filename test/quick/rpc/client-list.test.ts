@@ -1,6 +1,6 @@
 import test from 'ava';
-import { encodeClientList } from '../../../src/rpc/services/client-list.js';
-import { serviceDefinition } from '../../../src/platform/wire/descriptor.js';
+import { encodeClientList } from '#rpc/services/client-list.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
 
 test('a long list of devices arrives whole and in order, and other work runs while it is encoded', async (t) => {
   const devices = Array.from({ length: 300 }, (_, n) => `d-${n}`);

@@ -6,10 +6,10 @@ import type { AddressInfo, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Server } from '@grpc/grpc-js';
 import test from 'ava';
-import { secureContextOptions } from '../../../src/platform/pki/tls.js';
-import { limitConnections } from '../../../src/rpc/connections.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
-import { HandshakePacer } from '../../../src/rpc/handshake-pace.js';
+import { secureContextOptions } from '#platform/pki/tls.js';
+import { limitConnections } from '#rpc/connections.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { HandshakePacer } from '#rpc/handshake-pace.js';
 import { cluster, endOf, startFake, until } from '../../support/rpc/fake-node.js';
 
 test('connections beyond the limit are closed at once, and existing ones continue', async (t) => {

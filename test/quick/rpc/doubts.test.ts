@@ -1,15 +1,15 @@
 /** The calls about doubts, served from a real state machine: what each caller gets, and how recent it is. */
 
 import test, { type ExecutionContext } from 'ava';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { NodeDoubtsBackend } from '../../../src/node/runtime/backends/doubts.js';
-import { Connection } from '../../../src/operations/cluster-client/connection.js';
-import { fetchDoubtsFile, listDoubts } from '../../../src/operations/cluster-client/doubts.js';
-import { fetchDoubtListing } from '../../../src/operations/procedures/doubts.js';
-import { verifyDoubts } from '../../../src/evidence/doubts/file.js';
-import { LACKS_CLOCK_HISTORY } from '../../../src/platform/wire/doubts.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { NodeDoubtsBackend } from '#node/runtime/backends/doubts.js';
+import { Connection } from '#operations/cluster-client/connection.js';
+import { fetchDoubtsFile, listDoubts } from '#operations/cluster-client/doubts.js';
+import { fetchDoubtListing } from '#operations/procedures/doubts.js';
+import { verifyDoubts } from '#evidence/doubts/file.js';
+import { LACKS_CLOCK_HISTORY } from '#platform/wire/doubts.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { MS, registration, runOf, S, START } from '../../support/state-machine/cluster.js';
 import { clockChange } from '../../support/state-machine/doubt-stories.js';
 import { text } from '../../support/evidence/random.js';

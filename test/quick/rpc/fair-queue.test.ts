@@ -1,5 +1,5 @@
 import test from 'ava';
-import { FairQueue } from '../../../src/rpc/fair-queue.js';
+import { FairQueue } from '#rpc/fair-queue.js';
 
 const { signal } = new AbortController();
 

@@ -1,7 +1,7 @@
 /** How handshakes share the thread with everything else. */
 
 import test from 'ava';
-import { HandshakePacer } from '../../../src/rpc/handshake-pace.js';
+import { HandshakePacer } from '#rpc/handshake-pace.js';
 import { Scheduler } from '../../support/simulation/scheduler.js';
 
 /** A thread on which a handshake takes `costMs`, and whatever else it has to do `otherMs` a turn. */

@@ -1,8 +1,8 @@
 import test from 'ava';
-import { startOperationsListener } from '../../../src/rpc/http.js';
-import { Metrics } from '../../../src/node/runtime/metrics/index.js';
-import { durNs } from '../../../src/base/time/types.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { startOperationsListener } from '#rpc/http.js';
+import { Metrics } from '#node/runtime/metrics/index.js';
+import { durNs } from '#base/time/types.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { answerOf, startFake, unobserved } from '../../support/rpc/fake-node.js';
 import { snapshot } from '../../support/rpc/metrics-snapshot.js';
 

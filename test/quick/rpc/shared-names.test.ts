@@ -1,6 +1,6 @@
 import { Metadata } from '@grpc/grpc-js';
 import test from 'ava';
-import { SharedNames } from '../../../src/rpc/peers/shared-names.js';
+import { SharedNames } from '#rpc/peers/shared-names.js';
 
 /** Processes named osaka subscribe at tokyo, one a second. Each letter is a process, and a dot is a second without a call. */
 function afterCalls(calls: string) {

@@ -3,14 +3,9 @@
 import { createSecureContext } from 'node:tls';
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import test from 'ava';
-import {
-  channelOptions,
-  clientCredentials,
-  identityCheck,
-  secureContextOptions,
-} from '../../../src/platform/pki/tls.js';
-import { openClient } from '../../../src/platform/wire/clients.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { channelOptions, clientCredentials, identityCheck, secureContextOptions } from '#platform/pki/tls.js';
+import { openClient } from '#platform/wire/clients.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { testCluster } from '../../support/platform/pki/material.js';
 import { answerOf, cluster, serverIdentity, startFake } from '../../support/rpc/fake-node.js';
 

@@ -3,10 +3,10 @@
 import { mock } from 'node:test';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { connect } from '../../../src/sdk/index.js';
-import type { TsaClient } from '../../../src/sdk/index.js';
-import { checkOwnFiles } from '../../../src/agent/check.js';
-import { readAgentConfig } from '../../../src/agent/config.js';
+import { connect } from '#sdk/index.js';
+import type { TsaClient } from '#sdk/index.js';
+import { checkOwnFiles } from '#agent/check.js';
+import { readAgentConfig } from '#agent/config.js';
 import { writeAgentFiles } from '../../support/agent/setup.js';
 import { nowSeconds } from '../../support/platform/pki/material.js';
 import { until } from '../../support/rpc/fake-node.js';

@@ -1,13 +1,13 @@
 /** Distributed time against a simulated path and oscillator whose truth is known. */
 
 import test from 'ava';
-import { DisciplinedClock, HOLDOVER_AFTER } from '../../../src/sdk/core/disciplined-clock.js';
-import { TimeBound } from '../../../src/sdk/core/time-bound.js';
-import { NS_PER_MS, NS_PER_S, monoNs, taiNs } from '../../../src/base/time/types.js';
-import type { ClockState, LeapState, MonoNs, TaiNs } from '../../../src/base/time/types.js';
-import { builtinLeapTable, withLeap } from '../../../src/base/time/leap-table.js';
-import type { LeapTable } from '../../../src/base/time/leap-table.js';
-import type { InstantMessage, TimeMessage } from '../../../src/platform/wire/messages.js';
+import { DisciplinedClock, HOLDOVER_AFTER } from '#sdk/core/disciplined-clock.js';
+import { TimeBound } from '#sdk/core/time-bound.js';
+import { NS_PER_MS, NS_PER_S, monoNs, taiNs } from '#base/time/types.js';
+import type { ClockState, LeapState, MonoNs, TaiNs } from '#base/time/types.js';
+import { builtinLeapTable, withLeap } from '#base/time/leap-table.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { InstantMessage, TimeMessage } from '#platform/wire/messages.js';
 import { Prng } from '../../support/simulation/prng.js';
 import { runs } from '../../support/runs.js';
 

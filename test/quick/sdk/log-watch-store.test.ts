@@ -3,9 +3,9 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import type { LogConflict, LogView } from '../../../src/sdk/core/log-watch.js';
-import { LogWatchStore } from '../../../src/sdk/store/log-watch-store.js';
-import { NS_PER_S, taiNs } from '../../../src/base/time/types.js';
+import type { LogConflict, LogView } from '#sdk/core/log-watch.js';
+import { LogWatchStore } from '#sdk/store/log-watch-store.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const view = (n: number): LogView => ({

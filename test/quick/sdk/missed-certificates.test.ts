@@ -1,7 +1,7 @@
 /** Which certificates of before a TSA asks for, and how often. */
 
 import test from 'ava';
-import { MissedCertificates } from '../../../src/sdk/store/missed-certificates.js';
+import { MissedCertificates } from '#sdk/store/missed-certificates.js';
 
 const receipt = Uint8Array.of(1);
 const none = new Uint8Array(0);

@@ -2,10 +2,10 @@
 
 import { writeFileSync } from 'node:fs';
 import test from 'ava';
-import { NoticeInbox, type Notice } from '../../../src/sdk/store/notice-inbox.js';
-import { isNoticeSigned } from '../../../src/evidence/device-statements.js';
-import type { NoticeMessage, SessionRequest } from '../../../src/platform/wire/messages.js';
-import { equalBytes } from '../../../src/base/bytes.js';
+import { NoticeInbox, type Notice } from '#sdk/store/notice-inbox.js';
+import { isNoticeSigned } from '#evidence/device-statements.js';
+import type { NoticeMessage, SessionRequest } from '#platform/wire/messages.js';
+import { equalBytes } from '#base/bytes.js';
 import { keyOf, sign } from '../../support/state-machine/cluster.js';
 import { directoryFor } from '../../support/directory-for.js';
 

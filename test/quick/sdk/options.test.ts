@@ -4,10 +4,10 @@ import { createPrivateKey } from 'node:crypto';
 import { readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { encodePem } from '../../../src/platform/pki/pem.js';
-import { openCredential } from '../../../src/sdk/tls.js';
-import { SdkError, connect } from '../../../src/sdk/index.js';
-import type { ConnectOptions, SdkErrorCode } from '../../../src/sdk/index.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { openCredential } from '#sdk/tls.js';
+import { SdkError, connect } from '#sdk/index.js';
+import type { ConnectOptions, SdkErrorCode } from '#sdk/index.js';
 import { born } from '../../support/evidence/genesis-fixture.js';
 import { RealCluster, clientOptions, pemOf } from '../../support/sdk/real-cluster.js';
 

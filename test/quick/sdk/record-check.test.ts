@@ -12,16 +12,16 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { concat } from '../../../src/base/bytes.js';
-import { encode } from '../../../src/base/cbor.js';
-import type { TokenEntry } from '../../../src/sdk/core/tokens/token-entry.js';
-import { monotonicNow } from '../../../src/sdk/local-clocks.js';
-import { KEEPING_LIMITS } from '../../../src/sdk/records/kept-lists.js';
-import type { CurrentLog, ListPage, ListSearch } from '../../../src/sdk/records/log-questions.js';
-import { RecordCheck } from '../../../src/sdk/records/record-check.js';
-import { ProvenLists } from '../../../src/sdk/store/proven-lists.js';
-import { DAY, NS_PER_S, taiNs } from '../../../src/base/time/types.js';
-import { encodeDeviceReport } from '../../../src/evidence/device-reports.js';
+import { concat } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import type { TokenEntry } from '#sdk/core/tokens/token-entry.js';
+import { monotonicNow } from '#sdk/local-clocks.js';
+import { KEEPING_LIMITS } from '#sdk/records/kept-lists.js';
+import type { CurrentLog, ListPage, ListSearch } from '#sdk/records/log-questions.js';
+import { RecordCheck } from '#sdk/records/record-check.js';
+import { ProvenLists } from '#sdk/store/proven-lists.js';
+import { DAY, NS_PER_S, taiNs } from '#base/time/types.js';
+import { encodeDeviceReport } from '#evidence/device-reports.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { directoryFor } from '../../support/directory-for.js';
 

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { SharedQueryCache } from '../../../src/sdk/shared-query-cache.js';
+import { SharedQueryCache } from '#sdk/shared-query-cache.js';
 
 test('the clients of one program share one question to each node', async (t) => {
   const answers = new SharedQueryCache<number>();

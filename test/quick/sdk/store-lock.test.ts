@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { StoreLockHolder } from '../../../src/sdk/store/store-lock-holder.js';
-import { StoreLock } from '../../../src/sdk/store/store-lock.js';
+import { StoreLockHolder } from '#sdk/store/store-lock-holder.js';
+import { StoreLock } from '#sdk/store/store-lock.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const QUICK = { beatMs: 40, silentMs: 400 };

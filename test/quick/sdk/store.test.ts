@@ -3,13 +3,13 @@
 import { readFileSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync, chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { CertificateStore } from '../../../src/sdk/store/certificate-store.js';
-import type { VerifiedCertificate } from '../../../src/sdk/core/events.js';
-import { SdkError } from '../../../src/sdk/errors.js';
-import { StopStore } from '../../../src/sdk/store/stop-store.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
-import { durNs, taiNs } from '../../../src/base/time/types.js';
-import { parseUtc } from '../../../src/base/time/utc-label.js';
+import { CertificateStore } from '#sdk/store/certificate-store.js';
+import type { VerifiedCertificate } from '#sdk/core/events.js';
+import { SdkError } from '#sdk/errors.js';
+import { StopStore } from '#sdk/store/stop-store.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { parseUtc } from '#base/time/utc-label.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const stop = { order: 4711, reason: '契約停止' };

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { everyTick } from '../../../src/sdk/ticks.js';
+import { everyTick } from '#sdk/ticks.js';
 import { until } from '../../support/cluster/until.js';
 
 test('clients tick together until each has ended', async (t) => {

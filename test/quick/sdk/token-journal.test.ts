@@ -3,13 +3,13 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { answerTimeStampRequest, rejection } from '../../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { entryOfFreshToken } from '../../../src/sdk/core/tokens/token-entry.js';
-import { FaultStore } from '../../../src/sdk/store/fault-store.js';
-import { TokenJournal } from '../../../src/sdk/store/token-journal.js';
-import { NS_PER_MS, NS_PER_S, durNs, taiNs } from '../../../src/base/time/types.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { answerTimeStampRequest, rejection } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { entryOfFreshToken } from '#sdk/core/tokens/token-entry.js';
+import { FaultStore } from '#sdk/store/fault-store.js';
+import { TokenJournal } from '#sdk/store/token-journal.js';
+import { NS_PER_MS, NS_PER_S, durNs, taiNs } from '#base/time/types.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const entry = (number: number) => ({ hash: new Uint8Array(32).fill(number), time: BigInt(number) });

@@ -1,7 +1,7 @@
 /** The guarantees of the SDK as a program gets them: from `connect`, over TLS, with real receipts. Their rules have tests in ./core. */
 
 import test, { type ExecutionContext } from 'ava';
-import { connect, InterlockClosedError, type SdkError } from '../../../src/sdk/index.js';
+import { connect, InterlockClosedError, type SdkError } from '#sdk/index.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { until } from '../../support/rpc/fake-node.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';

@@ -1,8 +1,8 @@
 /** Each invariant of audits by token can fail. */
 import test from 'ava';
-import type { Audit } from '../../../src/state-machine/model.js';
-import { encode } from '../../../src/base/cbor.js';
-import { durNs } from '../../../src/base/time/types.js';
+import type { Audit } from '#state-machine/model.js';
+import { encode } from '#base/cbor.js';
+import { durNs } from '#base/time/types.js';
 import { Prng } from '../../support/simulation/prng.js';
 import { TokenInvariants } from '../../support/simulation/token-audits/invariants.js';
 import { LoneAuditor } from '../../support/simulation/token-audits/single-audits.js';

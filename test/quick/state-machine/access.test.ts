@@ -1,17 +1,17 @@
 /** Access control: signed orders of people, what a stolen node cannot do with them, and how denials are counted. */
 
-import { orderNames, mayOrder } from '../../../src/state-machine/orders/index.js';
-import { deviceIdOf } from '../../../src/state-machine/orders/register-client.js';
+import { orderNames, mayOrder } from '#state-machine/orders/index.js';
+import { deviceIdOf } from '#state-machine/orders/register-client.js';
 import test from 'ava';
-import type { Role } from '../../../src/evidence/identity.js';
-import { restoreStateMachine } from '../../../src/state-machine/state-machine.js';
-import { encodeCommand, type Happened } from '../../../src/state-machine/commands/commands.js';
-import { MAX_STATEMENTS, OLDEST_VERSION } from '../../../src/state-machine/state.js';
-import { stopStatement } from '../../../src/sdk/core/statements.js';
-import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
-import { concat } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { durNs, taiNs } from '../../../src/base/time/types.js';
+import type { Role } from '#evidence/identity.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { encodeCommand, type Happened } from '#state-machine/commands/commands.js';
+import { MAX_STATEMENTS, OLDEST_VERSION } from '#state-machine/state.js';
+import { stopStatement } from '#sdk/core/statements.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { durNs, taiNs } from '#base/time/types.js';
 import { text } from '../../support/evidence/random.js';
 import {
   everyVersion,

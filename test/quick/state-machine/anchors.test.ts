@@ -1,18 +1,18 @@
 /** Outside time-stamps on checkpoints: what apply records and refuses, and what an auditor concludes from them. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { readAnchorRecord, surveyAnchors } from '../../../src/operations/auditor/anchors.js';
-import type { ProofSource } from '../../../src/operations/auditor/evidence/leaf-proof.js';
-import { anchorRequest } from '../../../src/state-machine/anchors.js';
-import { bytesOf, concat } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { DAY, MINUTE, NS_PER_S } from '../../../src/base/time/types.js';
-import { recordOf } from '../../../src/evidence/log/audit-records.js';
-import { leafHash } from '../../../src/evidence/log/merkle.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { readAnchorRecord, surveyAnchors } from '#operations/auditor/anchors.js';
+import type { ProofSource } from '#operations/auditor/evidence/leaf-proof.js';
+import { anchorRequest } from '#state-machine/anchors.js';
+import { bytesOf, concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { DAY, MINUTE, NS_PER_S } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { leafHash } from '#evidence/log/merkle.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { keyedCluster } from '../../support/state-machine/keyed-cluster.js';
 import { TokenAuditedDevice } from '../../support/state-machine/token-device.js';
 import { Story } from '../../support/reporting/compliance/story.js';

@@ -1,16 +1,12 @@
 /** What a bug in apply tells the operator. */
 
 import test, { type ExecutionContext } from 'ava';
-import { operatorMessage, stackOf } from '../../../src/platform/program/failure.js';
-import { ApplyContext } from '../../../src/state-machine/apply-context.js';
-import { encodeCommand } from '../../../src/state-machine/commands/commands.js';
-import {
-  batchToBeSigned,
-  encodeSignedBatch,
-  joinPayloads,
-} from '../../../src/state-machine/commands/node-signature.js';
-import type { RecordType } from '../../../src/state-machine/records.js';
-import { ed25519Spki } from '../../../src/evidence/log/checkpoint-policy.js';
+import { operatorMessage, stackOf } from '#platform/program/failure.js';
+import { ApplyContext } from '#state-machine/apply-context.js';
+import { encodeCommand } from '#state-machine/commands/commands.js';
+import { batchToBeSigned, encodeSignedBatch, joinPayloads } from '#state-machine/commands/node-signature.js';
+import type { RecordType } from '#state-machine/records.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import { planted } from '../../support/node/core/contained-faults.js';
 import { Cluster, factsOf, keysOf, S, signLine } from '../../support/state-machine/cluster.js';
 import { appoint, personKey } from '../../support/state-machine/people-story.js';

@@ -1,7 +1,7 @@
 /** Several testimonies of a node in one entry, under one seal: from state machine version 6 on. */
 
 import test from 'ava';
-import { encodeCommand, type Command } from '../../../src/state-machine/commands/commands.js';
+import { encodeCommand, type Command } from '#state-machine/commands/commands.js';
 import {
   joinPayloads,
   MAX_BATCH_COMMANDS,
@@ -11,9 +11,9 @@ import {
   commandToBeSigned,
   batchToBeSigned,
   logKeyInput,
-} from '../../../src/state-machine/commands/node-signature.js';
-import { hexOf } from '../../../src/base/bytes.js';
-import { ed25519Spki } from '../../../src/evidence/log/checkpoint-policy.js';
+} from '#state-machine/commands/node-signature.js';
+import { hexOf } from '#base/bytes.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import {
   Cluster,
   bornAt,

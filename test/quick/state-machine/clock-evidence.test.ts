@@ -1,10 +1,10 @@
 /** Leap seconds as replicated state, and corrections that become known after the fact. */
 
 import test from 'ava';
-import { CommonViewFiles } from '../../../src/state-machine/common-view-files.js';
-import { restoreStateMachine } from '../../../src/state-machine/state-machine.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
-import { sha256 } from '../../../src/base/crypto.js';
+import { CommonViewFiles } from '#state-machine/common-view-files.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { sha256 } from '#base/crypto.js';
 import {
   circularT,
   circularTRows,

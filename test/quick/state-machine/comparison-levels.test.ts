@@ -1,6 +1,6 @@
 import test from 'ava';
-import { durNs, NS_PER_MS } from '../../../src/base/time/types.js';
-import { firstVersionWith } from '../../../src/evidence/features.js';
+import { durNs, NS_PER_MS } from '#base/time/types.js';
+import { firstVersionWith } from '#evidence/features.js';
 import { Cluster, genesisOf } from '../../support/state-machine/cluster.js';
 
 /** The levels of comparisons, each given as offset and uncertainty in ms, under the default limits of 10 ms and 50 ms. */

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { recordTypes } from '../../../src/state-machine/records.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { recordTypes } from '#state-machine/records.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 
 test('the guides for auditors name the records that may go before ten years', (t) => {
   const sooner = Object.entries(recordTypes)

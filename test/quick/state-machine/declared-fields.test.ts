@@ -5,26 +5,26 @@ import { join } from 'node:path';
 import test from 'ava';
 import { stringify } from 'yaml';
 import { readPolicyChange } from '../../../cmd/taactl/commands/policy/file.js';
-import { decode, encode, type CborInput, type CborMap } from '../../../src/base/cbor.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { auditTermFields, factIn } from '../../../src/reporting/history/audit-row.js';
-import { SegmentBuilder } from '../../../src/reporting/history/segment.js';
-import { readSegmentOutline, StoredSegment } from '../../../src/reporting/history/stored-segment.js';
-import { policyChanges, policyRows } from '../../../src/operations/operator/orders/policy-text.js';
-import { policyToProto } from '../../../src/rpc/services/policy-mapping.js';
+import { decode, encode, type CborInput, type CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { auditTermFields, factIn } from '#reporting/history/audit-row.js';
+import { SegmentBuilder } from '#reporting/history/segment.js';
+import { readSegmentOutline, StoredSegment } from '#reporting/history/stored-segment.js';
+import { policyChanges, policyRows } from '#operations/operator/orders/policy-text.js';
+import { policyToProto } from '#rpc/services/policy-mapping.js';
 import {
   nodeCommands,
   type NodeCommand,
   type NodeCommandKind,
-} from '../../../src/state-machine/commands/node-commands.js';
-import type { Audit, MeasurementFacts } from '../../../src/state-machine/model.js';
-import { policyKeys } from '../../../src/state-machine/policy-keys.js';
-import { policyField, type ClusterPolicy, type PolicyChange } from '../../../src/state-machine/policy.js';
-import { factFields } from '../../../src/state-machine/records/audits.js';
-import { recordTypes } from '../../../src/state-machine/records/index.js';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { stopStatement } from '../../../src/sdk/core/statements.js';
-import { serviceDefinition } from '../../../src/platform/wire/descriptor.js';
+} from '#state-machine/commands/node-commands.js';
+import type { Audit, MeasurementFacts } from '#state-machine/model.js';
+import { policyKeys } from '#state-machine/policy-keys.js';
+import { policyField, type ClusterPolicy, type PolicyChange } from '#state-machine/policy.js';
+import { factFields } from '#state-machine/records/audits.js';
+import { recordTypes } from '#state-machine/records/index.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { stopStatement } from '#sdk/core/statements.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
 import { directoryFor } from '../../support/directory-for.js';
 import {
   bornAt,
@@ -37,7 +37,7 @@ import {
   sign,
 } from '../../support/state-machine/cluster.js';
 import { filled } from '../../support/state-machine/filled-fields.js';
-import { DAY } from '../../../src/base/time/types.js';
+import { DAY } from '#base/time/types.js';
 
 const asStored = (value: unknown) => decode(encode(value as CborInput)) as CborMap;
 const only = (map: CborMap | undefined, like: CborMap) =>

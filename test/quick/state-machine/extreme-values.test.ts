@@ -1,6 +1,6 @@
 import test from 'ava';
-import { readMap } from '../../../src/base/cbor-reader.js';
-import type { CborMap, CborValue } from '../../../src/base/cbor.js';
+import { readMap } from '#base/cbor-reader.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
 import { extremeEdits } from '../../support/state-machine/extremes/field-values.js';
 
 test('the generator of commands finds the limits, the choices and the absent fields of a declaration', (t) => {

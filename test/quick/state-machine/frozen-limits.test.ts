@@ -4,7 +4,7 @@
  */
 
 import test from 'ava';
-import { CommonViewFiles } from '../../../src/state-machine/common-view-files.js';
+import { CommonViewFiles } from '#state-machine/common-view-files.js';
 import { releasedVersions } from '../../support/cluster/released-program.js';
 import { orderWith } from '../../support/state-machine/clock-evidence-story.js';
 import { bornAt, detailOf, type Step } from '../../support/state-machine/cluster.js';

@@ -4,20 +4,16 @@
  * Unless a history states its first version, that is 5 if its name ends in `.raised`, and otherwise the version of its folder.
  */
 
-import { orderNames } from '../../../src/state-machine/orders/index.js';
+import { orderNames } from '#state-machine/orders/index.js';
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { decodeCommand, encodeCommand } from '../../../src/state-machine/commands/commands.js';
-import { recordCatalogue } from '../../../src/state-machine/records.js';
-import { decodeSignedCommand } from '../../../src/state-machine/commands/node-signature.js';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { nodeCommandKinds, nodeCommands } from '../../../src/state-machine/commands/node-commands.js';
-import { decode, type CborMap } from '../../../src/base/cbor.js';
-import {
-  decodeRecovery,
-  decodeRecoveryOrder,
-  encodeRecovery,
-} from '../../../src/evidence/members/recovery.js';
+import { decodeCommand, encodeCommand } from '#state-machine/commands/commands.js';
+import { recordCatalogue } from '#state-machine/records.js';
+import { decodeSignedCommand } from '#state-machine/commands/node-signature.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { nodeCommandKinds, nodeCommands } from '#state-machine/commands/node-commands.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '#evidence/members/recovery.js';
 import { fixture } from '../../support/evidence/fixtures.js';
 import { hex } from '../../support/evidence/random.js';
 import { directoryOf } from '../../support/state-machine/cluster.js';

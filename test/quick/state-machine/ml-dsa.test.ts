@@ -1,11 +1,11 @@
 /** Version 11 accepts ML-DSA, and version 10 records what programs without ML-DSA record. */
 
 import test from 'ava';
-import { spkiOf } from '../../../src/platform/pki/signer.js';
-import { anchorRequest } from '../../../src/state-machine/anchors.js';
-import { versionFor } from '../../../src/state-machine/orders/index.js';
-import { recordOf } from '../../../src/evidence/log/audit-records.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { spkiOf } from '#platform/pki/signer.js';
+import { anchorRequest } from '#state-machine/anchors.js';
+import { versionFor } from '#state-machine/orders/index.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { S, type Step } from '../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../support/state-machine/keyed-cluster.js';
 import { TokenAuditedDevice } from '../../support/state-machine/token-device.js';

@@ -1,18 +1,13 @@
 /** Records: what every leaf says, what is recorded at all and for how long, and bulk appends in the laboratory. */
 
 import test from 'ava';
-import {
-  encodeLabItems,
-  encodeRecord,
-  leafRandom,
-  recordCatalogue,
-} from '../../../src/state-machine/records.js';
-import { taiNs } from '../../../src/base/time/types.js';
+import { encodeLabItems, encodeRecord, leafRandom, recordCatalogue } from '#state-machine/records.js';
+import { taiNs } from '#base/time/types.js';
 import { hex, Random, text } from '../../support/evidence/random.js';
-import { decode, type CborMap } from '../../../src/base/cbor.js';
-import { genesisDocument, genesisHash } from '../../../src/evidence/genesis.js';
-import { concat } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import { genesisDocument, genesisHash } from '#evidence/genesis.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { circularT, circularTRows } from '../../support/base/time/transfer-files.js';
 import { bornAt, Cluster, START, detailOf, genesisOf, typesOf } from '../../support/state-machine/cluster.js';
 import { RandomCommands } from '../../support/state-machine/random-commands.js';

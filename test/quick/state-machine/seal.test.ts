@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { LAST_RELEASED_VERSION, releasedVersions } from '../../support/cluster/released-program.js';
 import {
   adviceOn,

@@ -1,8 +1,8 @@
 /** The record that proves a snapshot: the digest of the state before the entry that makes it, the same on every node. */
 import test from 'ava';
-import { readStateDigestRecord } from '../../../src/evidence/log/audit-records.js';
-import { encode } from '../../../src/base/cbor.js';
-import { sha256 } from '../../../src/base/crypto.js';
+import { readStateDigestRecord } from '#evidence/log/audit-records.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
 import { bornAt, Cluster, TERM } from '../../support/state-machine/cluster.js';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

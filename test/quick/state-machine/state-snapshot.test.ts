@@ -1,7 +1,7 @@
 /** The image of the state: what it costs when most of the state is as it was. */
 import test from 'ava';
-import type { AuditSummary } from '../../../src/state-machine/audits/summary.js';
-import { decodeState, encodeState } from '../../../src/state-machine/snapshot.js';
+import type { AuditSummary } from '#state-machine/audits/summary.js';
+import { decodeState, encodeState } from '#state-machine/snapshot.js';
 import { bornAt, Cluster, clusterId, factsOf, genesisOf } from '../../support/state-machine/cluster.js';
 
 test('the image of the state stays small however many audits a device has had', (t) => {

@@ -1,7 +1,7 @@
 /** How people name a device on the command line. */
 
 import test from 'ava';
-import { matchDevices, selectDevice } from '../../../src/operations/cluster-client/device-lookup.js';
+import { matchDevices, selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { isOneSentence } from '../../support/taactl/run.js';
 import { twoNodes } from '../../support/taactl/two-nodes.js';
 

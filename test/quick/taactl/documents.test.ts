@@ -3,8 +3,8 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import test from 'ava';
-import { encodePem } from '../../../src/platform/pki/pem.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { needs } from '../../support/needs.js';
 import { commandsIn, refusalOf } from '../../support/taactl/documented-commands.js';
 import { runInShell, runnableBlocks } from '../../support/taactl/documents.js';

@@ -6,7 +6,7 @@ import { watchable } from '../../../cmd/taactl/cli/modes.js';
 import type { ProcessContext } from '../../../cmd/taactl/cli/settings.js';
 import { watch } from '../../../cmd/taactl/cli/watch.js';
 import { normaliseCommandLine } from '../../../cmd/taactl/aliases.js';
-import { Connection } from '../../../src/operations/cluster-client/connection.js';
+import { Connection } from '#operations/cluster-client/connection.js';
 import { cluster, clusterId } from '../../support/rpc/fake-node.js';
 import { isOneSentence, taactl } from '../../support/taactl/run.js';
 import { twoNodes } from '../../support/taactl/two-nodes.js';

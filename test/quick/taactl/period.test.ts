@@ -1,11 +1,11 @@
 import test from 'ava';
 import { periodOf, type PeriodFlags } from '../../../cmd/taactl/cli/period.js';
-import { encode } from '../../../src/base/cbor.js';
-import { csvOf } from '../../../src/base/csv.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
-import { parseUtc } from '../../../src/base/time/utc-label.js';
-import { utc } from '../../../src/operations/operator/time-text.js';
-import { taiNs } from '../../../src/base/time/types.js';
+import { encode } from '#base/cbor.js';
+import { csvOf } from '#base/csv.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { parseUtc } from '#base/time/utc-label.js';
+import { utc } from '#operations/operator/time-text.js';
+import { taiNs } from '#base/time/types.js';
 import { twoNodes } from '../../support/taactl/two-nodes.js';
 
 const now = parseUtc('2026-12-22T16:30:00Z', builtinLeapTable) ?? undefined;

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { presentEndpoints } from '../../../cmd/taactl/cli/endpoints.js';
-import type { Connection } from '../../../src/operations/cluster-client/connection.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
 
 /** A node's answer, in which every member announces the port 2. */
 const view = (node: string, logSize: number, leader: string, members: string) => ({

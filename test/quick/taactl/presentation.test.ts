@@ -12,12 +12,12 @@ import { exitCodeOf, messageOf } from '../../../cmd/shared/outcome.js';
 import { printDocument, printStreamed, replaceFile } from '../../../cmd/shared/output/output.js';
 import { parseEndpoints, resolveFlags, type ProcessContext } from '../../../cmd/taactl/cli/settings.js';
 import { renderFields, renderTable, widthOf } from '../../../cmd/shared/output/table.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { taactl } from '../../support/taactl/run.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { CliError } from '../../../src/operations/cluster-client/errors.js';
-import { formatNs, formatDurationsInText } from '../../../src/base/time/duration-text.js';
-import { formatSpan } from '../../../src/operations/operator/time-text.js';
+import { CliError } from '#operations/cluster-client/errors.js';
+import { formatNs, formatDurationsInText } from '#base/time/duration-text.js';
+import { formatSpan } from '#operations/operator/time-text.js';
 
 test('columns stay straight with wide characters, and a server cannot steer the terminal', (t) => {
   const table = renderTable(

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import yargs from 'yargs';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 
 test('yargs lays out its help only through the two methods that taactl replaces', async (t) => {
   const cli = yargs(['run']).exitProcess(false).command('run', 'a command');

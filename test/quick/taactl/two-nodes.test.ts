@@ -1,7 +1,7 @@
 /** What `taactl` says when its first endpoint is not the node that knows. */
 
 import test from 'ava';
-import { encode } from '../../../src/base/cbor.js';
+import { encode } from '#base/cbor.js';
 import { genesisFixture, signGenesis } from '../../support/evidence/genesis-fixture.js';
 import { twoNodes } from '../../support/taactl/two-nodes.js';
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 
 export const guideText = (guide: string): string =>
   readFileSync(join(findPackageRoot(), 'docs/guides', guide), 'utf8');

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { until } from '../../support/cluster/until.js';
 import { CACHE } from './artifacts.js';
 import { type Result, attempt, bash, run } from './shell.js';

@@ -5,9 +5,9 @@
 
 import { createSocket } from 'node:dgram';
 import { appendFileSync } from 'node:fs';
-import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
-import { measureWallOffset, readMono } from '../../../src/clock/monotonic.js';
-import { answerNtp, startNtpServer, type NtpResponder } from '../../../src/clock/ntp-server/server.js';
+import { refidFromText } from '#clock/core/packets/ntp-packet.js';
+import { measureWallOffset, readMono } from '#clock/monotonic.js';
+import { answerNtp, startNtpServer, type NtpResponder } from '#clock/ntp-server/server.js';
 import { NICT_ADDRESSES, judgeRequest, type JudgedRequest } from './nict.js';
 import { REFERENCE_KEY } from './reference-key.js';
 

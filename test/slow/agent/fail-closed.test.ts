@@ -13,10 +13,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
-import { readResponse } from '../../../src/agent/core/tokens.js';
-import { freePorts } from '../../../src/lab/ports.js';
-import type { SessionHost } from '../../../src/rpc/backend.js';
-import type { LeapState } from '../../../src/base/time/types.js';
+import { readResponse } from '#agent/core/tokens.js';
+import { freePorts } from '#lab/ports.js';
+import type { SessionHost } from '#rpc/backend.js';
+import type { LeapState } from '#base/time/types.js';
 import {
   AgentProcess,
   agentEnvironment,

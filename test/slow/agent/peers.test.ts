@@ -10,14 +10,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
-import { queryChronyd } from '../../../src/clock/chronyd/query.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
-import { LabCluster, type RegisteredClient } from '../../../src/lab/lab-cluster.js';
-import { freePorts } from '../../../src/lab/ports.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { timeStampListener } from '../../../src/lab/rfc3161/server.js';
-import { signAndSubmit } from '../../../src/operations/operator/submit-order.js';
-import { NS_PER_MS, NS_PER_S, durNs } from '../../../src/base/time/types.js';
+import { queryChronyd } from '#clock/chronyd/query.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { LabCluster, type RegisteredClient } from '#lab/lab-cluster.js';
+import { freePorts } from '#lab/ports.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { timeStampListener } from '#lab/rfc3161/server.js';
+import { signAndSubmit } from '#operations/operator/submit-order.js';
+import { NS_PER_MS, NS_PER_S, durNs } from '#base/time/types.js';
 import { nginxPath, startNginx } from '../../support/agent/nginx.js';
 import {
   AgentProcess,

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import test from 'ava';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
+import { LabCluster } from '#lab/lab-cluster.js';
 import { AgentProcess, writeAgentFiles } from '../../support/agent/setup.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { directoryFor } from '../../support/directory-for.js';

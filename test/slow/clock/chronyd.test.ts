@@ -4,16 +4,16 @@
  */
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { startClock, measureWallOffsetRange } from '../../../src/clock/index.js';
-import type { ClockEvent, ClockOptions, ClockService } from '../../../src/clock/index.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { halfWidthOf } from '../../../src/clock/core/reading.js';
-import { makeSample } from '../../../src/clock/core/sample.js';
-import type { Sample } from '../../../src/clock/core/sample.js';
-import { validateResponse } from '../../../src/clock/core/packet-tests.js';
-import { sendNtpRequest } from '../../../src/clock/exchange.js';
-import { unprotected } from '../../../src/clock/protection.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
+import { startClock, measureWallOffsetRange } from '#clock/index.js';
+import type { ClockEvent, ClockOptions, ClockService } from '#clock/index.js';
+import { profiles } from '#clock/core/profile.js';
+import { halfWidthOf } from '#clock/core/reading.js';
+import { makeSample } from '#clock/core/sample.js';
+import type { Sample } from '#clock/core/sample.js';
+import { validateResponse } from '#clock/core/packet-tests.js';
+import { sendNtpRequest } from '#clock/exchange.js';
+import { unprotected } from '#clock/protection.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
 import {
   KEY,
   chronyTest,

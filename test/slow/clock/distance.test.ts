@@ -1,8 +1,8 @@
 /** The generated configuration is quiet anywhere in Japan. The limits and the alerts' delays are read from `deploy`. */
 
 import test from 'ava';
-import { budgetWarning } from '../../../src/node/runtime/timekeeping/warnings.js';
-import { DAY, HOUR, MINUTE, NS_PER_S, type ClockReading } from '../../../src/base/time/types.js';
+import { budgetWarning } from '#node/runtime/timekeeping/warnings.js';
+import { DAY, HOUR, MINUTE, NS_PER_S, type ClockReading } from '#base/time/types.js';
 import { alertDelay, distantSite } from '../../support/clock/distant-site.js';
 import type { SimulatedWorld } from '../../support/clock/simulated-world.js';
 import { runs } from '../../support/runs.js';

@@ -5,9 +5,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { parse } from 'yaml';
-import { queryChronyd } from '../../../src/clock/chronyd/query.js';
-import { refidLabel } from '../../../src/clock/core/packets/ntp-packet.js';
-import { startClock, type StandardStatus } from '../../../src/clock/index.js';
+import { queryChronyd } from '#clock/chronyd/query.js';
+import { refidLabel } from '#clock/core/packets/ntp-packet.js';
+import { startClock, type StandardStatus } from '#clock/index.js';
 import {
   KEY,
   chronyTest,

@@ -15,10 +15,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createSocket } from 'node:dgram';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { ClockError, startClock } from '../../../src/clock/index.js';
-import type { ClockEvent, ClockOptions, ClockService } from '../../../src/clock/index.js';
-import { builtinLeapTable } from '../../../src/base/time/leap-table.js';
-import { startReferenceServer, type ReferenceServer } from '../../../src/lab/reference-server.js';
+import { ClockError, startClock } from '#clock/index.js';
+import type { ClockEvent, ClockOptions, ClockService } from '#clock/index.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { startReferenceServer, type ReferenceServer } from '#lab/reference-server.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { inState, until } from '../../support/clock/waiting.js';
 

@@ -4,8 +4,8 @@
  * bound nothing must happen at all.
  */
 import test from 'ava';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { NS_PER_S } from '../../../src/base/time/types.js';
+import { profiles } from '#clock/core/profile.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { SimulatedWorld, symmetricPath } from '../../support/clock/simulated-world.js';
 
 const PPM = 1_000n;

@@ -1,7 +1,7 @@
 /** When a node and its frequency standard disagree, the other voters tell which of the two has jumped. */
 
 import test from 'ava';
-import { HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import { HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { SitesWithStandards, type Site } from '../../support/clock/sites-with-standards.js';
 import { SITES } from '../../support/clock/three-sites.js';
 import { runs } from '../../support/runs.js';

@@ -4,8 +4,8 @@
  */
 
 import test, { type ExecutionContext } from 'ava';
-import { builtinLeapTable, withLeap } from '../../../src/base/time/leap-table.js';
-import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '../../../src/base/time/types.js';
+import { builtinLeapTable, withLeap } from '#base/time/leap-table.js';
+import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
 import type { WorldOptions } from '../../support/clock/simulated-world.js';
 import { SitesWithStandards, type Site } from '../../support/clock/sites-with-standards.js';
 import { runs } from '../../support/runs.js';

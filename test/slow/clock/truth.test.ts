@@ -1,8 +1,8 @@
 /** The promise: whatever the path and the oscillator do within the assumptions, the truth lies in [earliest, latest]. */
 import test from 'ava';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { halfWidthOf } from '../../../src/clock/core/reading.js';
-import { NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import { profiles } from '#clock/core/profile.js';
+import { halfWidthOf } from '#clock/core/reading.js';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { edgeWorld, nothingYet, percentileOf } from '../../support/clock/edge-worlds.js';
 import { SimulatedWorld } from '../../support/clock/simulated-world.js';
 

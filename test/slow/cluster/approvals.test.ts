@@ -14,15 +14,15 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { readCertificateFile } from '../../../src/operations/cluster-client/credentials.js';
+import type { CertificateHolder } from '#lab/cluster-files.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { readCertificateFile } from '#operations/cluster-client/credentials.js';
 import { taactl } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { statusOf } from '../../support/cluster/one-node.js';
 import { until } from '../../support/cluster/until.js';
-import { fingerprintOf } from '../../../src/operations/cluster-client/answers.js';
+import { fingerprintOf } from '#operations/cluster-client/answers.js';
 import { withShortTimers } from '../../support/cluster/short-timers.js';
 
 let directory: string;

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
+import { LabCluster } from '#lab/lab-cluster.js';
 import { isPausedDuring } from '../../support/cluster/machine-pauses.js';
 import { until } from '../../support/cluster/until.js';
 import { Crowd, registerMany } from '../../support/crowd/crowd.js';

@@ -3,8 +3,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { httpServer, proxyServer } from '../../support/node/runtime/delivery/http-servers.js';
 import { privateCa } from '../../support/node/runtime/delivery/private-ca.js';

@@ -3,16 +3,16 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { generateKey } from '../../../src/platform/pki/signer.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { generateKey } from '#platform/pki/signer.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { makeToken, unitCertificate } from '../../support/evidence/token-maker.js';
-import { durNs, MINUTE } from '../../../src/base/time/types.js';
-import { hexOf } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
+import { durNs, MINUTE } from '#base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 
 test('a new key becomes a recording unit with a warning, and its TSA issues only while it records', async (t) => {
   t.timeout(600_000);

@@ -5,9 +5,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { fetchSalted, sendDocument } from '../../../src/operations/cluster-client/documents.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { fetchSalted, sendDocument } from '#operations/cluster-client/documents.js';
 import { filledIn } from '../../support/reporting/practice/samples.js';
 import { unhex } from '../../support/evidence/random.js';
 import { commandLine } from '../../support/cluster/command-line.js';

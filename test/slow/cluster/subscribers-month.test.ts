@@ -7,12 +7,12 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { freePorts } from '../../../src/lab/ports.js';
-import type { Notice, TsaClient } from '../../../src/sdk/index.js';
-import { taiNs } from '../../../src/base/time/types.js';
+import type { CertificateHolder } from '#lab/cluster-files.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { freePorts } from '#lab/ports.js';
+import type { Notice, TsaClient } from '#sdk/index.js';
+import { taiNs } from '#base/time/types.js';
 import { MailServer, eximPath } from '../../support/node/runtime/mail-server.js';
 import { readMail, type Mail } from '../../support/node/runtime/read-mail.js';
 import { taactl, type Ran } from '../../support/taactl/run.js';

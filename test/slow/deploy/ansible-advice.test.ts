@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { attempt } from '../../sites/support/shell.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { needs } from '../../support/needs.js';

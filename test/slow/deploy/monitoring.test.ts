@@ -5,9 +5,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { parse } from 'yaml';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
-import { Metrics } from '../../../src/node/runtime/metrics/index.js';
-import { publicationMetrics } from '../../../src/operations/procedures/coverage-publication.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { Metrics } from '#node/runtime/metrics/index.js';
+import { publicationMetrics } from '#operations/procedures/coverage-publication.js';
 import { snapshot } from '../../support/rpc/metrics-snapshot.js';
 
 const root = findPackageRoot();

@@ -11,7 +11,7 @@ import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { npmEnvironment } from '../../support/cluster/npm-environment.js';
 
 const root = findPackageRoot();

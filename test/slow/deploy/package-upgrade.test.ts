@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { folderOfNode } from '../../support/cluster/node-binary.js';
 import { OwnRoot } from '../../support/cluster/own-root.js';
 import { RELEASES, type Release } from '../../support/cluster/released-program.js';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { block, inlineCommand } from '../../sites/support/guides.js';
 import { npmEnvironment } from '../../support/cluster/npm-environment.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';

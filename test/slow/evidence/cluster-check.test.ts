@@ -3,8 +3,8 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { DAY, HOUR, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { DAY, HOUR, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { taactl } from '../../support/taactl/run.js';

@@ -3,9 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { posixLabel } from '../../../src/base/calendar.js';
-import { HOUR, NS_PER_S, taiNs } from '../../../src/base/time/types.js';
-import { encodeProofFile } from '../../../src/evidence/proof/file.js';
+import { posixLabel } from '#base/calendar.js';
+import { HOUR, NS_PER_S, taiNs } from '#base/time/types.js';
+import { encodeProofFile } from '#evidence/proof/file.js';
 import { KeptEvidenceCheck } from '../../support/answers/kept-evidence/check.js';
 import { releasedProgram, RELEASES } from '../../support/cluster/released-program.js';
 import { directoryFor } from '../../support/directory-for.js';

@@ -1,8 +1,8 @@
 /** The second verifier, which has its own ML-DSA, judges such tokens as this one does. */
 
 import test from 'ava';
-import { hexOf } from '../../../src/base/bytes.js';
-import { oid, sequence } from '../../../src/base/der.js';
+import { hexOf } from '#base/bytes.js';
+import { oid, sequence } from '#base/der.js';
 import { needs } from '../../support/needs.js';
 import { mlDsaOid, mlDsaSample, mlDsaUnit, resigned } from '../../support/evidence/ml-dsa.js';
 import { hasPython, SecondVerifier, withoutPython } from '../../support/evidence/second-verifier.js';

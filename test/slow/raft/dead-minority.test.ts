@@ -4,9 +4,9 @@
  */
 
 import test from 'ava';
-import type { CoreState } from '../../../src/raft/core/state.js';
-import type { Learner, Voter } from '../../../src/raft/membership.js';
-import { Prng } from '../../../src/raft/core/prng.js';
+import type { CoreState } from '#raft/core/state.js';
+import type { Learner, Voter } from '#raft/membership.js';
+import { Prng } from '#raft/core/prng.js';
 import { ScriptWorld } from '../../support/raft/script.js';
 import { runs } from '../../support/runs.js';
 

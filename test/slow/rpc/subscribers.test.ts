@@ -2,17 +2,17 @@
 
 import type { MethodDefinition } from '@grpc/proto-loader';
 import test from 'ava';
-import { bracketFromLog } from '../../../src/operations/auditor/evidence/bracket.js';
-import { receiptFromLog } from '../../../src/operations/auditor/evidence/receipt.js';
-import { bytesOf, hexOf } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { SubscriberLogReader } from '../../../src/operations/cluster-client/subscriber-log-reader.js';
-import type { TlsMaterial } from '../../../src/platform/pki/tls.js';
-import { listenerNames, type ListenerName } from '../../../src/rpc/access.js';
-import { MAX_SEARCH_LEAVES } from '../../../src/rpc/services/own-evidence.js';
-import { recordOf } from '../../../src/evidence/log/audit-records.js';
-import { packageDefinition } from '../../../src/platform/wire/descriptor.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { SubscriberLogReader } from '#operations/cluster-client/subscriber-log-reader.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import { listenerNames, type ListenerName } from '#rpc/access.js';
+import { MAX_SEARCH_LEAVES } from '#rpc/services/own-evidence.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { packageDefinition } from '#platform/wire/descriptor.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { MS, S, START } from '../../support/state-machine/cluster.js';
 import { DAY, instant } from '../../support/evidence/audited-device.js';
 import { answerOf, cluster as pki, type TestServers } from '../../support/rpc/fake-node.js';

@@ -1,8 +1,8 @@
 /** The ordinary ways in which a cluster stops getting anchors, while its audits go on. */
 
 import test from 'ava';
-import { HOUR, NS_PER_S } from '../../../src/base/time/types.js';
-import { ANCHOR_LATE_AFTER_S } from '../../../src/evidence/moment/anchors.js';
+import { HOUR, NS_PER_S } from '#base/time/types.js';
+import { ANCHOR_LATE_AFTER_S } from '#evidence/moment/anchors.js';
 import { AnchoredCluster, OTHER } from '../../support/node/core/anchored-cluster.js';
 import { checkSafeguard } from '../../support/safeguards.js';
 

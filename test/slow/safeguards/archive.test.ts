@@ -4,9 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
-import { ArchiveMonitor } from '../../../src/node/runtime/backup/archive-monitor.js';
-import { DAY_MS } from '../../../src/base/time/types.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { ArchiveMonitor } from '#node/runtime/backup/archive-monitor.js';
+import { DAY_MS } from '#base/time/types.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { checkSafeguard } from '../../support/safeguards.js';
 

@@ -1,9 +1,9 @@
 /** The ordinary ways in which the monitors and the frequency standard stop guarding a clock that goes on serving. */
 
 import test from 'ava';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { ClockAlarms } from '../../../src/node/runtime/timekeeping/alarms.js';
-import { MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import { profiles } from '#clock/core/profile.js';
+import { ClockAlarms } from '#node/runtime/timekeeping/alarms.js';
+import { MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { SimulatedWorld, type SimulatedServer } from '../../support/clock/simulated-world.js';
 import { checkSafeguard } from '../../support/safeguards.js';
 

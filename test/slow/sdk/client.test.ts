@@ -11,7 +11,7 @@ import { Server } from '@grpc/grpc-js';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { Tls13ServerCredentials } from '../../../src/platform/pki/tls.js';
+import { Tls13ServerCredentials } from '#platform/pki/tls.js';
 import {
   CertificateStore,
   InterlockClosedError,
@@ -20,14 +20,14 @@ import {
   connect,
   taiFromPosixNs,
   taiNs,
-} from '../../../src/sdk/index.js';
-import type { ConnectOptions, TaiNs, TsaClient, VerifiedCertificate } from '../../../src/sdk/index.js';
-import { readReceipt, verifyClaim } from '../../../src/sdk/core/receipts.js';
-import { NS_PER_MS } from '../../../src/base/time/types.js';
-import { trustOfGenesis } from '../../../src/evidence/certificate/bundle.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { serviceDefinition } from '../../../src/platform/wire/descriptor.js';
-import type { SessionResponse } from '../../../src/platform/wire/gen/taa/v1/SessionResponse.js';
+} from '#sdk/index.js';
+import type { ConnectOptions, TaiNs, TsaClient, VerifiedCertificate } from '#sdk/index.js';
+import { readReceipt, verifyClaim } from '#sdk/core/receipts.js';
+import { NS_PER_MS } from '#base/time/types.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
+import type { SessionResponse } from '#platform/wire/gen/taa/v1/SessionResponse.js';
 import { until } from '../../support/rpc/fake-node.js';
 import { genesisFixture, signGenesis } from '../../support/evidence/genesis-fixture.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';

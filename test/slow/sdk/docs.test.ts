@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import ts from 'typescript';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
-import { CertificateStore, HostClock, connect } from '../../../src/sdk/index.js';
-import type { ClosedCode, SdkErrorCode, ServedTime, TsaClock } from '../../../src/sdk/index.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { CertificateStore, HostClock, connect } from '#sdk/index.js';
+import type { ClosedCode, SdkErrorCode, ServedTime, TsaClock } from '#sdk/index.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
 
 const root = findPackageRoot();

@@ -1,14 +1,9 @@
 import { appendFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import {
-  FailureStore,
-  failureOf,
-  MAX_DAY_BYTES,
-  type StoredFailure,
-} from '../../../src/sdk/store/failure-store.js';
-import { durNs } from '../../../src/base/time/types.js';
-import type { OutcomeMessage } from '../../../src/platform/wire/messages.js';
+import { FailureStore, failureOf, MAX_DAY_BYTES, type StoredFailure } from '#sdk/store/failure-store.js';
+import { durNs } from '#base/time/types.js';
+import type { OutcomeMessage } from '#platform/wire/messages.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const told = (change: Partial<OutcomeMessage>, utc = '2026-12-31T23:59:60.000Z'): StoredFailure | null => {

@@ -2,9 +2,9 @@
 
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
-import { FindingBoard } from '../../../src/node/runtime/findings/board.js';
-import { ServiceMonitor } from '../../../src/node/runtime/monitors/service.js';
-import { Sessions } from '../../../src/node/core/sessions/sessions.js';
+import { FindingBoard } from '#node/runtime/findings/board.js';
+import { ServiceMonitor } from '#node/runtime/monitors/service.js';
+import { Sessions } from '#node/core/sessions/sessions.js';
 import { runs } from '../../support/runs.js';
 import { runChurnWorld, runHealthWorld } from '../../support/simulation/health/world.js';
 

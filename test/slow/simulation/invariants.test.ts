@@ -1,11 +1,11 @@
 /** An invariant that cannot fire proves nothing: each is shown a contradiction made by hand. */
 import test from 'ava';
-import type { LedgerOrigin } from '../../../src/audit/storage.js';
-import type { StateMachineEvent } from '../../../src/state-machine/api.js';
-import type { Entry, HardState } from '../../../src/raft/types.js';
-import { logIndex, nodeId, term } from '../../../src/raft/types.js';
-import { durNs } from '../../../src/base/time/types.js';
-import type { OutcomeMessage } from '../../../src/platform/wire/messages.js';
+import type { LedgerOrigin } from '#audit/storage.js';
+import type { StateMachineEvent } from '#state-machine/api.js';
+import type { Entry, HardState } from '#raft/types.js';
+import { logIndex, nodeId, term } from '#raft/types.js';
+import { durNs } from '#base/time/types.js';
+import type { OutcomeMessage } from '#platform/wire/messages.js';
 import { Invariants } from '../../support/simulation/checks/invariants.js';
 import { Violation } from '../../support/simulation/violation.js';
 

@@ -1,6 +1,6 @@
 /** Worlds in which something was found once. They must stay without a violation. */
 import test from 'ava';
-import { OLDEST_VERSION } from '../../../src/state-machine/state.js';
+import { OLDEST_VERSION } from '#state-machine/state.js';
 import type { WorldDescription } from '../../support/simulation/description.js';
 import {
   describe,

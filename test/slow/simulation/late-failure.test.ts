@@ -1,7 +1,7 @@
 /** Whole nodes hold a failed audit by token that has waited through an outage of all sites, until apply records it under its own date. */
 
 import test from 'ava';
-import { recordOf } from '../../../src/evidence/log/audit-records.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { describeSeed } from '../../support/answers/description.js';
 import { fetchFiles, judge } from '../../support/answers/evidence.js';
 import { PLAIN } from '../../support/answers/mutants.js';

@@ -1,6 +1,6 @@
 /** Whole clusters whose reference falls silent. A narrow `taaStop` makes the days of a real outage take a minute. */
 import test from 'ava';
-import type { CborMap } from '../../../src/base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
 import { runs } from '../../support/runs.js';
 import { OutageCluster, secondOf, type Certified } from '../../support/simulation/outage-cluster.js';
 

@@ -1,19 +1,19 @@
 /** Whole nodes with a small HSM each, and TSAs with the SDK's own state machine, in virtual time. */
 
 import test from 'ava';
-import type { CborValue } from '../../../src/base/cbor.js';
-import { DisciplinedClock } from '../../../src/sdk/core/disciplined-clock.js';
-import type { ClientEffect, ClientEvent, ClientPorts } from '../../../src/sdk/core/events.js';
-import { ClientSession } from '../../../src/sdk/core/session.js';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { durNs, monoNs, taiNs } from '../../../src/base/time/types.js';
+import type { CborValue } from '#base/cbor.js';
+import { DisciplinedClock } from '#sdk/core/disciplined-clock.js';
+import type { ClientEffect, ClientEvent, ClientPorts } from '#sdk/core/events.js';
+import { ClientSession } from '#sdk/core/session.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { durNs, monoNs, taiNs } from '#base/time/types.js';
 import { MS, S, SmallCluster, type SmallNode } from '../../support/node/core/small-cluster.js';
 import { simulatedSign } from '../../support/simulation/environment/signatures.js';
 import { onHsm } from '../../support/simulation/environment/hsm.js';
 import { CLUSTER, clientKey, makeGenesis, registrationOf } from '../../support/simulation/genesis.js';
 import { Prng } from '../../support/simulation/prng.js';
 import { WORLD_START_TAI } from '../../support/simulation/units.js';
-import type { SessionPeer } from '../../../src/platform/wire/node-types.js';
+import type { SessionPeer } from '#platform/wire/node-types.js';
 
 const LEASE = 180n * S;
 const CADENCE = 100n * MS;

@@ -4,9 +4,9 @@
  */
 
 import test from 'ava';
-import { nodeCommandKinds } from '../../../src/state-machine/commands/node-commands.js';
-import { orderNames } from '../../../src/state-machine/orders/index.js';
-import { deviceReportKinds } from '../../../src/evidence/device-reports.js';
+import { nodeCommandKinds } from '#state-machine/commands/node-commands.js';
+import { orderNames } from '#state-machine/orders/index.js';
+import { deviceReportKinds } from '#evidence/device-reports.js';
 import { runs } from '../../support/runs.js';
 import { examples } from '../../support/state-machine/extremes/examples.js';
 import { followVariants, newTally } from '../../support/state-machine/extremes/follow.js';

@@ -6,13 +6,13 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
-import { isMap, parse, readMap } from '../../../src/base/cbor-reader.js';
-import { decode, encode, type CborMap, type CborValue } from '../../../src/base/cbor.js';
-import * as commands from '../../../src/state-machine/commands/commands.js';
-import { nodeCommands } from '../../../src/state-machine/commands/node-commands.js';
-import { decodeSignedCommand } from '../../../src/state-machine/commands/node-signature.js';
-import * as policy from '../../../src/state-machine/policy.js';
-import { factFields } from '../../../src/state-machine/records/audits.js';
+import { isMap, parse, readMap } from '#base/cbor-reader.js';
+import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
+import * as commands from '#state-machine/commands/commands.js';
+import { nodeCommands } from '#state-machine/commands/node-commands.js';
+import { decodeSignedCommand } from '#state-machine/commands/node-signature.js';
+import * as policy from '#state-machine/policy.js';
+import { factFields } from '#state-machine/records/audits.js';
 import {
   LAST_RELEASE,
   LAST_RELEASED_VERSION,

@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
-import { encode } from '../../../src/base/cbor.js';
-import { policyOfMembership } from '../../../src/evidence/members/membership.js';
+import { encode } from '#base/cbor.js';
+import { policyOfMembership } from '#evidence/members/membership.js';
 import { copiedDirectory } from '../../support/taactl/copied-directory.js';
 import { isOneSentence, taactl } from '../../support/taactl/run.js';
 

@@ -16,12 +16,12 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { checkConfiguration } from '../../../src/node/runtime/config/check.js';
-import { readCredentials } from '../../../src/operations/cluster-client/credentials.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
-import { verifyGenesis } from '../../../src/evidence/genesis.js';
-import { tokenKeyAt } from '../../../src/platform/pki/signers/index.js';
+import { checkConfiguration } from '#node/runtime/config/check.js';
+import { readCredentials } from '#operations/cluster-client/credentials.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { tokenKeyAt } from '#platform/pki/signers/index.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { hasSoftHsm, SoftHsm } from '../../support/hsm/softhsm.js';
 import { needs } from '../../support/needs.js';

@@ -1,7 +1,7 @@
 /** An open console, while scripted nodes replace each other. ../cluster/members/following.test.ts does the same with real nodes. */
 
 import test from 'ava';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { until } from '../../support/cluster/until.js';
 import { openConsole } from '../../support/console/process.js';
 import { twoNodes } from '../../support/taactl/two-nodes.js';

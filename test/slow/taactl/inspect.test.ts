@@ -3,9 +3,9 @@
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import test from 'ava';
-import { journalEngine } from '../../../src/node/store/journal/journal.js';
-import { openKeyValueStore } from '../../../src/node/store/engines/kv.js';
-import { blockKey } from '../../../src/node/store/raft-log/outline.js';
+import { journalEngine } from '#node/store/journal/journal.js';
+import { openKeyValueStore } from '#node/store/engines/kv.js';
+import { blockKey } from '#node/store/raft-log/outline.js';
 import {
   asked,
   diskEngines,
@@ -15,7 +15,7 @@ import {
   persist,
   temporaryDirectory,
 } from '../../support/node/store/harness.js';
-import { logIndex } from '../../../src/raft/types.js';
+import { logIndex } from '#raft/types.js';
 import { asOrdinary, giveAway, ordinaryTest } from '../../support/taactl/ordinary-account.js';
 import { taactl } from '../../support/taactl/run.js';
 

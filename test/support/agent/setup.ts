@@ -6,8 +6,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { stringify } from 'yaml';
-import type { AgentEvent } from '../../../src/agent/log.js';
-import type { ConnectOptions } from '../../../src/sdk/index.js';
+import type { AgentEvent } from '#agent/log.js';
+import type { ConnectOptions } from '#sdk/index.js';
 import { until } from '../cluster/until.js';
 
 export const agentProgram = join(import.meta.dirname, '..', '..', '..', 'cmd', 'taa-agent.js');

@@ -1,25 +1,19 @@
 /** The agent's monitor and prober on simulated time, between a TSA and a TAA that the test sets. The limit is 500 ms, the lease 180 s. */
 
 import { randomBytes } from 'node:crypto';
-import { failureOf, type TsaResult } from '../../../src/agent/core/availability.js';
-import {
-  healthStatus,
-  outputStatus,
-  statusAt,
-  type Open,
-  type Snapshot,
-} from '../../../src/agent/core/status.js';
-import { readResponse, type Token } from '../../../src/agent/core/tokens.js';
-import { TokenMonitor, type MonitorSettings } from '../../../src/agent/tokens/monitor.js';
-import type { MonitorClient, Timers, TokenState, TokenStore } from '../../../src/agent/tokens/ports.js';
-import { Prober, type ProberSettings } from '../../../src/agent/tokens/prober.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { answerTimeStampRequest, type TokenProfile } from '../../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { NS_PER_MS, taiNs } from '../../../src/base/time/types.js';
-import type { TokenFault, WrongTokens } from '../../../src/evidence/device-reports.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
-import type { DeviceStateMessage } from '../../../src/platform/wire/messages.js';
+import { failureOf, type TsaResult } from '#agent/core/availability.js';
+import { healthStatus, outputStatus, statusAt, type Open, type Snapshot } from '#agent/core/status.js';
+import { readResponse, type Token } from '#agent/core/tokens.js';
+import { TokenMonitor, type MonitorSettings } from '#agent/tokens/monitor.js';
+import type { MonitorClient, Timers, TokenState, TokenStore } from '#agent/tokens/ports.js';
+import { Prober, type ProberSettings } from '#agent/tokens/prober.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { answerTimeStampRequest, type TokenProfile } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { NS_PER_MS, taiNs } from '#base/time/types.js';
+import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import { NOON_MS, clocksAt, snapshotOf, stopped, timeOf } from './snapshots.js';
 
 export const idleClient: MonitorClient = {

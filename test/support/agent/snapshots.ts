@@ -4,12 +4,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { ExecutionContext } from 'ava';
-import type { HostClocks, KnownTime, SdkState, Snapshot } from '../../../src/agent/core/status.js';
-import { nextSnapshot } from '../../../src/agent/core/status.js';
-import { integer, sequence } from '../../../src/base/der.js';
-import { generateKey } from '../../../src/platform/pki/signer.js';
-import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../src/base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, durNs, monoNs, taiNs } from '../../../src/base/time/types.js';
+import type { HostClocks, KnownTime, SdkState, Snapshot } from '#agent/core/status.js';
+import { nextSnapshot } from '#agent/core/status.js';
+import { integer, sequence } from '#base/der.js';
+import { generateKey } from '#platform/pki/signer.js';
+import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '#base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, durNs, monoNs, taiNs } from '#base/time/types.js';
 import { makeToken } from '../evidence/token-maker.js';
 
 /** Distributed time that is right to ±1 ms. */

@@ -5,9 +5,9 @@
 
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readWall } from '../../../src/platform/files/wall-clock.js';
-import { timeStampListener } from '../../../src/lab/rfc3161/server.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
+import { readWall } from '#platform/files/wall-clock.js';
+import { timeStampListener } from '#lab/rfc3161/server.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
 
 const settings = { unit: createUnit('TSU'), now: readWall, offsetNs: 0n };
 const sign = timeStampListener(() => settings);

@@ -8,14 +8,14 @@ import {
   type HostClocks,
   type Snapshot,
   type Statistics,
-} from '../../../src/agent/core/status.js';
-import { readResponse, tokenEntryOf } from '../../../src/agent/core/tokens.js';
-import type { Log } from '../../../src/agent/log.js';
-import { TokenMonitor } from '../../../src/agent/tokens/monitor.js';
-import type { MonitorPorts, ProberPorts, Timers } from '../../../src/agent/tokens/ports.js';
-import { Prober } from '../../../src/agent/tokens/prober.js';
-import { checkFault, parseUnits } from '../../../src/sdk/units.js';
-import type { InterlockReport } from '../../../src/evidence/interlock-report.js';
+} from '#agent/core/status.js';
+import { readResponse, tokenEntryOf } from '#agent/core/tokens.js';
+import type { Log } from '#agent/log.js';
+import { TokenMonitor } from '#agent/tokens/monitor.js';
+import type { MonitorPorts, ProberPorts, Timers } from '#agent/tokens/ports.js';
+import { Prober } from '#agent/tokens/prober.js';
+import { checkFault, parseUnits } from '#sdk/units.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
 import type { Prng } from '../simulation/prng.js';
 import { MS } from '../simulation/units.js';
 import type { Description } from './description.js';

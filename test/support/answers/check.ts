@@ -1,6 +1,6 @@
 /** Runs one world, and compares the answer about each of its tokens with the truth. */
 
-import { isOpenEnded } from '../../../src/evidence/doubts/doubt.js';
+import { isOpenEnded } from '#evidence/doubts/doubt.js';
 import { faultsWithoutPeople, type Description } from './description.js';
 import {
   assertionsOf,

@@ -3,33 +3,33 @@
  * directly, because the clock has worlds of its own.
  */
 
-import type { DetachedBody } from '../../../src/audit/types.js';
-import type { StateMachine, StateMachineEvent } from '../../../src/state-machine/api.js';
-import { statementCodec } from '../../../src/state-machine/audits/statements.js';
-import { bootstrapStateMachine } from '../../../src/state-machine/state-machine.js';
-import type { MeasurementFacts } from '../../../src/state-machine/model.js';
-import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
+import type { DetachedBody } from '#audit/types.js';
+import type { StateMachine, StateMachineEvent } from '#state-machine/api.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { bootstrapStateMachine } from '#state-machine/state-machine.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 
-import { inLeapGuard } from '../../../src/clock/core/leap/leap-policy.js';
-import { recoveryEntries } from '../../../src/node/core/membership/recovery-entries.js';
-import { NodeCore } from '../../../src/node/core/node.js';
-import type { CommandResult } from '../../../src/node/core/proposing/proposals.js';
-import type { TsaTransport } from '../../../src/node/core/token-audits/transport.js';
-import type { SynchronousSigner } from '../../../src/platform/pki/signer.js';
-import { toApplicableEntry } from '../../../src/raft/configuration.js';
-import { incarnationOf } from '../../../src/raft/membership.js';
-import type { Entry } from '../../../src/raft/types.js';
-import { nextLeap, taiMinusUtcAt } from '../../../src/base/time/leap-table.js';
-import { durNs, NS_PER_MS, taiNs, type ClockReading } from '../../../src/base/time/types.js';
-import { trustOfGenesis } from '../../../src/evidence/certificate/bundle.js';
-import type { Genesis } from '../../../src/evidence/genesis.js';
+import { inLeapGuard } from '#clock/core/leap/leap-policy.js';
+import { recoveryEntries } from '#node/core/membership/recovery-entries.js';
+import { NodeCore } from '#node/core/node.js';
+import type { CommandResult } from '#node/core/proposing/proposals.js';
+import type { TsaTransport } from '#node/core/token-audits/transport.js';
+import type { SynchronousSigner } from '#platform/pki/signer.js';
+import { toApplicableEntry } from '#raft/configuration.js';
+import { incarnationOf } from '#raft/membership.js';
+import type { Entry } from '#raft/types.js';
+import { nextLeap, taiMinusUtcAt } from '#base/time/leap-table.js';
+import { durNs, NS_PER_MS, taiNs, type ClockReading } from '#base/time/types.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import type { Genesis } from '#evidence/genesis.js';
 import {
   encodeRecovery,
   encodeRecoveryOrder,
   RECOVERY_VALID_FOR,
   recoveryToBeSigned,
-} from '../../../src/evidence/members/recovery.js';
+} from '#evidence/members/recovery.js';
 import { directoryOf } from '../state-machine/cluster.js';
 import { SimulatedDisk } from '../simulation/environment/disk.js';
 import { SimulatedNetwork } from '../simulation/environment/network.js';
@@ -41,7 +41,7 @@ import { MembersFixture } from '../evidence/membership-fixture.js';
 import { copyOfLog, type LogCopy } from './log-copy.js';
 import { remembering, verifier } from './signatures.js';
 import type { Story, Timeline } from './timeline.js';
-import type { SignedCommandSubmission } from '../../../src/platform/wire/node-types.js';
+import type { SignedCommandSubmission } from '#platform/wire/node-types.js';
 
 const keys = new MembersFixture();
 function found(sites: number) {

@@ -1,15 +1,15 @@
 /** Runs a world whose TSA has opted in to public evidence, and compares the answer of the evidence file with that of the bracket. */
 
-import { evidenceAssembler } from '../../../src/operations/auditor/coverage/evidence-files.js';
-import { coverageLogOf } from '../../../src/operations/auditor/coverage/records.js';
-import { doubtsFileFromLog } from '../../../src/operations/auditor/evidence/doubts-from-log.js';
-import { deriveCoverage } from '../../../src/reporting/reports/coverage/derive.js';
-import { dueAt } from '../../../src/evidence/coverage/statement.js';
-import { isCovered } from '../../../src/verifier/documents/rows.js';
-import { kindOfEvidence } from '../../../src/evidence/file-kinds.js';
-import type { JudgedMoment, TokenVerdict } from '../../../src/verifier/index.js';
-import { EvidencePool } from '../../../src/evidence/proof/pool.js';
-import { readTimeStampToken } from '../../../src/evidence/time-stamp-token.js';
+import { evidenceAssembler } from '#operations/auditor/coverage/evidence-files.js';
+import { coverageLogOf } from '#operations/auditor/coverage/records.js';
+import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
+import { deriveCoverage } from '#reporting/reports/coverage/derive.js';
+import { dueAt } from '#evidence/coverage/statement.js';
+import { isCovered } from '#verifier/documents/rows.js';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
+import type { JudgedMoment, TokenVerdict } from '#verifier/index.js';
+import { EvidencePool } from '#evidence/proof/pool.js';
+import { readTimeStampToken } from '#evidence/time-stamp-token.js';
 import { S } from '../simulation/units.js';
 import { describeSeed, USUAL_PAUSE, type Traits } from './description.js';
 import { fetchFiles, isFinalYes, judge, summarise } from './evidence.js';

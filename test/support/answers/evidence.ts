@@ -1,20 +1,20 @@
 /** Fetches the evidence for a token and judges it, as `taactl cert get` and `cert verify` do. */
 
-import { doubtsFileFromLog } from '../../../src/operations/auditor/evidence/doubts-from-log.js';
-import { directorySource, evidenceOfMoment } from '../../../src/operations/auditor/evidence/source.js';
-import { orNull } from '../../../src/base/cbor-reader.js';
-import { clockAnswer, issuingAnswer, signerAnswer } from '../../../src/evidence/answer/answer.js';
-import { describeMoment } from '../../../src/evidence/answer/messages.js';
-import { decodeBracket, encodeBracket, type LogExcerpt } from '../../../src/evidence/moment/bracket.js';
+import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
+import { directorySource, evidenceOfMoment } from '#operations/auditor/evidence/source.js';
+import { orNull } from '#base/cbor-reader.js';
+import { clockAnswer, issuingAnswer, signerAnswer } from '#evidence/answer/answer.js';
+import { describeMoment } from '#evidence/answer/messages.js';
+import { decodeBracket, encodeBracket, type LogExcerpt } from '#evidence/moment/bracket.js';
 import {
   judgeMoment,
   readMomentQuery,
   type JudgedMoment,
   type MomentRefusal,
-} from '../../../src/evidence/moment/index.js';
-import { decodeSupplement, encodeSupplement } from '../../../src/evidence/moment/supplement.js';
-import { isDoubtsFile, openMomentFile } from '../../../src/evidence/moment/files.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+} from '#evidence/moment/index.js';
+import { decodeSupplement, encodeSupplement } from '#evidence/moment/supplement.js';
+import { isDoubtsFile, openMomentFile } from '#evidence/moment/files.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Prng } from '../simulation/prng.js';
 import { verifier } from './signatures.js';
 import type { Cluster } from './cluster.js';

@@ -1,7 +1,7 @@
 /** One machine of a TSA: its clocks, its unit, and the SDK or agent that runs on it. */
 
-import type { OwnReading } from '../../../src/sdk/core/events.js';
-import { NS_PER_MS } from '../../../src/base/time/types.js';
+import type { OwnReading } from '#sdk/core/events.js';
+import { NS_PER_MS } from '#base/time/types.js';
 import { MS, S, US } from '../simulation/units.js';
 import { clusterId } from '../evidence/genesis-fixture.js';
 import { Agent, type AgentHost } from './agent.js';

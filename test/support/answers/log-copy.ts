@@ -1,11 +1,11 @@
 /** A node's log in memory, with the interface through which `taactl` reads a copied data directory. */
 
-import type { DetachedBody } from '../../../src/audit/types.js';
-import type { StoredLog } from '../../../src/operations/auditor/offline/log.js';
-import type { StateMachine } from '../../../src/state-machine/api.js';
-import { equalBytes } from '../../../src/base/bytes.js';
-import { encodeMembershipSteps } from '../../../src/evidence/members/membership-chain.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import type { DetachedBody } from '#audit/types.js';
+import type { StoredLog } from '#operations/auditor/offline/log.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { equalBytes } from '#base/bytes.js';
+import { encodeMembershipSteps } from '#evidence/members/membership-chain.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 
 export type LogCopy = StoredLog;

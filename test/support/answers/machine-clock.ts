@@ -1,6 +1,6 @@
 /** The monotonic clock, the uptime and the timers of a TSA's machine. They stand still together while the machine is paused. */
 
-import { monoNs, type MonoNs } from '../../../src/base/time/types.js';
+import { monoNs, type MonoNs } from '#base/time/types.js';
 import type { Life } from '../simulation/scheduler.js';
 import { S } from '../simulation/units.js';
 import type { Period } from './oracle/facts.js';

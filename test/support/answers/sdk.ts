@@ -1,31 +1,26 @@
 /** One run of the SDK on a TSA's host: the production state machine, whose effects are carried out against the nodes of a world. */
 
-import type { TokenState } from '../../../src/agent/tokens/ports.js';
-import { concat, hexOf } from '../../../src/base/bytes.js';
-import type { SynchronousSigner } from '../../../src/platform/pki/signer.js';
-import { DisciplinedClock, type ServedTime } from '../../../src/sdk/core/disciplined-clock.js';
-import type {
-  ClientEffect,
-  ClientEvent,
-  ClientNotification,
-  OwnReading,
-} from '../../../src/sdk/core/events.js';
+import type { TokenState } from '#agent/tokens/ports.js';
+import { concat, hexOf } from '#base/bytes.js';
+import type { SynchronousSigner } from '#platform/pki/signer.js';
+import { DisciplinedClock, type ServedTime } from '#sdk/core/disciplined-clock.js';
+import type { ClientEffect, ClientEvent, ClientNotification, OwnReading } from '#sdk/core/events.js';
 import {
   InterlockClosedError,
   type InterlockStatus,
   type LocalClocks,
   type StoredStop,
-} from '../../../src/sdk/core/interlock.js';
-import { LogWatch, viewOf, type LogView, type LogWatchPorts } from '../../../src/sdk/core/log-watch.js';
-import { verifyClaim } from '../../../src/sdk/core/receipts.js';
-import { ClientSession } from '../../../src/sdk/core/session.js';
-import { entryOfFreshToken, type TokenEntry } from '../../../src/sdk/core/tokens/token-entry.js';
-import { TICK_MS } from '../../../src/sdk/ticks.js';
-import { durNs } from '../../../src/base/time/types.js';
-import { encodeDeviceReport, type TokenFault } from '../../../src/evidence/device-reports.js';
-import type { InterlockReport } from '../../../src/evidence/interlock-report.js';
-import { CONFIRMED_MARK, verifyTokenListProof } from '../../../src/evidence/token-lists.js';
-import type { DeviceStateMessage, SessionRequest } from '../../../src/platform/wire/messages.js';
+} from '#sdk/core/interlock.js';
+import { LogWatch, viewOf, type LogView, type LogWatchPorts } from '#sdk/core/log-watch.js';
+import { verifyClaim } from '#sdk/core/receipts.js';
+import { ClientSession } from '#sdk/core/session.js';
+import { entryOfFreshToken, type TokenEntry } from '#sdk/core/tokens/token-entry.js';
+import { TICK_MS } from '#sdk/ticks.js';
+import { durNs } from '#base/time/types.js';
+import { encodeDeviceReport, type TokenFault } from '#evidence/device-reports.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
+import { CONFIRMED_MARK, verifyTokenListProof } from '#evidence/token-lists.js';
+import type { DeviceStateMessage, SessionRequest } from '#platform/wire/messages.js';
 import { newLife } from '../simulation/scheduler.js';
 import { MS, S } from '../simulation/units.js';
 import { clusterId } from '../evidence/genesis-fixture.js';
@@ -35,7 +30,7 @@ import type { MachineClock } from './machine-clock.js';
 import type { Token } from './oracle/facts.js';
 import type { Story, Timeline } from './timeline.js';
 import type { Prng } from '../simulation/prng.js';
-import type { SessionPeer } from '../../../src/platform/wire/node-types.js';
+import type { SessionPeer } from '#platform/wire/node-types.js';
 
 const EMPTY = new Uint8Array(0);
 

@@ -1,14 +1,14 @@
 /** Real signatures, which need no verification in the process that has just made them. */
 
-import { equalBytes, latin1Of } from '../../../src/base/bytes.js';
-import { nodeVerifier, type SignatureVerifier } from '../../../src/base/crypto.js';
-import { cachingVerifier } from '../../../src/base/signature-cache.js';
+import { equalBytes, latin1Of } from '#base/bytes.js';
+import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
+import { cachingVerifier } from '#base/signature-cache.js';
 import {
   generateKey,
   softwareSigner,
   synchronousSigner,
   type SynchronousSigner,
-} from '../../../src/platform/pki/signer.js';
+} from '#platform/pki/signer.js';
 
 const MAX_REMEMBERED = 20_000;
 const made = new Map<string, { readonly signer: SynchronousSigner; readonly message: Uint8Array }>();

@@ -1,7 +1,7 @@
 /** The true time of a world, and the stories that run in it. Instants and durations are nanoseconds since the world began. */
 
-import { builtinLeapTable, withLeap, type LeapTable } from '../../../src/base/time/leap-table.js';
-import { monoNs, NS_PER_S, taiNs, type MonoNs, type TaiNs } from '../../../src/base/time/types.js';
+import { builtinLeapTable, withLeap, type LeapTable } from '#base/time/leap-table.js';
+import { monoNs, NS_PER_S, taiNs, type MonoNs, type TaiNs } from '#base/time/types.js';
 import { Scheduler } from '../simulation/scheduler.js';
 import { MS, S } from '../simulation/units.js';
 

@@ -1,19 +1,15 @@
 /** Time-stamping units with real keys, and their responses to RFC 3161 requests. */
 
-import { bytesOf } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import * as der from '../../../src/base/der.js';
-import { DerReader, integer, oid, sequence, Tag } from '../../../src/base/der.js';
-import { oids } from '../../../src/base/oids.js';
-import { encodeGenTime, signToken } from '../../../src/lab/rfc3161/token.js';
-import {
-  assembleSigned,
-  certificateToBeSigned,
-  encodeName,
-} from '../../../src/platform/pki/certificate-encoding.js';
-import type { SynchronousSigner } from '../../../src/platform/pki/signer.js';
-import { NS_PER_S } from '../../../src/base/time/types.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { bytesOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import * as der from '#base/der.js';
+import { DerReader, integer, oid, sequence, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { encodeGenTime, signToken } from '#lab/rfc3161/token.js';
+import { assembleSigned, certificateToBeSigned, encodeName } from '#platform/pki/certificate-encoding.js';
+import type { SynchronousSigner } from '#platform/pki/signer.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { MS, S } from '../simulation/units.js';
 import type { Token } from './oracle/facts.js';
 import type { Timeline } from './timeline.js';

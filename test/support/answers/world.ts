@@ -1,17 +1,13 @@
 /** The TAA and the TSA of one world, and what people can do in it. It notes every fact that the oracle needs. */
 
-import type { StateMachineEvent } from '../../../src/state-machine/api.js';
-import { bestSample } from '../../../src/state-machine/audits/verdict.js';
-import type { MeasurementFacts } from '../../../src/state-machine/model.js';
-import { concat } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import type {
-  TsaConnection,
-  TsaProblem,
-  TsaTransport,
-} from '../../../src/node/core/token-audits/transport.js';
-import { durNs } from '../../../src/base/time/types.js';
-import { encodeUnits } from '../../../src/evidence/moment/units.js';
+import type { StateMachineEvent } from '#state-machine/api.js';
+import { bestSample } from '#state-machine/audits/verdict.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import type { TsaConnection, TsaProblem, TsaTransport } from '#node/core/token-audits/transport.js';
+import { durNs } from '#base/time/types.js';
+import { encodeUnits } from '#evidence/moment/units.js';
 import { Prng } from '../simulation/prng.js';
 import type { Life } from '../simulation/scheduler.js';
 import { MS, S } from '../simulation/units.js';

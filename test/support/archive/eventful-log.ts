@@ -1,17 +1,17 @@
 /** A log with real signatures that has a record for nearly every rule of docs/reference/whole-log.md. */
 
-import { anchorRequest } from '../../../src/state-machine/anchors.js';
-import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
-import { concat } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { generateKey, softwareSigner, type SynchronousSigner } from '../../../src/platform/pki/signer.js';
-import { durNs, taiNs } from '../../../src/base/time/types.js';
-import { encodeDeviceReport } from '../../../src/evidence/device-reports.js';
-import { encodeUnits } from '../../../src/evidence/moment/units.js';
-import { orderToBeSigned } from '../../../src/evidence/orders.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { anchorRequest } from '#state-machine/anchors.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { generateKey, softwareSigner, type SynchronousSigner } from '#platform/pki/signer.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { encodeDeviceReport } from '#evidence/device-reports.js';
+import { encodeUnits } from '#evidence/moment/units.js';
+import { orderToBeSigned } from '#evidence/orders.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { clusterId, MS, S } from '../state-machine/cluster.js';
 import { TokenAuditedDevice } from '../state-machine/token-device.js';
 import { DAY } from '../evidence/audited-device.js';

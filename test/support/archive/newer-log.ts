@@ -1,7 +1,7 @@
 /** A log as a later release would write it. */
 
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { encode, type CborObject } from '../../../src/base/cbor.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { encode, type CborObject } from '#base/cbor.js';
 import { ArchivedLog } from './archived-log.js';
 
 /** Writes a record that no known version allows. */

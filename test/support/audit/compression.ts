@@ -1,7 +1,7 @@
 /** A stand-in for the compression of a ledger on disk. Brotli's output may differ between versions of Node, and a seed's world must not. */
 
-import type { BundleCompression, LedgerStore } from '../../../src/audit/storage.js';
-import { encodeBundle } from '../../../src/audit/tiles.js';
+import type { BundleCompression, LedgerStore } from '#audit/storage.js';
+import { encodeBundle } from '#audit/tiles.js';
 
 /** Reverses the bytes of a bundle. Every third bundle is stored uncompressed, like those of random records. */
 export const simulatedCompression = (readBundle: LedgerStore['readBundle']): BundleCompression => ({

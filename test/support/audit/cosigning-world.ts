@@ -3,14 +3,14 @@
  * crash between any two steps and restart with what was durable. Every step is checked against the invariants.
  */
 
-import type { CosignerEffect, CosignerInput, CosignerStatus } from '../../../src/audit/cosigner-api.js';
-import { Cosigner } from '../../../src/audit/cosigner.js';
-import type { WitnessState } from '../../../src/audit/storage.js';
-import type { TreeHead } from '../../../src/audit/types.js';
-import { concat } from '../../../src/base/bytes.js';
-import { checkpointPolicy, type CheckpointPolicy } from '../../../src/evidence/log/checkpoint-policy.js';
-import { readCheckpoint, verifyCheckpoint } from '../../../src/evidence/log/checkpoint.js';
-import { sha256, type SignatureVerifier } from '../../../src/base/crypto.js';
+import type { CosignerEffect, CosignerInput, CosignerStatus } from '#audit/cosigner-api.js';
+import { Cosigner } from '#audit/cosigner.js';
+import type { WitnessState } from '#audit/storage.js';
+import type { TreeHead } from '#audit/types.js';
+import { concat } from '#base/bytes.js';
+import { checkpointPolicy, type CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { readCheckpoint, verifyCheckpoint } from '#evidence/log/checkpoint.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import { Random, hex, text } from '../evidence/random.js';
 
 /** A signature scheme for simulations: whoever knows the key's name can sign. */

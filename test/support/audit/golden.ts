@@ -1,15 +1,15 @@
 /** How the golden files of docs/reference/formats.md came about: fixed inputs through the encoders. */
 
 import { createHash } from 'node:crypto';
-import { Ledger } from '../../../src/audit/ledger.js';
-import { encodeMessage, type SignedHead } from '../../../src/audit/cosignature-messages.js';
+import { Ledger } from '#audit/ledger.js';
+import { encodeMessage, type SignedHead } from '#audit/cosignature-messages.js';
 import { MemoryLedgerStore } from './memory-ledger-store.js';
-import { encodeBundle } from '../../../src/audit/tiles.js';
-import { encode } from '../../../src/base/cbor.js';
-import { verifierKeys } from '../../../src/evidence/log/checkpoint-policy.js';
-import { cosignatureMessage, plainMessage } from '../../../src/evidence/log/checkpoint.js';
-import { encodeReceipt, type ProvenLeaf } from '../../../src/evidence/log/receipt.js';
-import { formatTlogProof } from '../../../src/evidence/log/tlog-proof.js';
+import { encodeBundle } from '#audit/tiles.js';
+import { encode } from '#base/cbor.js';
+import { verifierKeys } from '#evidence/log/checkpoint-policy.js';
+import { cosignatureMessage, plainMessage } from '#evidence/log/checkpoint.js';
+import { encodeReceipt, type ProvenLeaf } from '#evidence/log/receipt.js';
+import { formatTlogProof } from '#evidence/log/tlog-proof.js';
 import { NODES, ORIGIN, SECONDS, keys, signedNote, testPolicy } from '../evidence/log-keys.js';
 import { text } from '../evidence/random.js';
 

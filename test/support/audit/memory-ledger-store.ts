@@ -3,9 +3,9 @@
  * tests of real stores. Callbacks run at once, or through `later` if the caller simulates a disk.
  */
 
-import { hexOf } from '../../../src/base/bytes.js';
-import type { LedgerSnapshot, LedgerOrigin, LedgerStore, LedgerWrites } from '../../../src/audit/storage.js';
-import type { DetachedBody, TreeSize } from '../../../src/audit/types.js';
+import { hexOf } from '#base/bytes.js';
+import type { LedgerSnapshot, LedgerOrigin, LedgerStore, LedgerWrites } from '#audit/storage.js';
+import type { DetachedBody, TreeSize } from '#audit/types.js';
 import { simulatedCompression } from './compression.js';
 
 /** Defers one callback; the default runs it at once. */

@@ -1,7 +1,7 @@
 /** Three sites with two time servers each on their own networks, which state no error and are a little off. */
 
-import { fasterProfile, profiles, tolerantProfile } from '../../../src/clock/core/profile.js';
-import { NS_PER_S, NS_PER_US } from '../../../src/base/time/types.js';
+import { fasterProfile, profiles, tolerantProfile } from '#clock/core/profile.js';
+import { NS_PER_S, NS_PER_US } from '#base/time/types.js';
 import { Random } from './random.js';
 import { NOVEMBER_2026, symmetricPath } from './simulated-world.js';
 import { withSlowRounds } from './slow-rounds.js';

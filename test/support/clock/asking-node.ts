@@ -1,8 +1,8 @@
 /** One node with the public servers, through any number of runs, and the requests that NICT receives from it. */
 
-import { decodeMemory, encodeMemory, type ClockMemory } from '../../../src/clock/core/memory.js';
-import { isServing } from '../../../src/clock/core/peer-relation.js';
-import { DAY, monoNs, NS_PER_S, taiNs } from '../../../src/base/time/types.js';
+import { decodeMemory, encodeMemory, type ClockMemory } from '#clock/core/memory.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { DAY, monoNs, NS_PER_S, taiNs } from '#base/time/types.js';
 import { distantSite, type Site } from './distant-site.js';
 import type { SimulatedWorld } from './simulated-world.js';
 

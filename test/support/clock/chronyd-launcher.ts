@@ -6,8 +6,8 @@ import { execFileSync, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { queryChronyd } from '../../../src/clock/chronyd/query.js';
-import { freePorts } from '../../../src/lab/ports.js';
+import { queryChronyd } from '#clock/chronyd/query.js';
+import { freePorts } from '#lab/ports.js';
 import { until } from '../cluster/until.js';
 
 /** Undefined where chrony is not installed. */

@@ -1,5 +1,5 @@
-import type { HostView } from '../../../src/clock/core/host-clock/host-sync.js';
-import type { ChronydTracking } from '../../../src/clock/core/packets/chronyd-packets.js';
+import type { HostView } from '#clock/core/host-clock/host-sync.js';
+import type { ChronydTracking } from '#clock/core/packets/chronyd-packets.js';
 
 /** What a chronyd says that has just corrected the host's clock by the server 192.0.2.9. */
 export const followingView = (wallNs: bigint, tracking: Partial<ChronydTracking> = {}): HostView => ({

@@ -5,8 +5,8 @@
  */
 
 import { writeSync } from 'node:fs';
-import { startClock } from '../../../src/clock/index.js';
-import type { ClockReading } from '../../../src/base/time/types.js';
+import { startClock } from '#clock/index.js';
+import type { ClockReading } from '#base/time/types.js';
 
 const LOOK_MS = 5;
 const STOOD_STILL_NS = 1_000_000_000n;

@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import type { BoundLimits } from '../../../src/clock/core/machine.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { MINUTE, NS_PER_MS } from '../../../src/base/time/types.js';
+import type { BoundLimits } from '#clock/core/machine.js';
+import { profiles } from '#clock/core/profile.js';
+import { MINUTE, NS_PER_MS } from '#base/time/types.js';
 import type { Random } from './random.js';
 import { SimulatedWorld, type WorldOptions } from './simulated-world.js';
 

@@ -4,10 +4,10 @@
  * in [earliest, latest] through all of them. Then one *assumption is broken*, and the clock must notice within its bound.
  */
 
-import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
-import { builtinLeapTable, posixNsFromTai, withLeap } from '../../../src/base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, taiNs } from '../../../src/base/time/types.js';
-import type { ClockReading } from '../../../src/base/time/types.js';
+import { encodeNtp, ntpFromPosixNs, refidFromText } from '#clock/core/packets/ntp-packet.js';
+import { builtinLeapTable, posixNsFromTai, withLeap } from '#base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
+import type { ClockReading } from '#base/time/types.js';
 import { Random } from './random.js';
 import { NOVEMBER_2026, SimulatedWorld, admitted } from './simulated-world.js';
 import type { SimulatedServer } from './simulated-world.js';

@@ -3,8 +3,8 @@
  * delay in one direction. The short form is a test (truth.test.ts), the long one a command: `npm run clock-worlds`.
  */
 
-import { NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
-import type { ClockReading } from '../../../src/base/time/types.js';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import type { ClockReading } from '#base/time/types.js';
 import { Random } from './random.js';
 import { SimulatedWorld, admitted } from './simulated-world.js';
 import type { SimulatedServer } from './simulated-world.js';

@@ -1,9 +1,9 @@
 /** Samples with a chosen offset, for the tests of single rules of the clock. */
 
-import { decodeNtp, encodeRequest, type NtpPacket } from '../../../src/clock/core/packets/ntp-packet.js';
-import { makeSample, type Sample } from '../../../src/clock/core/sample.js';
-import { builtinLeapTable, posixNsFromTai } from '../../../src/base/time/leap-table.js';
-import { monoNs, taiNs } from '../../../src/base/time/types.js';
+import { decodeNtp, encodeRequest, type NtpPacket } from '#clock/core/packets/ntp-packet.js';
+import { makeSample, type Sample } from '#clock/core/sample.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { monoNs, taiNs } from '#base/time/types.js';
 
 /**
  * The answer of a server that is reached at once, and whose error is a microsecond unless `stated` says more.

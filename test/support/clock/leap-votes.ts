@@ -1,7 +1,7 @@
 /** Every combination of votes on a leap second, and what the code decides. */
 
-import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '../../../src/base/time/leap-votes.js';
-import type { LeapVotes } from '../../../src/base/time/leap-votes.js';
+import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '#base/time/leap-votes.js';
+import type { LeapVotes } from '#base/time/leap-votes.js';
 
 export const allVotes: readonly LeapVotes[] = listVotes.flatMap((list) =>
   indicatorVotes.flatMap((indicator) => operatorVotes.map((operator) => ({ list, indicator, operator }))),

@@ -3,9 +3,9 @@
  * paths of its own. Delays are drawn between `least` and `most`; a node that is paused neither asks nor answers.
  */
 
-import type { PeerExchange } from '../../../src/clock/core/peer-relation.js';
-import type { ClockState, TaiNs } from '../../../src/base/time/types.js';
-import { taiNs } from '../../../src/base/time/types.js';
+import type { PeerExchange } from '#clock/core/peer-relation.js';
+import type { ClockState, TaiNs } from '#base/time/types.js';
+import { taiNs } from '#base/time/types.js';
 import { Random } from './random.js';
 import { SimulatedWorld } from './simulated-world.js';
 import type { WorldOptions } from './simulated-world.js';

@@ -4,34 +4,29 @@
  * discipline on virtual time.
  */
 
-import { Discipline } from '../../../src/clock/core/discipline.js';
+import { Discipline } from '#clock/core/discipline.js';
 import type {
   ClockEffect,
   ClockInput,
   DisciplineConfig,
   InputTime,
   WithoutInputTime,
-} from '../../../src/clock/core/inputs.js';
-import type { OperatorLeap } from '../../../src/clock/core/leap/leap-policy.js';
-import type { SourceConfig } from '../../../src/clock/core/sources/source.js';
-import type { ClockEvent } from '../../../src/clock/core/events.js';
-import { freshMemory } from '../../../src/clock/core/memory.js';
-import type { ClockMemory } from '../../../src/clock/core/memory.js';
-import {
-  encodeNtp,
-  nsFromShort,
-  ntpFromPosixNs,
-  refidFromText,
-} from '../../../src/clock/core/packets/ntp-packet.js';
-import type { NtpPacket } from '../../../src/clock/core/packets/ntp-packet.js';
-import { monitorProfile, profiles, standardProfile } from '../../../src/clock/core/profile.js';
-import type { ClockProfile } from '../../../src/clock/core/profile.js';
-import { readingAt } from '../../../src/clock/core/reading.js';
-import { scaleDown } from '../../../src/clock/core/bound.js';
-import { builtinLeapTable, posixNsFromTai } from '../../../src/base/time/leap-table.js';
-import type { LeapTable } from '../../../src/base/time/leap-table.js';
-import { monoNs, taiNs } from '../../../src/base/time/types.js';
-import type { ClockReading, MonoNs, TaiNs } from '../../../src/base/time/types.js';
+} from '#clock/core/inputs.js';
+import type { OperatorLeap } from '#clock/core/leap/leap-policy.js';
+import type { SourceConfig } from '#clock/core/sources/source.js';
+import type { ClockEvent } from '#clock/core/events.js';
+import { freshMemory } from '#clock/core/memory.js';
+import type { ClockMemory } from '#clock/core/memory.js';
+import { encodeNtp, nsFromShort, ntpFromPosixNs, refidFromText } from '#clock/core/packets/ntp-packet.js';
+import type { NtpPacket } from '#clock/core/packets/ntp-packet.js';
+import { monitorProfile, profiles, standardProfile } from '#clock/core/profile.js';
+import type { ClockProfile } from '#clock/core/profile.js';
+import { readingAt } from '#clock/core/reading.js';
+import { scaleDown } from '#clock/core/bound.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { monoNs, taiNs } from '#base/time/types.js';
+import type { ClockReading, MonoNs, TaiNs } from '#base/time/types.js';
 import { Random } from './random.js';
 
 export interface SimulatedServer {

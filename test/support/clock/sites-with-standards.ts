@@ -1,7 +1,7 @@
 /** Three sites (./three-sites.ts), each with its own frequency standard. Every minute an oracle that knows the true time checks each clock's reading. */
 
-import { builtinLeapTable, posixNsFromTai, type LeapTable } from '../../../src/base/time/leap-table.js';
-import { HOUR, MINUTE, NS_PER_S, taiNs, type TaiNs } from '../../../src/base/time/types.js';
+import { builtinLeapTable, posixNsFromTai, type LeapTable } from '#base/time/leap-table.js';
+import { HOUR, MINUTE, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { Random } from './random.js';
 import { NOVEMBER_2026, type WorldOptions } from './simulated-world.js';
 import { withSlowRounds } from './slow-rounds.js';

@@ -1,4 +1,4 @@
-import { peerTuning } from '../../../src/clock/core/peers.js';
+import { peerTuning } from '#clock/core/peers.js';
 
 /** Hours of virtual time would cost hundreds of times as much at the product's pace of peer rounds. Other tests share this process. */
 export function withSlowRounds<T>(

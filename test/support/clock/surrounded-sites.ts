@@ -1,7 +1,7 @@
 /** Three clocks with the generated configuration, in surroundings that a test changes. The worlds of ./service and ./overlaps judge them. */
 
-import { isServing } from '../../../src/clock/core/peer-relation.js';
-import { DAY, NS_PER_S, type TaiNs } from '../../../src/base/time/types.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { DAY, NS_PER_S, type TaiNs } from '#base/time/types.js';
 import type { Site } from './distant-site.js';
 import { Random } from './random.js';
 import type { SimulatedWorld } from './simulated-world.js';

@@ -1,8 +1,8 @@
 /** Three sites at real distances from NICT, on virtual time. Time jumps from one event to the next, so days cost seconds. */
 
-import { decodeMemory, encodeMemory } from '../../../src/clock/core/memory.js';
-import type { ClockEvent } from '../../../src/clock/core/events.js';
-import { monoNs, NS_PER_MS, NS_PER_S, taiNs, type TaiNs } from '../../../src/base/time/types.js';
+import { decodeMemory, encodeMemory } from '#clock/core/memory.js';
+import type { ClockEvent } from '#clock/core/events.js';
+import { monoNs, NS_PER_MS, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { distantSite, type Site } from './distant-site.js';
 import type { Random } from './random.js';
 import type { SimulatedWorld, WorldOptions } from './simulated-world.js';

@@ -1,7 +1,7 @@
 /** Waiting for a real clock. */
 
-import type { ClockService } from '../../../src/clock/index.js';
-import type { ClockState } from '../../../src/base/time/types.js';
+import type { ClockService } from '#clock/index.js';
+import type { ClockState } from '#base/time/types.js';
 
 export async function until(what: string, condition: () => boolean, ms = 40_000): Promise<void> {
   const deadline = performance.now() + ms;

@@ -1,9 +1,9 @@
 /** Appends laboratory records through one node; each entry is acknowledged before the next is sent. */
 
 import { randomBytes } from 'node:crypto';
-import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import type { Connection } from '../../../src/operations/cluster-client/connection.js';
-import type { LabAcknowledgement } from '../../../src/platform/wire/lab-messages.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import type { LabAcknowledgement } from '#platform/wire/lab-messages.js';
 
 const RECORDS_AN_ENTRY = 8;
 

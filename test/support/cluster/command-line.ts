@@ -1,7 +1,7 @@
 /** taactl as used by a person with a certificate of a laboratory cluster. */
 
-import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
-import type { LabCluster } from '../../../src/lab/lab-cluster.js';
+import type { CertificateHolder } from '#lab/cluster-files.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
 import { taactl, type Ran } from '../taactl/run.js';
 
 type Ports = ReadonlyMap<string, { readonly administration: number; readonly clients?: number }>;

@@ -2,15 +2,15 @@
  * What an auditor checks at the end: every certificate, every node's tree, every sequence. Empty `problems` is the proof.
  * An audit that is under way when its client leaves has no outcome yet; the policy says by when it must have one.
  */
-import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { decode } from '../../../src/base/cbor.js';
-import type { CborMap } from '../../../src/base/cbor.js';
-import { isMap } from '../../../src/base/cbor-reader.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../../src/evidence/certificate/bundle.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { verifyGenesis } from '../../../src/evidence/genesis.js';
-import { leafHash, nodeHash } from '../../../src/evidence/log/merkle.js';
-import { decodeReceipt } from '../../../src/evidence/log/receipt.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import { decode } from '#base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
+import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/bundle.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { leafHash, nodeHash } from '#evidence/log/merkle.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
 import { statusOf, wholeLog } from './one-node.js';
 import { until } from './until.js';
 

@@ -8,11 +8,11 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
-import { backUp } from '../../../src/node/runtime/backup/index.js';
-import type { NodePorts } from '../../../src/lab/cluster-files.js';
-import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { freePorts } from '../../../src/lab/ports.js';
-import { TaadProcess } from '../../../src/lab/taad-process.js';
+import { backUp } from '#node/runtime/backup/index.js';
+import type { NodePorts } from '#lab/cluster-files.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import { freePorts } from '#lab/ports.js';
+import { TaadProcess } from '#lab/taad-process.js';
 import { block } from '../../sites/support/guides.js';
 import { serveRepository } from '../node/runtime/restic-server.js';
 import { commandLine } from './command-line.js';

@@ -1,6 +1,6 @@
 /** For tests that move the reference of running nodes, which no clock follows by itself. */
 
-import type { LabCluster } from '../../../src/lab/lab-cluster.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
 import { clockOf } from './one-node.js';
 import { until } from './until.js';
 

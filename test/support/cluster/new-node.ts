@@ -3,13 +3,13 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import type { NodePorts } from '../../../src/lab/cluster-files.js';
-import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { freePorts } from '../../../src/lab/ports.js';
-import { TaadProcess, type TaadOptions } from '../../../src/lab/taad-process.js';
-import { readMemberFile } from '../../../src/operations/operator/genesis-making.js';
-import { issueNode, openAuthorityDirectory } from '../../../src/operations/operator/issuing.js';
-import type { Member, MemberRole } from '../../../src/evidence/members/membership.js';
+import type { NodePorts } from '#lab/cluster-files.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import { freePorts } from '#lab/ports.js';
+import { TaadProcess, type TaadOptions } from '#lab/taad-process.js';
+import { readMemberFile } from '#operations/operator/genesis-making.js';
+import { issueNode, openAuthorityDirectory } from '#operations/operator/issuing.js';
+import type { Member, MemberRole } from '#evidence/members/membership.js';
 
 export interface NewNode {
   readonly member: Member;

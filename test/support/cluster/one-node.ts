@@ -1,16 +1,16 @@
 /** Asks a single node of a cluster for its status, its clock and its copy of the log. */
 
 import { randomBytes } from 'node:crypto';
-import type { LabCluster, RegisteredClient } from '../../../src/lab/lab-cluster.js';
-import { decode } from '../../../src/base/cbor.js';
-import type { CborMap } from '../../../src/base/cbor.js';
-import { isMap } from '../../../src/base/cbor-reader.js';
-import type { GetClockResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
-import { channelOptions, clientCredentials } from '../../../src/platform/pki/tls.js';
-import { openClient } from '../../../src/platform/wire/clients.js';
-import type { GetTimeResponse__Output } from '../../../src/platform/wire/gen/taa/v1/GetTimeResponse.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import type { LabCluster, RegisteredClient } from '#lab/lab-cluster.js';
+import { decode } from '#base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
+import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { channelOptions, clientCredentials } from '#platform/pki/tls.js';
+import { openClient } from '#platform/wire/clients.js';
+import type { GetTimeResponse__Output } from '#platform/wire/gen/taa/v1/GetTimeResponse.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { until } from './until.js';
 
 /** A running node answers in milliseconds, unless the machine is busy. */

@@ -16,11 +16,11 @@ import {
 } from 'node:fs';
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type * as LabModule from '../../../src/lab/lab-cluster.js';
-import type * as LaboratoryModule from '../../../src/lab/laboratory.js';
+import type * as LabModule from '#lab/lab-cluster.js';
+import type * as LaboratoryModule from '#lab/laboratory.js';
 import type * as TaactlModule from '../../../cmd/taactl/program.js';
-import type * as SdkModule from '../../../src/sdk/index.js';
-import type * as VerifyModule from '../../../src/verifier/index.js';
+import type * as SdkModule from '#sdk/index.js';
+import type * as VerifyModule from '#verifier/index.js';
 
 /** The released commits, by the state machine version that each brought. */
 export const RELEASES = {

@@ -11,16 +11,16 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { runTaactl } from '../../../cmd/taactl/program.js';
-import type { CertificateHolder, NodePorts } from '../../../src/lab/cluster-files.js';
-import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { TaadProcess } from '../../../src/lab/taad-process.js';
-import { protectKey } from '../../../src/platform/pki/key-protection.js';
-import { readKeyFile, readPassphrase } from '../../../src/platform/pki/key-store.js';
+import type { CertificateHolder, NodePorts } from '#lab/cluster-files.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import { TaadProcess } from '#lab/taad-process.js';
+import { protectKey } from '#platform/pki/key-protection.js';
+import { readKeyFile, readPassphrase } from '#platform/pki/key-store.js';
 import { filledIn } from '../reporting/practice/samples.js';
 import { taactl, type Ran } from '../taactl/run.js';
 import { commandLine, connection } from './command-line.js';
 import { until } from './until.js';
-import { exitCodes } from '../../../src/operations/cluster-client/errors.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
 
 const execute = promisify(execFile);
 

@@ -5,17 +5,17 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LabCluster, LAB_SITES } from '../../../src/lab/lab-cluster.js';
-import type { RegisteredClient } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import type { NodePorts } from '../../../src/lab/cluster-files.js';
-import type { TsaClient, VerifiedCertificate } from '../../../src/sdk/index.js';
-import { durNs, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import { LabCluster, LAB_SITES } from '#lab/lab-cluster.js';
+import type { RegisteredClient } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import type { NodePorts } from '#lab/cluster-files.js';
+import type { TsaClient, VerifiedCertificate } from '#sdk/index.js';
+import { durNs, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { examine } from './examination.js';
 import type { Examination } from './examination.js';
 import { handLeadershipTo, leaderOf, statusOf } from './one-node.js';
 import { until } from './until.js';
-import { LinkProxy } from '../../../src/lab/link-proxy.js';
+import { LinkProxy } from '#lab/link-proxy.js';
 import type { pipelineSteps } from './alterations.js';
 import type { PowerCutDisks } from './power-cut.js';
 

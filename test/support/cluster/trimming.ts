@@ -1,7 +1,7 @@
 /** Makes the nodes of a cluster trim the front of their consensus logs, which they usually do once an hour. */
 
-import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { RunningNode, StoreError } from '../../../src/node/store/index.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import { RunningNode, StoreError } from '#node/store/index.js';
 import { append } from './appender.js';
 import { leaderOf } from './one-node.js';
 import { until } from './until.js';

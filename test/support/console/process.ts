@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { ExecutionContext } from 'ava';
-import { TOKEN_HEADER } from '../../../src/console/view/api.js';
-import { clocks, type Clocks } from '../../../src/console/view/clocks/api.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { TOKEN_HEADER } from '#console/view/api.js';
+import { clocks, type Clocks } from '#console/view/clocks/api.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 
 /** @returns a function that lists the nodes which the console asks */
 export async function openConsole(

@@ -5,28 +5,22 @@ import { request, type IncomingHttpHeaders } from 'node:http';
 import { PassThrough } from 'node:stream';
 import { EventEmitter, once } from 'node:events';
 import type { ExecutionContext } from 'ava';
-import { registerPage } from '../../../src/console/routes/register.js';
-import { reportsPage } from '../../../src/console/routes/reports.js';
+import { registerPage } from '#console/routes/register.js';
+import { reportsPage } from '#console/routes/reports.js';
 import { createConsoleTerminal } from '../../../cmd/shared/console-terminal.js';
-import { startConsole } from '../../../src/console/server.js';
-import {
-  RequestFailed,
-  TOKEN_HEADER,
-  type Failure,
-  type FlatJson,
-  type Route,
-} from '../../../src/console/view/api.js';
-import { lastResultsOf } from '../../../src/state-machine/audits/device-condition.js';
-import { NodeRegisterBackend } from '../../../src/node/runtime/backends/register.js';
-import type { NodeCore } from '../../../src/node/core/node.js';
-import { Connection } from '../../../src/operations/cluster-client/connection.js';
-import { softwareSigner } from '../../../src/platform/pki/signer.js';
-import type { Role } from '../../../src/evidence/identity.js';
+import { startConsole } from '#console/server.js';
+import { RequestFailed, TOKEN_HEADER, type Failure, type FlatJson, type Route } from '#console/view/api.js';
+import { lastResultsOf } from '#state-machine/audits/device-condition.js';
+import { NodeRegisterBackend } from '#node/runtime/backends/register.js';
+import type { NodeCore } from '#node/core/node.js';
+import { Connection } from '#operations/cluster-client/connection.js';
+import { softwareSigner } from '#platform/pki/signer.js';
+import type { Role } from '#evidence/identity.js';
 import { cluster as pki, clusterId, startFake, type TestServers } from '../rpc/fake-node.js';
 import type { TwoSubscribers } from '../rpc/two-subscribers.js';
-import { overviewPage } from '../../../src/console/routes/overview.js';
-import { clocksPage } from '../../../src/console/routes/clocks.js';
-import { tsasPage } from '../../../src/console/routes/tsas.js';
+import { overviewPage } from '#console/routes/overview.js';
+import { clocksPage } from '#console/routes/clocks.js';
+import { tsasPage } from '#console/routes/tsas.js';
 
 /** As a clock records a jump of its reference by 200 ms. */
 export const contradiction =

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { pathToFileURL } from 'node:url';
-import type { connect as connectTsa, TsaClient } from '../../../src/sdk/index.js';
+import type { connect as connectTsa, TsaClient } from '#sdk/index.js';
 import { epochMs, NO_WORK } from './messages.js';
 import type {
   CrowdChange,

@@ -8,9 +8,9 @@ import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
-import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { signAndSubmit } from '../../../src/operations/operator/submit-order.js';
+import type { CertificateHolder } from '#lab/cluster-files.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import { signAndSubmit } from '#operations/operator/submit-order.js';
 import { epochMs, NO_WORK } from './messages.js';
 import type { CrowdChange, CrowdErrors, CrowdWork, FromClients, ToClients } from './messages.js';
 

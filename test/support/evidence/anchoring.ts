@@ -1,17 +1,17 @@
 /** Two outside time-stamping services for a test log, and the list files that carry their anchors. */
 
-import { ListAnchors } from '../../../src/operations/auditor/evidence/anchored-lists.js';
-import { pastRecords } from '../../../src/operations/auditor/evidence/history-queries.js';
-import { proofPartsOf } from '../../../src/operations/auditor/evidence/proof-parts.js';
-import type { LogSource } from '../../../src/operations/auditor/evidence/receipt.js';
-import { listFileOfHour } from '../../../src/operations/auditor/evidence/token-lists.js';
-import type { LogReader } from '../../../src/operations/cluster-client/log-reader.js';
-import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
-import { createUnit, type TimeStampingUnit } from '../../../src/lab/rfc3161/unit.js';
-import { anchorRequest } from '../../../src/state-machine/anchors.js';
-import { hourOf } from '../../../src/evidence/moment/list-file.js';
-import { encodeProofFile } from '../../../src/evidence/proof/file.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { ListAnchors } from '#operations/auditor/evidence/anchored-lists.js';
+import { pastRecords } from '#operations/auditor/evidence/history-queries.js';
+import { proofPartsOf } from '#operations/auditor/evidence/proof-parts.js';
+import type { LogSource } from '#operations/auditor/evidence/receipt.js';
+import { listFileOfHour } from '#operations/auditor/evidence/token-lists.js';
+import type { LogReader } from '#operations/cluster-client/log-reader.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit, type TimeStampingUnit } from '#lab/rfc3161/unit.js';
+import { anchorRequest } from '#state-machine/anchors.js';
+import { hourOf } from '#evidence/moment/list-file.js';
+import { encodeProofFile } from '#evidence/proof/file.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { S } from '../state-machine/cluster.js';
 import type { AuditedDevice } from './audited-device.js';
 import type { RecordingScene } from './recording-stories.js';

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withDoubt } from '../../../src/operations/auditor/evidence/source.js';
+import { withDoubt } from '#operations/auditor/evidence/source.js';
 import { audited, bracketOf, reportClockFault, thefts, token } from './answer-stories.js';
 import { AuditedDevice, DAY } from './audited-device.js';
 import { sceneOf } from './token-stories.js';

@@ -1,9 +1,9 @@
 /** A TSA with a token that everything vouches for, and what may be found out about it later. */
 
-import { bracketFromLog } from '../../../src/operations/auditor/evidence/bracket.js';
-import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
-import { durNs, taiNs, type TaiInterval } from '../../../src/base/time/types.js';
-import { readTimeStampToken } from '../../../src/evidence/time-stamp-token.js';
+import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { durNs, taiNs, type TaiInterval } from '#base/time/types.js';
+import { readTimeStampToken } from '#evidence/time-stamp-token.js';
 import { S } from '../state-machine/cluster.js';
 import { DAY, type AuditedDevice } from './audited-device.js';
 import { makeToken, unitCertificate } from './token-maker.js';

@@ -3,40 +3,36 @@
  * evidence is taken from the log as from a running node.
  */
 
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import type { Order } from '../../../src/state-machine/orders/index.js';
-import type { MeasurementFacts } from '../../../src/state-machine/model.js';
-import type { BracketSource } from '../../../src/operations/auditor/evidence/bracket.js';
-import { doubtsFileFromLog } from '../../../src/operations/auditor/evidence/doubts-from-log.js';
-import { bootstrapStateMachine } from '../../../src/state-machine/state-machine.js';
-import { activeStaff } from '../../../src/state-machine/orders/release-held.js';
-import { encodeMembershipSteps } from '../../../src/evidence/members/membership-chain.js';
-import {
-  encodeRecovery,
-  encodeRecoveryOrder,
-  recoveryToBeSigned,
-} from '../../../src/evidence/members/recovery.js';
-import { generateKey, softwareSigner } from '../../../src/platform/pki/signer.js';
-import { durNs, taiNs, type TaiInterval, type TaiNs } from '../../../src/base/time/types.js';
-import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
-import { concat } from '../../../src/base/bytes.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { Order } from '#state-machine/orders/index.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import type { BracketSource } from '#operations/auditor/evidence/bracket.js';
+import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
+import { bootstrapStateMachine } from '#state-machine/state-machine.js';
+import { activeStaff } from '#state-machine/orders/release-held.js';
+import { encodeMembershipSteps } from '#evidence/members/membership-chain.js';
+import { encodeRecovery, encodeRecoveryOrder, recoveryToBeSigned } from '#evidence/members/recovery.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { durNs, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { concat } from '#base/bytes.js';
 import {
   checkpointText,
   cosignatureLine,
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../../src/evidence/log/checkpoint.js';
-import { nodesOf } from '../../../src/evidence/log/checkpoint-policy.js';
-import { trustOfGenesis } from '../../../src/evidence/certificate/bundle.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { hasFeature } from '../../../src/evidence/features.js';
-import { formatNote } from '../../../src/evidence/log/note.js';
-import { encodeUnits } from '../../../src/evidence/moment/units.js';
-import { encodeDeviceReport, type DeviceReport } from '../../../src/evidence/device-reports.js';
-import type { InterlockReport } from '../../../src/evidence/interlock-report.js';
-import { readTimeStampToken } from '../../../src/evidence/time-stamp-token.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+} from '#evidence/log/checkpoint.js';
+import { nodesOf } from '#evidence/log/checkpoint-policy.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { sha256 } from '#base/crypto.js';
+import { hasFeature } from '#evidence/features.js';
+import { formatNote } from '#evidence/log/note.js';
+import { encodeUnits } from '#evidence/moment/units.js';
+import { encodeDeviceReport, type DeviceReport } from '#evidence/device-reports.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
+import { readTimeStampToken } from '#evidence/time-stamp-token.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { signGenesis } from './genesis-fixture.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import {

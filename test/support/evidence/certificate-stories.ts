@@ -1,8 +1,8 @@
 /** Certificates with their receipts, honest ones and such as a thief of keys could make, with what verifiers must say of them. */
 
-import { encode } from '../../../src/base/cbor.js';
-import { trustOfGenesis, type BundleRefusalCode } from '../../../src/evidence/certificate/bundle.js';
-import type { CheckpointPolicy, PolicyNode } from '../../../src/evidence/log/checkpoint-policy.js';
+import { encode } from '#base/cbor.js';
+import { trustOfGenesis, type BundleRefusalCode } from '#evidence/certificate/bundle.js';
+import type { CheckpointPolicy, PolicyNode } from '#evidence/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
@@ -10,15 +10,12 @@ import {
   plainLine,
   plainMessage,
   type Checkpoint,
-} from '../../../src/evidence/log/checkpoint.js';
-import { leafHash } from '../../../src/evidence/log/merkle.js';
-import { formatNote } from '../../../src/evidence/log/note.js';
-import { encodeReceipt, type ReceiptBundle } from '../../../src/evidence/log/receipt.js';
-import {
-  assembleStatement,
-  statementToBeSigned,
-} from '../../../src/evidence/certificate/signed-statement.js';
-import { encodeStatement, type TimeAuditStatement } from '../../../src/evidence/certificate/statement.js';
+} from '#evidence/log/checkpoint.js';
+import { leafHash } from '#evidence/log/merkle.js';
+import { formatNote } from '#evidence/log/note.js';
+import { encodeReceipt, type ReceiptBundle } from '#evidence/log/receipt.js';
+import { assembleStatement, statementToBeSigned } from '#evidence/certificate/signed-statement.js';
+import { encodeStatement, type TimeAuditStatement } from '#evidence/certificate/statement.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { born, genesisFixture, type GenesisFixture } from './genesis-fixture.js';
 import { text } from './random.js';

@@ -1,8 +1,8 @@
 /** Ends and closes the cluster of a device in a test log, as people and nodes would. */
 
-import { sha256 } from '../../../src/base/crypto.js';
-import { monthAt } from '../../../src/base/time/month.js';
-import { durNs, taiNs } from '../../../src/base/time/types.js';
+import { sha256 } from '#base/crypto.js';
+import { monthAt } from '#base/time/month.js';
+import { durNs, taiNs } from '#base/time/types.js';
 import { S } from '../state-machine/cluster.js';
 import { DAY, type AuditedDevice } from './audited-device.js';
 import { recordDueDays } from './coverage.js';

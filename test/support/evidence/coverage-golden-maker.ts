@@ -1,8 +1,8 @@
 /** Wrote the golden evidence file once. It never replaces a file. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { generateKey } from '../../../src/platform/pki/signer.js';
-import { NS_PER_S } from '../../../src/base/time/types.js';
+import { generateKey } from '#platform/pki/signer.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { AuditedDevice } from './audited-device.js';
 import { optIn, publishedEvidence } from './coverage.js';
 import { fixture } from './fixtures.js';

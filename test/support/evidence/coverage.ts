@@ -1,13 +1,13 @@
 /** Does for a device in a test log what people, two nodes and the publishing command do for its public evidence. */
 
-import { evidenceAssembler } from '../../../src/operations/auditor/coverage/evidence-files.js';
-import { makeGapProofs } from '../../../src/operations/auditor/coverage/gap-proofs.js';
-import { coverageLogOf } from '../../../src/operations/auditor/coverage/records.js';
-import { directorySource } from '../../../src/operations/auditor/evidence/source.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { deriveCoverage } from '../../../src/reporting/reports/coverage/derive.js';
-import { verifyEvidenceFile } from '../../../src/evidence/coverage/file.js';
-import { dayOf, dueAt } from '../../../src/evidence/coverage/statement.js';
+import { evidenceAssembler } from '#operations/auditor/coverage/evidence-files.js';
+import { makeGapProofs } from '#operations/auditor/coverage/gap-proofs.js';
+import { coverageLogOf } from '#operations/auditor/coverage/records.js';
+import { directorySource } from '#operations/auditor/evidence/source.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { deriveCoverage } from '#reporting/reports/coverage/derive.js';
+import { verifyEvidenceFile } from '#evidence/coverage/file.js';
+import { dayOf, dueAt } from '#evidence/coverage/statement.js';
 import type { AuditedDevice } from './audited-device.js';
 
 export const optIn = (tsa: AuditedDevice): void =>

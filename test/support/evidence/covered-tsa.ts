@@ -2,9 +2,9 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { DAY_S, MINUTE, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { DAY_S, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { AuditedDevice } from './audited-device.js';
 import { optIn, publishedEvidence } from './coverage.js';
 

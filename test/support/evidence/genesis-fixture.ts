@@ -1,21 +1,16 @@
 /** A consistent three-member genesis with real keys, and its administrator, for tests. */
 
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { createRoot, openAuthority } from '../../../src/platform/pki/ca.js';
-import {
-  generateKey,
-  rawEd25519,
-  softwareSigner,
-  type SynchronousSigner,
-} from '../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../src/base/time/types.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { createRoot, openAuthority } from '#platform/pki/ca.js';
+import { generateKey, rawEd25519, softwareSigner, type SynchronousSigner } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
 import {
   encodeGenesis,
   encodeSignedGenesis,
   genesisToBeSigned,
   type Genesis,
   type GenesisMember,
-} from '../../../src/evidence/genesis.js';
+} from '#evidence/genesis.js';
 import { nowSeconds } from '../platform/pki/material.js';
 
 export const clusterId = 'taa.test';

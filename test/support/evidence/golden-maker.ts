@@ -6,12 +6,9 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  assembleStatement,
-  statementToBeSigned,
-} from '../../../src/evidence/certificate/signed-statement.js';
-import { encodeStatement } from '../../../src/evidence/certificate/statement.js';
-import { encodeGenesis, genesisHash } from '../../../src/evidence/genesis.js';
+import { assembleStatement, statementToBeSigned } from '#evidence/certificate/signed-statement.js';
+import { encodeStatement } from '#evidence/certificate/statement.js';
+import { encodeGenesis, genesisHash } from '#evidence/genesis.js';
 import { genesisFixture, signGenesis } from './genesis-fixture.js';
 import { confirmedStatement, statement } from './statement-fixture.js';
 

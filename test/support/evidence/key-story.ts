@@ -1,17 +1,17 @@
 /** Hosts that are audited by token every ten seconds, and that share a unit or hand it on. Times are seconds since the first audit. */
 
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { momentFilesFromLog } from '../../../src/operations/auditor/evidence/bracket.js';
-import { doubtsFromLog } from '../../../src/operations/auditor/evidence/doubts-from-log.js';
-import type { Order } from '../../../src/state-machine/orders/index.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
-import { missingClockHistory } from '../../../src/operations/procedures/clock-history.js';
-import { orderToEnter } from '../../../src/operations/procedures/doubts.js';
-import { DAY, durNs, taiNs, type TaiNs } from '../../../src/base/time/types.js';
-import type { Doubt } from '../../../src/evidence/doubts/doubt.js';
-import { judgeMoment, readMomentQuery } from '../../../src/evidence/moment/index.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
+import { doubtsFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { missingClockHistory } from '#operations/procedures/clock-history.js';
+import { orderToEnter } from '#operations/procedures/doubts.js';
+import { DAY, durNs, taiNs, type TaiNs } from '#base/time/types.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { judgeMoment, readMomentQuery } from '#evidence/moment/index.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { S } from '../state-machine/cluster.js';
 import { TokenAuditedDevice } from '../state-machine/token-device.js';
 import { WrongClockStory } from './wrong-clock-story.js';

@@ -1,13 +1,13 @@
 /** Audits of a device with a lease by any node, and the doubts that follow. */
 
-import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import type { MeasurementFacts } from '../../../src/state-machine/model.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { verifyDoubts } from '../../../src/evidence/doubts/file.js';
-import type { HostReport } from '../../../src/evidence/host-report.js';
-import type { InterlockReport } from '../../../src/evidence/interlock-report.js';
-import { recordOf } from '../../../src/evidence/log/audit-records.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import { taiNs } from '#base/time/types.js';
+import { verifyDoubts } from '#evidence/doubts/file.js';
+import type { HostReport } from '#evidence/host-report.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { factsOf, MS, S, signedFacts } from '../state-machine/cluster.js';
 import type { AuditedDevice } from './audited-device.js';
 import { periodsOf, recordsWith } from './wrong-clock-story.js';

@@ -1,11 +1,7 @@
 /** Log keys for tests: Ed25519 keys from fixed seeds, so that fixtures are the same in every run. */
 
 import { createPrivateKey, createPublicKey, sign, type KeyObject } from 'node:crypto';
-import {
-  checkpointPolicy,
-  type CheckpointPolicy,
-  type PolicyNode,
-} from '../../../src/evidence/log/checkpoint-policy.js';
+import { checkpointPolicy, type CheckpointPolicy, type PolicyNode } from '#evidence/log/checkpoint-policy.js';
 import {
   cosignatureLine,
   cosignatureMessage,
@@ -13,8 +9,8 @@ import {
   plainLine,
   plainMessage,
   type Checkpoint,
-} from '../../../src/evidence/log/checkpoint.js';
-import { formatNote, type NoteSignature } from '../../../src/evidence/log/note.js';
+} from '#evidence/log/checkpoint.js';
+import { formatNote, type NoteSignature } from '#evidence/log/note.js';
 
 export interface LogKey {
   readonly raw: Uint8Array;

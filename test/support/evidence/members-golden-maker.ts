@@ -5,8 +5,8 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { encodeMembershipSteps } from '../../../src/evidence/members/membership-chain.js';
-import { policyOfMembership } from '../../../src/evidence/members/membership.js';
+import { encodeMembershipSteps } from '#evidence/members/membership-chain.js';
+import { policyOfMembership } from '#evidence/members/membership.js';
 import { signGenesis } from './genesis-fixture.js';
 import { MembersFixture } from './membership-fixture.js';
 

@@ -1,36 +1,33 @@
 /** A cluster whose second node was replaced: real keys, signed orders, attesting checkpoints, certificates with receipts. */
 
-import { statementOf } from '../../../src/state-machine/orders/index.js';
-import type { MembershipOrder } from '../../../src/evidence/members/membership-orders.js';
-import { rawEd25519, generateKey, softwareSigner } from '../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { encode } from '../../../src/base/cbor.js';
-import { nodesOf, type CheckpointPolicy } from '../../../src/evidence/log/checkpoint-policy.js';
+import { statementOf } from '#state-machine/orders/index.js';
+import type { MembershipOrder } from '#evidence/members/membership-orders.js';
+import { rawEd25519, generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import { encode } from '#base/cbor.js';
+import { nodesOf, type CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../../src/evidence/log/checkpoint.js';
-import type { Genesis } from '../../../src/evidence/genesis.js';
-import { leafHash } from '../../../src/evidence/log/merkle.js';
-import type { MembershipStep } from '../../../src/evidence/members/membership-chain.js';
+} from '#evidence/log/checkpoint.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { leafHash } from '#evidence/log/merkle.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
 import {
   changeMembership,
   membershipOfGenesis,
   policyOfMembership,
   type Member,
   type Membership,
-} from '../../../src/evidence/members/membership.js';
-import { formatNote } from '../../../src/evidence/log/note.js';
-import { orderToBeSigned, type SignedOrder } from '../../../src/evidence/orders.js';
-import { encodeReceipt } from '../../../src/evidence/log/receipt.js';
-import {
-  assembleStatement,
-  statementToBeSigned,
-} from '../../../src/evidence/certificate/signed-statement.js';
-import { encodeStatement } from '../../../src/evidence/certificate/statement.js';
+} from '#evidence/members/membership.js';
+import { formatNote } from '#evidence/log/note.js';
+import { orderToBeSigned, type SignedOrder } from '#evidence/orders.js';
+import { encodeReceipt } from '#evidence/log/receipt.js';
+import { assembleStatement, statementToBeSigned } from '#evidence/certificate/signed-statement.js';
+import { encodeStatement } from '#evidence/certificate/statement.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { born, clusterId, genesisFixture, type GenesisFixture } from './genesis-fixture.js';
 import { text } from './random.js';

@@ -3,17 +3,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ml_dsa44, ml_dsa65, ml_dsa87 } from '@noble/post-quantum/ml-dsa.js';
-import { integer, oid, sequence } from '../../../src/base/der.js';
-import { oids } from '../../../src/base/oids.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
-import { answerTimeStampRequest, type TokenProfile } from '../../../src/lab/rfc3161/responder.js';
-import { signToken, type TokenSigning } from '../../../src/lab/rfc3161/token.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import {
-  readToken,
-  readUnitCertificate,
-  type UnitCertificate,
-} from '../../../src/evidence/time-stamp-token.js';
+import { integer, oid, sequence } from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { answerTimeStampRequest, type TokenProfile } from '#lab/rfc3161/responder.js';
+import { signToken, type TokenSigning } from '#lab/rfc3161/token.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { readToken, readUnitCertificate, type UnitCertificate } from '#evidence/time-stamp-token.js';
 
 export const mlDsaFolder = join(findPackageRoot(), 'test/fixtures/ml-dsa');
 export const mlDsaSample = (name: string): Uint8Array =>

@@ -1,7 +1,7 @@
 /** Stories about a log that was copied, and about outside dates. Both verifiers are tested with them. */
 
-import { HOUR, taiNs } from '../../../src/base/time/types.js';
-import { EvidencePool, nodeVerifier, type Answer, type PoolOptions } from '../../../src/verifier/index.js';
+import { HOUR, taiNs } from '#base/time/types.js';
+import { EvidencePool, nodeVerifier, type Answer, type PoolOptions } from '#verifier/index.js';
 import { S } from '../state-machine/cluster.js';
 import { anchor, first, proofOf, second } from './anchoring.js';
 import { made } from './answer-stories.js';

@@ -1,7 +1,7 @@
 /** What can lie between a token and its late record. Times are seconds from the token's `genTime`. */
 
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import type { Answer } from '../../../src/verifier/index.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { Answer } from '#verifier/index.js';
 import { AuditedDevice, LEASE } from './audited-device.js';
 import { RecordingScene } from './recording-stories.js';
 

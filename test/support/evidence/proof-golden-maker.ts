@@ -1,7 +1,7 @@
 /** Wrote the golden proof file, list file and evidence file of a recording unit once. It never replaces a file. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { encodeProofFile } from '../../../src/verifier/index.js';
+import { encodeProofFile } from '#verifier/index.js';
 import { publishedEvidence } from './coverage.js';
 import { fixture } from './fixtures.js';
 import { RecordingScene } from './recording-stories.js';

@@ -2,14 +2,14 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
-import { stampedPdf } from '../../../src/lab/rfc3161/sample-pdf.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { HOUR, NS_PER_MS, NS_PER_S } from '../../../src/base/time/types.js';
-import { hourOf, listFileName } from '../../../src/evidence/moment/list-file.js';
-import { readUnitCertificate } from '../../../src/evidence/time-stamp-token.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { sha256 } from '#base/crypto.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { HOUR, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import { hourOf, listFileName } from '#evidence/moment/list-file.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import { anchor, hourlyFileOf, proofOf } from './anchoring.js';
 import { publishedEvidence } from './coverage.js';
 import { RecordingScene } from './recording-stories.js';

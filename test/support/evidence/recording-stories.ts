@@ -1,20 +1,15 @@
 /** What state machine version 9 adds to the answer about a token: its basis, and the record of a recording unit. */
 
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { kindOfEvidence } from '../../../src/evidence/file-kinds.js';
-import {
-  readTimeStampToken,
-  type Answer,
-  type Basis,
-  type TimeStampToken,
-} from '../../../src/verifier/index.js';
-import type { InterlockReport } from '../../../src/evidence/interlock-report.js';
-import { recordOf } from '../../../src/evidence/log/audit-records.js';
-import { encodeTokenListsFile, hourOf } from '../../../src/evidence/moment/list-file.js';
-import { decodeMembershipSteps } from '../../../src/evidence/members/membership-chain.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { sha256 } from '#base/crypto.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
+import { readTimeStampToken, type Answer, type Basis, type TimeStampToken } from '#verifier/index.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { encodeTokenListsFile, hourOf } from '#evidence/moment/list-file.js';
+import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import { S } from '../state-machine/cluster.js';
 import { made, reportClockFault, thefts } from './answer-stories.js';
 import { AuditedDevice, LEASE } from './audited-device.js';

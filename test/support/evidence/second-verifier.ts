@@ -4,7 +4,7 @@ import { spawn, spawnSync, type ChildProcessByStdio } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 
 export const hasPython = spawnSync('python3', ['--version']).status === 0;
 /** For the titles of tests that are skipped. */

@@ -1,9 +1,9 @@
 /** A consistent statement of node n1 in the cluster of the genesis fixture, for tests to modify. */
 
-import { durNs, taiNs } from '../../../src/base/time/types.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { taaOids } from '../../../src/base/oids.js';
-import { differenceOf, type TimeAuditStatement } from '../../../src/evidence/certificate/statement.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { sha256 } from '#base/crypto.js';
+import { taaOids } from '#base/oids.js';
+import { differenceOf, type TimeAuditStatement } from '#evidence/certificate/statement.js';
 import { clusterId } from './genesis-fixture.js';
 
 const ms = (value: number) => durNs(BigInt(Math.round(value * 1e6)));

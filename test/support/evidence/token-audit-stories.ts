@@ -1,11 +1,11 @@
 /** A TSA that is audited by token every minute, what may happen between two of its audits, and the evidence about that time. */
 
-import { bracketFromLog } from '../../../src/operations/auditor/evidence/bracket.js';
-import { withDoubt } from '../../../src/operations/auditor/evidence/source.js';
-import { spkiOf } from '../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import type { Answer, Asked } from '../../../src/verifier/index.js';
-import { readMomentQuery } from '../../../src/evidence/moment/index.js';
+import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
+import { withDoubt } from '#operations/auditor/evidence/source.js';
+import { spkiOf } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import type { Answer, Asked } from '#verifier/index.js';
+import { readMomentQuery } from '#evidence/moment/index.js';
 import { MS, S } from '../state-machine/cluster.js';
 import { TokenAuditedDevice, type TokenMeasurementFacts } from '../state-machine/token-device.js';
 import { AuditedDevice, DAY, instant } from './audited-device.js';

@@ -1,20 +1,11 @@
 /** Makes time-stamp tokens and unit certificates with any key and algorithm, and writes them again as streaming encoders do. */
 
 import { constants, sign, type KeyObject, createPublicKey } from 'node:crypto';
-import { bytesOf, concat } from '../../../src/base/bytes.js';
-import * as der from '../../../src/base/der.js';
-import {
-  DerReader,
-  explicit,
-  integer,
-  octetString,
-  oid,
-  sequence,
-  setOf,
-  Tag,
-} from '../../../src/base/der.js';
-import { oids } from '../../../src/base/oids.js';
-import { signToken, type TokenSigning } from '../../../src/lab/rfc3161/token.js';
+import { bytesOf, concat } from '#base/bytes.js';
+import * as der from '#base/der.js';
+import { DerReader, explicit, integer, octetString, oid, sequence, setOf, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { signToken, type TokenSigning } from '#lab/rfc3161/token.js';
 
 const hashIds = { ...oids, sha1: '1.3.14.3.2.26' };
 const NAME = sequence(setOf(sequence(oid(oids.commonName), der.utf8String('Test TSU'))));

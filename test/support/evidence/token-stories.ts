@@ -1,16 +1,16 @@
 /** What may happen around a token at state machine version 8, with the answer that it must get. Three verifiers are tested with these. */
 
 import type { KeyObject } from 'node:crypto';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import {
   directorySource,
   evidenceOfMoment,
   type MomentEvidence,
-} from '../../../src/operations/auditor/evidence/source.js';
-import { createUnit, type TimeStampingUnit } from '../../../src/lab/rfc3161/unit.js';
-import { generateKey } from '../../../src/platform/pki/signer.js';
-import type { Answer } from '../../../src/verifier/index.js';
-import { readMomentQuery } from '../../../src/evidence/moment/index.js';
+} from '#operations/auditor/evidence/source.js';
+import { createUnit, type TimeStampingUnit } from '#lab/rfc3161/unit.js';
+import { generateKey } from '#platform/pki/signer.js';
+import type { Answer } from '#verifier/index.js';
+import { readMomentQuery } from '#evidence/moment/index.js';
 import { MS, S } from '../state-machine/cluster.js';
 import { TokenAuditedDevice } from '../state-machine/token-device.js';
 import { made, reportClockFault, unitKey } from './answer-stories.js';

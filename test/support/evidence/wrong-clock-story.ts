@@ -1,19 +1,19 @@
 /** A TSA that is audited by token every ten seconds, and whose clock goes wrong. */
 
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { RecordChecks } from '../../../src/operations/auditor/checks/record-checks.js';
-import { NodeDoubtsBackend } from '../../../src/node/runtime/backends/doubts.js';
-import { restoreStateMachine } from '../../../src/state-machine/state-machine.js';
-import { hexOf } from '../../../src/base/bytes.js';
-import { encodeDeviceReport, type DeviceReport } from '../../../src/evidence/device-reports.js';
-import { OPEN_END, type DoubtPeriod } from '../../../src/evidence/doubts/doubt.js';
-import { recordOf } from '../../../src/evidence/log/audit-records.js';
-import { bracketFromLog } from '../../../src/operations/auditor/evidence/bracket.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
-import { durNs, HOUR } from '../../../src/base/time/types.js';
-import { judgeMoment, readMomentQuery } from '../../../src/evidence/moment/index.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { NodeDoubtsBackend } from '#node/runtime/backends/doubts.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { hexOf } from '#base/bytes.js';
+import { encodeDeviceReport, type DeviceReport } from '#evidence/device-reports.js';
+import { OPEN_END, type DoubtPeriod } from '#evidence/doubts/doubt.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { durNs, HOUR } from '#base/time/types.js';
+import { judgeMoment, readMomentQuery } from '#evidence/moment/index.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { clusterId, S } from '../state-machine/cluster.js';
 import { TokenAuditedDevice } from '../state-machine/token-device.js';
 import { AuditedDevice, DAY } from './audited-device.js';

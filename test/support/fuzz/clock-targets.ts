@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseChronyConf } from '../../../src/clock/core/host-clock/chrony-conf.js';
-import { decodeChronydReply, type ChronydRequest } from '../../../src/clock/core/packets/chronyd-packets.js';
-import { hostTests, judgeHostReport } from '../../../src/clock/core/host-clock/host-report.js';
-import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
+import { parseChronyConf } from '#clock/core/host-clock/chrony-conf.js';
+import { decodeChronydReply, type ChronydRequest } from '#clock/core/packets/chronyd-packets.js';
+import { hostTests, judgeHostReport } from '#clock/core/host-clock/host-report.js';
+import { decodeMemory, encodeMemory, freshMemory } from '#clock/core/memory.js';
 import {
   MAX_PACKET_BYTES,
   MODE_SERVER,
@@ -16,7 +16,7 @@ import {
   encodeRequest,
   ntpFromPosixNs,
   refidFromText,
-} from '../../../src/clock/core/packets/ntp-packet.js';
+} from '#clock/core/packets/ntp-packet.js';
 import {
   appendAuthenticator,
   carriesIdentifier,
@@ -25,30 +25,30 @@ import {
   fieldTypes,
   readFields,
   parseEncryptedResponse,
-} from '../../../src/clock/core/packets/nts-fields.js';
+} from '#clock/core/packets/nts-fields.js';
 import {
   MAX_COOKIES,
   MAX_COOKIE_BYTES,
   decodeKeResponse,
   keMessageComplete,
-} from '../../../src/clock/core/packets/nts-records.js';
+} from '#clock/core/packets/nts-records.js';
 import {
   decodePeerPacket,
   encodePeerPacket,
   PEER_PACKET_BYTES,
   PEER_PACKET_COVERED,
-} from '../../../src/clock/core/packets/peer-packet.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { validateResponse, packetTests } from '../../../src/clock/core/packet-tests.js';
-import { parseVmClock, VMCLOCK_HEAD_BYTES } from '../../../src/clock/core/packets/vmclock.js';
-import { makeMac } from '../../../src/clock/mac.js';
-import { seal } from '../../../src/clock/nts/aead.js';
-import { PeerKeyAgreement, decodeOffer, encodeOffer, type PeerKey } from '../../../src/clock/peer-keys.js';
-import { NtsSession } from '../../../src/clock/nts/session.js';
-import { withKey, type ProtectedRequest } from '../../../src/clock/protection.js';
-import { LeapTableError, builtinLeapTable, parseLeapTable } from '../../../src/base/time/leap-table.js';
-import { monoNs } from '../../../src/base/time/types.js';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+} from '#clock/core/packets/peer-packet.js';
+import { profiles } from '#clock/core/profile.js';
+import { validateResponse, packetTests } from '#clock/core/packet-tests.js';
+import { parseVmClock, VMCLOCK_HEAD_BYTES } from '#clock/core/packets/vmclock.js';
+import { makeMac } from '#clock/mac.js';
+import { seal } from '#clock/nts/aead.js';
+import { PeerKeyAgreement, decodeOffer, encodeOffer, type PeerKey } from '#clock/peer-keys.js';
+import { NtsSession } from '#clock/nts/session.js';
+import { withKey, type ProtectedRequest } from '#clock/protection.js';
+import { LeapTableError, builtinLeapTable, parseLeapTable } from '#base/time/leap-table.js';
+import { monoNs } from '#base/time/types.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { type FuzzTarget, must } from './target.js';
 import { toChronyFloat } from '../clock/chrony-float.js';
 

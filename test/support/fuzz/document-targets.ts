@@ -1,6 +1,6 @@
 /** The readers of `taactl check`. Whatever the input, it gets a row, and a yes only for the bytes that were stamped. */
 
-import { readSignedData } from '../../../src/verifier/documents/signatures/signed-data.js';
+import { readSignedData } from '#verifier/documents/signatures/signed-data.js';
 import { replaced, rowsOf, sample } from '../verifier/documents/documents.js';
 import { zipOf } from '../verifier/documents/zip.js';
 import { must, type FuzzTarget } from './target.js';

@@ -2,34 +2,31 @@
 
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { decodeBracket, encodeBracket } from '../../../src/evidence/moment/bracket.js';
-import { decodeSupplement, encodeSupplement } from '../../../src/evidence/moment/supplement.js';
-import { orNull } from '../../../src/base/cbor-reader.js';
-import { bytesOf, concat, equalBytes } from '../../../src/base/bytes.js';
-import { CborError } from '../../../src/base/cbor.js';
-import { bitString, DerReader, integer, sequence, Tag, utf8String } from '../../../src/base/der.js';
-import { decodeEvidenceFile, encodeEvidenceFile, SALT_BYTES } from '../../../src/evidence/coverage/file.js';
-import {
-  decodeCoverageStatement,
-  encodeCoverageStatement,
-} from '../../../src/evidence/coverage/statement.js';
-import { looksLikeToken } from '../../../src/evidence/file-kinds.js';
+import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
+import { decodeSupplement, encodeSupplement } from '#evidence/moment/supplement.js';
+import { orNull } from '#base/cbor-reader.js';
+import { bytesOf, concat, equalBytes } from '#base/bytes.js';
+import { CborError } from '#base/cbor.js';
+import { bitString, DerReader, integer, sequence, Tag, utf8String } from '#base/der.js';
+import { decodeEvidenceFile, encodeEvidenceFile, SALT_BYTES } from '#evidence/coverage/file.js';
+import { decodeCoverageStatement, encodeCoverageStatement } from '#evidence/coverage/statement.js';
+import { looksLikeToken } from '#evidence/file-kinds.js';
 import {
   checkSignature,
   isTokenOf,
   readTimeStampToken,
   readToken,
   readUnitCertificate,
-} from '../../../src/evidence/time-stamp-token.js';
-import { decodeUnits } from '../../../src/evidence/moment/units.js';
-import { cachingVerifier } from '../../../src/base/signature-cache.js';
+} from '#evidence/time-stamp-token.js';
+import { decodeUnits } from '#evidence/moment/units.js';
+import { cachingVerifier } from '#base/signature-cache.js';
 import {
   EvidencePool,
   nodeVerifier,
   trustOfGenesis,
   verifyGenesis,
   type TimeStampToken,
-} from '../../../src/verifier/index.js';
+} from '#verifier/index.js';
 import { fixture } from '../evidence/fixtures.js';
 import { inBer } from '../evidence/token-maker.js';
 import { must, type FuzzTarget } from './target.js';

@@ -1,9 +1,9 @@
 /** The reader of PDF revisions. Whatever follows a stamp gets a verdict, and no damage makes another amount pass. */
 
 import { inflateRawSync, deflateRawSync } from 'node:zlib';
-import { inflate } from '../../../src/base/inflate.js';
-import { bytesSource } from '../../../src/verifier/documents/source.js';
-import { findHiddenStamps } from '../../../src/verifier/documents/pdf/hidden-stamps.js';
+import { inflate } from '#base/inflate.js';
+import { bytesSource } from '#verifier/documents/source.js';
+import { findHiddenStamps } from '#verifier/documents/pdf/hidden-stamps.js';
 import { compared, contract, Draft, edits } from '../verifier/documents/pdf-edits.js';
 import { appendRevision, newPdf, pdfBytes, pdfText, xrefFormats } from '../verifier/documents/pdf-updates.js';
 import { must, type FuzzTarget } from './target.js';

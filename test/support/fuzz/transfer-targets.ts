@@ -1,10 +1,10 @@
 /** Parsers of what time laboratories publish: CGGTTS files and BIPM Circular T. */
 
-import { CommonViewFiles } from '../../../src/state-machine/common-view-files.js';
-import { parseCggtts } from '../../../src/base/time/cggtts.js';
-import { parseCircularT } from '../../../src/base/time/circular-t.js';
-import { commonView } from '../../../src/base/time/common-view.js';
-import { TimeTransferError } from '../../../src/base/time/transfer-text.js';
+import { CommonViewFiles } from '#state-machine/common-view-files.js';
+import { parseCggtts } from '#base/time/cggtts.js';
+import { parseCircularT } from '#base/time/circular-t.js';
+import { commonView } from '#base/time/common-view.js';
+import { TimeTransferError } from '#base/time/transfer-text.js';
 import type { Random } from '../clock/random.js';
 import { cggtts, circularT, nictRow } from '../base/time/transfer-files.js';
 import type { Track } from '../base/time/transfer-files.js';

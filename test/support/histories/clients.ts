@@ -2,12 +2,12 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientDuplexStream } from '@grpc/grpc-js';
-import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import type { Connection } from '../../../src/operations/cluster-client/connection.js';
-import { decode } from '../../../src/base/cbor.js';
-import type { CborMap } from '../../../src/base/cbor.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
-import type { LabAcknowledgement, LabAppend } from '../../../src/platform/wire/lab-messages.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { decode } from '#base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { LabAcknowledgement, LabAppend } from '#platform/wire/lab-messages.js';
 import type { Append, Operation, Read } from './history.js';
 
 /** After this a client stops waiting: the outcome stays open, whatever arrives later. */

@@ -2,7 +2,7 @@
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { SOFTHSM_LIBRARY } from './softhsm.js';
 
 export const hasCompiler = spawnSync('cc', ['--version']).status === 0;

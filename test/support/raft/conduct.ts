@@ -4,8 +4,8 @@
  * before it breaks safety, so a seed or two shows what figure 8 would need thousands for.
  */
 
-import type { Message } from '../../../src/raft/core/messages.js';
-import type { Entry, NodeId } from '../../../src/raft/types.js';
+import type { Message } from '#raft/core/messages.js';
+import type { Entry, NodeId } from '#raft/types.js';
 
 /** The part of a simulated node that is looked at. */
 export interface Observed {

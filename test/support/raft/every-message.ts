@@ -1,9 +1,9 @@
 /** What nodes say to each other: each kind of message, with small and with large numbers. Also the golden file's content. */
 
-import { clusterTag, type Sender } from '../../../src/raft/codec.js';
-import type { Message } from '../../../src/raft/core/messages.js';
-import { encodeMembership } from '../../../src/raft/membership.js';
-import { logIndex, nodeId, term, type Entry } from '../../../src/raft/types.js';
+import { clusterTag, type Sender } from '#raft/codec.js';
+import type { Message } from '#raft/core/messages.js';
+import { encodeMembership } from '#raft/membership.js';
+import { logIndex, nodeId, term, type Entry } from '#raft/types.js';
 
 export const tag = clusterTag('alpha');
 const n1 = nodeId('tokyo-1');

@@ -3,7 +3,7 @@
  * never withdrawn, and some are about a leader that is well. They have their own random numbers, and go on while the world heals.
  */
 
-import { Prng } from '../../../src/raft/core/prng.js';
+import { Prng } from '#raft/core/prng.js';
 import type { SimNode, World } from './world.js';
 
 const MISSING = 0.25;

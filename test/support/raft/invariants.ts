@@ -3,10 +3,10 @@
  * none. The names are those of the Raft literature (thesis 3.2).
  */
 
-import type { MembershipStatus, ProposeResult, RaftEvent } from '../../../src/raft/driver-api.js';
-import { decodeMembership, type Membership, type Voter } from '../../../src/raft/membership.js';
-import type { Message } from '../../../src/raft/core/messages.js';
-import type { Entry, Incarnation, NodeId } from '../../../src/raft/types.js';
+import type { MembershipStatus, ProposeResult, RaftEvent } from '#raft/driver-api.js';
+import { decodeMembership, type Membership, type Voter } from '#raft/membership.js';
+import type { Message } from '#raft/core/messages.js';
+import type { Entry, Incarnation, NodeId } from '#raft/types.js';
 import { Conduct } from './conduct.js';
 import { isQuorum, quorumsIntersect } from './naive-members.js';
 import { payloadNumber, type SimNode, type Watcher, type World } from './world.js';

@@ -1,7 +1,7 @@
 /** Memberships for tests, written short: a node's incarnation follows from its name, and from how often it was wiped. */
 
-import type { Learner, Membership, Voter } from '../../../src/raft/membership.js';
-import { incarnation, nodeId, type Incarnation } from '../../../src/raft/types.js';
+import type { Learner, Membership, Voter } from '#raft/membership.js';
+import { incarnation, nodeId, type Incarnation } from '#raft/types.js';
 
 /** @param life 0 for the first directory of that name, 1 for the one after it was wiped, … */
 export function incarnationNamed(id: string, life = 0): Incarnation {

@@ -11,8 +11,8 @@ import {
   type LogBatch,
   type StoredLog,
   type RaftLogStore,
-} from '../../../src/raft/storage.js';
-import { logIndex, term, type Entry, type HardState, type LogIndex } from '../../../src/raft/types.js';
+} from '#raft/storage.js';
+import { logIndex, term, type Entry, type HardState, type LogIndex } from '#raft/types.js';
 
 type Deferred = 'load' | 'persist' | 'read' | 'compact';
 

@@ -1,6 +1,6 @@
 /** Memberships the slow and obvious way: sets of participants, by name and incarnation, and all their subsets. */
 
-import type { Membership, Voter } from '../../../src/raft/membership.js';
+import type { Membership, Voter } from '#raft/membership.js';
 
 const identity = ({ id, incarnation }: Pick<Voter, 'id' | 'incarnation'>): string =>
   `${id}/${incarnation ?? ''}`;

@@ -4,13 +4,13 @@
  * after 200 ms and a round trip, and doubles that wait each time. A lost datagram stays lost.
  */
 
-import type { NodeView } from '../../../src/clock/core/peer-relation.js';
-import { THIS_NODE } from '../../../src/clock/core/own-view.js';
-import { PeerMonitor } from '../../../src/clock/core/peers.js';
-import type { Voter } from '../../../src/raft/membership.js';
-import type { Lane } from '../../../src/raft/transport.js';
-import { nodeId, type NodeId } from '../../../src/raft/types.js';
-import { monoNs, taiNs, type MonoNs } from '../../../src/base/time/types.js';
+import type { NodeView } from '#clock/core/peer-relation.js';
+import { THIS_NODE } from '#clock/core/own-view.js';
+import { PeerMonitor } from '#clock/core/peers.js';
+import type { Voter } from '#raft/membership.js';
+import type { Lane } from '#raft/transport.js';
+import { nodeId, type NodeId } from '#raft/types.js';
+import { monoNs, taiNs, type MonoNs } from '#base/time/types.js';
 import { votersNamed } from './members.js';
 import { MS, nobodyWatches, payload, World, type SimNode } from './world.js';
 

@@ -3,7 +3,7 @@
  * moment, and empties disks, within what the memberships in force can survive.
  */
 
-import type { Learner, Membership, MembershipTarget, Voter } from '../../../src/raft/membership.js';
+import type { Learner, Membership, MembershipTarget, Voter } from '#raft/membership.js';
 import type { Invariants } from './invariants.js';
 import { isQuorum } from './naive-members.js';
 import type { SimNode, World } from './world.js';

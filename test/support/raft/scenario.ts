@@ -3,7 +3,7 @@
  * healed, and then a leader must be found, kept, and serve. Returns what happened, for the test and for the trace.
  */
 
-import type { Membership } from '../../../src/raft/membership.js';
+import type { Membership } from '#raft/membership.js';
 import { UnreliableHints } from './hints.js';
 import { Invariants } from './invariants.js';
 import { Reconfigurer } from './reconfigurer.js';

@@ -32,12 +32,12 @@
  *     show                   one line a node
  */
 
-import { checkConfig, type CoreConfig } from '../../../src/raft/core/config.js';
-import type { Effect, Input } from '../../../src/raft/core/effects.js';
-import type { Message } from '../../../src/raft/core/messages.js';
-import { createCore, type CoreState } from '../../../src/raft/core/state.js';
-import { step } from '../../../src/raft/core/step.js';
-import type { LogBatch } from '../../../src/raft/storage.js';
+import { checkConfig, type CoreConfig } from '#raft/core/config.js';
+import type { Effect, Input } from '#raft/core/effects.js';
+import type { Message } from '#raft/core/messages.js';
+import { createCore, type CoreState } from '#raft/core/state.js';
+import { step } from '#raft/core/step.js';
+import type { LogBatch } from '#raft/storage.js';
 import {
   logIndex,
   nodeId,
@@ -46,10 +46,10 @@ import {
   type HardState,
   type Incarnation,
   type NodeId,
-} from '../../../src/raft/types.js';
+} from '#raft/types.js';
 
-import { decodeMembership, type Learner, type Membership, type Voter } from '../../../src/raft/membership.js';
-import type { ChangeResult, ReadResult } from '../../../src/raft/driver-api.js';
+import { decodeMembership, type Learner, type Membership, type Voter } from '#raft/membership.js';
+import type { ChangeResult, ReadResult } from '#raft/driver-api.js';
 import { describeMembership, incarnationNamed, staging, standby, voter, votersNamed } from './members.js';
 
 const MS = 1_000_000;

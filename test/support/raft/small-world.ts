@@ -4,13 +4,13 @@
  * which a node can die. Nothing is random.
  */
 
-import { checkConfig } from '../../../src/raft/core/config.js';
-import type { Effect, Input } from '../../../src/raft/core/effects.js';
-import type { Message } from '../../../src/raft/core/messages.js';
-import { createCore, type CoreState } from '../../../src/raft/core/state.js';
-import { step } from '../../../src/raft/core/step.js';
-import { NO_BASE, type LogBatch } from '../../../src/raft/storage.js';
-import { logIndex, nodeId, term, type Entry, type HardState, type NodeId } from '../../../src/raft/types.js';
+import { checkConfig } from '#raft/core/config.js';
+import type { Effect, Input } from '#raft/core/effects.js';
+import type { Message } from '#raft/core/messages.js';
+import { createCore, type CoreState } from '#raft/core/state.js';
+import { step } from '#raft/core/step.js';
+import { NO_BASE, type LogBatch } from '#raft/storage.js';
+import { logIndex, nodeId, term, type Entry, type HardState, type NodeId } from '#raft/types.js';
 import { incarnationNamed, votersNamed } from './members.js';
 
 const MS = 1_000_000;

@@ -3,7 +3,7 @@
  * one world. Everything that happens is shown to a `Watcher`, which checks invariants (./invariants.ts).
  */
 
-import { createRaft } from '../../../src/raft/driver.js';
+import { createRaft } from '#raft/driver.js';
 import type {
   KnownMembership,
   MembershipStatus,
@@ -12,17 +12,17 @@ import type {
   RaftEvent,
   RaftLimits,
   TimingProfile,
-} from '../../../src/raft/driver-api.js';
-import { decodeMessage, clusterTag } from '../../../src/raft/codec.js';
-import type { Message } from '../../../src/raft/core/messages.js';
-import { decodeMembership, type Membership, type Voter } from '../../../src/raft/membership.js';
-import { Prng } from '../../../src/raft/core/prng.js';
+} from '#raft/driver-api.js';
+import { decodeMessage, clusterTag } from '#raft/codec.js';
+import type { Message } from '#raft/core/messages.js';
+import { decodeMembership, type Membership, type Voter } from '#raft/membership.js';
+import { Prng } from '#raft/core/prng.js';
 import { MemoryLogStore } from './memory-log-store.js';
-import type { LogBase } from '../../../src/raft/storage.js';
-import { LAN_TIMING, WAN_TIMING } from '../../../src/raft/timing.js';
-import type { Lane, PeerTransport } from '../../../src/raft/transport.js';
-import { logIndex, nodeId, type Entry, type Incarnation, type NodeId } from '../../../src/raft/types.js';
-import { durNs, monoNs } from '../../../src/base/time/types.js';
+import type { LogBase } from '#raft/storage.js';
+import { LAN_TIMING, WAN_TIMING } from '#raft/timing.js';
+import type { Lane, PeerTransport } from '#raft/transport.js';
+import { logIndex, nodeId, type Entry, type Incarnation, type NodeId } from '#raft/types.js';
+import { durNs, monoNs } from '#base/time/types.js';
 import { incarnationNamed, votersNamed } from './members.js';
 import { isQuorum } from './naive-members.js';
 import type { Company } from './conduct.js';

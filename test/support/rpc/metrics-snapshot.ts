@@ -1,9 +1,9 @@
 /** What a scrape finds in a node that has something to tell of everything. */
 
-import type { SourceStatus } from '../../../src/clock/index.js';
-import type { MetricsSnapshot } from '../../../src/node/runtime/metrics/index.js';
-import { logIndex, nodeId, term } from '../../../src/raft/types.js';
-import { monoNs, NS_PER_S, taiNs } from '../../../src/base/time/types.js';
+import type { SourceStatus } from '#clock/index.js';
+import type { MetricsSnapshot } from '#node/runtime/metrics/index.js';
+import { logIndex, nodeId, term } from '#raft/types.js';
+import { monoNs, NS_PER_S, taiNs } from '#base/time/types.js';
 
 const now = monoNs(1_000n * NS_PER_S);
 

@@ -1,6 +1,6 @@
 /** For nodes in tests of other services: it knows no certificate. */
 
-import type { ExpiryBackend } from '../../../src/rpc/backend.js';
+import type { ExpiryBackend } from '#rpc/backend.js';
 
 export const noExpiries: ExpiryBackend = {
   list: () => [],

@@ -4,8 +4,8 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { Client } from '@grpc/grpc-js';
 import { loadSync, type MethodDefinition } from '@grpc/proto-loader';
-import { channelOptions, clientCredentials, type TlsMaterial } from '../../../src/platform/pki/tls.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+import { channelOptions, clientCredentials, type TlsMaterial } from '#platform/pki/tls.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 export interface Question {
   readonly listServices?: string;

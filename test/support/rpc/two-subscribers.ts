@@ -4,19 +4,19 @@
  */
 
 import type { ExecutionContext } from 'ava';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { subscriberStateOf } from '../../../src/state-machine/subscribers/subscribers.js';
-import { bytesOf, concat, hexOf } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { SubscriberIndex } from '../../../src/node/runtime/backends/subscriber-index.js';
-import { admissionRefusal } from '../../../src/node/core/sessions/admission.js';
-import { Connection } from '../../../src/operations/cluster-client/connection.js';
-import { parseCertificate } from '../../../src/base/x509.js';
-import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
-import type { TlsMaterial } from '../../../src/platform/pki/tls.js';
-import type { LogBackend, RegisterBackend } from '../../../src/rpc/backend.js';
-import { parseMonth } from '../../../src/base/time/month.js';
-import { serviceDefinition } from '../../../src/platform/wire/descriptor.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { subscriberStateOf } from '#state-machine/subscribers/subscribers.js';
+import { bytesOf, concat, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { SubscriberIndex } from '#node/runtime/backends/subscriber-index.js';
+import { admissionRefusal } from '#node/core/sessions/admission.js';
+import { Connection } from '#operations/cluster-client/connection.js';
+import { parseCertificate } from '#base/x509.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import type { LogBackend, RegisterBackend } from '#rpc/backend.js';
+import { parseMonth } from '#base/time/month.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
 import { fakeHistory } from '../reporting/history/fake-history.js';
 import { AuditedDevice } from '../evidence/audited-device.js';
 import { cluster as pki, clusterId, startFake, type FakeNode, type TestServers } from './fake-node.js';

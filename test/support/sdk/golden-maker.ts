@@ -2,9 +2,9 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findPackageRoot } from '../../../src/platform/files/package-root.js';
-import { recordOf } from '../../../src/evidence/log/audit-records.js';
-import { encodeReportReceipt } from '../../../src/evidence/report-receipt.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { encodeReportReceipt } from '#evidence/report-receipt.js';
 import { exampleReport } from '../reporting/reports/example.js';
 import { TwoSubscribers } from '../rpc/two-subscribers.js';
 import { DAY } from '../evidence/audited-device.js';

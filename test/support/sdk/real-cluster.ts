@@ -4,14 +4,14 @@
  */
 
 import type { ExecutionContext } from 'ava';
-import type { IssueRequest } from '../../../src/platform/pki/ca.js';
-import { encodePem } from '../../../src/platform/pki/pem.js';
-import { generateKey, spkiOf } from '../../../src/platform/pki/signer.js';
-import type { TlsMaterial } from '../../../src/platform/pki/tls.js';
-import type { Caller, SessionHost } from '../../../src/rpc/backend.js';
-import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
-import { startServers, type RunningServers } from '../../../src/rpc/server.js';
-import type { ConnectOptions } from '../../../src/sdk/index.js';
+import type { IssueRequest } from '#platform/pki/ca.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import type { Caller, SessionHost } from '#rpc/backend.js';
+import { createPeerNetwork } from '#rpc/peers/peers.js';
+import { startServers, type RunningServers } from '#rpc/server.js';
+import type { ConnectOptions } from '#sdk/index.js';
 import {
   NS_PER_MS,
   NS_PER_S,
@@ -20,38 +20,35 @@ import {
   taiNs,
   type ClockReading,
   type TaiNs,
-} from '../../../src/base/time/types.js';
-import { trustOfGenesis } from '../../../src/evidence/certificate/bundle.js';
-import { decode, encode } from '../../../src/base/cbor.js';
-import { isMap } from '../../../src/base/cbor-reader.js';
+} from '#base/time/types.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { decode, encode } from '#base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
 import {
   checkpointText,
   cosignatureLine,
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../../src/evidence/log/checkpoint.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { leafHash } from '../../../src/evidence/log/merkle.js';
-import { formatNote } from '../../../src/evidence/log/note.js';
-import { encodeReceipt } from '../../../src/evidence/log/receipt.js';
-import {
-  assembleStatement,
-  statementToBeSigned,
-} from '../../../src/evidence/certificate/signed-statement.js';
-import { differenceOf, encodeStatement } from '../../../src/evidence/certificate/statement.js';
-import { keyAlgorithm } from '../../../src/base/x509.js';
-import type { OutcomeMessage, SessionRequest, SessionResponse } from '../../../src/platform/wire/messages.js';
-import { RpcError } from '../../../src/platform/wire/rpc-error.js';
+} from '#evidence/log/checkpoint.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { leafHash } from '#evidence/log/merkle.js';
+import { formatNote } from '#evidence/log/note.js';
+import { encodeReceipt } from '#evidence/log/receipt.js';
+import { assembleStatement, statementToBeSigned } from '#evidence/certificate/signed-statement.js';
+import { differenceOf, encodeStatement } from '#evidence/certificate/statement.js';
+import { keyAlgorithm } from '#base/x509.js';
+import type { OutcomeMessage, SessionRequest, SessionResponse } from '#platform/wire/messages.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { fakeNode, unobserved } from '../rpc/fake-node.js';
 import { born, clusterId, genesisFixture, signGenesis } from '../evidence/genesis-fixture.js';
 import { statement as template } from '../evidence/statement-fixture.js';
 import { directoryFor } from '../directory-for.js';
-import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../src/base/time/leap-table.js';
-import { formatUtc } from '../../../src/base/time/utc-label.js';
+import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '#base/time/leap-table.js';
+import { formatUtc } from '#base/time/utc-label.js';
 import { nowSeconds } from '../platform/pki/material.js';
-import type { SessionPeer } from '../../../src/platform/wire/node-types.js';
+import type { SessionPeer } from '#platform/wire/node-types.js';
 
 const policy = {
   limit: durNs(500n * NS_PER_MS),

@@ -1,6 +1,6 @@
 /** What the tests of a client with a scripted cluster have in common. */
 
-import { durNs } from '../../../src/base/time/types.js';
+import { durNs } from '#base/time/types.js';
 import { S, VirtualCluster, VirtualTsa, policy } from './virtual-cluster.js';
 
 export function scene(options?: ConstructorParameters<typeof VirtualTsa>[1]): {

@@ -3,7 +3,7 @@
  * The client is the production state machine; only its effects are carried out by this world.
  */
 
-import { DisciplinedClock } from '../../../src/sdk/core/disciplined-clock.js';
+import { DisciplinedClock } from '#sdk/core/disciplined-clock.js';
 import type {
   ClientNotification,
   ClientEvent,
@@ -12,21 +12,13 @@ import type {
   OwnReading,
   ReceiptClaim,
   VerifiedCertificate,
-} from '../../../src/sdk/core/events.js';
-import type { LocalClocks, Stop, StoredStop } from '../../../src/sdk/core/interlock.js';
-import { ClientSession } from '../../../src/sdk/core/session.js';
-import {
-  NS_PER_MS,
-  NS_PER_S,
-  clamp,
-  clockReason,
-  durNs,
-  monoNs,
-  taiNs,
-} from '../../../src/base/time/types.js';
-import type { ClockState, DurNs } from '../../../src/base/time/types.js';
-import { decodeMap, asBytes } from '../../../src/base/cbor-reader.js';
-import { equalBytes, hexOf } from '../../../src/base/bytes.js';
+} from '#sdk/core/events.js';
+import type { LocalClocks, Stop, StoredStop } from '#sdk/core/interlock.js';
+import { ClientSession } from '#sdk/core/session.js';
+import { NS_PER_MS, NS_PER_S, clamp, clockReason, durNs, monoNs, taiNs } from '#base/time/types.js';
+import type { ClockState, DurNs } from '#base/time/types.js';
+import { decodeMap, asBytes } from '#base/cbor-reader.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import type {
   AuditPolicyMessage,
   DeviceStateMessage,
@@ -34,17 +26,17 @@ import type {
   OutcomeMessage,
   SessionRequest,
   SessionResponse,
-} from '../../../src/platform/wire/messages.js';
-import type { TokenEntry } from '../../../src/sdk/core/tokens/token-entry.js';
+} from '#platform/wire/messages.js';
+import type { TokenEntry } from '#sdk/core/tokens/token-entry.js';
 import {
   decodeDeviceReport,
   type DeviceReport,
   type TokenFault,
   type TokenList,
-} from '../../../src/evidence/device-reports.js';
-import { tokenCount, type TokenListRecord } from '../../../src/evidence/token-lists.js';
-import { readHostReport } from '../../../src/evidence/host-report.js';
-import { readInterlockReport } from '../../../src/evidence/interlock-report.js';
+} from '#evidence/device-reports.js';
+import { tokenCount, type TokenListRecord } from '#evidence/token-lists.js';
+import { readHostReport } from '#evidence/host-report.js';
+import { readInterlockReport } from '#evidence/interlock-report.js';
 import { Prng } from '../simulation/prng.js';
 import { Scheduler } from '../simulation/scheduler.js';
 

@@ -2,12 +2,12 @@
  * Who keeps the papers of a world: replaces and erases the contacts of its subscriber, opens and closes entries of the register,
  * interrupts the service for a moment, and raises and changes doubts. She gives each order once, to whichever node serves, and goes by what that node knows.
  */
-import type { StateMachine } from '../../../src/state-machine/api.js';
-import type { Order } from '../../../src/state-machine/orders/index.js';
-import { encodeDetails } from '../../../src/state-machine/subscribers/details.js';
-import { concat, hexOf } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { NS_PER_MS, taiNs } from '../../../src/base/time/types.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { encodeDetails } from '#state-machine/subscribers/details.js';
+import { concat, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { NS_PER_MS, taiNs } from '#base/time/types.js';
 import { orderCommand } from './genesis.js';
 import type { Prng } from './prng.js';
 import type { Scheduler } from './scheduler.js';

@@ -1,7 +1,7 @@
 /** The clients of a simulated world: TSAs with their sessions, clients that append or read, and the registration of the TSAs. */
-import type { CommandResult } from '../../../src/node/core/proposing/proposals.js';
-import type { Genesis } from '../../../src/evidence/genesis.js';
-import type { OutcomeMessage, SessionResponse } from '../../../src/platform/wire/messages.js';
+import type { CommandResult } from '#node/core/proposing/proposals.js';
+import type { Genesis } from '#evidence/genesis.js';
+import type { OutcomeMessage, SessionResponse } from '#platform/wire/messages.js';
 import type { EvidenceCheck } from './checks/evidence.js';
 import type { Invariants } from './checks/invariants.js';
 import type { WorldDescription } from './description.js';
@@ -15,7 +15,7 @@ import { SimulatedTsa, type ShownOffsets } from './tsa.js';
 import { MS, S } from './units.js';
 import { demand } from './violation.js';
 import { SimulatedWriter } from './writer.js';
-import type { SignedCommandSubmission, SessionPeer } from '../../../src/platform/wire/node-types.js';
+import type { SignedCommandSubmission, SessionPeer } from '#platform/wire/node-types.js';
 
 const TSA_NAMES = ['honest', 'wrong', 'moody'] as const;
 const LIMIT = 500_000_000n;

@@ -2,9 +2,9 @@
  * A world as data: everything that varies between worlds, drawn from one seed before anything happens. A description
  * replays exactly; the shrinker looks for the smallest one that still fails.
  */
-import type { ConfirmBy } from '../../../src/state-machine/model.js';
-import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import type { MemberRole } from '../../../src/evidence/members/membership.js';
+import type { ConfirmBy } from '#state-machine/model.js';
+import { OLDEST_VERSION, SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { MemberRole } from '#evidence/members/membership.js';
 import type { DiskFile } from './environment/disk.js';
 import { diskFiles } from './environment/disk.js';
 import { drawHsm, type HsmDescription } from './environment/hsm.js';

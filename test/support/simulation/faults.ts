@@ -3,8 +3,8 @@
  * a fault needs beyond its description (a victim, say) is drawn from a generator of its own, so that leaving one fault out
  * does not change the others.
  */
-import { clusterTag, encodeMessage } from '../../../src/raft/codec.js';
-import { logIndex, term } from '../../../src/raft/types.js';
+import { clusterTag, encodeMessage } from '#raft/codec.js';
+import { logIndex, term } from '#raft/types.js';
 import type { Reference } from './environment/clock.js';
 import type { CrashPoint, Fault, FaultKind, Target } from './description.js';
 import type { SimulatedNetwork } from './environment/network.js';

@@ -1,18 +1,18 @@
 /** How a simulated cluster is born, and the acts of its administrator. */
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
-import { deviceIdOf } from '../../../src/state-machine/orders/register-client.js';
-import { orderToBeSigned, type SignedOrder } from '../../../src/evidence/orders.js';
-import type { AuditPolicy, ConfirmBy } from '../../../src/state-machine/model.js';
-import { NS_PER_S, taiNs } from '../../../src/base/time/types.js';
-import { bytesOf } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import type { CborValue } from '../../../src/base/cbor.js';
-import type { Member, MemberRole } from '../../../src/evidence/members/membership.js';
-import type { Genesis } from '../../../src/evidence/genesis.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { deviceIdOf } from '#state-machine/orders/register-client.js';
+import { orderToBeSigned, type SignedOrder } from '#evidence/orders.js';
+import type { AuditPolicy, ConfirmBy } from '#state-machine/model.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
+import { bytesOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import type { CborValue } from '#base/cbor.js';
+import type { Member, MemberRole } from '#evidence/members/membership.js';
+import type { Genesis } from '#evidence/genesis.js';
 import { simulatedSign } from './environment/signatures.js';
 import { WORLD_START_TAI } from './units.js';
-import type { SignedCommandSubmission } from '../../../src/platform/wire/node-types.js';
+import type { SignedCommandSubmission } from '#platform/wire/node-types.js';
 
 export const CLUSTER = 'simulated.taa.example';
 /** The second one is asked only where two must sign. */

@@ -2,16 +2,11 @@
  * The administrator of a world: orders members in and out, replaces some by others, one order after another, and
  * replaces what is lost for good. He knows only what serving nodes tell him, and asks again when he gets no answer.
  */
-import type { Order } from '../../../src/state-machine/orders/index.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import type { MembershipView } from '../../../src/state-machine/api.js';
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import {
-  isVoter,
-  memberOf as memberIn,
-  type Member,
-  type MemberRole,
-} from '../../../src/evidence/members/membership.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { sha256 } from '#base/crypto.js';
+import type { MembershipView } from '#state-machine/api.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { isVoter, memberOf as memberIn, type Member, type MemberRole } from '#evidence/members/membership.js';
 import type { Intention } from './description.js';
 import { memberNamed, orderCommand } from './genesis.js';
 import type { Prng } from './prng.js';

@@ -3,7 +3,7 @@
  *
  * Instants and durations are numbers of nanoseconds: a world lasts seconds, and whole numbers are exact for 104 days.
  */
-import type { DurNs, Timers } from '../../../src/base/time/types.js';
+import type { DurNs, Timers } from '#base/time/types.js';
 
 interface Event {
   readonly at: number;

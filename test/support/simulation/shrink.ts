@@ -2,7 +2,7 @@
  * Makes a failing world smaller for as long as it fails in the same way: fewer faults, fewer clients and nodes, a calmer
  * network, a shorter life. What is left is what the failure needs.
  */
-import { OLDEST_VERSION } from '../../../src/state-machine/state.js';
+import { OLDEST_VERSION } from '#state-machine/state.js';
 import type { WorldDescription } from './description.js';
 
 /** The invariant that the world breaks, or null. */

@@ -2,14 +2,14 @@
  * One node of a world: a host with its disk and oscillator, on which processes of the production node core live and die.
  * Everything that a process touches belongs to one life; after its death nothing of it has an effect.
  */
-import type { TransitionEvent } from '../../../src/clock/core/events.js';
-import { NodeCore, type NodeCoreHooks } from '../../../src/node/core/node.js';
-import { MemberEmptiedError } from '../../../src/node/core/membership/reconciler.js';
-import type { Environment, NodeSigner, SuspectLog } from '../../../src/node/core/environment.js';
-import type { Raft, RaftLimits, TimingProfile } from '../../../src/raft/driver-api.js';
-import { durNs, type DurNs } from '../../../src/base/time/types.js';
-import type { NodeId } from '../../../src/raft/types.js';
-import type { Genesis } from '../../../src/evidence/genesis.js';
+import type { TransitionEvent } from '#clock/core/events.js';
+import { NodeCore, type NodeCoreHooks } from '#node/core/node.js';
+import { MemberEmptiedError } from '#node/core/membership/reconciler.js';
+import type { Environment, NodeSigner, SuspectLog } from '#node/core/environment.js';
+import type { Raft, RaftLimits, TimingProfile } from '#raft/driver-api.js';
+import { durNs, type DurNs } from '#base/time/types.js';
+import type { NodeId } from '#raft/types.js';
+import type { Genesis } from '#evidence/genesis.js';
 import { type Host, SimulatedClock } from './environment/clock.js';
 import type { CrashPoint } from './description.js';
 import { DiskFault, SimulatedDisk } from './environment/disk.js';
@@ -25,7 +25,7 @@ import { MS } from './units.js';
 import { demand, Violation } from './violation.js';
 import type { TokenInvariants } from './token-audits/invariants.js';
 import type { SimulatedTokenTsa } from './token-audits/tsa.js';
-import { StorageFailure } from '../../../src/raft/storage.js';
+import { StorageFailure } from '#raft/storage.js';
 
 /** Deliberate defects for negative controls. Nothing that ships reads these. */
 export interface NodeMutation {

@@ -3,15 +3,15 @@
  * world knows), signs its readings, keeps every receipt, and goes to the next node when one falls silent. What it had
  * asked there it asks again here, under the same number: a request has one outcome, wherever it is asked.
  */
-import { taiNs } from '../../../src/base/time/types.js';
-import { encode } from '../../../src/base/cbor.js';
-import type { OutcomeMessage, SessionRequest, SessionResponse } from '../../../src/platform/wire/messages.js';
+import { taiNs } from '#base/time/types.js';
+import { encode } from '#base/cbor.js';
+import type { OutcomeMessage, SessionRequest, SessionResponse } from '#platform/wire/messages.js';
 import { readingsBehind } from './checks/evidence.js';
-import { hexOf } from '../../../src/base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import type { Prng } from './prng.js';
 import type { Scheduler } from './scheduler.js';
 import { MS, US, WORLD_START_TAI } from './units.js';
-import type { SessionPeer } from '../../../src/platform/wire/node-types.js';
+import type { SessionPeer } from '#platform/wire/node-types.js';
 
 export interface Dialler {
   /** Opens a session on a node; null while that node cannot be reached. */

@@ -3,15 +3,15 @@
  * append, and a plan of faults, all from one description. A safety phase with faults, then a healed phase in which the
  * cluster must serve and all nodes must become equal.
  */
-import { checkpointPolicy, logOrigin } from '../../../src/evidence/log/checkpoint-policy.js';
-import { profiles } from '../../../src/clock/core/profile.js';
-import { RETRY_MAX } from '../../../src/node/core/proposing/proposals.js';
-import { RECOVERY_TIMEOUT, SIGN_TIMEOUT } from '../../../src/node/core/signing/supervised-signer.js';
-import { durNs } from '../../../src/base/time/types.js';
-import { initialMembership } from '../../../src/node/core/membership/initial.js';
-import type { Genesis } from '../../../src/evidence/genesis.js';
-import { WAN_TIMING } from '../../../src/raft/timing.js';
-import { nodeId } from '../../../src/raft/types.js';
+import { checkpointPolicy, logOrigin } from '#evidence/log/checkpoint-policy.js';
+import { profiles } from '#clock/core/profile.js';
+import { RETRY_MAX } from '#node/core/proposing/proposals.js';
+import { RECOVERY_TIMEOUT, SIGN_TIMEOUT } from '#node/core/signing/supervised-signer.js';
+import { durNs } from '#base/time/types.js';
+import { initialMembership } from '#node/core/membership/initial.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { WAN_TIMING } from '#raft/timing.js';
+import { nodeId } from '#raft/types.js';
 import { EXCHANGE_TIMEOUT, Host, Reference } from './environment/clock.js';
 import type { WorldDescription } from './description.js';
 import { describeSeed, WIDE_PACE } from './description.js';

@@ -2,7 +2,7 @@
  * A client that appends laboratory records: cheap load, and the witness of durability. Each record is unique. What was
  * acknowledged must be in the log at the place that the answer names, for ever; what was not may be there or not.
  */
-import type { CommandResult } from '../../../src/node/core/proposing/proposals.js';
+import type { CommandResult } from '#node/core/proposing/proposals.js';
 import type { Prng } from './prng.js';
 import type { Scheduler } from './scheduler.js';
 import { MS } from './units.js';

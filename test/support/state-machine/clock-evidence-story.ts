@@ -1,11 +1,11 @@
 /** The story behind the golden files of clock evidence: leap seconds and what became known after the fact. */
 
-import type { Order } from '../../../src/state-machine/orders/index.js';
-import { CommonViewFiles } from '../../../src/state-machine/common-view-files.js';
-import { builtinLeapTable, withLeap } from '../../../src/base/time/leap-table.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { concat } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { CommonViewFiles } from '#state-machine/common-view-files.js';
+import { builtinLeapTable, withLeap } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { circularT, circularTRows, commonViewPair, leapSecondsList } from '../base/time/transfer-files.js';
 import { text } from '../evidence/random.js';
 import { Cluster, MS, S, START, type Step } from './cluster.js';

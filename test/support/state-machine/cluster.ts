@@ -7,48 +7,43 @@ import {
   bootstrapStateMachine,
   restoreStateMachine,
   type StateMachineDeps,
-} from '../../../src/state-machine/state-machine.js';
-import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
-import type {
-  Applied,
-  StateMachine,
-  StateMachineEvent,
-  Configuration,
-} from '../../../src/state-machine/api.js';
-import { encodeCommand, type Command, type Happened } from '../../../src/state-machine/commands/commands.js';
-import type { Audit, MeasurementFacts } from '../../../src/state-machine/model.js';
-import type { StatementCodec } from '../../../src/state-machine/audits/statements.js';
-import { readingsStatement } from '../../../src/sdk/core/statements.js';
-import { durNs, taiNs } from '../../../src/base/time/types.js';
-import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
+} from '#state-machine/state-machine.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import type { Applied, StateMachine, StateMachineEvent, Configuration } from '#state-machine/api.js';
+import { encodeCommand, type Command, type Happened } from '#state-machine/commands/commands.js';
+import type { Audit, MeasurementFacts } from '#state-machine/model.js';
+import type { StatementCodec } from '#state-machine/audits/statements.js';
+import { readingsStatement } from '#sdk/core/statements.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { OLDEST_VERSION, SUPPORTED_VERSION } from '#state-machine/state.js';
 import {
   needsNodeSignature,
   encodeSignedCommand as seal,
   commandToBeSigned,
-} from '../../../src/state-machine/commands/node-signature.js';
-import { ed25519Spki } from '../../../src/evidence/log/checkpoint-policy.js';
-import { probeNonce } from '../../../src/evidence/device-statements.js';
-import { concat, equalBytes } from '../../../src/base/bytes.js';
-import { decode, type CborMap } from '../../../src/base/cbor.js';
-import { sha256, type SignatureVerifier } from '../../../src/base/crypto.js';
-import { nodesOf } from '../../../src/evidence/log/checkpoint-policy.js';
+} from '#state-machine/commands/node-signature.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
+import { probeNonce } from '#evidence/device-statements.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import { nodesOf } from '#evidence/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../../src/evidence/log/checkpoint.js';
-import type { Genesis } from '../../../src/evidence/genesis.js';
-import { orderToBeSigned } from '../../../src/evidence/orders.js';
-import type { Member } from '../../../src/evidence/members/membership.js';
-import { formatNote } from '../../../src/evidence/log/note.js';
-import { encodeStatement } from '../../../src/evidence/certificate/statement.js';
-import { describeConfiguration } from '../../../src/raft/configuration.js';
-import { encodeMembership, incarnationOf, type Learner, type Voter } from '../../../src/raft/membership.js';
-import { logIndex, nodeId, term, type Entry } from '../../../src/raft/types.js';
+} from '#evidence/log/checkpoint.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { orderToBeSigned } from '#evidence/orders.js';
+import type { Member } from '#evidence/members/membership.js';
+import { formatNote } from '#evidence/log/note.js';
+import { encodeStatement } from '#evidence/certificate/statement.js';
+import { describeConfiguration } from '#raft/configuration.js';
+import { encodeMembership, incarnationOf, type Learner, type Voter } from '#raft/membership.js';
+import { logIndex, nodeId, term, type Entry } from '#raft/types.js';
 import { Random, text } from '../evidence/random.js';
-import { isWhole } from '../../../src/state-machine/audits/summary.js';
+import { isWhole } from '#state-machine/audits/summary.js';
 
 export const MS = 1_000_000n;
 export const S = 1_000_000_000n;

@@ -1,6 +1,6 @@
 /** Comparisons and confirmations as nodes tell of them. */
 
-import { durNs } from '../../../src/base/time/types.js';
+import { durNs } from '#base/time/types.js';
 import type { Cluster } from './cluster.js';
 import { MS } from './cluster.js';
 

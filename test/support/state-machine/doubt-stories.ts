@@ -1,7 +1,7 @@
 /** Commands that tests about doubts share. */
 
-import type { Command } from '../../../src/state-machine/commands/commands.js';
-import { taiNs, type ClockState } from '../../../src/base/time/types.js';
+import type { Command } from '#state-machine/commands/commands.js';
+import { taiNs, type ClockState } from '#base/time/types.js';
 
 /** A node's report that its clock changed its state. @param reading what that clock showed */
 export function clockChange(reading: bigint, from: ClockState, to: ClockState, reason?: string): Command {

@@ -1,8 +1,8 @@
 /** Makes a value for every declared field, so that a test covers a new field without being changed. */
 
-import { parse } from '../../../src/base/cbor-reader.js';
-import type { CborInput, CborValue } from '../../../src/base/cbor.js';
-import type { FieldTable, RecordField } from '../../../src/state-machine/records/fields.js';
+import { parse } from '#base/cbor-reader.js';
+import type { CborInput, CborValue } from '#base/cbor.js';
+import type { FieldTable, RecordField } from '#state-machine/records/fields.js';
 
 const DAY = 86_400_000_000_000n;
 

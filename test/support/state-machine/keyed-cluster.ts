@@ -1,13 +1,13 @@
 /** A state machine whose people and nodes have real keys: for what is judged outside of it, by verifiers and auditors. */
 
-import { SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { statementOf, type Order } from '../../../src/state-machine/orders/index.js';
-import { orderToBeSigned } from '../../../src/evidence/orders.js';
-import { statementCodec } from '../../../src/state-machine/audits/statements.js';
-import { generateKey, softwareSigner } from '../../../src/platform/pki/signer.js';
-import type { Command } from '../../../src/state-machine/commands/commands.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { orderToBeSigned } from '#evidence/orders.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import type { Command } from '#state-machine/commands/commands.js';
+import { taiNs } from '#base/time/types.js';
+import { nodeVerifier } from '#base/crypto.js';
 import { MembersFixture } from '../evidence/membership-fixture.js';
 import { Cluster, S, clusterId } from './cluster.js';
 

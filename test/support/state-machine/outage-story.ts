@@ -1,7 +1,7 @@
 /** The commands with which a node reports an outage of its reference. Times are those of the cluster unless they are given. */
 
-import type { Command } from '../../../src/state-machine/commands/commands.js';
-import { durNs, taiNs, type ClockState } from '../../../src/base/time/types.js';
+import type { Command } from '#state-machine/commands/commands.js';
+import { durNs, taiNs, type ClockState } from '#base/time/types.js';
 import { MS } from './cluster.js';
 
 export const sampleCommand = (

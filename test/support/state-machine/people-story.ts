@@ -1,17 +1,13 @@
 /** Clusters whose people change, whose state machine is raised, and whose majority is lost. */
 
-import type { Order } from '../../../src/state-machine/orders/index.js';
-import { orderToBeSigned } from '../../../src/evidence/orders.js';
-import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../../src/state-machine/state.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { concat } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { nodesOf } from '../../../src/evidence/log/checkpoint-policy.js';
-import {
-  encodeRecovery,
-  encodeRecoveryOrder,
-  recoveryToBeSigned,
-} from '../../../src/evidence/members/recovery.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { orderToBeSigned } from '#evidence/orders.js';
+import { OLDEST_VERSION, SUPPORTED_VERSION } from '#state-machine/state.js';
+import { taiNs } from '#base/time/types.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { nodesOf } from '#evidence/log/checkpoint-policy.js';
+import { encodeRecovery, encodeRecoveryOrder, recoveryToBeSigned } from '#evidence/members/recovery.js';
 import { bornAt, type Cluster, clusterId, directoryOf, runOf, sign, S } from './cluster.js';
 import { text } from '../evidence/random.js';
 

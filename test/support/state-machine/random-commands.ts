@@ -1,9 +1,9 @@
 /** Random but mostly sensible commands from one seed: what a cluster with trouble in it might commit. */
 
-import type { Order } from '../../../src/state-machine/orders/index.js';
-import { orderToBeSigned } from '../../../src/evidence/orders.js';
-import { encodeCommand, type Command } from '../../../src/state-machine/commands/commands.js';
-import { decode, encode, type CborMap, type CborValue } from '../../../src/base/cbor.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { orderToBeSigned } from '#evidence/orders.js';
+import { encodeCommand, type Command } from '#state-machine/commands/commands.js';
+import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
 import { Random, text } from '../evidence/random.js';
 import {
   type Cluster,
@@ -17,7 +17,7 @@ import {
   sessionId,
   sign,
 } from './cluster.js';
-import { durNs, taiNs } from '../../../src/base/time/types.js';
+import { durNs, taiNs } from '#base/time/types.js';
 
 const nodes = ['n1', 'n2', 'w1'] as const;
 const names = ['a', 'b', 'c'] as const;

@@ -5,12 +5,12 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeConfiguration } from '../../../src/raft/configuration.js';
-import { encode } from '../../../src/base/cbor.js';
-import { asBytes, decodeMap } from '../../../src/base/cbor-reader.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { statementCodec } from '../../../src/state-machine/audits/statements.js';
-import { decodeGenesis, encodeGenesis } from '../../../src/evidence/genesis.js';
+import { describeConfiguration } from '#raft/configuration.js';
+import { encode } from '#base/cbor.js';
+import { asBytes, decodeMap } from '#base/cbor-reader.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { decodeGenesis, encodeGenesis } from '#evidence/genesis.js';
 import { fixture } from '../evidence/fixtures.js';
 import { bornAt, Cluster } from './cluster.js';
 

@@ -1,20 +1,20 @@
 /** A device that states what it checks, and lists its tokens, at a state machine with cheap signatures. */
 
-import { concat } from '../../../src/base/bytes.js';
-import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { saltedHash } from '../../../src/base/salted-hash.js';
-import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { taiNs } from '../../../src/base/time/types.js';
+import { concat } from '#base/bytes.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { taiNs } from '#base/time/types.js';
 import {
   encodeDeviceReport,
   type DeviceReport,
   type SignedDeviceReport,
   type TokenList,
-} from '../../../src/evidence/device-reports.js';
-import type { InterlockReport } from '../../../src/evidence/interlock-report.js';
-import { encodeUnits } from '../../../src/evidence/moment/units.js';
-import { readUnitCertificate } from '../../../src/evidence/time-stamp-token.js';
+} from '#evidence/device-reports.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
+import { encodeUnits } from '#evidence/moment/units.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import { text } from '../evidence/random.js';
 import { Cluster, MS, clusterId, eventsOf, factsOf, keyOf, sign, signedFacts, type Step } from './cluster.js';
 

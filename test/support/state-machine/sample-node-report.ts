@@ -1,7 +1,7 @@
 /** The daily report of a node at which all is as it should be. */
 
-import type { NodeReport } from '../../../src/state-machine/members/node-report.js';
-import { durNs } from '../../../src/base/time/types.js';
+import type { NodeReport } from '#state-machine/members/node-report.js';
+import { durNs } from '#base/time/types.js';
 
 const DAY = 86_400;
 const near = { offset: durNs(200_000n), uncertainty: durNs(3_000_000n) };

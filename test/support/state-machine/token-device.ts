@@ -1,23 +1,23 @@
 /** A TSA that is audited by token, on a state machine with real keys. Its tokens are real, and its clock is whatever a test says. */
 
-import type { MeasurementFacts } from '../../../src/state-machine/model.js';
-import type { Order } from '../../../src/state-machine/orders/index.js';
-import { concat } from '../../../src/base/bytes.js';
-import { sha256, type TokenHash } from '../../../src/base/crypto.js';
-import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
-import { createUnit, type TimeStampingUnit } from '../../../src/lab/rfc3161/unit.js';
-import { spkiOf } from '../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../src/base/time/types.js';
-import { encodeUnits } from '../../../src/evidence/moment/units.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { concat } from '#base/bytes.js';
+import { sha256, type TokenHash } from '#base/crypto.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit, type TimeStampingUnit } from '#lab/rfc3161/unit.js';
+import { spkiOf } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import { encodeUnits } from '#evidence/moment/units.js';
 import {
   readingsOfStamp,
   requestOf,
   type TokenBinding,
   type TokenFacts,
   type TsaFailure,
-} from '../../../src/evidence/token/audit.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
-import { readStamp, readTimeStampResponse } from '../../../src/evidence/token/response.js';
+} from '#evidence/token/audit.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import { readStamp, readTimeStampResponse } from '#evidence/token/response.js';
 import { clusterId, factsOf, MS, runOf, S, type Cluster, type Step } from './cluster.js';
 import { keyedCluster } from './keyed-cluster.js';
 

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { encodePem } from '../../../src/platform/pki/pem.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { cluster, startFake, type FakeNode } from '../rpc/fake-node.js';
 import { taactl, type Ran } from './run.js';
 import { directoryFor } from '../directory-for.js';

@@ -6,9 +6,9 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
-import { sha256 } from '../../../src/base/crypto.js';
-import { encodeTimeStampRequest } from '../../../src/evidence/token/request.js';
-import { readTimeStampResponse } from '../../../src/evidence/token/response.js';
+import { sha256 } from '#base/crypto.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import { readTimeStampResponse } from '#evidence/token/response.js';
 import { post } from '../agent/setup.js';
 
 /** @returns its URL */

@@ -4,12 +4,12 @@
  */
 
 import type { CommandHelp } from '../../../shared/help/description.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import type { WaitingOrder__Output } from '../../../../src/platform/wire/gen/taa/v1/WaitingOrder.js';
+import { taiNs } from '#base/time/types.js';
+import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
-import type { Fields } from '../../../../src/operations/operator/orders/text.js';
+import type { Fields } from '#operations/operator/orders/text.js';
 import { submitOrder } from '../../order/submit.js';
-import { type Proposal, noticeDeadlineOf } from '../../../../src/operations/operator/orders/proposal.js';
+import { type Proposal, noticeDeadlineOf } from '#operations/operator/orders/proposal.js';
 import { print, withConnection, warnerOf } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import {
@@ -17,12 +17,12 @@ import {
   prepareCancellation,
   inspectOrder,
   inspectedOrderFields,
-} from '../../../../src/operations/operator/orders/votes.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { notFoundError } from '../../../../src/operations/cluster-client/errors.js';
-import { utc } from '../../../../src/operations/operator/time-text.js';
+} from '#operations/operator/orders/votes.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { notFoundError } from '#operations/cluster-client/errors.js';
+import { utc } from '#operations/operator/time-text.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
-import { missingSignatures, waitsUntilText } from '../../../../src/operations/operator/orders/waiting.js';
+import { missingSignatures, waitsUntilText } from '#operations/operator/orders/waiting.js';
 
 const order = requiredNumber('number of the order (taactl approval list)');
 
@@ -128,7 +128,7 @@ const nextOf = (
 
 async function save(path: string, file: Uint8Array | null): Promise<void> {
   if (file === null) throw notFoundError('no file is attached to this order, or no node shows it');
-  const { writeTogether } = await import('../../../../src/operations/operator/new-files.js');
+  const { writeTogether } = await import('#operations/operator/new-files.js');
   writeTogether([{ file: path, contents: file }]);
 }
 

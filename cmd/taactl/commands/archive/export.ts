@@ -1,14 +1,11 @@
 /** `taactl archive export`: writes the log into an archive, or extends one. */
 
-import { exportArchive, type ExportSource } from '../../../../src/operations/auditor/archive/export.js';
-import {
-  clusterExportSource,
-  withDirectorySource,
-} from '../../../../src/operations/auditor/archive/sources.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { sizeText } from '../../../../src/platform/files/named-file.js';
-import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
-import { skippedText } from '../../../../src/node/store/backup/recheck.js';
+import { exportArchive, type ExportSource } from '#operations/auditor/archive/export.js';
+import { clusterExportSource, withDirectorySource } from '#operations/auditor/archive/sources.js';
+import { hexOf } from '#base/bytes.js';
+import { sizeText } from '#platform/files/named-file.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
+import { skippedText } from '#node/store/backup/recheck.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';

@@ -7,15 +7,15 @@ import {
   type ProtectedData,
   type RenewalOptions,
   type RenewedRecord,
-} from '../../../../src/operations/auditor/archive/evidence.js';
-import { renewArchive, type ArchiveRenewal } from '../../../../src/operations/auditor/archive/renew.js';
-import { readSingleFile, renewSingleFile } from '../../../../src/operations/auditor/archive/single-file.js';
-import { isTsaUrl } from '../../../../src/state-machine/token-audits/policy.js';
-import { TsaClient } from '../../../../src/node/runtime/tsa/client.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { fetchRenewalEntry, orderNextRenewal } from '../../../../src/operations/operator/register/renewal.js';
-import { NS_PER_S } from '../../../../src/base/time/types.js';
-import { encodeEvidenceRecord, recordHashes } from '../../../../src/evidence/renewal/evidence-record.js';
+} from '#operations/auditor/archive/evidence.js';
+import { renewArchive, type ArchiveRenewal } from '#operations/auditor/archive/renew.js';
+import { readSingleFile, renewSingleFile } from '#operations/auditor/archive/single-file.js';
+import { isTsaUrl } from '#state-machine/token-audits/policy.js';
+import { TsaClient } from '#node/runtime/tsa/client.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { fetchRenewalEntry, orderNextRenewal } from '#operations/operator/register/renewal.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { encodeEvidenceRecord, recordHashes } from '#evidence/renewal/evidence-record.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';

@@ -1,19 +1,15 @@
 /** The options and output that the commands of `taactl archive` have in common. */
 
-import { dayLabel } from '../../../../src/operations/auditor/archive/evidence.js';
-import type { Target } from '../../../../src/operations/auditor/archive/single-file.js';
-import {
-  progressText,
-  throttleProgress,
-  type ProgressCallback,
-} from '../../../../src/operations/auditor/progress.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import { fileKinds } from '../../../../src/platform/files/named-file.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import { certificatesOf, explainWrongFile } from '../../../../src/platform/pki/foreign-files.js';
-import type { VerifiedGenesis } from '../../../../src/evidence/genesis.js';
-import type { VerifiedRecord } from '../../../../src/evidence/renewal/verify-record.js';
+import { dayLabel } from '#operations/auditor/archive/evidence.js';
+import type { Target } from '#operations/auditor/archive/single-file.js';
+import { progressText, throttleProgress, type ProgressCallback } from '#operations/auditor/progress.js';
+import { posixLabel } from '#base/calendar.js';
+import { fileKinds } from '#platform/files/named-file.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
+import type { VerifiedRecord } from '#evidence/renewal/verify-record.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 

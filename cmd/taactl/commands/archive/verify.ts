@@ -6,28 +6,20 @@ import {
   type EvidenceTrust,
   type JudgedRecord,
   type ProtectedData,
-} from '../../../../src/operations/auditor/archive/evidence.js';
-import { readSingleFile, verifySingleFile } from '../../../../src/operations/auditor/archive/single-file.js';
-import {
-  omittedChecks,
-  verifyArchive,
-  type ArchiveReport,
-} from '../../../../src/operations/auditor/archive/verify.js';
-import {
-  verdictOf,
-  type AuditFinding,
-  type AuditReport,
-} from '../../../../src/operations/auditor/audit-report.js';
-import { throttleProgress } from '../../../../src/operations/auditor/progress.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
+} from '#operations/auditor/archive/evidence.js';
+import { readSingleFile, verifySingleFile } from '#operations/auditor/archive/single-file.js';
+import { omittedChecks, verifyArchive, type ArchiveReport } from '#operations/auditor/archive/verify.js';
+import { verdictOf, type AuditFinding, type AuditReport } from '#operations/auditor/audit-report.js';
+import { throttleProgress } from '#operations/auditor/progress.js';
+import { hexOf } from '#base/bytes.js';
+import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { flag, optionalString } from '../../../shared/options.js';
 import type { Json } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { print, warnerOf, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { describeAnchors } from '../audit/anchors.js';
-import { readSavedCheckpoints } from '../../../../src/operations/auditor/saved-checkpoints.js';
+import { readSavedCheckpoints } from '#operations/auditor/saved-checkpoints.js';
 import { progressReporter, reportJson, reportFields } from '../audit/verify.js';
 import {
   CONFIDENTIAL,

@@ -1,9 +1,9 @@
 /** The option `--tsa-roots`, and what `taactl audit verify` prints about outside time-stamps. */
 
-import type { AnchorReport, Coverage } from '../../../../src/operations/auditor/anchors.js';
-import type { AuditReport } from '../../../../src/operations/auditor/audit-report.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import { safeText } from '../../../../src/base/safe-text.js';
+import type { AnchorReport, Coverage } from '#operations/auditor/anchors.js';
+import type { AuditReport } from '#operations/auditor/audit-report.js';
+import { posixLabel } from '#base/calendar.js';
+import { safeText } from '#base/safe-text.js';
 import { optionalString } from '../../../shared/options.js';
 
 export const tsaRootsOption = optionalString(

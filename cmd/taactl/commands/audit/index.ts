@@ -1,36 +1,32 @@
 /** `taactl audit …`: reading the audit log of a running node or of a copied data directory; ./verify.ts verifies it. */
 
 import { writeFileSync } from 'node:fs';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { formatJst } from '../../../../src/base/time/utc-label.js';
-import type { DirectoryLog } from '../../../../src/operations/auditor/offline/log.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import { formatJst } from '#base/time/utc-label.js';
+import type { DirectoryLog } from '#operations/auditor/offline/log.js';
 import {
   bodyFields,
   headlineOf,
   summaryOf,
   viewRecord,
   type RecordView,
-} from '../../../../src/operations/auditor/record-view.js';
-import { recordTypes } from '../../../../src/state-machine/records.js';
-import { refusalReasons } from '../../../../src/state-machine/refusals.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { csvOf } from '../../../../src/base/csv.js';
-import { isErrorReason, reasonInfo } from '../../../../src/platform/wire/reasons.js';
+} from '#operations/auditor/record-view.js';
+import { recordTypes } from '#state-machine/records.js';
+import { refusalReasons } from '#state-machine/refusals.js';
+import { hexOf } from '#base/bytes.js';
+import { csvOf } from '#base/csv.js';
+import { isErrorReason, reasonInfo } from '#platform/wire/reasons.js';
 import { verifyCommand } from './verify.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
 import { followLog } from '../../cli/follow.js';
 import { printStreamed, replaceFile, type Json } from '../../../shared/output/output.js';
 import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { flattenFields, renderFields, renderTable, type TableColumn } from '../../../shared/output/table.js';
-import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
 import { command, group } from '../../cli/options.js';
-import {
-  lookUpDevice,
-  nameOf,
-  selectDevice,
-} from '../../../../src/operations/cluster-client/device-lookup.js';
-import type { Connection } from '../../../../src/operations/cluster-client/connection.js';
+import { lookUpDevice, nameOf, selectDevice } from '#operations/cluster-client/device-lookup.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
 import { periodOf, periodOptions, type PeriodFlags } from '../../cli/period.js';
 import {
   wholeNumber,
@@ -38,10 +34,10 @@ import {
   exitCodes,
   usageError,
   notFoundError,
-} from '../../../../src/operations/cluster-client/errors.js';
-import { utc } from '../../../../src/operations/operator/time-text.js';
+} from '#operations/cluster-client/errors.js';
+import { utc } from '#operations/operator/time-text.js';
 import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
-import { proveLeaf } from '../../../../src/operations/auditor/evidence/leaf-proof.js';
+import { proveLeaf } from '#operations/auditor/evidence/leaf-proof.js';
 
 /** A leaf, raw and decoded. */
 interface DecodedRecord {
@@ -135,7 +131,7 @@ export async function withLog<T>(
   ) => Promise<T>,
 ): Promise<T> {
   if (flags.dataDir !== undefined) {
-    const { withDirectoryLog } = await import('../../../../src/operations/auditor/offline/log.js');
+    const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
     return withDirectoryLog(flags.dataDir, (log) =>
       work(
         log,
@@ -144,7 +140,7 @@ export async function withLog<T>(
       ),
     );
   }
-  const { LogReader } = await import('../../../../src/operations/cluster-client/log-reader.js');
+  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
   return withConnection(flags, session, async (connected) => {
     await connected.connection.askNewest();
     await warnOfStaleLeapTable(connected, session);
@@ -234,8 +230,8 @@ async function selectRecords(
   { from, lines, size }: { readonly from: number | null; readonly lines: number; readonly size: number },
   session: Session,
 ): Promise<readonly DecodedRecord[]> {
-  const { pastRecords } = await import('../../../../src/operations/auditor/evidence/history-queries.js');
-  const { firstAt } = await import('../../../../src/operations/auditor/evidence/receipt.js');
+  const { pastRecords } = await import('#operations/auditor/evidence/history-queries.js');
+  const { firstAt } = await import('#operations/auditor/evidence/receipt.js');
   const period = periodOf(flags);
   const place = (time: bigint | null, otherwise: number): number | Promise<number> =>
     time === null ? otherwise : firstAt(log, time, size);
@@ -259,7 +255,7 @@ async function follow(
   session: Session,
   beginning: (size: number) => number,
 ): Promise<void> {
-  const { LogReader } = await import('../../../../src/operations/cluster-client/log-reader.js');
+  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
   await withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     await connection.askNewest();

@@ -1,18 +1,14 @@
 /** `taactl audit verify`: verifies the whole log of the running nodes or of a copied data directory, and prints the findings. */
 
 import { resolve } from 'node:path';
-import { PROGRAM_TOO_OLD, type AuditReport } from '../../../../src/operations/auditor/audit-report.js';
-import type { DirectoryReport } from '../../../../src/operations/auditor/offline/report.js';
-import { readSavedCheckpoints } from '../../../../src/operations/auditor/saved-checkpoints.js';
-import {
-  progressText,
-  throttleProgress,
-  type Progress,
-} from '../../../../src/operations/auditor/progress.js';
-import type { StateFile } from '../../../../src/operations/auditor/state/file.js';
-import type { NotResumed, StateReport } from '../../../../src/operations/auditor/state/keeper.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import type { VerifiedGenesis } from '../../../../src/evidence/genesis.js';
+import { PROGRAM_TOO_OLD, type AuditReport } from '#operations/auditor/audit-report.js';
+import type { DirectoryReport } from '#operations/auditor/offline/report.js';
+import { readSavedCheckpoints } from '#operations/auditor/saved-checkpoints.js';
+import { progressText, throttleProgress, type Progress } from '#operations/auditor/progress.js';
+import type { StateFile } from '#operations/auditor/state/file.js';
+import type { NotResumed, StateReport } from '#operations/auditor/state/keeper.js';
+import { hexOf } from '#base/bytes.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
 import {
@@ -24,14 +20,14 @@ import {
   type Session,
 } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
 import { command } from '../../cli/options.js';
-import { exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { utc } from '../../../../src/operations/operator/time-text.js';
+import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
+import { utc } from '#operations/operator/time-text.js';
 import { optionalString } from '../../../shared/options.js';
 import { describeAnchors, tsaRootsOption } from './anchors.js';
 import { readRoots } from '../archive/shared.js';
-import { closingFields, closingJson } from '../../../../src/operations/operator/closing-text.js';
+import { closingFields, closingJson } from '#operations/operator/closing-text.js';
 
 export const verifyCommand = command(
   'verify',
@@ -91,7 +87,7 @@ async function runOptions(
     throw usageError('--state needs --genesis, because a state belongs to the genesis that you trust');
   if (saveCheckpoint !== undefined && resolve(saveCheckpoint) === resolve(state))
     throw usageError('--state and --save-checkpoint name the same file; use two different files');
-  const { readStateFile } = await import('../../../../src/operations/auditor/state/file.js');
+  const { readStateFile } = await import('#operations/auditor/state/file.js');
   return { ...given, state: readStateFile(state, trusted.hash) };
 }
 
@@ -102,7 +98,7 @@ export const progressReporter =
 
 async function verifyDirectory(flags: VerifyFlags, path: string, session: Session): Promise<void> {
   const { genesis } = resolveFlags(flags, session);
-  const { DirectoryAuditor } = await import('../../../../src/operations/auditor/offline/auditor.js');
+  const { DirectoryAuditor } = await import('#operations/auditor/offline/auditor.js');
   const trusted = genesis === undefined ? null : readGenesisFile(genesis);
   const earlier = readSavedCheckpoints(flags, trusted?.genesis ?? null);
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
@@ -116,9 +112,9 @@ async function verifyDirectory(flags: VerifyFlags, path: string, session: Sessio
   const audited = await auditor
     .audit({ path, genesis: trusted, earlier, ...options })
     .finally(() => auditor.close());
-  const { judgeAnchoredLog } = await import('../../../../src/operations/auditor/anchors.js');
+  const { judgeAnchoredLog } = await import('#operations/auditor/anchors.js');
   const { report, found } = await judgeAnchoredLog(audited, roots, async (work) =>
-    (await import('../../../../src/operations/auditor/offline/log.js')).withDirectoryLog(path, work),
+    (await import('#operations/auditor/offline/log.js')).withDirectoryLog(path, work),
   );
   const anchors = describeAnchors(report, found, roots);
   const { directory, log } = report;
@@ -173,8 +169,8 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
         `the genesis is of ${trusted.genesis.clusterId}, but your certificate is of ${credentials.identity.clusterId}`,
       );
     }
-    const { chooseNodes } = await import('../../../../src/operations/auditor/node-choice.js');
-    const { auditNode } = await import('../../../../src/operations/auditor/node-audit.js');
+    const { chooseNodes } = await import('#operations/auditor/node-choice.js');
+    const { auditNode } = await import('#operations/auditor/node-audit.js');
     const { primary, others } = await chooseNodes(connection, only);
     const progress = throttleProgress(progressReporter(session));
     const audited = await auditNode({
@@ -185,7 +181,7 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
       progress,
       ...options,
     });
-    const { judgeAnchoredLog } = await import('../../../../src/operations/auditor/anchors.js');
+    const { judgeAnchoredLog } = await import('#operations/auditor/anchors.js');
     const { report, found } = await judgeAnchoredLog(audited, roots, (work) => work(primary.reader));
     const anchors = describeAnchors(report, found, roots);
     const document = {

@@ -1,18 +1,15 @@
 /** `taactl ca enrol`: answers a folder of requests of nodes and people. */
 
 import { join } from 'node:path';
-import { hexOf } from '../../../../src/base/bytes.js';
-import type { Answers, Signing } from '../../../../src/operations/operator/enrolment/answer-requests.js';
-import {
-  requestFingerprint,
-  type JoinRequest,
-} from '../../../../src/operations/operator/enrolment/join-request.js';
-import { usageError, wholeNumber } from '../../../../src/operations/cluster-client/errors.js';
-import { checkedClusterId } from '../../../../src/operations/operator/keys/holder-names.js';
-import { readFileOf } from '../../../../src/operations/operator/trust.js';
-import { shellQuote } from '../../../../src/platform/pki/foreign-files.js';
-import { decodeGenesis, genesisHash } from '../../../../src/evidence/genesis.js';
-import { describeSiteLoss, membershipOfGenesis } from '../../../../src/evidence/members/membership.js';
+import { hexOf } from '#base/bytes.js';
+import type { Answers, Signing } from '#operations/operator/enrolment/answer-requests.js';
+import { requestFingerprint, type JoinRequest } from '#operations/operator/enrolment/join-request.js';
+import { usageError, wholeNumber } from '#operations/cluster-client/errors.js';
+import { checkedClusterId } from '#operations/operator/keys/holder-names.js';
+import { readFileOf } from '#operations/operator/trust.js';
+import { shellQuote } from '#platform/pki/foreign-files.js';
+import { decodeGenesis, genesisHash } from '#evidence/genesis.js';
+import { describeSiteLoss, membershipOfGenesis } from '#evidence/members/membership.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
@@ -61,8 +58,7 @@ export const enrolCommand = command(
       })
       .option('out', optionalString('directory for the enrolment files')),
   async (flags, session) => {
-    const { readRequestFolder } =
-      await import('../../../../src/operations/operator/enrolment/request-folder.js');
+    const { readRequestFolder } = await import('#operations/operator/enrolment/request-folder.js');
     const { requests, ignored } = readRequestFolder(flags.requests);
     for (const file of ignored) warnerOf(session)(`${JSON.stringify(file)} is no request, and is ignored`);
     const listed = requests.map(describeRequest);
@@ -77,9 +73,8 @@ export const enrolCommand = command(
     const { authority, out } = flags;
     if (authority === undefined || out === undefined)
       throw usageError('give --authority and --out, or --list');
-    const { openAuthorityDirectory } = await import('../../../../src/operations/operator/issuing.js');
-    const { refuseExisting, writeTogether } =
-      await import('../../../../src/operations/operator/new-files.js');
+    const { openAuthorityDirectory } = await import('#operations/operator/issuing.js');
+    const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
     const passphrase = await readAuthorityPassphrase({ ...flags, authority, lab: false });
     const signing = {
       authority: openAuthorityDirectory(authority, passphrase, flags.authorityKey),
@@ -139,7 +134,7 @@ async function answer(
   session: Session,
 ): Promise<Answers> {
   const { answerFounders, answerNewcomers } =
-    await import('../../../../src/operations/operator/enrolment/answer-requests.js');
+    await import('#operations/operator/enrolment/answer-requests.js');
   if (genesis !== undefined) {
     if ((cluster ?? spareRoot ?? policy) !== undefined)
       throw usageError(

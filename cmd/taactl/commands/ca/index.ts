@@ -1,29 +1,25 @@
 /** `taactl ca …`: the certificate authority and the bootstrap of a cluster. Runs offline, best on a machine without a network. */
 
-import { hexOf } from '../../../../src/base/bytes.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import { roles } from '../../../../src/evidence/identity.js';
-import {
-  MAX_VOTERS,
-  membershipOfGenesis,
-  describeSiteLoss,
-} from '../../../../src/evidence/members/membership.js';
+import { hexOf } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import { roles } from '#evidence/identity.js';
+import { MAX_VOTERS, membershipOfGenesis, describeSiteLoss } from '#evidence/members/membership.js';
 import {
   checkedClusterId,
   requireNames,
   requireNodeName,
   requireOwnName,
-} from '../../../../src/operations/operator/keys/holder-names.js';
+} from '#operations/operator/keys/holder-names.js';
 import type { Json } from '../../../shared/output/output.js';
-import { shellQuote } from '../../../../src/platform/pki/foreign-files.js';
-import { RENEWAL_DAYS } from '../../../../src/evidence/certificate-expiry.js';
+import { shellQuote } from '#platform/pki/foreign-files.js';
+import { RENEWAL_DAYS } from '#evidence/certificate-expiry.js';
 import { readPolicyFile } from '../policy/file.js';
 import { print, printFields, requireSetting, resolveFlags, warnerOf } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
+import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
 import { command, group } from '../../cli/options.js';
-import { wholeNumber, usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { expandWildcards } from '../../../../src/platform/files/wildcards.js';
+import { wholeNumber, usageError } from '#operations/cluster-client/errors.js';
+import { expandWildcards } from '#platform/files/wildcards.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 import { enrolCommand } from './enrol.js';
 import { checkFirstPolicy, reviewGenesis, readAuthorityPassphrase, readNewKeyPassphrase } from './shared.js';
@@ -55,11 +51,9 @@ const init = command(
   async (flags, session) => {
     const rootKey = tokenChoice('--root-key', flags.rootKey, flags.existingKeys);
     if (flags.newPassphrase && flags.passphraseFile !== undefined && rootKey === undefined)
-      (await import('../../../../src/operations/operator/enrolment/own-files.js')).ensurePassphrase(
-        flags.passphraseFile,
-      );
+      (await import('#operations/operator/enrolment/own-files.js')).ensurePassphrase(flags.passphraseFile);
     const passphrase = rootKey === undefined ? await readNewKeyPassphrase(flags, session) : null;
-    const { initAuthority } = await import('../../../../src/operations/operator/issuing.js');
+    const { initAuthority } = await import('#operations/operator/issuing.js');
     const made = initAuthority({
       directory: flags.out,
       commonName: flags.name,
@@ -136,8 +130,8 @@ const issue = command(
       );
     const caPassphrase = await readAuthorityPassphrase(flags);
     const passphrase = isMadeHere ? await readNewKeyPassphrase(flags, session) : null;
-    const issuing = await import('../../../../src/operations/operator/issuing.js');
-    const { formatIdentity } = await import('../../../../src/evidence/identity.js');
+    const issuing = await import('#operations/operator/issuing.js');
+    const { formatIdentity } = await import('#evidence/identity.js');
     const identity = { clusterId: flags.cluster, role: flags.role, name: flags.name };
     const uri = formatIdentity(identity);
     const common = {
@@ -187,8 +181,8 @@ const importKey = command(
       .option('lab', labFlag),
   async (flags, session) => {
     const passphrase = await readNewKeyPassphrase(flags, session);
-    const { readPassphrase } = await import('../../../../src/operations/cluster-client/credentials.js');
-    const { importPkcs12 } = await import('../../../../src/operations/operator/pkcs12-import.js');
+    const { readPassphrase } = await import('#operations/cluster-client/credentials.js');
+    const { importPkcs12 } = await import('#operations/operator/pkcs12-import.js');
     const filePassphrase = readPassphrase(flags.importPassphraseFile);
     printFields(session, flags, {
       ...importPkcs12({
@@ -242,10 +236,9 @@ const genesis = command(
     const resolved = resolveFlags(flags, session);
     const certificate = requireSetting(resolved, 'cert', 'an admin signs the genesis');
     const authority = requireSetting(resolved, 'ca', 'its root becomes the trust anchor');
-    const { readCredentials } = await import('../../../../src/operations/cluster-client/credentials.js');
-    const { refuseExisting, writeTogether } =
-      await import('../../../../src/operations/operator/new-files.js');
-    const { makeGenesis } = await import('../../../../src/operations/operator/genesis-making.js');
+    const { readCredentials } = await import('#operations/cluster-client/credentials.js');
+    const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
+    const { makeGenesis } = await import('#operations/operator/genesis-making.js');
     refuseExisting([flags.out]);
     const credentials = readCredentials({
       ca: authority,
@@ -336,11 +329,9 @@ const renew = command(
       .option('list', flag('only show what would be renewed'))
       .option('lab', labFlag),
   async (flags, session) => {
-    const { openAuthorityDirectory } = await import('../../../../src/operations/operator/issuing.js');
-    const { readHolderCertificates } =
-      await import('../../../../src/operations/operator/renewal/certificates.js');
-    const { planRenewals, signRenewals } =
-      await import('../../../../src/operations/operator/renewal/sign.js');
+    const { openAuthorityDirectory } = await import('#operations/operator/issuing.js');
+    const { readHolderCertificates } = await import('#operations/operator/renewal/certificates.js');
+    const { planRenewals, signRenewals } = await import('#operations/operator/renewal/sign.js');
     const holders = readHolderCertificates(expandWildcards(flags.files));
     const request = {
       genesis: readGenesisFile(requireSetting(resolveFlags(flags, session), 'genesis', 'it names the roots'))
@@ -409,7 +400,7 @@ const renewIssuing = command(
       .option('existing-keys', existingKeysFlag)
       .option('lab', labFlag),
   async (flags, session) => {
-    const issuing = await import('../../../../src/operations/operator/issuing.js');
+    const issuing = await import('#operations/operator/issuing.js');
     requireNodeName(flags.name);
     const { publicKey } = flags;
     const token = tokenChoice('--issuing-key', flags.issuingKey, flags.existingKeys);
@@ -417,9 +408,8 @@ const renewIssuing = command(
       throw usageError('give --issuing-key or a public key, not both');
     const authorityPassphrase = await readAuthorityPassphrase(flags);
     const passphrase = (publicKey ?? token) === undefined ? await readNewKeyPassphrase(flags, session) : null;
-    const { issuingKeyIn } = await import('../../../../src/operations/operator/enrolment/issuing-request.js');
-    const { requestFingerprint } =
-      await import('../../../../src/operations/operator/enrolment/join-request.js');
+    const { issuingKeyIn } = await import('#operations/operator/enrolment/issuing-request.js');
+    const { requestFingerprint } = await import('#operations/operator/enrolment/join-request.js');
     const spki = publicKey === undefined ? null : issuingKeyIn(publicKey, flags.name);
     const { key, ...files } = issuing.issueIssuer(
       {

@@ -1,11 +1,11 @@
 /** What the commands of `taactl ca` share: passphrases, and the checks of a new genesis. */
 
-import { canApprove } from '../../../../src/state-machine/approval/approvals.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import type { GenesisSummary } from '../../../../src/operations/operator/enrolment/genesis-summary.js';
-import { requireNoGaps, stopLimitWarning } from '../../../../src/operations/operator/orders/policy-gaps.js';
-import type { Genesis } from '../../../../src/evidence/genesis.js';
-import { peopleOfGenesis } from '../../../../src/evidence/members/people.js';
+import { canApprove } from '#state-machine/approval/approvals.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import type { GenesisSummary } from '#operations/operator/enrolment/genesis-summary.js';
+import { requireNoGaps, stopLimitWarning } from '#operations/operator/orders/policy-gaps.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { peopleOfGenesis } from '#evidence/members/people.js';
 import { warnerOf, type Session } from '../../cli/settings.js';
 import { warnWithoutSpare } from '../../order/approvers.js';
 
@@ -23,7 +23,7 @@ async function readKeyPassphrase(
   if (file === undefined) {
     throw usageError(`${flag} is missing: keys are encrypted; only a laboratory may use --lab instead`);
   }
-  const { readPassphrase } = await import('../../../../src/operations/cluster-client/credentials.js');
+  const { readPassphrase } = await import('#operations/cluster-client/credentials.js');
   return readPassphrase(file);
 }
 
@@ -33,7 +33,7 @@ export async function readNewKeyPassphrase(
   session: Session,
 ): Promise<Uint8Array | null> {
   const passphrase = await readKeyPassphrase('--passphrase-file', passphraseFile, lab);
-  const { passphraseWeakness } = await import('../../../../src/platform/pki/passphrase.js');
+  const { passphraseWeakness } = await import('#platform/pki/passphrase.js');
   const weakness = passphrase === null ? null : passphraseWeakness(passphrase);
   if (weakness !== null)
     session.stderr.write(
@@ -49,7 +49,7 @@ export async function readAuthorityPassphrase(flags: {
   readonly authorityPassphraseFile?: string | undefined;
   readonly lab: boolean;
 }): Promise<Uint8Array | null> {
-  const { isAuthorityOnToken } = await import('../../../../src/operations/operator/issuing.js');
+  const { isAuthorityOnToken } = await import('#operations/operator/issuing.js');
   if (isAuthorityOnToken(flags.authority, flags.authorityKey)) return null;
   return readKeyPassphrase('--authority-passphrase-file', flags.authorityPassphraseFile, flags.lab);
 }
@@ -60,7 +60,7 @@ export async function readAuthorityPassphrase(flags: {
  * @throws CliError usage
  */
 export async function checkFirstPolicy(genesis: Genesis, session: Session): Promise<string | null> {
-  const { policyOfGenesis } = await import('../../../../src/state-machine/policy.js');
+  const { policyOfGenesis } = await import('#state-machine/policy.js');
   const { audit, approvals, taaStop } = policyOfGenesis(genesis.policy, genesis.lab);
   requireNoGaps('TSAs', audit);
   const warning = stopLimitWarning(taaStop, audit.limit);
@@ -74,8 +74,7 @@ export async function checkFirstPolicy(genesis: Genesis, session: Session): Prom
 
 /** Warns if one person can act alone. @returns what to print about the genesis */
 export async function reviewGenesis(genesis: Genesis, session: Session): Promise<GenesisSummary> {
-  const { summariseGenesis } =
-    await import('../../../../src/operations/operator/enrolment/genesis-summary.js');
+  const { summariseGenesis } = await import('#operations/operator/enrolment/genesis-summary.js');
   const summary = summariseGenesis(genesis);
   if (summary.warning !== null) warnerOf(session)(summary.warning);
   return summary;

@@ -1,8 +1,8 @@
 /** The options of `taactl ca` that put keys on a PKCS#11 token. */
 
-import type { TokenChoice } from '../../../../src/operations/operator/keys/new-keys.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { isTokenUri } from '../../../../src/platform/pki/signers/pkcs11/uri.js';
+import type { TokenChoice } from '#operations/operator/keys/new-keys.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { isTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { flag, optionalString } from '../../../shared/options.js';
 
 export const tokenKeyOption = (key: string) =>

@@ -1,20 +1,12 @@
 /** `taactl ceremony …`: keys are generated, imported or destroyed before several people, who sign the minutes. */
 
 import type { Argv } from 'yargs';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { readPassphrase } from '../../../../src/platform/pki/key-store.js';
-import { openSigner } from '../../../../src/platform/pki/signers/index.js';
-import {
-  destroyKeys,
-  generateKeys,
-  importKeys,
-} from '../../../../src/operations/procedures/ceremony/hold.js';
-import {
-  readMinutes,
-  signMinutes,
-  unsignedOf,
-} from '../../../../src/operations/procedures/ceremony/minutes-file.js';
-import { minutesText } from '../../../../src/operations/procedures/ceremony/minutes-text.js';
+import { hexOf } from '#base/bytes.js';
+import { readPassphrase } from '#platform/pki/key-store.js';
+import { openSigner } from '#platform/pki/signers/index.js';
+import { destroyKeys, generateKeys, importKeys } from '#operations/procedures/ceremony/hold.js';
+import { readMinutes, signMinutes, unsignedOf } from '#operations/procedures/ceremony/minutes-file.js';
+import { minutesText } from '#operations/procedures/ceremony/minutes-text.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { command, group } from '../../cli/options.js';
 import {
@@ -108,8 +100,7 @@ const destroy = command(
   async (flags, session) => {
     await destroyKeys(flags, flags.confirm ?? [], async (keys) => {
       if (flags.force) return;
-      const { fetchKeysInUse, requireUnused } =
-        await import('../../../../src/operations/operator/keys/keys-in-use.js');
+      const { fetchKeysInUse, requireUnused } = await import('#operations/operator/keys/keys-in-use.js');
       await requireUnused(keys, () => withConnection(flags, session, fetchKeysInUse));
     });
     printMinutes(flags, session, flags.out);
@@ -154,8 +145,7 @@ const enter = command(
   },
   (sub) => sub.positional('file', minutesFile),
   async (flags, session) => {
-    const { enterMinutes, readCompleteMinutes } =
-      await import('../../../../src/operations/procedures/ceremony/enter.js');
+    const { enterMinutes, readCompleteMinutes } = await import('#operations/procedures/ceremony/enter.js');
     const signed = readCompleteMinutes(flags.file);
     const { leaf, entry, order } = await withConnection(flags, session, (access) =>
       enterMinutes(access, signed),

@@ -1,9 +1,9 @@
 /** Describes how the measuring clock was confirmed, for a reader who has only the certificate. */
 
-import { formatSpan } from '../../../../src/operations/operator/time-text.js';
-import { MINUTE, NS_PER_S } from '../../../../src/base/time/types.js';
-import type { StatedOutage } from '../../../../src/evidence/certificate/outage.js';
-import type { TimeAuditStatement } from '../../../../src/evidence/certificate/statement.js';
+import { formatSpan } from '#operations/operator/time-text.js';
+import { MINUTE, NS_PER_S } from '#base/time/types.js';
+import type { StatedOutage } from '#evidence/certificate/outage.js';
+import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 
 export const confirmations: Readonly<Record<string, string>> = {
   reference: 'a later sample of the reference',

@@ -1,39 +1,35 @@
 /** Lists the contents of a bracket, a supplement, or a doubts, anchors, list or proof file, for `taactl cert show`. Nothing is verified here. */
 
-import { CborError } from '../../../../src/base/cbor.js';
-import { builtinLeapTable, type LeapTable } from '../../../../src/base/time/leap-table.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { formatUtc } from '../../../../src/base/time/utc-label.js';
-import { doubtSentences } from '../../../../src/evidence/answer/findings-messages.js';
-import { leapTableOf } from '../../../../src/evidence/answer/leap-seconds.js';
-import { readMeasurementRecord, recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import { readAnchorsFile, type ProvingAnchor } from '../../../../src/evidence/moment/anchors.js';
-import { readTimeStampToken } from '../../../../src/evidence/time-stamp-token.js';
-import {
-  readLapse,
-  readDeviceState,
-  readStopAcknowledgement,
-} from '../../../../src/evidence/moment/device-state.js';
-import type { Supplement } from '../../../../src/evidence/moment/supplement.js';
-import { readCheckpoint } from '../../../../src/evidence/log/checkpoint.js';
-import { decodeDoubtsFile, type VerifiedDoubts } from '../../../../src/evidence/doubts/file.js';
-import { decodeDoubtList, readDoubtRootRecord } from '../../../../src/evidence/doubts/lists.js';
-import { isDoubtsFile, openMomentFile } from '../../../../src/evidence/moment/files.js';
-import { decodeReceipt, type ProvenLeaf } from '../../../../src/evidence/log/receipt.js';
-import { readRestriction } from '../../../../src/evidence/moment/restriction.js';
-import { decodeUnits } from '../../../../src/evidence/moment/units.js';
-import { kindOfEvidence } from '../../../../src/evidence/file-kinds.js';
-import type { TokenListsFile } from '../../../../src/evidence/moment/list-file.js';
-import { decodeProofFile } from '../../../../src/evidence/proof/file.js';
-import { tokenListIn } from '../../../../src/evidence/token-lists.js';
+import { CborError } from '#base/cbor.js';
+import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import { doubtSentences } from '#evidence/answer/findings-messages.js';
+import { leapTableOf } from '#evidence/answer/leap-seconds.js';
+import { readMeasurementRecord, recordOf } from '#evidence/log/audit-records.js';
+import { posixLabel } from '#base/calendar.js';
+import { readAnchorsFile, type ProvingAnchor } from '#evidence/moment/anchors.js';
+import { readTimeStampToken } from '#evidence/time-stamp-token.js';
+import { readLapse, readDeviceState, readStopAcknowledgement } from '#evidence/moment/device-state.js';
+import type { Supplement } from '#evidence/moment/supplement.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { decodeDoubtsFile, type VerifiedDoubts } from '#evidence/doubts/file.js';
+import { decodeDoubtList, readDoubtRootRecord } from '#evidence/doubts/lists.js';
+import { isDoubtsFile, openMomentFile } from '#evidence/moment/files.js';
+import { decodeReceipt, type ProvenLeaf } from '#evidence/log/receipt.js';
+import { readRestriction } from '#evidence/moment/restriction.js';
+import { decodeUnits } from '#evidence/moment/units.js';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
+import type { TokenListsFile } from '#evidence/moment/list-file.js';
+import { decodeProofFile } from '#evidence/proof/file.js';
+import { tokenListIn } from '#evidence/token-lists.js';
 import { jsonOf } from '../../cli/answers.js';
 import { isBracket, withFormatErrors, readEvidenceFile, decodeAuditCertificate } from './files.js';
 import { auditText, doubtJson, type Fields } from './moment-text.js';
 import type { Json } from '../../../shared/output/output.js';
-import { commonOf } from '../../../../src/state-machine/records/index.js';
-import { subjectOf } from '../../../../src/platform/files/certificate-chain.js';
-import { closingFields, closingJson } from '../../../../src/operations/operator/closing-text.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { subjectOf } from '#platform/files/certificate-chain.js';
+import { closingFields, closingJson } from '#operations/operator/closing-text.js';
 
 interface Contents {
   readonly document: Readonly<Record<string, Json>>;

@@ -1,8 +1,8 @@
 /** `taactl cert show --export`: writes a certificate as files that OpenSSL alone can verify. */
 
-import { posixSeconds } from '../../../../src/base/calendar.js';
-import { opensslFiles } from '../../../../src/evidence/openssl-files.js';
-import type { TimeAuditStatement } from '../../../../src/evidence/certificate/statement.js';
+import { posixSeconds } from '#base/calendar.js';
+import { opensslFiles } from '#evidence/openssl-files.js';
+import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 
@@ -21,7 +21,7 @@ export async function exportFiles(
 ): Promise<void> {
   const names = { certificate: `${base}.p7m`, chain: `${base}.pem` };
   const { certificate, chain } = opensslFiles(der);
-  const { refuseExisting, writeTogether } = await import('../../../../src/operations/operator/new-files.js');
+  const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
   refuseExisting(Object.values(names));
   writeTogether([
     { file: names.certificate, contents: certificate },

@@ -5,25 +5,21 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';
-import { withoutArmour } from '../../../../src/base/base64.js';
-import { CborError } from '../../../../src/base/cbor.js';
-import { DerError } from '../../../../src/base/der.js';
-import { CertificateError, type Certificate } from '../../../../src/base/x509.js';
-import { CmsError, readSignedData } from '../../../../src/evidence/certificate/cms.js';
-import {
-  decodeStatement,
-  StatementError,
-  type TimeAuditStatement,
-} from '../../../../src/evidence/certificate/statement.js';
-import { isSignedData, isSupplement } from '../../../../src/evidence/file-kinds.js';
-import { readAnchorsFile, type ProvingAnchor } from '../../../../src/evidence/moment/anchors.js';
-import { isDoubtsFile, openMomentFile } from '../../../../src/evidence/moment/files.js';
-import { isDeviceId } from '../../../../src/operations/cluster-client/device-lookup.js';
-import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
-import { readFileOf } from '../../../../src/operations/operator/trust.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { withoutArmour } from '#base/base64.js';
+import { CborError } from '#base/cbor.js';
+import { DerError } from '#base/der.js';
+import { CertificateError, type Certificate } from '#base/x509.js';
+import { CmsError, readSignedData } from '#evidence/certificate/cms.js';
+import { decodeStatement, StatementError, type TimeAuditStatement } from '#evidence/certificate/statement.js';
+import { isSignedData, isSupplement } from '#evidence/file-kinds.js';
+import { readAnchorsFile, type ProvingAnchor } from '#evidence/moment/anchors.js';
+import { isDoubtsFile, openMomentFile } from '#evidence/moment/files.js';
+import { isDeviceId } from '#operations/cluster-client/device-lookup.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
+import { readFileOf } from '#operations/operator/trust.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 
-export { isBracket, isSignedData, isSupplement } from '../../../../src/evidence/file-kinds.js';
+export { isBracket, isSignedData, isSupplement } from '#evidence/file-kinds.js';
 
 /** A file holds a certificate (DER), or a receipt bundle, which holds one. */
 export interface CertificateInput {

@@ -5,24 +5,20 @@
 
 import { existsSync } from 'node:fs';
 import { format, parse } from 'node:path';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import type {
-  DeviceEvidence,
-  EvidenceSource,
-  FetchedDoubts,
-} from '../../../../src/operations/auditor/evidence/source.js';
-import { safeText } from '../../../../src/base/safe-text.js';
-import { freeTextIn } from '../../../../src/operations/auditor/evidence/free-text.js';
-import { describeRefusal } from '../../../../src/evidence/answer/messages.js';
-import { verifyGenesis } from '../../../../src/evidence/genesis.js';
-import { isDoubtsFile, readMomentQuery, type Asked } from '../../../../src/evidence/moment/index.js';
-import { readAnchorsFile } from '../../../../src/evidence/moment/anchors.js';
-import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
-import type { TimeStampToken } from '../../../../src/evidence/time-stamp-token.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { DeviceEvidence, EvidenceSource, FetchedDoubts } from '#operations/auditor/evidence/source.js';
+import { safeText } from '#base/safe-text.js';
+import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
+import { describeRefusal } from '#evidence/answer/messages.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { isDoubtsFile, readMomentQuery, type Asked } from '#evidence/moment/index.js';
+import { readAnchorsFile } from '#evidence/moment/anchors.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { readEvidenceFile } from './files.js';
 import { answerMoment, momentFromFlags, finalFlag } from './verify.js';
-import { lookUpDevice, selectDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
+import { lookUpDevice, selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { printAnswer, type Fields } from './moment-text.js';
 import { command } from '../../cli/options.js';
 import { replaceFile } from '../../../shared/output/output.js';
@@ -35,8 +31,8 @@ import {
   type Session,
 } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
+import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { flag, optionalString } from '../../../shared/options.js';
 import { tsaRootsOption } from '../audit/anchors.js';
 import { readRoots } from '../archive/shared.js';
@@ -123,15 +119,13 @@ async function withSource<T>(
   work: (source: EvidenceSource, all: readonly EvidenceSource[]) => Promise<T>,
   token: TimeStampToken | null = null,
 ): Promise<T> {
-  const { clusterSource, directorySource } =
-    await import('../../../../src/operations/auditor/evidence/source.js');
-  const { devicesInCluster, devicesInCopy } =
-    await import('../../../../src/operations/auditor/evidence/token-signer.js');
+  const { clusterSource, directorySource } = await import('#operations/auditor/evidence/source.js');
+  const { devicesInCluster, devicesInCopy } = await import('#operations/auditor/evidence/token-signer.js');
   const { device = '' } = flags;
   const signed = flags.device === undefined ? token : null;
   const run = (all: readonly EvidenceSource[]): Promise<T> => work(all[0] as EvidenceSource, all);
   if (flags.dataDir !== undefined) {
-    const { withDirectoryLog } = await import('../../../../src/operations/auditor/offline/log.js');
+    const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
     return withDirectoryLog(flags.dataDir, async (log) => {
       const devices = signed ? await devicesInCopy(log, signed) : [selectDevice(log.devices, device)];
       return run(devices.map((one) => directorySource(log, one)));
@@ -155,7 +149,7 @@ async function writeDoubts({ out }: Pick<GetFlags, 'out'>, doubts: FetchedDoubts
     const fields: Fields = [['doubts file', `not written. ${doubts.message}`]];
     return { fields, document: { doubts: null, doubtsMissing: doubts.message }, kept: [] };
   }
-  const { knowsMore } = await import('../../../../src/operations/auditor/evidence/source.js');
+  const { knowsMore } = await import('#operations/auditor/evidence/source.js');
   const usual = `${out}.doubts`;
   const held = existsSync(usual) ? [readEvidenceFile(usual, '--out')] : [];
   const kept = held.filter((file) => knowsMore(file, doubts.file, genesisFile));
@@ -192,7 +186,7 @@ async function getReceipt(flags: GetFlags, session: Session, sequence: number): 
     async (source) =>
       [await source.receipt(sequence), await source.doubts(), await source.genesisFile()] as const,
   );
-  const { writeTogether } = await import('../../../../src/operations/operator/new-files.js');
+  const { writeTogether } = await import('#operations/operator/new-files.js');
   writeTogether([
     { file: names.receipt, contents: receipt },
     { file: names.certificate, contents: decodeReceipt(receipt).certificate },
@@ -213,7 +207,7 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
     return;
   }
   const given = resolveFlags(flags, session).genesis;
-  const { evidenceAmong } = await import('../../../../src/operations/auditor/evidence/token-signer.js');
+  const { evidenceAmong } = await import('#operations/auditor/evidence/token-signer.js');
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
   const { devices, inLog, files, genesisFile } = await withSource(
     flags,
@@ -265,7 +259,7 @@ async function writeEvidence(
   genesisFile: Uint8Array,
   wantsAnchors: boolean,
 ) {
-  const { writeTogether } = await import('../../../../src/operations/operator/new-files.js');
+  const { writeTogether } = await import('#operations/operator/new-files.js');
   const files = devices.flatMap(newFilesOf);
   // `cert verify` would read a supplement of another moment beside the new bracket.
   requireNew([...files.map(({ file }) => file), ...devices.map(({ out }) => `${out}.supplement`)]);

@@ -1,15 +1,15 @@
 /** `taactl cert …`: time-audit certificates: show what one states, fetch its receipt, verify both offline. */
 
-import { posixLabel } from '../../../../src/base/calendar.js';
-import type { TimeAuditStatement } from '../../../../src/evidence/certificate/statement.js';
-import type { LaterFacts } from '../../../../src/operations/auditor/evidence/later-facts.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import type { Findings } from '../../../../src/evidence/answer/findings.js';
-import { leapTableOf } from '../../../../src/evidence/answer/leap-seconds.js';
-import type { Line } from '../../../../src/evidence/answer/text.js';
-import { describeFindings } from '../../../../src/evidence/answer/messages.js';
-import { trustOfGenesis } from '../../../../src/evidence/certificate/bundle.js';
-import { verifyGenesis } from '../../../../src/evidence/genesis.js';
+import { posixLabel } from '#base/calendar.js';
+import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
+import type { LaterFacts } from '#operations/auditor/evidence/later-facts.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { Findings } from '#evidence/answer/findings.js';
+import { leapTableOf } from '#evidence/answer/leap-seconds.js';
+import type { Line } from '#evidence/answer/text.js';
+import { describeFindings } from '#evidence/answer/messages.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { verifyGenesis } from '#evidence/genesis.js';
 import { jsonOf } from '../../cli/answers.js';
 import { contentsOf } from './contents.js';
 import {
@@ -26,15 +26,15 @@ import { pageCommand } from './page.js';
 import { verifyCommand } from './verify.js';
 import { factJson, factTable } from '../clock/history.js';
 import { confirmationFields, confirmations } from './confirmation-text.js';
-import { lookUpDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
+import { lookUpDevice } from '#operations/cluster-client/device-lookup.js';
 import { findingsJson, lineFields, printFirstLine, methodFields } from './moment-text.js';
-import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { flattenFields, renderFields } from '../../../shared/output/table.js';
 import { command, group } from '../../cli/options.js';
-import { exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { formatNs } from '../../../../src/base/time/duration-text.js';
+import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
+import { formatNs } from '#base/time/duration-text.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 // ---- show ----------------------------------------------------------------------------------------------------------
@@ -130,11 +130,9 @@ async function fetchLaterFindings(
 ): Promise<LaterFindings> {
   const { serial, audited, sequence, auditor, measuredAt } = statement;
   const { device } = audited;
-  const { LogReader } = await import('../../../../src/operations/cluster-client/log-reader.js');
-  const { readLaterFacts, laterFindings } =
-    await import('../../../../src/operations/auditor/evidence/later-facts.js');
-  const { clusterSource, currentDoubts } =
-    await import('../../../../src/operations/auditor/evidence/source.js');
+  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+  const { readLaterFacts, laterFindings } = await import('#operations/auditor/evidence/later-facts.js');
+  const { clusterSource, currentDoubts } = await import('#operations/auditor/evidence/source.js');
   const given = resolveFlags(flags, session).genesis;
   return withConnection(flags, session, async (connected) => {
     const { connection } = connected;

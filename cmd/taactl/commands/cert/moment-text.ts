@@ -1,33 +1,33 @@
 /** Prints an answer of src/evidence/answer: as text with the answer on the first line, or as a document for programs. */
 
-import { hexOf } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import type { Language } from '../../../../src/base/language.js';
-import { safeText } from '../../../../src/base/safe-text.js';
-import type { LeapTable } from '../../../../src/base/time/leap-table.js';
-import type { TaiNs } from '../../../../src/base/time/types.js';
-import { formatUtc } from '../../../../src/base/time/utc-label.js';
-import type { Judged } from '../../../../src/evidence/answer/answer.js';
-import type { Findings } from '../../../../src/evidence/answer/findings.js';
-import { methodLine } from '../../../../src/evidence/answer/token-audit-messages.js';
-import { joinSentences, type Line } from '../../../../src/evidence/answer/text.js';
-import type { AnswerWords } from '../../../../src/evidence/answer/messages.js';
-import { isOpenEnded, type Doubt, type DoubtPeriod } from '../../../../src/evidence/doubts/doubt.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import type { JudgedAnchors } from '../../../../src/evidence/moment/anchors.js';
-import { isFromTwoSites, widestLimit } from '../../../../src/evidence/moment/facts.js';
-import type { JudgedMoment } from '../../../../src/evidence/moment/index.js';
-import { isConfirmed } from '../../../../src/evidence/moment/recording.js';
-import type { TimeAuditStatement } from '../../../../src/evidence/certificate/statement.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import type { Language } from '#base/language.js';
+import { safeText } from '#base/safe-text.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import type { Judged } from '#evidence/answer/answer.js';
+import type { Findings } from '#evidence/answer/findings.js';
+import { methodLine } from '#evidence/answer/token-audit-messages.js';
+import { joinSentences, type Line } from '#evidence/answer/text.js';
+import type { AnswerWords } from '#evidence/answer/messages.js';
+import { isOpenEnded, type Doubt, type DoubtPeriod } from '#evidence/doubts/doubt.js';
+import { posixLabel } from '#base/calendar.js';
+import type { JudgedAnchors } from '#evidence/moment/anchors.js';
+import { isFromTwoSites, widestLimit } from '#evidence/moment/facts.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
+import { isConfirmed } from '#evidence/moment/recording.js';
+import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import { japaneseFieldNames } from './field-names.js';
 import { jsonOf } from '../../cli/answers.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { wrapProse } from '../../../shared/output/table-fit.js';
-import { formatNs } from '../../../../src/base/time/duration-text.js';
-import { subjectOf } from '../../../../src/platform/files/certificate-chain.js';
-import { closingJson } from '../../../../src/operations/operator/closing-text.js';
+import { formatNs } from '#base/time/duration-text.js';
+import { subjectOf } from '#platform/files/certificate-chain.js';
+import { closingJson } from '#operations/operator/closing-text.js';
 
 export type Fields = readonly (readonly [name: string, value: string])[];
 

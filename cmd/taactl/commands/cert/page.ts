@@ -1,9 +1,9 @@
 /** `taactl cert page`: writes an HTML file that does what `taactl check` and `taactl cert verify` do, in a browser. */
 
-import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { fileKinds } from '../../../../src/platform/files/named-file.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { fileKinds } from '#platform/files/named-file.js';
+import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
 import { command } from '../../cli/options.js';
 import { printFields } from '../../cli/settings.js';
 import { optionalString, optionalStrings } from '../../../shared/options.js';
@@ -23,9 +23,8 @@ export const pageCommand = command(
       nargs: 1,
     }),
   async (flags, session) => {
-    const { checkPage } = await import('../../../../src/verifier/pages/pages.js');
-    const { refuseExisting, writeTogether } =
-      await import('../../../../src/operations/operator/new-files.js');
+    const { checkPage } = await import('#verifier/pages/pages.js');
+    const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
     // The genesis of a context is not taken, or its owner could no longer write the page that serves every TAA.
     const paths = flags.genesis ?? [];
     const [first, ...further] = paths.map((path) => hexOf(readGenesisFile(path).hash));

@@ -3,43 +3,36 @@
  * results: a genuine certificate says nothing about times that it does not cover, or about later findings.
  */
 
-import { hexOf } from '../../../../src/base/bytes.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { languages } from '../../../../src/base/language.js';
-import { fileKinds } from '../../../../src/platform/files/named-file.js';
-import { answerOfRefusal, type Judged } from '../../../../src/evidence/answer/answer.js';
-import { judgeCertificate } from '../../../../src/evidence/answer/certificate.js';
-import { parseTypedMoment } from '../../../../src/evidence/answer/leap-seconds.js';
-import type { Refusal } from '../../../../src/evidence/answer/refusal-messages.js';
-import {
-  describeCertificate,
-  describeMoment,
-  describeRefusal,
-} from '../../../../src/evidence/answer/messages.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { languages } from '#base/language.js';
+import { fileKinds } from '#platform/files/named-file.js';
+import { answerOfRefusal, type Judged } from '#evidence/answer/answer.js';
+import { judgeCertificate } from '#evidence/answer/certificate.js';
+import { parseTypedMoment } from '#evidence/answer/leap-seconds.js';
+import type { Refusal } from '#evidence/answer/refusal-messages.js';
+import { describeCertificate, describeMoment, describeRefusal } from '#evidence/answer/messages.js';
 import {
   trustOfGenesis,
   verifyCertificateBundle,
   type VerifiedBundle,
-} from '../../../../src/evidence/certificate/bundle.js';
-import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
-import { verifyDoubts } from '../../../../src/evidence/doubts/file.js';
-import type { Genesis } from '../../../../src/evidence/genesis.js';
+} from '#evidence/certificate/bundle.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { verifyDoubts } from '#evidence/doubts/file.js';
+import type { Genesis } from '#evidence/genesis.js';
 import {
   isDoubtsFile,
   judgeMoment,
   type Asked,
   type JudgedMoment,
   type MomentRefusal,
-} from '../../../../src/evidence/moment/index.js';
-import { kindOfEvidence } from '../../../../src/evidence/file-kinds.js';
-import { EvidencePool } from '../../../../src/evidence/proof/pool.js';
-import { laboratoryCaveat } from '../../../../src/evidence/answer/text.js';
-import { taiFromDate } from '../../../../src/base/time/leap-table.js';
-import {
-  describeOutsideEvidence,
-  type OutsideEvidence,
-} from '../../../../src/evidence/answer/anchor-messages.js';
-import { readAnchorsFile } from '../../../../src/evidence/moment/anchors.js';
+} from '#evidence/moment/index.js';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
+import { EvidencePool } from '#evidence/proof/pool.js';
+import { laboratoryCaveat } from '#evidence/answer/text.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { describeOutsideEvidence, type OutsideEvidence } from '#evidence/answer/anchor-messages.js';
+import { readAnchorsFile } from '#evidence/moment/anchors.js';
 import { readRoots } from '../archive/shared.js';
 import { tsaRootsOption } from '../audit/anchors.js';
 import { jsonOf } from '../../cli/answers.js';
@@ -74,9 +67,9 @@ import type { Json } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
 import { print, requireSetting, resolveFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { formatNs } from '../../../../src/base/time/duration-text.js';
+import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
+import { formatNs } from '#base/time/duration-text.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 export const finalFlag = flag(

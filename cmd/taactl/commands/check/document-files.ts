@@ -18,9 +18,9 @@ import {
   isTokenName,
   mayBeStampName,
   namesakeFinder,
-} from '../../../../src/verifier/documents/names.js';
-import type { ByteSource, DocumentFile } from '../../../../src/verifier/documents/source.js';
-import { expandWildcards, hasWildcard } from '../../../../src/platform/files/wildcards.js';
+} from '#verifier/documents/names.js';
+import type { ByteSource, DocumentFile } from '#verifier/documents/source.js';
+import { expandWildcards, hasWildcard } from '#platform/files/wildcards.js';
 
 class DiskFile implements DocumentFile {
   readonly name: string;

@@ -2,29 +2,25 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { diskFile } from './document-files.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import { taiFromDate } from '../../../../src/base/time/leap-table.js';
-import { MAX_EVIDENCE_BYTES } from '../../../../src/evidence/coverage/file.js';
-import {
-  combineTaas,
-  type TaaEvidence,
-  type TokenEvidence,
-} from '../../../../src/verifier/documents/combine-judges.js';
-import { FileEvidence, type FilesOfTaa } from '../../../../src/verifier/documents/evidence.js';
-import { reworded } from '../../../../src/verifier/documents/holder-terms.js';
-import { OutsideDateDemand } from '../../../../src/evidence/answer/outside-date.js';
-import type { Theft } from '../../../../src/evidence/answer/several-taas.js';
-import { isTheftOf } from '../../../../src/evidence/answer/stance.js';
-import type { TokenJudge } from '../../../../src/evidence/answer/token-verdict.js';
-import { trustedTaa, type Circumstances } from '../../../../src/verifier/documents/record.js';
-import type { DocumentFile } from '../../../../src/verifier/documents/source.js';
-import { isAboutKey, type Doubt } from '../../../../src/evidence/doubts/doubt.js';
-import type { VerifiedGenesis } from '../../../../src/evidence/genesis.js';
-import { distinctGeneses, TaaPools, type TaaPool } from '../../../../src/evidence/proof/taa-pools.js';
+import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { MAX_EVIDENCE_BYTES } from '#evidence/coverage/file.js';
+import { combineTaas, type TaaEvidence, type TokenEvidence } from '#verifier/documents/combine-judges.js';
+import { FileEvidence, type FilesOfTaa } from '#verifier/documents/evidence.js';
+import { reworded } from '#verifier/documents/holder-terms.js';
+import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
+import type { Theft } from '#evidence/answer/several-taas.js';
+import { isTheftOf } from '#evidence/answer/stance.js';
+import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import { trustedTaa, type Circumstances } from '#verifier/documents/record.js';
+import type { DocumentFile } from '#verifier/documents/source.js';
+import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
+import { distinctGeneses, TaaPools, type TaaPool } from '#evidence/proof/taa-pools.js';
 import {
   requireSetting,
   resolveFlags,

@@ -2,13 +2,13 @@
 
 import { resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
-import { languages } from '../../../../src/base/language.js';
+import { languages } from '#base/language.js';
 import { documentFiles } from './document-files.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { taiFromDate } from '../../../../src/base/time/leap-table.js';
-import { checkFolder } from '../../../../src/verifier/documents/check.js';
-import { isAsked, openFolder } from '../../../../src/verifier/documents/folder.js';
-import { recordCheck } from '../../../../src/verifier/documents/record.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { checkFolder } from '#verifier/documents/check.js';
+import { isAsked, openFolder } from '#verifier/documents/folder.js';
+import { recordCheck } from '#verifier/documents/record.js';
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';

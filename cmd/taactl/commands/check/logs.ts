@@ -1,19 +1,15 @@
 /** The logs that `taactl check` reads: that of a running cluster, and those in archives, backups and copied data directories. */
 
-import { doubtsFileFromLog } from '../../../../src/operations/auditor/evidence/doubts-from-log.js';
-import { clusterSource, directorySource } from '../../../../src/operations/auditor/evidence/source.js';
-import { logJudge, type LogJudge } from '../../../../src/operations/auditor/evidence/token-judge.js';
-import { unitsInCluster, unitsInCopy } from '../../../../src/operations/auditor/evidence/token-signer.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import {
-  fetchDoubtsFile,
-  listDoubts,
-  type FetchedDoubts,
-} from '../../../../src/operations/cluster-client/doubts.js';
-import type { OutsideDateDemand } from '../../../../src/evidence/answer/outside-date.js';
-import { trustOfGenesis } from '../../../../src/evidence/certificate/bundle.js';
-import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
-import { verifyGenesis, type VerifiedGenesis } from '../../../../src/evidence/genesis.js';
+import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
+import { clusterSource, directorySource } from '#operations/auditor/evidence/source.js';
+import { logJudge, type LogJudge } from '#operations/auditor/evidence/token-judge.js';
+import { unitsInCluster, unitsInCopy } from '#operations/auditor/evidence/token-signer.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { fetchDoubtsFile, listDoubts, type FetchedDoubts } from '#operations/cluster-client/doubts.js';
+import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import { withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 
 export interface OpenLog {
@@ -57,7 +53,7 @@ export async function withCopies(
   work: (logs: readonly OpenLog[]) => Promise<void>,
 ): Promise<void> {
   if (path === undefined) return work([]);
-  const { withDirectoryLog } = await import('../../../../src/operations/auditor/offline/log.js');
+  const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
   return withDirectoryLog(path, async (log) => {
     const genesis = verifyGenesis(log.genesisFile, nodeVerifier);
     const units = await unitsInCopy(log);

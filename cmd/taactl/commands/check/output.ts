@@ -1,17 +1,17 @@
 /** Prints the result of `taactl check`, and its progress. */
 
 import { statSync } from 'node:fs';
-import { throttleProgress } from '../../../../src/operations/auditor/progress.js';
-import { bytesOf } from '../../../../src/base/bytes.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import type { Language } from '../../../../src/base/language.js';
-import { safeText } from '../../../../src/base/safe-text.js';
-import { exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { throttleProgress } from '#operations/auditor/progress.js';
+import { bytesOf } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import type { Language } from '#base/language.js';
+import { safeText } from '#base/safe-text.js';
+import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { diskFile } from './document-files.js';
-import { utc } from '../../../../src/operations/operator/time-text.js';
-import type { TaiNs } from '../../../../src/base/time/types.js';
-import { bilingual, joinSentences, type Bilingual } from '../../../../src/evidence/answer/text.js';
-import { csvOfCheck, isCsvOfCheck } from '../../../../src/verifier/documents/csv.js';
+import { utc } from '#operations/operator/time-text.js';
+import type { TaiNs } from '#base/time/types.js';
+import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
+import { csvOfCheck, isCsvOfCheck } from '#verifier/documents/csv.js';
 import {
   byName,
   hasSeveralTaas,
@@ -22,9 +22,9 @@ import {
   totalsOf,
   withWarnings,
   type CheckRecord,
-} from '../../../../src/verifier/documents/record.js';
-import { overallResult } from '../../../../src/verifier/documents/rows.js';
-import { withOpenFile } from '../../../../src/verifier/documents/source.js';
+} from '#verifier/documents/record.js';
+import { overallResult } from '#verifier/documents/rows.js';
+import { withOpenFile } from '#verifier/documents/source.js';
 import {
   cellText,
   documentCells,
@@ -32,7 +32,7 @@ import {
   isExpired,
   notJudgedNote,
   timeText,
-} from '../../../../src/verifier/documents/table.js';
+} from '#verifier/documents/table.js';
 import {
   printDocument,
   replaceFile,
@@ -43,7 +43,7 @@ import {
 import { renderTable } from '../../../shared/output/table.js';
 import type { Session } from '../../cli/settings.js';
 import type { SavedProof } from './proofs.js';
-import { closingJson } from '../../../../src/operations/operator/closing-text.js';
+import { closingJson } from '#operations/operator/closing-text.js';
 
 export interface CheckReport extends CheckRecord {
   /** Of the files on the disk, whatever they hold. */
@@ -101,7 +101,7 @@ export function requireReportPath(path: string): void {
 }
 
 export async function writeReport(path: string, record: CheckRecord, language: Language): Promise<void> {
-  const { reportPage } = await import('../../../../src/verifier/pages/pages.js');
+  const { reportPage } = await import('#verifier/pages/pages.js');
   await replaceFile(path, bytesOf(reportPage(record, language)), 0o644);
 }
 

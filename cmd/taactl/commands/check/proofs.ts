@@ -2,16 +2,16 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { freeTextIn } from '../../../../src/operations/auditor/evidence/free-text.js';
-import { messageOf } from '../../../../src/base/thrown.js';
-import { writeFileAtomically } from '../../../../src/platform/files/atomic-file.js';
-import type { TaiNs } from '../../../../src/base/time/types.js';
-import { bilingual, untranslated, type Bilingual } from '../../../../src/evidence/answer/text.js';
-import type { CheckedDocument } from '../../../../src/verifier/documents/check.js';
-import type { Folder } from '../../../../src/verifier/documents/folder.js';
-import { addTo, PROOF_EXTENSION } from '../../../../src/verifier/documents/names.js';
-import type { FoundStamp } from '../../../../src/verifier/documents/stamp.js';
-import { decodeProofFile, encodeProofFile } from '../../../../src/evidence/proof/file.js';
+import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
+import { messageOf } from '#base/thrown.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import type { TaiNs } from '#base/time/types.js';
+import { bilingual, untranslated, type Bilingual } from '#evidence/answer/text.js';
+import type { CheckedDocument } from '#verifier/documents/check.js';
+import type { Folder } from '#verifier/documents/folder.js';
+import { addTo, PROOF_EXTENSION } from '#verifier/documents/names.js';
+import type { FoundStamp } from '#verifier/documents/stamp.js';
+import { decodeProofFile, encodeProofFile } from '#evidence/proof/file.js';
 import type { Evidence, ProofSource } from './evidence.js';
 
 const READABLE_FOR_ALL = 0o644;

@@ -1,24 +1,20 @@
 /** `taactl client enrol`: certifies and registers a TSA from its request, and writes the one file with which it joins. */
 
 import { readFileSync } from 'node:fs';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { formatEnrolment, type EnrolmentFile } from '../../../../src/platform/files/enrolment-file.js';
-import {
-  fetchClients,
-  fingerprintOf,
-  requireVersion,
-} from '../../../../src/operations/cluster-client/answers.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import type { Applicant } from '../../../../src/operations/operator/enrolment/enrol.js';
-import { usageError, wholeNumber } from '../../../../src/operations/cluster-client/errors.js';
-import type { CommittedOrder, Details } from '../../../../src/operations/operator/submit-order.js';
-import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import type { Fields } from '../../../../src/operations/operator/orders/text.js';
-import { describeUnit, fetchUnits, includesUnit } from '../../../../src/operations/operator/units.js';
-import type { Units } from '../../../../src/evidence/moment/units.js';
-import type { Client__Output } from '../../../../src/platform/wire/gen/taa/v1/Client.js';
-import { formatIdentity } from '../../../../src/evidence/identity.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { hexOf } from '#base/bytes.js';
+import { formatEnrolment, type EnrolmentFile } from '#platform/files/enrolment-file.js';
+import { fetchClients, fingerprintOf, requireVersion } from '#operations/cluster-client/answers.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import type { Applicant } from '#operations/operator/enrolment/enrol.js';
+import { usageError, wholeNumber } from '#operations/cluster-client/errors.js';
+import type { CommittedOrder, Details } from '#operations/operator/submit-order.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
+import type { Fields } from '#operations/operator/orders/text.js';
+import { describeUnit, fetchUnits, includesUnit } from '#operations/operator/units.js';
+import type { Units } from '#evidence/moment/units.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { formatIdentity } from '#evidence/identity.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { ANY_NODE } from '../../cli/endpoints.js';
@@ -35,12 +31,8 @@ import {
 import { checkBeforeProposing, printDryRun } from '../../order/submit.js';
 import { noteWaiting, type WaitingOutput } from '../../order/waiting.js';
 import { warnOfKey, prepareAddition, recordTokens, unitField } from './units.js';
-import { isPlainClock, plainClockCommand } from '../../../../src/operations/operator/plain-clock.js';
-import {
-  isRecordingKey,
-  notRecordingWarning,
-  unitKeysOf,
-} from '../../../../src/operations/operator/recording-units.js';
+import { isPlainClock, plainClockCommand } from '#operations/operator/plain-clock.js';
+import { isRecordingKey, notRecordingWarning, unitKeysOf } from '#operations/operator/recording-units.js';
 
 interface EnrolFlags extends GlobalFlags {
   readonly file: string;
@@ -118,7 +110,7 @@ interface Plan {
   readonly units: Units;
 }
 
-const loadEnrolment = () => import('../../../../src/operations/operator/enrolment/enrol.js');
+const loadEnrolment = () => import('#operations/operator/enrolment/enrol.js');
 
 async function planOf(flags: EnrolFlags, session: Session, cluster: ClusterAccess): Promise<Plan> {
   const { readApplicant, orderFor, awaitsUnits } = await loadEnrolment();
@@ -141,8 +133,8 @@ async function planOf(flags: EnrolFlags, session: Session, cluster: ClusterAcces
 /** Everything about the device and its file that can be refused is checked before the first order is signed. */
 async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess): Promise<void> {
   const enrolment = await loadEnrolment();
-  const { refuseExisting, writeTogether } = await import('../../../../src/operations/operator/new-files.js');
-  const { encodePem } = await import('../../../../src/platform/pki/pem.js');
+  const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
+  const { encodePem } = await import('#platform/pki/pem.js');
   const { connection } = cluster;
   const plan = await planOf(flags, session, cluster);
   const { applicant, key, known, order, plainClock, units } = plan;
@@ -336,8 +328,8 @@ async function issue(
     );
   if (passphraseFile === undefined && !isLab)
     throw usageError('--authority-passphrase-file is missing: only a laboratory may have unencrypted keys');
-  const { readPassphrase } = await import('../../../../src/operations/cluster-client/credentials.js');
-  const { openAuthorityDirectory } = await import('../../../../src/operations/operator/issuing.js');
+  const { readPassphrase } = await import('#operations/cluster-client/credentials.js');
+  const { openAuthorityDirectory } = await import('#operations/operator/issuing.js');
   const { certify } = await loadEnrolment();
   const days = wholeNumber('--days', flags.days, 1, 3653);
   const passphrase = passphraseFile === undefined ? null : readPassphrase(passphraseFile);
@@ -350,10 +342,10 @@ async function submitOnce(
   { connection, credentials }: ClusterAccess,
   details: Details | null = null,
 ): Promise<Pick<CommittedOrder, 'leaf' | 'device' | 'waiting'>> {
-  const { findSameWaitingOrder } = await import('../../../../src/operations/operator/orders/same-order.js');
+  const { findSameWaitingOrder } = await import('#operations/operator/orders/same-order.js');
   const waiting = await findSameWaitingOrder(connection, order, details);
   if (waiting !== null) return { leaf: Number(waiting.leafIndex), device: null, waiting };
-  const { signAndSubmit } = await import('../../../../src/operations/operator/submit-order.js');
+  const { signAndSubmit } = await import('#operations/operator/submit-order.js');
   await checkBeforeProposing(connection, session, order, details);
   return signAndSubmit(connection, credentials.person, order, details);
 }

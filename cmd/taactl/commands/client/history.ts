@@ -1,6 +1,6 @@
 /** `taactl client history`: the past audits of one device. */
 
-import { concernTitle, causeCodeOf } from '../../../../src/state-machine/concerns/titles.js';
+import { concernTitle, causeCodeOf } from '#state-machine/concerns/titles.js';
 import {
   doubtsOfAudit,
   instantOf,
@@ -8,26 +8,26 @@ import {
   resultOf,
   results,
   type AuditRow,
-} from '../../../../src/reporting/history/audit-row.js';
-import { csvOf } from '../../../../src/base/csv.js';
-import { taiFromDate } from '../../../../src/base/time/leap-table.js';
-import { taiNs, type TaiNs, DAY } from '../../../../src/base/time/types.js';
-import { formatJstOf, formatUtcOf } from '../../../../src/base/time/utc-label.js';
-import { hasFeature } from '../../../../src/evidence/features.js';
-import { isErrorReason, reasonInfo } from '../../../../src/platform/wire/reasons.js';
-import type { PastAuditQuery } from '../../../../src/operations/auditor/evidence/history-queries.js';
-import type { Connection } from '../../../../src/operations/cluster-client/connection.js';
-import type { ListedDoubts } from '../../../../src/operations/cluster-client/doubts.js';
-import { isOpenEnded, type Doubt } from '../../../../src/evidence/doubts/doubt.js';
+} from '#reporting/history/audit-row.js';
+import { csvOf } from '#base/csv.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { taiNs, type TaiNs, DAY } from '#base/time/types.js';
+import { formatJstOf, formatUtcOf } from '#base/time/utc-label.js';
+import { hasFeature } from '#evidence/features.js';
+import { isErrorReason, reasonInfo } from '#platform/wire/reasons.js';
+import type { PastAuditQuery } from '#operations/auditor/evidence/history-queries.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import type { ListedDoubts } from '#operations/cluster-client/doubts.js';
+import { isOpenEnded, type Doubt } from '#evidence/doubts/doubt.js';
 import { dataDir, warnOfLogScan, type LogFlags } from '../audit/index.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
-import { lookUpDevice, selectDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
+import { lookUpDevice, selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { periodOf, periodOptions } from '../../cli/period.js';
 import type { Json } from '../../../shared/output/output.js';
 import { deviceId, print, withConnection, type Session } from '../../cli/settings.js';
 import { renderTable, type TableColumn } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import { utc } from '../../../../src/operations/operator/time-text.js';
+import { utc } from '#operations/operator/time-text.js';
 import { flag } from '../../../shared/options.js';
 
 const DOUBTS_UNKNOWN =
@@ -96,7 +96,7 @@ interface DeviceHistory {
 const fromCluster = (flags: LogFlags, session: Session, query: PastAuditQuery): Promise<DeviceHistory> =>
   withConnection(flags, session, async (connected) => {
     const { connection } = connected;
-    const { listDoubts } = await import('../../../../src/operations/cluster-client/doubts.js');
+    const { listDoubts } = await import('#operations/cluster-client/doubts.js');
     await connection.askNewest();
     await warnOfStaleLeapTable(connected, session);
     const { device, tokenAudit } = await lookUpDevice(connected, query.device);
@@ -111,20 +111,19 @@ async function fetchAudits(
 ): Promise<readonly AuditRow[]> {
   // A subscriber cannot scan the log, and so depends on a node's history index.
   if (connection.isOfSubscriber) {
-    const { SubscriberLogReader } =
-      await import('../../../../src/operations/cluster-client/subscriber-log-reader.js');
+    const { SubscriberLogReader } = await import('#operations/cluster-client/subscriber-log-reader.js');
     return new SubscriberLogReader(connection, query.device).audits(query);
   }
-  const { LogReader } = await import('../../../../src/operations/cluster-client/log-reader.js');
-  const { pastAudits } = await import('../../../../src/operations/auditor/evidence/history-queries.js');
+  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+  const { pastAudits } = await import('#operations/auditor/evidence/history-queries.js');
   return pastAudits(new LogReader(connection), query, () => warnOfLogScan(session));
 }
 
 async function fromDirectory(path: string, session: Session, query: PastAuditQuery): Promise<DeviceHistory> {
-  const { withDirectoryLog } = await import('../../../../src/operations/auditor/offline/log.js');
-  const { pastAudits } = await import('../../../../src/operations/auditor/evidence/history-queries.js');
-  const { areComplete } = await import('../../../../src/evidence/doubts/known-doubts.js');
-  const { listedDoubts } = await import('../../../../src/evidence/doubts/proposals.js');
+  const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
+  const { pastAudits } = await import('#operations/auditor/evidence/history-queries.js');
+  const { areComplete } = await import('#evidence/doubts/known-doubts.js');
+  const { listedDoubts } = await import('#evidence/doubts/proposals.js');
   return withDirectoryLog(path, async (log) => {
     const { device, byToken } = selectDevice(log.devices, query.device);
     const rows = await pastAudits(log, { ...query, device }, () => warnOfLogScan(session));

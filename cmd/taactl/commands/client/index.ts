@@ -2,11 +2,11 @@
 
 import type { CommandHelp } from '../../../shared/help/description.js';
 import type { Argv } from 'yargs';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import type { AuditPolicy } from '../../../../src/state-machine/model.js';
-import type { DurNs } from '../../../../src/base/time/types.js';
-import { readNamedFile } from '../../../../src/platform/files/named-file.js';
-import type { Details } from '../../../../src/operations/operator/submit-order.js';
+import type { Order } from '#state-machine/orders/index.js';
+import type { AuditPolicy } from '#state-machine/model.js';
+import type { DurNs } from '#base/time/types.js';
+import { readNamedFile } from '#platform/files/named-file.js';
+import type { Details } from '#operations/operator/submit-order.js';
 import { enrolCommand } from './enrol.js';
 import { keyCommands } from './keys.js';
 import { historyCommand } from './history.js';
@@ -15,13 +15,13 @@ import { listCommand, showCommand } from './list.js';
 import { parseDuration } from '../../cli/durations.js';
 import { submitOrder } from '../../order/submit.js';
 import { unitCommands } from './units.js';
-import { requireHarmlessFor } from '../../../../src/operations/operator/orders/policy-gaps.js';
+import { requireHarmlessFor } from '#operations/operator/orders/policy-gaps.js';
 import { deviceId } from '../../cli/settings.js';
 import { command, group, publicReason, type Command, withDryRun } from '../../cli/options.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 import { flag, requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import { maxTokensIn, registerByUrl, setUrlCommand } from './token-audits.js';
-import { formatIdentity, parseIdentity } from '../../../../src/evidence/identity.js';
+import { formatIdentity, parseIdentity } from '#evidence/identity.js';
 import { tokenLogCommands } from './token-log.js';
 
 const durationFlags = {
@@ -80,8 +80,7 @@ const register = command(
     };
     await submitOrder(flags, session, act, details, async (connected) => {
       await requireHarmlessFor(connected, null, policy);
-      const { requireTrustedIssuer } =
-        await import('../../../../src/operations/operator/orders/root-checks.js');
+      const { requireTrustedIssuer } = await import('#operations/operator/orders/root-checks.js');
       if (flags.clientCert !== undefined) await requireTrustedIssuer(connected.connection, flags.clientCert);
       return [];
     });
@@ -150,7 +149,7 @@ async function deviceKey(flags: {
   readonly publicKey?: string | undefined;
 }): Promise<{ readonly identity: string; readonly spki: Uint8Array }> {
   if (flags.clientCert !== undefined) {
-    const { readCertificateFile } = await import('../../../../src/operations/cluster-client/credentials.js');
+    const { readCertificateFile } = await import('#operations/cluster-client/credentials.js');
     const { certificate, identity } = readCertificateFile(flags.clientCert);
     return { identity: formatIdentity(identity), spki: certificate.spki };
   }
@@ -158,13 +157,13 @@ async function deviceKey(flags: {
     throw usageError('give --client-cert FILE, or --identity URI with --public-key FILE');
   }
   parseIdentity(flags.identity);
-  const { publicKeyIn } = await import('../../../../src/operations/operator/issuing.js');
+  const { publicKeyIn } = await import('#operations/operator/issuing.js');
   return { identity: flags.identity, spki: publicKeyIn(flags.publicKey) };
 }
 
 async function readDetails(file: string): Promise<Details> {
-  const { detailsOf } = await import('../../../../src/operations/operator/submit-order.js');
-  const { MAX_DETAILS } = await import('../../../../src/state-machine/file-rules.js');
+  const { detailsOf } = await import('#operations/operator/submit-order.js');
+  const { MAX_DETAILS } = await import('#state-machine/file-rules.js');
   return detailsOf(
     new Uint8Array(readNamedFile(file, { name: 'a file kept beside the log', most: MAX_DETAILS })),
   );

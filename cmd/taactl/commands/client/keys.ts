@@ -7,9 +7,9 @@ import type { CommandHelp } from '../../../shared/help/description.js';
 import { submitOrder } from '../../order/submit.js';
 import { deviceId } from '../../cli/settings.js';
 import { command, publicReason, type Command, withDryRun } from '../../cli/options.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 import { requiredString } from '../../../shared/options.js';
-import { addKeyOrder, lookUpDeviceKey } from '../../../../src/operations/operator/devices/keys.js';
+import { addKeyOrder, lookUpDeviceKey } from '#operations/operator/devices/keys.js';
 
 const add = command(
   'add-key <certificate>',

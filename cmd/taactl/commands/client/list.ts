@@ -1,11 +1,11 @@
 /** `taactl client list` and `show`: the audited devices as the cluster knows them. */
 
-import { evidenceGaps } from '../../../../src/state-machine/audits/conditions.js';
-import type { Device } from '../../../../src/operations/cluster-client/device-summary.js';
-import type { AuditPolicy__Output } from '../../../../src/platform/wire/gen/taa/v1/AuditPolicy.js';
-import type { Client__Output } from '../../../../src/platform/wire/gen/taa/v1/Client.js';
-import { deviceOf } from '../../../../src/operations/cluster-client/devices.js';
-import { survey } from '../../../../src/operations/cluster-client/survey.js';
+import { evidenceGaps } from '#state-machine/audits/conditions.js';
+import type { Device } from '#operations/cluster-client/device-summary.js';
+import type { AuditPolicy__Output } from '#platform/wire/gen/taa/v1/AuditPolicy.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { deviceOf } from '#operations/cluster-client/devices.js';
+import { survey } from '#operations/cluster-client/survey.js';
 import {
   deviceAdvice,
   deviceMessages,
@@ -19,28 +19,28 @@ import {
   stateToTell,
   alertStates,
   foundText,
-} from '../../../../src/console/view/devices.js';
-import { span, count } from '../../../../src/console/view/format.js';
-import { textOf } from '../../../../src/console/view/html.js';
+} from '#console/view/devices.js';
+import { span, count } from '#console/view/format.js';
+import { textOf } from '#console/view/html.js';
 import { jsonOf } from '../../cli/answers.js';
-import { nameOf, lookUpDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
+import { nameOf, lookUpDevice } from '#operations/cluster-client/device-lookup.js';
 import type { Json } from '../../../shared/output/output.js';
 import { deviceId, print, withConnection, warnerOf, type Session } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { formatNs } from '../../../../src/base/time/duration-text.js';
-import { formatSpan } from '../../../../src/operations/operator/time-text.js';
-import { fingerprintOf, enumLabel, fetchClients } from '../../../../src/operations/cluster-client/answers.js';
-import { fetchUnits, describeUnit } from '../../../../src/operations/operator/units.js';
-import { isRecordingKey, unitKeysOf } from '../../../../src/operations/operator/recording-units.js';
-import { fetchDisprovedAccuracy } from '../../../../src/operations/cluster-client/stated-accuracy.js';
-import { messageOf } from '../../../../src/base/thrown.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { statedBasis, type Basis } from '../../../../src/evidence/moment/basis.js';
-import { interlockChecks } from '../../../../src/evidence/interlock-report.js';
-import { basisNames } from '../../../../src/evidence/answer/basis-messages.js';
-import { safeText } from '../../../../src/base/safe-text.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { formatNs } from '#base/time/duration-text.js';
+import { formatSpan } from '#operations/operator/time-text.js';
+import { fingerprintOf, enumLabel, fetchClients } from '#operations/cluster-client/answers.js';
+import { fetchUnits, describeUnit } from '#operations/operator/units.js';
+import { isRecordingKey, unitKeysOf } from '#operations/operator/recording-units.js';
+import { fetchDisprovedAccuracy } from '#operations/cluster-client/stated-accuracy.js';
+import { messageOf } from '#base/thrown.js';
+import { hexOf } from '#base/bytes.js';
+import { statedBasis, type Basis } from '#evidence/moment/basis.js';
+import { interlockChecks } from '#evidence/interlock-report.js';
+import { basisNames } from '#evidence/answer/basis-messages.js';
+import { safeText } from '#base/safe-text.js';
 
 /** A device with the nodes that have a session with it; each node only knows its own sessions. */
 export interface ListedClient extends Client__Output {

@@ -1,11 +1,11 @@
 /** `taactl client ntp-keys`: fetches a device's NTP key from every node, and prints the lines for chrony or NTPsec. */
 
-import { lookUpDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
-import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
+import { lookUpDevice } from '#operations/cluster-client/device-lookup.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
 import { flag } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 import { deviceId, print, withConnection, warnerOf } from '../../cli/settings.js';
-import { type NtpSource, fetchNtpKeys } from '../../../../src/operations/operator/devices/ntp-keys.js';
+import { type NtpSource, fetchNtpKeys } from '#operations/operator/devices/ntp-keys.js';
 
 export const ntpKeysCommand = command(
   'ntp-keys <device>',

@@ -1,19 +1,19 @@
 /** `taactl client register --url` and `set-url`: TSAs that run nothing of ours, and are audited by the tokens that they issue. */
 
-import type { AuditPolicy } from '../../../../src/state-machine/model.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { isTsaUrl, MAX_TOKENS, MAX_URL_LENGTH } from '../../../../src/state-machine/token-audits/policy.js';
-import { bytesOf } from '../../../../src/base/bytes.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { formatIdentity, isIdentityName } from '../../../../src/evidence/identity.js';
-import { encodeUnits, MAX_UNITS } from '../../../../src/evidence/moment/units.js';
-import { JUDGED_KEYS, unjudgedKey } from '../../../../src/evidence/token/algorithms.js';
+import type { AuditPolicy } from '#state-machine/model.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { isTsaUrl, MAX_TOKENS, MAX_URL_LENGTH } from '#state-machine/token-audits/policy.js';
+import { bytesOf } from '#base/bytes.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { formatIdentity, isIdentityName } from '#evidence/identity.js';
+import { encodeUnits, MAX_UNITS } from '#evidence/moment/units.js';
+import { JUDGED_KEYS, unjudgedKey } from '#evidence/token/algorithms.js';
 import { requiredString } from '../../../shared/options.js';
 import { command, withDryRun } from '../../cli/options.js';
 import { deviceId, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { submitOrder } from '../../order/submit.js';
-import { readUnitFile } from '../../../../src/operations/operator/units.js';
+import { readUnitFile } from '#operations/operator/units.js';
 
 /** The URL in the form that the cluster keeps. It is not repeated in errors, because it may contain a password. @throws CliError */
 function tsaUrl(written: string): string {
@@ -61,8 +61,8 @@ export async function registerByUrl(
     throw usageError(
       `give --unit FILE with the certificate that signs the TSA's tokens, at most ${MAX_UNITS}`,
     );
-  const { detailsOf, signAndSubmit } = await import('../../../../src/operations/operator/submit-order.js');
-  const { lookUpDevice } = await import('../../../../src/operations/cluster-client/device-lookup.js');
+  const { detailsOf, signAndSubmit } = await import('#operations/operator/submit-order.js');
+  const { lookUpDevice } = await import('#operations/cluster-client/device-lookup.js');
   const identityIn = ({ connection }: ClusterAccess): string =>
     formatIdentity({ clusterId: connection.cluster, role: 'client', name });
   const registration = (connected: ClusterAccess): Promise<Order> =>
@@ -116,7 +116,7 @@ export const setUrlCommand = command(
       .positional('url', requiredString("URL of the TSA's RFC 3161 service")),
   async (flags, session) => {
     const url = tsaUrl(flags.url);
-    const { detailsOf } = await import('../../../../src/operations/operator/submit-order.js');
+    const { detailsOf } = await import('#operations/operator/submit-order.js');
     const body = detailsOf(bytesOf(url));
     const order = { command: 'setTokenUrl', device: flags.device, details: body.hash } as const;
     await submitOrder(flags, session, order, body, [['url', url]]);

@@ -1,8 +1,8 @@
 /** `taactl client quota` and `publish-lists`: how many tokens a device may record, and who may see their lists. */
 
-import { MAX_TOKEN_QUOTA } from '../../../../src/state-machine/audits/token-log.js';
-import { lookUpDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
-import { usageError, wholeNumber } from '../../../../src/operations/cluster-client/errors.js';
+import { MAX_TOKEN_QUOTA } from '#state-machine/audits/token-log.js';
+import { lookUpDevice } from '#operations/cluster-client/device-lookup.js';
+import { usageError, wholeNumber } from '#operations/cluster-client/errors.js';
 import { flag } from '../../../shared/options.js';
 import { command, withDryRun, type Command, reason } from '../../cli/options.js';
 import { deviceId } from '../../cli/settings.js';

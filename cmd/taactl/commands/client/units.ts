@@ -4,16 +4,16 @@
  * One certificate may serve several devices, as in a shared HSM.
  */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { JUDGED_KEYS, unjudgedKey } from '../../../../src/evidence/token/algorithms.js';
-import type { Units } from '../../../../src/evidence/moment/units.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { JUDGED_KEYS, unjudgedKey } from '#evidence/token/algorithms.js';
+import type { Units } from '#evidence/moment/units.js';
 import { submitOrder } from '../../order/submit.js';
 import { deviceId, type GlobalFlags, type Session, warnerOf } from '../../cli/settings.js';
 import { type Command, withDryRun, command } from '../../cli/options.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 import {
   fetchAnnouncedUnit,
   describeUnit,
@@ -22,18 +22,18 @@ import {
   type PreparedUnitsChange,
   prepareUnitsChange,
   withUnits,
-} from '../../../../src/operations/operator/units.js';
+} from '#operations/operator/units.js';
 import { requiredString, requiredStrings, flag } from '../../../shared/options.js';
-import { lookUpDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
+import { lookUpDevice } from '#operations/cluster-client/device-lookup.js';
 import {
   isRecordingKey,
   notRecordingWarning,
   recordingWarning,
   requireNewKeys,
   unitKeysOf,
-} from '../../../../src/operations/operator/recording-units.js';
-import { fetchClients } from '../../../../src/operations/cluster-client/answers.js';
-import { expandWildcards } from '../../../../src/platform/files/wildcards.js';
+} from '#operations/operator/recording-units.js';
+import { fetchClients } from '#operations/cluster-client/answers.js';
+import { expandWildcards } from '#platform/files/wildcards.js';
 
 export const recordTokens = flag(
   'tokens of this new key get a Yes only if the TSA has recorded them; with or without this flag, the choice is for ever',

@@ -1,11 +1,11 @@
 /** Queries the nodes about their clocks. */
 
-import { builtinLeapTable, taiMinusUtcAt } from '../../../../src/base/time/leap-table.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { builtinLeapTable, taiMinusUtcAt } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
 import type { Session } from '../../cli/settings.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
-import { type ClockAnswer, askAll } from '../../../../src/operations/cluster-client/clocks.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
+import { type ClockAnswer, askAll } from '#operations/cluster-client/clocks.js';
 
 /** Every node's clock. @throws RpcError of the last node when none answers */
 export async function fetchClocks(

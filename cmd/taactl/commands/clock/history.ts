@@ -2,22 +2,22 @@
 
 import { writeFileSync } from 'node:fs';
 import type { Argv } from 'yargs';
-import { taiFromDate } from '../../../../src/base/time/leap-table.js';
-import { taiNs, type TaiNs } from '../../../../src/base/time/types.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import type { ClockHistoryFact, Period } from '../../../../src/operations/auditor/clock-charts/history.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { posixLabel } from '#base/calendar.js';
+import type { ClockHistoryFact, Period } from '#operations/auditor/clock-charts/history.js';
 import { warnOfStaleLeapTable } from './answers.js';
 import { formatPs } from '../../cli/durations.js';
 import { periodOf, startOf } from '../../cli/period.js';
-import { readDuration } from '../../../../src/platform/files/written-duration.js';
+import { readDuration } from '#platform/files/written-duration.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { formatNs, formatDurationsInText } from '../../../../src/base/time/duration-text.js';
-import { utc } from '../../../../src/operations/operator/time-text.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { formatNs, formatDurationsInText } from '#base/time/duration-text.js';
+import { utc } from '#operations/operator/time-text.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
 const kinds = ['comparison', 'transition', 'anomaly', 'leap', 'run', 'correction'] as const;
@@ -89,7 +89,7 @@ export const plotCommand = command(
       const { period, facts } = await fetchHistory(connected, session, flags, (fact) => fact.node === node);
       if (facts.length === 0) await requireMember(connected, node);
       const { value } = await connected.connection.call('GetClock', {});
-      const { clockPlot } = await import('../../../../src/operations/auditor/clock-charts/plot.js');
+      const { clockPlot } = await import('#operations/auditor/clock-charts/plot.js');
       const drawing = clockPlot({
         cluster: connected.connection.cluster,
         node,
@@ -153,9 +153,8 @@ async function fetchHistory(
   flags: PeriodFlags,
   isWanted: (fact: ClockHistoryFact) => boolean,
 ): Promise<{ readonly period: Period; readonly facts: readonly ClockHistoryFact[] }> {
-  const { LogReader } = await import('../../../../src/operations/cluster-client/log-reader.js');
-  const { newestTime, readClockHistory } =
-    await import('../../../../src/operations/auditor/clock-charts/history.js');
+  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+  const { newestTime, readClockHistory } = await import('#operations/auditor/clock-charts/history.js');
   await connected.connection.askNewest();
   await warnOfStaleLeapTable(connected, session);
   const reader = new LogReader(connected.connection);

@@ -1,25 +1,21 @@
 /** `taactl clock import …`: records corrections that become known later, beside the original measurements. */
 
-import { parseCircularT } from '../../../../src/base/time/circular-t.js';
-import type { CommonView } from '../../../../src/base/time/common-view.js';
-import type { FileRules } from '../../../../src/base/time/transfer-text.js';
-import { wrongPeriods, type WrongPeriod } from '../../../../src/evidence/doubts/wrong-reference.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
+import { parseCircularT } from '#base/time/circular-t.js';
+import type { CommonView } from '#base/time/common-view.js';
+import type { FileRules } from '#base/time/transfer-text.js';
+import { wrongPeriods, type WrongPeriod } from '#evidence/doubts/wrong-reference.js';
+import { posixLabel } from '#base/calendar.js';
 import { formatPs } from '../../cli/durations.js';
 import {
   readImports,
   readByRulesInForce,
   requireBodyFits,
   latin1Text,
-} from '../../../../src/operations/operator/orders/imported-files.js';
+} from '#operations/operator/orders/imported-files.js';
 import { submitOrder } from '../../order/submit.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { requiredString } from '../../../shared/options.js';
-import {
-  compareFiles,
-  type Field,
-  warningsOf,
-} from '../../../../src/operations/operator/orders/common-view-checks.js';
+import { compareFiles, type Field, warningsOf } from '#operations/operator/orders/common-view-checks.js';
 
 const wrongPeriodField = ({ from, to }: WrongPeriod): Field => [
   'WARNING',
@@ -52,8 +48,8 @@ const importCommonView = command(
     const read = (rules: FileRules) => compareFiles(latin1Text(own), latin1Text(nict), rules);
     // Parse locally first, so that nothing is signed that no node would accept.
     read('practice');
-    const { detailsOf } = await import('../../../../src/operations/operator/submit-order.js');
-    const { CommonViewFiles } = await import('../../../../src/state-machine/common-view-files.js');
+    const { detailsOf } = await import('#operations/operator/submit-order.js');
+    const { CommonViewFiles } = await import('#state-machine/common-view-files.js');
     const body = CommonViewFiles.encode({ own, nict });
     const details = detailsOf(body);
     await submitOrder(
@@ -87,7 +83,7 @@ const importCircular = command(
     const [bytes = new Uint8Array(0)] = readImports([flags.file]);
     const read = (rules: FileRules) => parseCircularT(latin1Text(bytes), 'NICT', rules);
     read('practice');
-    const { detailsOf } = await import('../../../../src/operations/operator/submit-order.js');
+    const { detailsOf } = await import('#operations/operator/submit-order.js');
     const details = detailsOf(bytes);
     await submitOrder(
       flags,

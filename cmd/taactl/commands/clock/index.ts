@@ -1,11 +1,11 @@
 /** `taactl clock …`: the nodes' clocks, their sources, what the log says of them, and leap seconds. */
 
 import { writeFileSync } from 'node:fs';
-import { NS_PER_S, taiNs } from '../../../../src/base/time/types.js';
-import { formatUtcOf } from '../../../../src/base/time/utc-label.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import type { Instant__Output } from '../../../../src/platform/wire/gen/taa/v1/Instant.js';
-import type { GetClockResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetClockResponse.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
+import { formatUtcOf } from '#base/time/utc-label.js';
+import { posixLabel } from '#base/calendar.js';
+import type { Instant__Output } from '#platform/wire/gen/taa/v1/Instant.js';
+import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import { yesNo } from '../../cli/answers.js';
 import { fetchClientsWithSessions } from '../client/list.js';
 import { fetchClocks } from './answers.js';
@@ -17,13 +17,13 @@ import { print, printFields, withConnection, type Session } from '../../cli/sett
 import { answerJson, answerCell } from '../status/index.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command, group } from '../../cli/options.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { formatMs, formatAtMost, formatRoughly } from '../../../../src/base/time/duration-text.js';
-import { describeStandard } from '../../../../src/operations/operator/standard-text.js';
-import { fetchAllStatuses, enumLabel } from '../../../../src/operations/cluster-client/answers.js';
-import { boundOf, type ClockAnswer } from '../../../../src/operations/cluster-client/clocks.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { formatMs, formatAtMost, formatRoughly } from '#base/time/duration-text.js';
+import { describeStandard } from '#operations/operator/standard-text.js';
+import { fetchAllStatuses, enumLabel } from '#operations/cluster-client/answers.js';
+import { boundOf, type ClockAnswer } from '#operations/cluster-client/clocks.js';
 import { requiredString } from '../../../shared/options.js';
-import { refusalReasons } from '../../../../src/clock/core/sources/refusal-reasons.js';
+import { refusalReasons } from '#clock/core/sources/refusal-reasons.js';
 
 const reasons: Readonly<Record<string, { readonly what: string } | undefined>> = refusalReasons;
 
@@ -343,7 +343,7 @@ const diagram = command(
   (sub) => sub.option('svg', requiredString('file to write')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { clockDiagram } = await import('../../../../src/operations/auditor/clock-charts/diagram.js');
+      const { clockDiagram } = await import('#operations/auditor/clock-charts/diagram.js');
       const input = await diagramInput(connected, session);
       writeFileSync(flags.svg, clockDiagram(input));
       const document = { file: flags.svg, nodes: input.nodes.length, clients: input.clients.length };

@@ -1,31 +1,27 @@
 /** `taactl clock leap`: what is known of the next possible leap second; approving a list, entering an announcement. */
 
-import { fileKinds, readNamedFile } from '../../../../src/platform/files/named-file.js';
-import { MAX_ENTERED_MONTHS } from '../../../../src/state-machine/orders/enter-leap.js';
-import { monthEndsBetween } from '../../../../src/base/time/leap-renewal.js';
-import { FINAL_LIST_DAYS, isFinalList, parseLeapTable } from '../../../../src/base/time/leap-table.js';
-import type { FileRules } from '../../../../src/base/time/transfer-text.js';
-import { daysFromCivil } from '../../../../src/base/time/utc-label.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
+import { MAX_ENTERED_MONTHS } from '#state-machine/orders/enter-leap.js';
+import { monthEndsBetween } from '#base/time/leap-renewal.js';
+import { FINAL_LIST_DAYS, isFinalList, parseLeapTable } from '#base/time/leap-table.js';
+import type { FileRules } from '#base/time/transfer-text.js';
+import { daysFromCivil } from '#base/time/utc-label.js';
 import { jsonOf } from '../../cli/answers.js';
 import { fetchClocks } from './answers.js';
-import { readByRulesInForce } from '../../../../src/operations/operator/orders/imported-files.js';
+import { readByRulesInForce } from '#operations/operator/orders/imported-files.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { answerJson, answerCell } from '../status/index.js';
 import { submitOrder } from '../../order/submit.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command, type Command, withDryRun } from '../../cli/options.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import {
-  fetchLeapStatus,
-  type ClockAnswer,
-  type NodeLeap,
-} from '../../../../src/operations/cluster-client/clocks.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { fetchLeapStatus, type ClockAnswer, type NodeLeap } from '#operations/cluster-client/clocks.js';
 import {
   day,
   checkLeapListApproval,
   changes,
   checkLeapEntry,
-} from '../../../../src/operations/operator/orders/leap-checks.js';
+} from '#operations/operator/orders/leap-checks.js';
 import { flag, requiredString } from '../../../shared/options.js';
 
 const show = command(
@@ -153,7 +149,7 @@ const approve = command(
       parseLeapTable(Buffer.from(bytes).toString('latin1'), flags.source, rules);
     // Parse locally first, so that no list is signed that no node would accept.
     const table = read('practice');
-    const { detailsOf } = await import('../../../../src/operations/operator/submit-order.js');
+    const { detailsOf } = await import('#operations/operator/submit-order.js');
     const details = detailsOf(bytes);
     await submitOrder(
       flags,

@@ -1,10 +1,10 @@
 /** `taactl clock release`: an administrator clears a fault state of a node's clock. Recorded before the node carries it out. */
 
-import type { ClockRelease } from '../../../../src/state-machine/model.js';
-import { askAll } from '../../../../src/operations/cluster-client/clocks.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { formatNs } from '../../../../src/base/time/duration-text.js';
+import type { ClockRelease } from '#state-machine/model.js';
+import { askAll } from '#operations/cluster-client/clocks.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { formatNs } from '#base/time/duration-text.js';
 import { submitOrder } from '../../order/submit.js';
 import { withDryRun, command } from '../../cli/options.js';
 import { requiredString } from '../../../shared/options.js';

@@ -2,16 +2,12 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import { csvOf } from '../../../../src/base/csv.js';
-import type { Scheme } from '../../../../src/reporting/compliance/core/scheme.js';
-import {
-  schemeNames,
-  schemes,
-  type SchemeName,
-} from '../../../../src/reporting/compliance/core/schemes/index.js';
-import type { Table } from '../../../../src/reporting/compliance/core/table.js';
-import { entryKinds } from '../../../../src/state-machine/register/kinds.js';
+import { posixLabel } from '#base/calendar.js';
+import { csvOf } from '#base/csv.js';
+import type { Scheme } from '#reporting/compliance/core/scheme.js';
+import { schemeNames, schemes, type SchemeName } from '#reporting/compliance/core/schemes/index.js';
+import type { Table } from '#reporting/compliance/core/table.js';
+import { entryKinds } from '#state-machine/register/kinds.js';
 import { command, group } from '../../cli/options.js';
 import {
   print,
@@ -22,12 +18,12 @@ import {
   type Session,
   withConnection,
 } from '../../cli/settings.js';
-import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import { exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
-import type { ComplianceSource } from '../../../../src/operations/auditor/compliance-source.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
+import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
+import type { ComplianceSource } from '#operations/auditor/compliance-source.js';
 import { requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
-import { HOUR_S } from '../../../../src/base/time/types.js';
-import { languages } from '../../../../src/base/language.js';
+import { HOUR_S } from '#base/time/types.js';
+import { languages } from '#base/language.js';
 
 const defaultScheme: SchemeName = 'japan-taa';
 
@@ -49,8 +45,8 @@ async function withTable<T>(
   work: (table: Table, source: ComplianceSource) => T | Promise<T>,
 ): Promise<T> {
   const { clusterComplianceSource, withCopiedComplianceSource } =
-    await import('../../../../src/operations/auditor/compliance-source.js');
-  const { gatherTable } = await import('../../../../src/reporting/compliance/gather.js');
+    await import('#operations/auditor/compliance-source.js');
+  const { gatherTable } = await import('#reporting/compliance/gather.js');
   const fromSource = async (source: ComplianceSource): Promise<T> => {
     const table = await gatherTable(scheme, source.facts, source.find);
     if (table.time === 0)
@@ -109,8 +105,8 @@ const status = command(
     const rows = flags.rows ?? [];
     const scheme = filterScheme(schemes[flags.scheme], rows);
     const { detailsOf, overviewOf } = await import('./text.js');
-    const { withDeviceNames } = await import('../../../../src/operations/auditor/compliance-source.js');
-    const { jsonOf } = await import('../../../../src/reporting/compliance/core/table-json.js');
+    const { withDeviceNames } = await import('#operations/auditor/compliance-source.js');
+    const { jsonOf } = await import('#reporting/compliance/core/table-json.js');
     await withTable(flags, session, scheme, (table, { deviceNames }) => {
       const document = jsonOf(table);
       print(session, flags, document, () =>
@@ -129,7 +125,7 @@ const papers = command(
   },
   (sub) => withSchemeOptions(sub).option('language', language),
   async (flags, session) => {
-    const { rowsOf, tasksOf } = await import('../../../../src/reporting/compliance/core/table.js');
+    const { rowsOf, tasksOf } = await import('#reporting/compliance/core/table.js');
     await withTable(flags, session, schemes[flags.scheme], (table) => {
       const missing = tasksOf(rowsOf(table)).flatMap(({ finding }) => finding.paper ?? []);
       const rows = missing.map(({ kind, site, subscriber }) => [
@@ -155,7 +151,7 @@ const exportCommand = command(
     const there = statSync(folder, { throwIfNoEntry: false });
     if (folder === '' || (there !== undefined && (!there.isDirectory() || readdirSync(folder).length > 0)))
       throw usageError(`${JSON.stringify(folder)} is not an empty directory; name a new one`);
-    const { writeExport } = await import('../../../../src/operations/auditor/export/write.js');
+    const { writeExport } = await import('#operations/auditor/export/write.js');
     const written = await withTable(flags, session, schemes[flags.scheme], async (table, { evidence }) =>
       writeExport(folder, table, await evidence()),
     );
@@ -183,7 +179,7 @@ const verify = command(
       throw usageError('--fingerprint has 64 hexadecimal digits');
     if (statSync(flags.folder, { throwIfNoEntry: false })?.isDirectory() !== true)
       throw usageError(`${flags.folder} is not a directory; name the folder of an export`);
-    const { verifyExport } = await import('../../../../src/operations/auditor/export/verify.js');
+    const { verifyExport } = await import('#operations/auditor/export/verify.js');
     const { result, files, fingerprint, faults } = verifyExport(
       flags.folder,
       readGenesisFile(file).genesis,

@@ -1,12 +1,7 @@
 /** Renders the compliance table for a terminal. */
 
-import { posixLabel } from '../../../../src/base/calendar.js';
-import {
-  bases,
-  basisMessages,
-  type Colour,
-  type Finding,
-} from '../../../../src/reporting/compliance/core/finding.js';
+import { posixLabel } from '#base/calendar.js';
+import { bases, basisMessages, type Colour, type Finding } from '#reporting/compliance/core/finding.js';
 import {
   colourAt,
   countOf,
@@ -16,10 +11,10 @@ import {
   type JudgedRow,
   type Table,
   type Task,
-} from '../../../../src/reporting/compliance/core/table.js';
-import { messages as registerMessages } from '../../../../src/console/view/register/messages.js';
+} from '#reporting/compliance/core/table.js';
+import { messages as registerMessages } from '#console/view/register/messages.js';
 import { printable, renderTable } from '../../../shared/output/table.js';
-import type { Language } from '../../../../src/base/language.js';
+import type { Language } from '#base/language.js';
 
 /** Red is in capitals, so that it stands out without colours. */
 const colourText = (colour: Colour | null): string => (colour === 'red' ? 'RED' : (colour ?? '-'));

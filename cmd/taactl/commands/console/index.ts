@@ -2,7 +2,7 @@
 
 import { command } from '../../cli/options.js';
 import { print, resolveFlags, withConnection, type Session } from '../../cli/settings.js';
-import { wholeNumber } from '../../../../src/operations/cluster-client/errors.js';
+import { wholeNumber } from '#operations/cluster-client/errors.js';
 import { readRoots } from '../archive/shared.js';
 import { tsaRootsOption } from '../audit/anchors.js';
 
@@ -26,9 +26,9 @@ export const consoleCommand = command(
     const port = wholeNumber('--port', flags.port, 0, 65_535);
     const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
     return withConnection(flags, session, async (connected) => {
-      const { startConsole } = await import('../../../../src/console/server.js');
-      const { consolePages } = await import('../../../../src/console/pages.js');
-      const { openInBrowser } = await import('../../../../src/console/opener.js');
+      const { startConsole } = await import('#console/server.js');
+      const { consolePages } = await import('#console/pages.js');
+      const { openInBrowser } = await import('#console/opener.js');
       const { createConsoleTerminal } = await import('../../../shared/console-terminal.js');
       const pages = consolePages(resolveFlags(flags, session).genesis, roots);
       const terminal = createConsoleTerminal(process.stdin, session.stderr);

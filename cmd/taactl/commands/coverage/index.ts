@@ -1,13 +1,13 @@
 /** `taactl coverage`: evidence with which anybody can check the tokens of a TSA, without an account. */
 
 import type { CommandHelp } from '../../../shared/help/description.js';
-import type { VerifiedDay } from '../../../../src/operations/auditor/coverage/verify.js';
-import type { BracketSource } from '../../../../src/operations/auditor/evidence/bracket.js';
-import { exitCodes, notFoundError } from '../../../../src/operations/cluster-client/errors.js';
-import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import { MINUTE } from '../../../../src/base/time/types.js';
-import { trustOfGenesis } from '../../../../src/evidence/certificate/bundle.js';
-import { dayOf, formatDay } from '../../../../src/evidence/coverage/statement.js';
+import type { VerifiedDay } from '#operations/auditor/coverage/verify.js';
+import type { BracketSource } from '#operations/auditor/evidence/bracket.js';
+import { exitCodes, notFoundError } from '#operations/cluster-client/errors.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
+import { MINUTE } from '#base/time/types.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { dayOf, formatDay } from '#evidence/coverage/statement.js';
 import { optionalString } from '../../../shared/options.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
@@ -62,9 +62,9 @@ const verify = command(
       optionalString('read an archive, a backup or a copied data directory instead of a node'),
     ),
   async (flags, session) => {
-    const { verifyCoverage } = await import('../../../../src/operations/auditor/coverage/verify.js');
-    const { LogReader } = await import('../../../../src/operations/cluster-client/log-reader.js');
-    const { withDirectoryLog } = await import('../../../../src/operations/auditor/offline/log.js');
+    const { verifyCoverage } = await import('#operations/auditor/coverage/verify.js');
+    const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+    const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
     const { from, to } = periodOf(flags);
     // A day of UTC ends some seconds into the next day of TAI.
     const range = { first: dayOf(from ?? 0n), last: to === null ? Infinity : dayOf(to - MINUTE) };

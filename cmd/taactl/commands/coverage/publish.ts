@@ -1,7 +1,7 @@
 /** `taactl coverage publish`: writes an evidence file and a page for each TSA that has opted in. */
 
-import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
+import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
 import { requiredString } from '../../../shared/options.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
@@ -21,7 +21,7 @@ export const publishCommand = command(
       requiredString('directory; NAME.html and NAME.evidence of each TSA in it are replaced'),
     ),
   async (flags, session) => {
-    const { publishCoverage } = await import('../../../../src/operations/procedures/coverage-publication.js');
+    const { publishCoverage } = await import('#operations/procedures/coverage-publication.js');
     const path = requireSetting(resolveFlags(flags, session), 'genesis', 'it is built into the pages');
     const { genesis } = readGenesisFile(path);
     const site = { directory: flags.out, genesis, genesisFile: readFileOf('--genesis', path) };

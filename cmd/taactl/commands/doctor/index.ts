@@ -1,14 +1,14 @@
 /** `taactl doctor`: all checks of the nodes in one place, and a file for somebody who helps from afar. */
 
-import { supportBundle } from '../../../../src/operations/operator/doctor/bundle.js';
-import { dismissFindings } from '../../../../src/operations/operator/doctor/dismiss.js';
-import { areas } from '../../../../src/reporting/diagnosis/declaration.js';
-import { stateOf } from '../../../../src/operations/operator/doctor/finding.js';
-import { diagnose, valuesOf } from '../../../../src/operations/operator/doctor/findings.js';
-import { observe } from '../../../../src/operations/operator/doctor/observe.js';
-import { CliError, exitCodes } from '../../../../src/operations/cluster-client/errors.js';
-import { refuseExisting, writeTogether } from '../../../../src/operations/operator/new-files.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { supportBundle } from '#operations/operator/doctor/bundle.js';
+import { dismissFindings } from '#operations/operator/doctor/dismiss.js';
+import { areas } from '#reporting/diagnosis/declaration.js';
+import { stateOf } from '#operations/operator/doctor/finding.js';
+import { diagnose, valuesOf } from '#operations/operator/doctor/findings.js';
+import { observe } from '#operations/operator/doctor/observe.js';
+import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
+import { refuseExisting, writeTogether } from '#operations/operator/new-files.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { doctorText } from './text.js';

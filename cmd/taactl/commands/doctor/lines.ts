@@ -1,8 +1,8 @@
 /** The findings as `taactl doctor` and `taactl status` print them. */
 
-import { safeText } from '../../../../src/base/safe-text.js';
-import type { Area } from '../../../../src/reporting/diagnosis/declaration.js';
-import type { Finding } from '../../../../src/operations/operator/doctor/finding.js';
+import { safeText } from '#base/safe-text.js';
+import type { Area } from '#reporting/diagnosis/declaration.js';
+import type { Finding } from '#operations/operator/doctor/finding.js';
 
 const prefixes = { problem: '', notChecked: 'not checked: ', note: 'note: ' } as const;
 

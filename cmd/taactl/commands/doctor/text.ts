@@ -1,11 +1,11 @@
 /** The output of `taactl doctor` for people: a line for each area, and below them every cause with its remedy. */
 
-import { bestView, type StatusAnswer } from '../../../../src/operations/cluster-client/answers.js';
-import { backupAges } from '../../../../src/operations/operator/backup-ages.js';
-import { areas, type Area } from '../../../../src/reporting/diagnosis/declaration.js';
-import { stateOf, type Finding } from '../../../../src/operations/operator/doctor/finding.js';
-import { valuesOf } from '../../../../src/operations/operator/doctor/findings.js';
-import { leaseSummary } from '../../../../src/operations/operator/doctor/tsas.js';
+import { bestView, type StatusAnswer } from '#operations/cluster-client/answers.js';
+import { backupAges } from '#operations/operator/backup-ages.js';
+import { areas, type Area } from '#reporting/diagnosis/declaration.js';
+import { stateOf, type Finding } from '#operations/operator/doctor/finding.js';
+import { valuesOf } from '#operations/operator/doctor/findings.js';
+import { leaseSummary } from '#operations/operator/doctor/tsas.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { findingLines } from './lines.js';
 import { stateMachine } from '../node/list.js';

@@ -1,6 +1,6 @@
 /** `taactl document …`: the files that the register refers to. They are stored beside the log, which has only their salted hashes. */
 
-import { hexOf } from '../../../../src/base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import { documentMaker } from '../register/entry-options.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
@@ -11,8 +11,8 @@ import {
   sendDocuments,
   listDocuments,
   lookUpDocument,
-} from '../../../../src/operations/operator/register/entry-documents.js';
-import { expandWildcards } from '../../../../src/platform/files/wildcards.js';
+} from '#operations/operator/register/entry-documents.js';
+import { expandWildcards } from '#platform/files/wildcards.js';
 import { requiredString, optionalString, requiredStrings } from '../../../shared/options.js';
 
 const hash = requiredString('hash of the document, or its beginning (taactl document list)');
@@ -90,9 +90,8 @@ const get = command(
       .option('out', optionalString("new file to write; default: the document's name, in this directory")),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { fetchDocument } = await import('../../../../src/operations/cluster-client/documents.js');
-      const { refuseExisting, writeTogether } =
-        await import('../../../../src/operations/operator/new-files.js');
+      const { fetchDocument } = await import('#operations/cluster-client/documents.js');
+      const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
       const found = await lookUpDocument(connected, flags.hash);
       const contents = await fetchDocument(connected.connection, new Uint8Array(found.hash));
       // The file name comes from another person, so it is sanitised.

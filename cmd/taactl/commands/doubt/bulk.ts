@@ -1,12 +1,12 @@
 /** `taactl doubt confirm --device` and `taactl doubt withdraw --device`: one summary, one question, and then an order for each proposal. */
 
 import { createInterface } from 'node:readline';
-import { approvedLeapTable } from '../../../../src/operations/cluster-client/approved-leap-table.js';
-import { lookUpDevice, nameOf } from '../../../../src/operations/cluster-client/device-lookup.js';
-import { CliError, exitCodes } from '../../../../src/operations/cluster-client/errors.js';
-import { namesIn } from '../../../../src/platform/files/device-list.js';
-import { errorText, periodText } from '../../../../src/operations/operator/orders/doubt-changes.js';
-import type { Fields } from '../../../../src/operations/operator/orders/text.js';
+import { approvedLeapTable } from '#operations/cluster-client/approved-leap-table.js';
+import { lookUpDevice, nameOf } from '#operations/cluster-client/device-lookup.js';
+import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
+import { namesIn } from '#platform/files/device-list.js';
+import { errorText, periodText } from '#operations/operator/orders/doubt-changes.js';
+import type { Fields } from '#operations/operator/orders/text.js';
 import {
   planDecisions,
   submitDecisions,
@@ -15,10 +15,10 @@ import {
   type BulkResult,
   type Skipped,
   type SkipReason,
-} from '../../../../src/operations/procedures/bulk-decisions.js';
-import { formatRoughly } from '../../../../src/base/time/duration-text.js';
-import type { LeapTable } from '../../../../src/base/time/leap-table.js';
-import { spanning, type Doubt, type DoubtPeriod } from '../../../../src/evidence/doubts/doubt.js';
+} from '#operations/procedures/bulk-decisions.js';
+import { formatRoughly } from '#base/time/duration-text.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { spanning, type Doubt, type DoubtPeriod } from '#evidence/doubts/doubt.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { print, warnerOf, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { doubtJson } from './text.js';

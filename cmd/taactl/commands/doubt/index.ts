@@ -1,10 +1,10 @@
 /** `taactl doubt`: what puts certificates and moments in doubt, and the orders that add, confirm, correct, withdraw or enter it. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { approvedLeapTable } from '../../../../src/operations/cluster-client/approved-leap-table.js';
-import type { TaiNs } from '../../../../src/base/time/types.js';
-import { formatUtc } from '../../../../src/base/time/utc-label.js';
-import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { approvedLeapTable } from '#operations/cluster-client/approved-leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
 import {
   certificatesJson,
   scopeFields,
@@ -19,17 +19,17 @@ import type { CommandHelp } from '../../../shared/help/description.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import {
   doubtSentence,
   errorText,
   historyFields,
   periodText,
-} from '../../../../src/operations/operator/orders/doubt-changes.js';
-import { isStolenUnitRecording } from '../../../../src/operations/operator/recording-units.js';
+} from '#operations/operator/orders/doubt-changes.js';
+import { isStolenUnitRecording } from '#operations/operator/recording-units.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
-import { nameOf } from '../../../../src/operations/cluster-client/device-lookup.js';
+import { nameOf } from '#operations/cluster-client/device-lookup.js';
 import {
   fetchDoubtListing,
   doubtStateOf,
@@ -38,12 +38,12 @@ import {
   prepareCorrection,
   prepareWithdrawal,
   prepareEntering,
-} from '../../../../src/operations/procedures/doubts.js';
-import { openDoubtsAdvice, proposedDoubtsText } from '../../../../src/platform/wire/doubts.js';
+} from '#operations/procedures/doubts.js';
+import { openDoubtsAdvice, proposedDoubtsText } from '#platform/wire/doubts.js';
 import {
   fetchEarlierWrongTimes,
   type EarlierWrongTimes,
-} from '../../../../src/operations/procedures/earlier-wrong-times.js';
+} from '#operations/procedures/earlier-wrong-times.js';
 import { warnOfLogScan } from '../audit/index.js';
 
 const WHILE_PROPOSED =
@@ -129,8 +129,7 @@ const show = command(
       const doubts = listed.doubts.filter((doubt) => doubt.id === id);
       const [doubt] = doubts;
       if (doubt === undefined) throw unknownDoubt(id);
-      const { certificatesInDoubt } =
-        await import('../../../../src/operations/auditor/evidence/certificates-in-doubt.js');
+      const { certificatesInDoubt } = await import('#operations/auditor/evidence/certificates-in-doubt.js');
       const { connection } = connected;
       // Subscribers can list audits only for 92 days at a time; their monthly reports count the certificates in doubt.
       const inForce = doubts.filter((each) => !listed.proposed.includes(each));

@@ -3,19 +3,13 @@
 import type {
   CertificatesInDoubt,
   CertificatesOfDevice,
-} from '../../../../src/operations/auditor/evidence/certificates-in-doubt.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { readInstant } from '../../../../src/platform/files/written-instant.js';
-import type { LeapTable } from '../../../../src/base/time/leap-table.js';
-import type { TaiNs } from '../../../../src/base/time/types.js';
-import { formatUtc } from '../../../../src/base/time/utc-label.js';
-import {
-  isOpenEnded,
-  isWithdrawn,
-  OPEN_END,
-  type Doubt,
-  type DoubtPeriod,
-} from '../../../../src/evidence/doubts/doubt.js';
+} from '#operations/auditor/evidence/certificates-in-doubt.js';
+import { hexOf } from '#base/bytes.js';
+import { readInstant } from '#platform/files/written-instant.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import { isOpenEnded, isWithdrawn, OPEN_END, type Doubt, type DoubtPeriod } from '#evidence/doubts/doubt.js';
 import { parseArgument } from '../../cli/durations.js';
 import { renderTable } from '../../../shared/output/table.js';
 

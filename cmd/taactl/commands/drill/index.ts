@@ -4,11 +4,11 @@ import { parseDuration } from '../../cli/durations.js';
 import { command, group } from '../../cli/options.js';
 import { deviceId, type GlobalFlags, type Session, withConnection, print } from '../../cli/settings.js';
 import { requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import type { Drill } from '../../../../src/operations/procedures/drills/entry.js';
-import { printable } from '../../../../src/reporting/reports/rendering/font.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import type { Drill } from '#operations/procedures/drills/entry.js';
+import { printable } from '#reporting/reports/rendering/font.js';
 import { messageOf } from '../../../shared/outcome.js';
-import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
 import { requireWritable } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
 
@@ -29,7 +29,7 @@ async function holdInTerminal(
   plan: (connected: ClusterAccess) => Promise<Drill>,
 ): Promise<void> {
   const { documentMaker } = await import('../register/entry-options.js');
-  const { runDrill } = await import('../../../../src/operations/procedures/drills/run.js');
+  const { runDrill } = await import('#operations/procedures/drills/run.js');
   const make = await documentMaker(flags, session);
   await withConnection(flags, session, async (connected) => {
     const drill = await plan(connected);
@@ -84,7 +84,7 @@ const restore = command(
       )
       .option('entry', entry),
   async (flags, session) => {
-    const { restoreDrill } = await import('../../../../src/operations/procedures/drills/restore.js');
+    const { restoreDrill } = await import('#operations/procedures/drills/restore.js');
     const {
       from,
       keys = [],
@@ -110,7 +110,7 @@ const stop = command(
   (sub) => sub.positional('device', deviceId).option('within', within('5m')).option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { stopDrill } = await import('../../../../src/operations/procedures/drills/stop.js');
+    const { stopDrill } = await import('#operations/procedures/drills/stop.js');
     await holdInTerminal(flags, session, (connected) => stopDrill(connected, flags.device, withinMs));
   },
 );
@@ -129,7 +129,7 @@ const siteLoss = command(
       .option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { siteLossDrill } = await import('../../../../src/operations/procedures/drills/site-loss.js');
+    const { siteLossDrill } = await import('#operations/procedures/drills/site-loss.js');
     await holdInTerminal(flags, session, (connected) => siteLossDrill(connected, flags.site, withinMs));
   },
 );
@@ -147,7 +147,7 @@ const leapSecond = command(
       .option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { leapSecondDrill } = await import('../../../../src/lab/leap-second/drill.js');
+    const { leapSecondDrill } = await import('#lab/leap-second/drill.js');
     await holdInTerminal(flags, session, (connected) => leapSecondDrill(connected, withinMs));
   },
 );

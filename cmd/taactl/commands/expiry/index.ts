@@ -1,18 +1,18 @@
 /** `taactl expiry`: everything that ends or fills up, and the cluster's two steps of the yearly renewal. */
 
-import { urgencyOf, type Expiry } from '../../../../src/state-machine/expiry/expiry.js';
-import { capNamed, dateOf, warningLine, warningsOf } from '../../../../src/state-machine/expiry/texts.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import { subjectOf } from '../../../../src/platform/files/certificate-chain.js';
-import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
-import { refuseExisting, writeTogether } from '../../../../src/operations/operator/new-files.js';
-import type { HolderCertificate } from '../../../../src/operations/operator/renewal/certificates.js';
-import { fetchFreshExpiries } from '../../../../src/operations/operator/renewal/list.js';
-import { shellQuote } from '../../../../src/platform/pki/foreign-files.js';
-import { encodePem } from '../../../../src/platform/pki/pem.js';
-import { daysLeft } from '../../../../src/evidence/certificate-expiry.js';
-import { expandWildcards } from '../../../../src/platform/files/wildcards.js';
+import { urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';
+import { capNamed, dateOf, warningLine, warningsOf } from '#state-machine/expiry/texts.js';
+import { hexOf } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import { subjectOf } from '#platform/files/certificate-chain.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
+import { refuseExisting, writeTogether } from '#operations/operator/new-files.js';
+import type { HolderCertificate } from '#operations/operator/renewal/certificates.js';
+import { fetchFreshExpiries } from '#operations/operator/renewal/list.js';
+import { shellQuote } from '#platform/pki/foreign-files.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { daysLeft } from '#evidence/certificate-expiry.js';
+import { expandWildcards } from '#platform/files/wildcards.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command, type Command } from '../../cli/options.js';
@@ -93,7 +93,7 @@ async function exportHolder(
   flags: GlobalFlags,
   session: Session,
 ): Promise<void> {
-  const { fetchCertificatesOf } = await import('../../../../src/operations/operator/renewal/transfer.js');
+  const { fetchCertificatesOf } = await import('#operations/operator/renewal/transfer.js');
   const found = await withConnection(flags, session, ({ connection }) =>
     fetchCertificatesOf(connection, holder),
   );
@@ -124,7 +124,7 @@ const exportCommand = command(
   async (flags, session) => {
     refuseExisting([flags.out]);
     if (flags.holder !== undefined) return exportHolder(flags.holder, flags.out, flags, session);
-    const { exportCertificates } = await import('../../../../src/operations/operator/renewal/transfer.js');
+    const { exportCertificates } = await import('#operations/operator/renewal/transfer.js');
     const { holders, root, missing } = await withConnection(flags, session, ({ connection }) =>
       exportCertificates(connection, flags.all),
     );
@@ -176,9 +176,8 @@ const upload = command(
       array: true,
     }),
   async (flags, session) => {
-    const { readHolderCertificates } =
-      await import('../../../../src/operations/operator/renewal/certificates.js');
-    const { uploadCertificates } = await import('../../../../src/operations/operator/renewal/transfer.js');
+    const { readHolderCertificates } = await import('#operations/operator/renewal/certificates.js');
+    const { uploadCertificates } = await import('#operations/operator/renewal/transfer.js');
     const holders = readHolderCertificates(expandWildcards(flags.files));
     const results = await withConnection(flags, session, (connected) =>
       uploadCertificates(connected, holders),

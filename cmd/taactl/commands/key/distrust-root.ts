@@ -1,6 +1,6 @@
 /** `taactl key distrust-root`: ends the trust in a root of the genesis whose key somebody else may have. */
 
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 import { flag, requiredString } from '../../../shared/options.js';
 import { command, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
@@ -20,9 +20,9 @@ export const distrustRootCommand = command(
       .option('reason', reason)
       .option('force', flag('order it even if TLS certificates still need this root')),
   async (flags, session) => {
-    const { certificatesIn } = await import('../../../../src/operations/cluster-client/credentials.js');
-    const { checkRootDistrust } = await import('../../../../src/operations/operator/orders/root-checks.js');
-    const { rootKeyHash } = await import('../../../../src/evidence/roots.js');
+    const { certificatesIn } = await import('#operations/cluster-client/credentials.js');
+    const { checkRootDistrust } = await import('#operations/operator/orders/root-checks.js');
+    const { rootKeyHash } = await import('#evidence/roots.js');
     const [root, another] = certificatesIn(flags.root);
     if (root === undefined || another !== undefined)
       throw usageError(`${flags.root} holds several certificates; name a file with the stolen root alone`);

@@ -3,10 +3,10 @@
  * lists the certificates in doubt, and writes a revocation request for a certificate of another CA.
  */
 
-import { approvedLeapTable } from '../../../../src/operations/cluster-client/approved-leap-table.js';
-import type { LeapTable } from '../../../../src/base/time/leap-table.js';
-import type { TaiNs } from '../../../../src/base/time/types.js';
-import { formatUtc } from '../../../../src/base/time/utc-label.js';
+import { approvedLeapTable } from '#operations/cluster-client/approved-leap-table.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
 import {
   certificatesJson,
   scopeFields,
@@ -22,9 +22,9 @@ import { command, group, publicReason, withDryRun } from '../../cli/options.js';
 import { printDryRun } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { fingerprintOf } from '../../../../src/operations/cluster-client/answers.js';
-import { doubtSentence } from '../../../../src/operations/operator/orders/doubt-changes.js';
-import { isStolenUnitRecording } from '../../../../src/operations/operator/recording-units.js';
+import { fingerprintOf } from '#operations/cluster-client/answers.js';
+import { doubtSentence } from '#operations/operator/orders/doubt-changes.js';
+import { isStolenUnitRecording } from '#operations/operator/recording-units.js';
 import {
   type GivenKey,
   type StepResult,
@@ -34,7 +34,7 @@ import {
   type KeyFindings,
   findingsOf,
   remainingAccess,
-} from '../../../../src/operations/procedures/key-compromise.js';
+} from '#operations/procedures/key-compromise.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 import { importCommand, showCommand, tryCommand } from './token.js';
 

@@ -1,6 +1,6 @@
 /** `taactl key lost`: records that a replaced key cannot be destroyed. */
 
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 import { requiredString } from '../../../shared/options.js';
 import { command, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';

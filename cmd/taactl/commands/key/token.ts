@@ -1,8 +1,8 @@
 /** `taactl key try`, `key show` and `key import`: keys on PKCS#11 tokens. They run where the key is, and need no cluster. */
 
-import type { StoredKey } from '../../../../src/platform/pki/signers/index.js';
-import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
-import { fingerprintOf } from '../../../../src/operations/cluster-client/answers.js';
+import type { StoredKey } from '#platform/pki/signers/index.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
+import { fingerprintOf } from '#operations/cluster-client/answers.js';
 import { command } from '../../cli/options.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -11,7 +11,7 @@ import { flag, optionalString, requiredString } from '../../../shared/options.js
 const keyPassphrase = optionalString('file with the passphrase of the key file');
 
 async function passphraseIn(file: string | undefined): Promise<Uint8Array | null> {
-  const { readPassphrase } = await import('../../../../src/platform/pki/key-store.js');
+  const { readPassphrase } = await import('#platform/pki/key-store.js');
   return file === undefined ? null : readPassphrase(file);
 }
 
@@ -21,7 +21,7 @@ async function printKey(
   { spki, algorithm, custody }: StoredKey,
   more: Readonly<Record<string, string>> = {},
 ): Promise<void> {
-  const { custodyText } = await import('../../../../src/platform/pki/signers/index.js');
+  const { custodyText } = await import('#platform/pki/signers/index.js');
   const place = custody.kind === 'file' ? { ...custody } : { ...custody, token: { ...custody.token } };
   print(session, flags, { keySha256: fingerprintOf(spki), algorithm, custody: place, ...more }, () =>
     renderFields([
@@ -45,8 +45,8 @@ export const showCommand = command(
       .positional('location', requiredString('key file, or PKCS#11 URI'))
       .option('key-passphrase-file', keyPassphrase),
   async (flags, session) => {
-    const { openSigner } = await import('../../../../src/platform/pki/signers/index.js');
-    const { proveKey } = await import('../../../../src/platform/pki/signers/pkcs11/index.js');
+    const { openSigner } = await import('#platform/pki/signers/index.js');
+    const { proveKey } = await import('#platform/pki/signers/pkcs11/index.js');
     const passphrase = await passphraseIn(flags.keyPassphraseFile);
     await printKey(session, flags, proveKey(openSigner(flags.location, passphrase)));
   },
@@ -62,8 +62,8 @@ export const tryCommand = command(
   },
   (sub) => sub.positional('uri', requiredString('PKCS#11 URI of the token; it need not name a key')),
   async (flags, session) => {
-    const { tryToken } = await import('../../../../src/platform/pki/signers/pkcs11/trial.js');
-    const { parseTokenUri } = await import('../../../../src/platform/pki/signers/pkcs11/uri.js');
+    const { tryToken } = await import('#platform/pki/signers/pkcs11/trial.js');
+    const { parseTokenUri } = await import('#platform/pki/signers/pkcs11/uri.js');
     const trials = tryToken(parseTokenUri(flags.uri, '.', false));
     print(session, flags, { keys: trials.map((trial) => ({ ...trial })) }, () =>
       renderFields(
@@ -95,7 +95,7 @@ export const importCommand = command(
       .option('key-passphrase-file', keyPassphrase)
       .option('keep-file', flag('copy the key and keep the file, e.g. for a spare token')),
   async (flags, session) => {
-    const { importKey } = await import('../../../../src/operations/operator/keys/import-key.js');
+    const { importKey } = await import('#operations/operator/keys/import-key.js');
     const { file, to, keepFile } = flags;
     const key = importKey(file, await passphraseIn(flags.keyPassphraseFile), to, keepFile);
     await printKey(session, flags, key, {

@@ -1,9 +1,9 @@
 /** `taactl node …`: lists the members of the cluster, gives orders about them, and inspects the directory of a stopped node. */
 
 import type { Argv } from 'yargs';
-import { introducesFeature } from '../../../../src/evidence/features.js';
-import type { MembershipOrder } from '../../../../src/evidence/members/membership-orders.js';
-import type { Member } from '../../../../src/evidence/members/membership.js';
+import { introducesFeature } from '#evidence/features.js';
+import type { MembershipOrder } from '#evidence/members/membership-orders.js';
+import type { Member } from '#evidence/members/membership.js';
 import { inspectCommand } from './inspect.js';
 import { enrolCommand, requestCommand, requestIssuingCommand } from './join.js';
 import { listCommand } from './list.js';
@@ -16,8 +16,8 @@ import {
   type Session,
   warnerOf,
 } from '../../cli/settings.js';
-import { dateFault } from '../../../../src/platform/files/renewed-certificate.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { dateFault } from '#platform/files/renewed-certificate.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { noteWaiting } from '../../order/waiting.js';
 import { command, group, publicReason, withDryRun } from '../../cli/options.js';
@@ -25,8 +25,8 @@ import {
   checkMembershipOrder,
   requireHistoryKept,
   requireTransferPossible,
-} from '../../../../src/operations/operator/orders/membership-checks.js';
-import { fetchAllStatuses } from '../../../../src/operations/cluster-client/answers.js';
+} from '#operations/operator/orders/membership-checks.js';
+import { fetchAllStatuses } from '#operations/cluster-client/answers.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
 
 /** Covers an election, and the time that the old leader waits for it. */
@@ -42,7 +42,7 @@ const renewIssuing = command(
   (sub) =>
     withDryRun(sub).positional('certificate', requiredString('PEM certificate from taactl ca renew-issuing')),
   async (flags, session) => {
-    const { readCertificateFile } = await import('../../../../src/operations/cluster-client/credentials.js');
+    const { readCertificateFile } = await import('#operations/cluster-client/credentials.js');
     const { certificate, identity } = readCertificateFile(flags.certificate);
     const fault = dateFault(certificate.der);
     if (fault !== null) throw usageError(`${flags.certificate} cannot be put in force, because ${fault}`);
@@ -151,7 +151,7 @@ const withForce = <T>(cli: Argv<T>) =>
     );
 
 async function readMember(file: string, cluster: string, address: string | undefined): Promise<Member> {
-  const { readMemberFile } = await import('../../../../src/operations/operator/genesis-making.js');
+  const { readMemberFile } = await import('#operations/operator/genesis-making.js');
   return readMemberFile(file, cluster, address ?? null);
 }
 
@@ -167,7 +167,7 @@ async function submit(
     await checkMembershipOrder(connection, warnerOf(session), act, flags.force);
     if (flags.dryRun === true) return printDryRun(flags, session, connected, [{ order: act }]);
     await checkBeforeProposing(connection, session, act);
-    const { signAndSubmit } = await import('../../../../src/operations/operator/submit-order.js');
+    const { signAndSubmit } = await import('#operations/operator/submit-order.js');
     const committed = await signAndSubmit(connection, credentials.person, act);
     const waiting = noteWaiting(committed, session);
     const node = 'member' in act ? act.member.id : act.node;

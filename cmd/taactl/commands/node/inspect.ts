@@ -1,12 +1,12 @@
 /** `taactl node inspect --dir DIR`: shows each part of a node's data directory, offline and read-only. */
 
-import { hexOf } from '../../../../src/base/bytes.js';
-import type { Inspection } from '../../../../src/node/store/index.js';
+import { hexOf } from '#base/bytes.js';
+import type { Inspection } from '#node/store/index.js';
 import { jsonOf } from '../../cli/answers.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { requiredString } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 
@@ -27,7 +27,7 @@ export const inspectCommand = command(
       .option('from', { type: 'number', describe: 'first entry to show' })
       .option('to', { type: 'number', describe: 'last entry to show' }),
   async (flags, session) => {
-    const { inspectDirectory, StoreError } = await import('../../../../src/node/store/index.js');
+    const { inspectDirectory, StoreError } = await import('#node/store/index.js');
     try {
       const range = rangeOf(flags.from, flags.to);
       show(flags, session, flags.dir, await inspectDirectory(flags.dir, range));

@@ -1,7 +1,7 @@
 /** `taactl node request`, `enrol` and `request-issuing`: what a node does at its own site. None of them connects to the cluster. */
 
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { addressText, parseHostPort, type HostPort } from '../../../../src/platform/wire/host-port.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { addressText, parseHostPort, type HostPort } from '#platform/wire/host-port.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 import { printFields } from '../../cli/settings.js';
@@ -52,9 +52,8 @@ export const requestCommand = command(
       .option('existing-keys', existingKeysFlag)
       .option('directory', directoryOption),
   async (flags, session) => {
-    const { requireNames, requireNodeName } =
-      await import('../../../../src/operations/operator/keys/holder-names.js');
-    const { requestAsNode } = await import('../../../../src/operations/operator/enrolment/make-request.js');
+    const { requireNames, requireNodeName } = await import('#operations/operator/keys/holder-names.js');
+    const { requestAsNode } = await import('#operations/operator/enrolment/make-request.js');
     const { name, site = name, kind } = flags;
     requireNodeName(name);
     requireNames(site, []);
@@ -96,7 +95,7 @@ export const enrolCommand = command(
       .option('genesis-hash', optionalString('refuse any genesis but the one with this hash'))
       .option('directory', directoryOption),
   async (flags, session) => {
-    const { enrolNode } = await import('../../../../src/operations/operator/enrolment/install-enrolment.js');
+    const { enrolNode } = await import('#operations/operator/enrolment/install-enrolment.js');
     printFields(session, flags, { ...(await enrolNode(flags)) });
   },
 );
@@ -116,8 +115,7 @@ export const requestIssuingCommand = command(
       .option('existing-keys', existingKeysFlag)
       .option('directory', directoryOption),
   async (flags, session) => {
-    const { requestIssuingKey } =
-      await import('../../../../src/operations/operator/enrolment/issuing-request.js');
+    const { requestIssuingKey } = await import('#operations/operator/enrolment/issuing-request.js');
     const token = tokenChoice('--issuing-key', flags.issuingKey, flags.existingKeys);
     printFields(session, flags, { ...(await requestIssuingKey(flags, token)) });
   },

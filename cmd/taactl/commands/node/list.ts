@@ -1,9 +1,9 @@
 /** `taactl node list`: the members, their progress, and whether a change of members is under way. */
 
-import { untriedNodes } from '../../../../src/operations/operator/doctor/tsas.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import type { GetStatusResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
-import type { NodeStatus__Output } from '../../../../src/platform/wire/gen/taa/v1/NodeStatus.js';
+import { untriedNodes } from '#operations/operator/doctor/tsas.js';
+import { hexOf } from '#base/bytes.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { NodeStatus__Output } from '#platform/wire/gen/taa/v1/NodeStatus.js';
 import { jsonOf, yesNo } from '../../cli/answers.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { preferenceOf } from '../status/index.js';
@@ -15,7 +15,7 @@ import {
   isLeader,
   fetchAllStatuses,
   type StatusAnswer,
-} from '../../../../src/operations/cluster-client/answers.js';
+} from '#operations/cluster-client/answers.js';
 import { obstaclesOf, restartText } from './restart-text.js';
 
 export const listCommand = command(

@@ -1,6 +1,6 @@
 /** The line "safe to restart" of `taactl node list`, from the leader's status. */
 
-import type { GetStatusResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 
 type LeaderView = Pick<GetStatusResponse__Output, 'criticalSites' | 'restartObstacles'>;
 

@@ -1,11 +1,7 @@
 /** Prints whether notices arrive: the delivery status in `taactl subscriber show`, and the result of `taactl notice test`. */
 
-import { shellQuote } from '../../../../src/reporting/compliance/core/finding.js';
-import type {
-  ContactState,
-  Undelivered,
-  MailTestRow,
-} from '../../../../src/operations/operator/subscribers/deliveries.js';
+import { shellQuote } from '#reporting/compliance/core/finding.js';
+import type { ContactState, Undelivered, MailTestRow } from '#operations/operator/subscribers/deliveries.js';
 import { renderTable } from '../../../shared/output/table.js';
 
 export const waitingText = (notices: readonly string[]): string =>

@@ -1,21 +1,21 @@
 /** `taactl notice …`: the messages to subscribers. The cluster sends most of them by itself. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { noticeKinds } from '../../../../src/state-machine/subscribers/notice-kinds.js';
-import { contactFault, languages } from '../../../../src/state-machine/subscribers/details.js';
-import { fileKinds, readNamedText } from '../../../../src/platform/files/named-file.js';
-import { parseTemplate, TemplateError } from '../../../../src/reporting/notices/template.js';
-import { variablesOf } from '../../../../src/reporting/notices/variables.js';
-import { builtinText } from '../../../../src/reporting/notices/index.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { noticeKinds } from '#state-machine/subscribers/notice-kinds.js';
+import { contactFault, languages } from '#state-machine/subscribers/details.js';
+import { fileKinds, readNamedText } from '#platform/files/named-file.js';
+import { parseTemplate, TemplateError } from '#reporting/notices/template.js';
+import { variablesOf } from '#reporting/notices/variables.js';
+import { builtinText } from '#reporting/notices/index.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
-import { wholeNumber, exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { wholeNumber, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { optionalString, requiredNumber } from '../../../shared/options.js';
-import { emailOf } from '../../../../src/operations/operator/subscribers/details.js';
-import { mailTestRows } from '../../../../src/operations/operator/subscribers/deliveries.js';
+import { emailOf } from '#operations/operator/subscribers/details.js';
+import { mailTestRows } from '#operations/operator/subscribers/deliveries.js';
 import { mailTestText } from './deliveries.js';
 
 const subscriber = optionalString('only this subscriber; default: all of them');
@@ -104,7 +104,7 @@ const send = command(
       .option('subscriber', subscriber)
       .option('message', optionalString('additional text for the subscribers')),
   async (flags, session) => {
-    const { detailsOf } = await import('../../../../src/operations/operator/submit-order.js');
+    const { detailsOf } = await import('#operations/operator/submit-order.js');
     const { about } = flags;
     const period = {
       interruption: ['from', 'until'],
@@ -201,7 +201,7 @@ const setText = command(
         ),
       ),
   async (flags, session) => {
-    const { detailsOf } = await import('../../../../src/operations/operator/submit-order.js');
+    const { detailsOf } = await import('#operations/operator/submit-order.js');
     const text = flags.file === undefined ? null : readNamedText(flags.file, fileKinds.configuration);
     if (text !== null) requireTemplate(flags.file ?? '', () => parseTemplate(flags.topic, text));
     const details = text === null ? null : detailsOf(Buffer.from(text));

@@ -1,12 +1,12 @@
 /** People who sign with a card and connect with a key file: `person rotate --new-signing-key`, and `person set-tls-key`. */
 
-import type { TlsKeyRequest } from '../../../../src/operations/operator/keys/cards.js';
+import type { TlsKeyRequest } from '#operations/operator/keys/cards.js';
 import { requiredString } from '../../../shared/options.js';
 import { command, reason, withDryRun } from '../../cli/options.js';
 import { withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { printDryRun, submitOrder } from '../../order/submit.js';
 
-const loadCards = () => import('../../../../src/operations/operator/keys/cards.js');
+const loadCards = () => import('#operations/operator/keys/cards.js');
 
 export const setTlsKeyCommand = command(
   'set-tls-key <certificate>',

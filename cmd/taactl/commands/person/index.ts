@@ -4,12 +4,8 @@
  */
 
 import type { CommandHelp } from '../../../shared/help/description.js';
-import {
-  personRoles,
-  type PersonOrder,
-  type PersonRole,
-} from '../../../../src/evidence/members/person-orders.js';
-import type { Person__Output } from '../../../../src/platform/wire/gen/taa/v1/Person.js';
+import { personRoles, type PersonOrder, type PersonRole } from '#evidence/members/person-orders.js';
+import type { Person__Output } from '#platform/wire/gen/taa/v1/Person.js';
 import { rotateToCard, setTlsKeyCommand } from './card.js';
 import { enrolCommand, requestCommand } from './join.js';
 import { yesNo } from '../../cli/answers.js';
@@ -18,8 +14,8 @@ import { submitOrder } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { group, publicReason, type Command, withDryRun, command } from '../../cli/options.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { fingerprintOf } from '../../../../src/operations/cluster-client/answers.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { fingerprintOf } from '#operations/cluster-client/answers.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
 // ---- list ----------------------------------------------------------------------------------------------------------
@@ -174,8 +170,7 @@ const order = (
   certificate?: string,
 ): Promise<void> =>
   submitOrder(flags, session, given, null, async ({ connection, credentials }) => {
-    const { requireTrustedIssuer } =
-      await import('../../../../src/operations/operator/orders/root-checks.js');
+    const { requireTrustedIssuer } = await import('#operations/operator/orders/root-checks.js');
     if (certificate !== undefined) await requireTrustedIssuer(connection, certificate);
     return [['person', name], ...(await unconfirmedFields(connection, given, credentials.person.name))];
   });
@@ -189,7 +184,7 @@ interface CertifiedPerson {
 const rolesOfPeople = [...personRoles, 'subscriber'] as const;
 
 async function readPersonCertificate(file: string): Promise<CertifiedPerson> {
-  const { readCertificateFile } = await import('../../../../src/operations/cluster-client/credentials.js');
+  const { readCertificateFile } = await import('#operations/cluster-client/credentials.js');
   const { certificate, identity } = readCertificateFile(file);
   const role = rolesOfPeople.find((candidate) => candidate === identity.role);
   if (role === undefined) {

@@ -2,9 +2,9 @@
 
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { isIdentityName } from '../../../../src/evidence/identity.js';
-import { personRoles } from '../../../../src/evidence/members/person-orders.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { isIdentityName } from '#evidence/identity.js';
+import { personRoles } from '#evidence/members/person-orders.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
@@ -39,7 +39,7 @@ export const requestCommand = command(
       throw usageError(
         `--name: ${JSON.stringify(name)} cannot be a name; use up to 64 lower-case letters, digits, '.', '_' and '-'`,
       );
-    const { requestAsPerson } = await import('../../../../src/operations/operator/enrolment/make-request.js');
+    const { requestAsPerson } = await import('#operations/operator/enrolment/make-request.js');
     printFields(session, flags, {
       role,
       ...(await requestAsPerson({ name, role }, { directory, passphraseFile }, flags.out)),
@@ -65,8 +65,7 @@ export const enrolCommand = command(
       .option('genesis-hash', optionalString('refuse any genesis but the one with this hash'))
       .option('directory', directoryOption),
   async (flags, session) => {
-    const { enrolPerson } =
-      await import('../../../../src/operations/operator/enrolment/install-enrolment.js');
+    const { enrolPerson } = await import('#operations/operator/enrolment/install-enrolment.js');
     const addresses =
       flags.endpoints === undefined
         ? undefined

@@ -1,10 +1,10 @@
 /** The YAML file that holds a policy or a change of it. */
 
-import { encode, type CborInput, type CborObject } from '../../../../src/base/cbor.js';
-import { decodeMap, parse } from '../../../../src/base/cbor-reader.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { policyKeys, type KeyGroup, type PolicyKey } from '../../../../src/state-machine/policy-keys.js';
-import { isGroup, readChange, type PolicyChange } from '../../../../src/state-machine/policy.js';
+import { encode, type CborInput, type CborObject } from '#base/cbor.js';
+import { decodeMap, parse } from '#base/cbor-reader.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { policyKeys, type KeyGroup, type PolicyKey } from '#state-machine/policy-keys.js';
+import { isGroup, readChange, type PolicyChange } from '#state-machine/policy.js';
 import { parseDuration } from '../../cli/durations.js';
 
 /**
@@ -12,7 +12,7 @@ import { parseDuration } from '../../cli/durations.js';
  * @throws CliError usage for an unknown key or an invalid value
  */
 export async function readPolicyFile(file: string): Promise<CborObject> {
-  const { readYamlMap } = await import('../../../../src/operations/operator/genesis-making.js');
+  const { readYamlMap } = await import('#operations/operator/genesis-making.js');
   const policy = keysIn(`${file}: `, policyKeys, readYamlMap(file));
   changeOf(file, policy);
   return policy;

@@ -4,16 +4,13 @@ import { jsonOf } from '../../cli/answers.js';
 import { auditFields } from '../client/list.js';
 import { warnWithoutSpare } from '../../order/approvers.js';
 import { submitOrder } from '../../order/submit.js';
-import {
-  requireHarmless,
-  stopLimitWarningAfter,
-} from '../../../../src/operations/operator/orders/policy-gaps.js';
+import { requireHarmless, stopLimitWarningAfter } from '#operations/operator/orders/policy-gaps.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command, group, withDryRun } from '../../cli/options.js';
-import { fetchPeople } from '../../../../src/operations/operator/orders/approvers.js';
+import { fetchPeople } from '#operations/operator/orders/approvers.js';
 import { requiredString, requiredNumber } from '../../../shared/options.js';
-import { policyRows } from '../../../../src/operations/operator/orders/policy-text.js';
+import { policyRows } from '#operations/operator/orders/policy-text.js';
 import { readPolicyChange } from './file.js';
 
 const show = command(

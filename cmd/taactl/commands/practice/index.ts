@@ -1,21 +1,21 @@
 /** `taactl practice …`: writes and publishes the TAA policy (運用規程), the practice statement. `taactl policy` is what nodes enforce. */
 
 import { join } from 'node:path';
-import { dayText } from '../../../../src/platform/files/written-day.js';
-import type { PracticeVersion } from '../../../../src/reporting/practice/version.js';
+import { dayText } from '#platform/files/written-day.js';
+import type { PracticeVersion } from '#reporting/practice/version.js';
 import { documentMaker } from '../register/entry-options.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, printFields, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { printable, renderTable } from '../../../shared/output/table.js';
-import { wholeNumber, notFoundError } from '../../../../src/operations/cluster-client/errors.js';
+import { wholeNumber, notFoundError } from '#operations/cluster-client/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 const directory = requiredString('directory with policy.ja.md, policy.en.md, or both');
 const out = requiredString('new directory for the files');
 
 const writeFiles = async (to: string, files: readonly { name: string; contents: string | Uint8Array }[]) => {
-  const { refuseExisting, writeTogether } = await import('../../../../src/operations/operator/new-files.js');
+  const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
   const placed = files.map(({ name, contents }) => ({ file: join(to, name), contents }));
   refuseExisting(placed.map(({ file }) => file));
   writeTogether(placed, to);
@@ -26,7 +26,7 @@ const printFiles = (session: Session, flags: GlobalFlags, files: readonly string
   print(session, flags, { files: [...files] }, () => `${files.map(printable).join('\n')}\n${next}\n`);
 
 async function readSourcesForSession(session: Session, from: string) {
-  const { readPracticeSources } = await import('../../../../src/operations/procedures/practice-versions.js');
+  const { readPracticeSources } = await import('#operations/procedures/practice-versions.js');
   return readPracticeSources(from, (fault) => session.stderr.write(`${printable(fault)}\n`));
 }
 
@@ -39,8 +39,7 @@ const draft = command(
   },
   (sub) => sub.option('out', out).option('published', flag('begin with the newest version of the cluster')),
   async (flags, session) => {
-    const { fileOf, fetchVersions } =
-      await import('../../../../src/operations/procedures/practice-versions.js');
+    const { fileOf, fetchVersions } = await import('#operations/procedures/practice-versions.js');
     const texts = flags.published
       ? await withConnection(
           flags,
@@ -50,11 +49,11 @@ const draft = command(
       : ([
           {
             language: 'ja',
-            source: (await import('../../../../src/reporting/practice/draft-ja.js')).japaneseDraft,
+            source: (await import('#reporting/practice/draft-ja.js')).japaneseDraft,
           },
           {
             language: 'en',
-            source: (await import('../../../../src/reporting/practice/draft-en.js')).englishDraft,
+            source: (await import('#reporting/practice/draft-en.js')).englishDraft,
           },
         ] as const);
     const files = texts.map(({ language, source }) => ({ name: fileOf('', language), contents: source }));
@@ -69,7 +68,7 @@ async function printDifference(
   older: PracticeVersion,
   newer: PracticeVersion,
 ): Promise<void> {
-  const { differenceOf } = await import('../../../../src/reporting/practice/difference.js');
+  const { differenceOf } = await import('#reporting/practice/difference.js');
   const textOf = ({ texts }: PracticeVersion, of: string): string =>
     texts.find(({ language }) => language === of)?.text ?? '';
   const changes = ['ja', 'en'].flatMap((language) =>
@@ -100,13 +99,13 @@ const check = command(
   async (flags, session) => {
     const written = await readSourcesForSession(session, flags.directory);
     const { fetchPublishedPractice, fetchPracticeTerms } =
-      await import('../../../../src/operations/procedures/practice-versions.js');
-    const { versionOf } = await import('../../../../src/operations/procedures/practice-publication.js');
+      await import('#operations/procedures/practice-versions.js');
+    const { versionOf } = await import('#operations/procedures/practice-publication.js');
     await withConnection(flags, session, async (connected) => {
       const last = (await fetchPublishedPractice(connected))?.newest ?? null;
       const version = versionOf({}, written, last, await fetchPracticeTerms(connected));
-      const { pageOf } = await import('../../../../src/reporting/practice/page.js');
-      const { writeTogether } = await import('../../../../src/operations/operator/new-files.js');
+      const { pageOf } = await import('#reporting/practice/page.js');
+      const { writeTogether } = await import('#operations/operator/new-files.js');
       if (flags.page !== undefined) writeTogether([{ file: flags.page, contents: pageOf(version) }]);
       if (last === null) printFields(session, flags, { items: 'all there', version: version.number });
       else await printDifference(session, flags, last, version);
@@ -135,8 +134,7 @@ const publish = command(
       .option('responsible', optionalString('person who reviews it once a year. Default: as before')),
   async (flags, session) => {
     const written = await readSourcesForSession(session, flags.directory);
-    const { preparePublication } =
-      await import('../../../../src/operations/procedures/practice-publication.js');
+    const { preparePublication } = await import('#operations/procedures/practice-publication.js');
     const make = await documentMaker(flags, session);
     await submitOrder(
       flags,
@@ -158,8 +156,8 @@ const list = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { fetchPracticeTerms, fetchVersions } =
-        await import('../../../../src/operations/procedures/practice-versions.js');
-      const { findOutdatedVariables } = await import('../../../../src/reporting/practice/terms.js');
+        await import('#operations/procedures/practice-versions.js');
+      const { findOutdatedVariables } = await import('#reporting/practice/terms.js');
       const [newest] = await fetchVersions(connected, Infinity);
       const outdated = [...findOutdatedVariables(newest.stated, await fetchPracticeTerms(connected))];
       const versions = [newest, ...newest.earlier].map(({ number, from, summary }) => ({
@@ -195,7 +193,7 @@ const diff = command(
       .positional('newer', { type: 'number', describe: 'number of the newer version' }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { fetchVersions } = await import('../../../../src/operations/procedures/practice-versions.js');
+      const { fetchVersions } = await import('#operations/procedures/practice-versions.js');
       const given = (name: 'older' | 'newer') =>
         flags[name] === undefined ? undefined : wholeNumber(name, flags[name], 1);
       const versions = await fetchVersions(connected);
@@ -225,7 +223,7 @@ const exportCommand = command(
     sub.option('out', requiredString('directory for the pages: a new one, or that of an earlier export')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { exportPages } = await import('../../../../src/operations/procedures/practice-publication.js');
+      const { exportPages } = await import('#operations/procedures/practice-publication.js');
       const { files, url } = await exportPages(connected, flags.out);
       printFiles(session, flags, files, `Serve them unchanged at ${printable(url)}`);
     }),

@@ -1,6 +1,6 @@
 /** Formats a recovery, the boundary between two incarnations of the cluster, as JSON and as text. */
 
-import type { RecoveredBoundary } from '../../../../src/evidence/members/membership-chain.js';
+import type { RecoveredBoundary } from '#evidence/members/membership-chain.js';
 
 export const recoveryJson = ({ lastIndex, allowedBy, ...recovery }: RecoveredBoundary) => ({
   ...recovery,

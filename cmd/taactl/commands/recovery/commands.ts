@@ -1,6 +1,6 @@
 /** `taactl recovery review`, `reenter` and `release`: bring a recovered cluster, which holds every device, back into service. */
 
-import { selectDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
+import { selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { command, publicReason, withDryRun } from '../../cli/options.js';
 import { printDryRun } from '../../order/submit.js';
 import {
@@ -11,12 +11,12 @@ import {
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
-import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import type { RecoveryFindings } from '../../../../src/operations/procedures/recovery/findings.js';
-import type { KeptFiles } from '../../../../src/operations/procedures/recovery/kept-files.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
-import type { ReleasePlan } from '../../../../src/operations/procedures/recovery/release.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
+import type { RecoveryFindings } from '#operations/procedures/recovery/findings.js';
+import type { KeptFiles } from '#operations/procedures/recovery/kept-files.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
+import type { ReleasePlan } from '#operations/procedures/recovery/release.js';
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
 
 const receipts = optionalStrings(
@@ -43,7 +43,7 @@ async function release(
 ): Promise<void> {
   const { releasedText } = await import('./text.js');
   const { executeRelease, leavesDeviceHeld, openMissingIncident } =
-    await import('../../../../src/operations/procedures/recovery/release.js');
+    await import('#operations/procedures/recovery/release.js');
   const { documentMaker } = await import('../register/entry-options.js');
   await openMissingIncident(connected, findings, await documentMaker(flags, session));
   const result = await executeRelease(connected, plan);
@@ -69,7 +69,7 @@ export const reviewCommand = command(
     }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { collectFindings } = await import('../../../../src/operations/procedures/recovery/findings.js');
+      const { collectFindings } = await import('#operations/procedures/recovery/findings.js');
       const kept = keptReceipts(flags, session);
       const refreshFindings = (): Promise<RecoveryFindings> => collectFindings(connected.connection, kept);
       const findings = await refreshFindings();
@@ -104,9 +104,8 @@ export const reenterCommand = command(
   (sub) => sub.option('receipts', { ...receipts, demandOption: true }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { collectFindings } = await import('../../../../src/operations/procedures/recovery/findings.js');
-      const { isEnterable, reenter } =
-        await import('../../../../src/operations/procedures/recovery/reentry.js');
+      const { collectFindings } = await import('#operations/procedures/recovery/findings.js');
+      const { isEnterable, reenter } = await import('#operations/procedures/recovery/reentry.js');
       const { lostReportsJson, reenteredText } = await import('./text.js');
       const findings = await collectFindings(connected.connection, keptReceipts(flags, session));
       const { lostReports, unusedFiles, uncomparedFiles } = findings;
@@ -161,9 +160,9 @@ export const releaseCommand = command(
         'people and keys must be confirmed first: run taactl recovery review, and give its code as --confirm',
       );
     return withConnection(flags, session, async (connected) => {
-      const { collectFindings } = await import('../../../../src/operations/procedures/recovery/findings.js');
+      const { collectFindings } = await import('#operations/procedures/recovery/findings.js');
       const { readListedDevices, planRelease, requireConfirmed } =
-        await import('../../../../src/operations/procedures/recovery/release.js');
+        await import('#operations/procedures/recovery/release.js');
       const findings = await collectFindings(connected.connection, keptReceipts(flags, session));
       requireConfirmed(findings, confirm);
       const named = [

@@ -1,10 +1,10 @@
 /** The interactive dialogue that leads from the findings to the release of the devices. If the input ends early, nothing is released. */
 
 import { createInterface } from 'node:readline';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { namesIn } from '../../../../src/platform/files/device-list.js';
-import { signAndSubmit } from '../../../../src/operations/operator/submit-order.js';
-import { selectDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { namesIn } from '#platform/files/device-list.js';
+import { signAndSubmit } from '#operations/operator/submit-order.js';
+import { selectDevice } from '#operations/cluster-client/device-lookup.js';
 import type { Session } from '../../cli/settings.js';
 import { printable } from '../../../shared/output/table.js';
 import { noteWaiting } from '../../order/waiting.js';
@@ -14,17 +14,13 @@ import {
   lostPeriod,
   needsStopAgain,
   reasonToStopAgain,
-} from '../../../../src/operations/procedures/recovery/findings.js';
+} from '#operations/procedures/recovery/findings.js';
 import { devicesText, PARTIAL_REENTRY, peopleText, summaryText } from './text.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operations/cluster-client/errors.js';
-import {
-  readListedDevices,
-  planRelease,
-  type ReleasePlan,
-} from '../../../../src/operations/procedures/recovery/release.js';
-import { REENTRY_REASON } from '../../../../src/operations/procedures/recovery/lost-reports.js';
-import { isEnterable, reenter } from '../../../../src/operations/procedures/recovery/reentry.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
+import { readListedDevices, planRelease, type ReleasePlan } from '#operations/procedures/recovery/release.js';
+import { REENTRY_REASON } from '#operations/procedures/recovery/lost-reports.js';
+import { isEnterable, reenter } from '#operations/procedures/recovery/reentry.js';
 
 const notConfirmed = (what: string): CliError =>
   new CliError(exitCodes.notFullyChecked, 'NOT_CONFIRMED', `${what}; no device was released`);

@@ -4,16 +4,12 @@
  * runs again are in ./commands.ts.
  */
 
-import { ABANDONED_HISTORY } from '../../../../src/platform/wire/missing-history.js';
-import { fileKinds, readNamedFile, readNamedText } from '../../../../src/platform/files/named-file.js';
-import { writeNewFile } from '../../../../src/platform/files/new-file.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { CborError } from '../../../../src/base/cbor.js';
-import {
-  decodeRecovery,
-  decodeRecoveryOrder,
-  type Recovery,
-} from '../../../../src/evidence/members/recovery.js';
+import { ABANDONED_HISTORY } from '#platform/wire/missing-history.js';
+import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
+import { writeNewFile } from '#platform/files/new-file.js';
+import { hexOf } from '#base/bytes.js';
+import { CborError } from '#base/cbor.js';
+import { decodeRecovery, decodeRecoveryOrder, type Recovery } from '#evidence/members/recovery.js';
 import { reenterCommand, releaseCommand, reviewCommand } from './commands.js';
 import { replaceFile } from '../../../shared/output/output.js';
 import {
@@ -25,9 +21,9 @@ import {
   type Session,
 } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
 import { command, group, publicReason } from '../../cli/options.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
 /** The recovery file is private: together with the survivor's log key, it could publish a second history that verifies. */
@@ -51,10 +47,9 @@ const order = command(
       .option('out', requiredString('the recovery file')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);
-    const { readCredentials } = await import('../../../../src/operations/cluster-client/credentials.js');
-    const { orderRecovery, readOutline } =
-      await import('../../../../src/operations/operator/recovery-file.js');
-    const { refuseExisting } = await import('../../../../src/operations/operator/new-files.js');
+    const { readCredentials } = await import('#operations/cluster-client/credentials.js');
+    const { orderRecovery, readOutline } = await import('#operations/operator/recovery-file.js');
+    const { refuseExisting } = await import('#operations/operator/new-files.js');
     refuseExisting([flags.out]);
     const outline = readOutline(flags.outline, readNamedText(flags.outline, fileKinds.configuration));
     if (outline.lacksHistory !== undefined)
@@ -97,7 +92,7 @@ const sign = command(
       .option('keys-passphrase-file', optionalString('file with the passphrase of these keys')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);
-    const { signRecovery, readLogKey } = await import('../../../../src/operations/operator/recovery-file.js');
+    const { signRecovery, readLogKey } = await import('#operations/operator/recovery-file.js');
     const key = readLogKey(flags.keys, flags.keysPassphraseFile ?? null);
     const genesis = resolved.genesis === undefined ? null : readGenesisFile(resolved.genesis).genesis;
     const signed = await signRecovery(readRecoveryFile(flags.file), flags.member, key, genesis);
@@ -119,7 +114,7 @@ const withdraw = command(
       .positional('file', requiredString('the recovery file'))
       .option('member', requiredString('member whose signature is removed')),
   async (flags, session) => {
-    const { removeRecoverySignature } = await import('../../../../src/operations/operator/recovery-file.js');
+    const { removeRecoverySignature } = await import('#operations/operator/recovery-file.js');
     const left = removeRecoverySignature(readRecoveryFile(flags.file), flags.member);
     await replaceFile(flags.file, left, PRIVATE_MODE);
     printRecovery(session, flags, flags.file);

@@ -1,6 +1,6 @@
 /** Formats the findings about a recovery as text and as JSON. */
 
-import { hasFeature } from '../../../../src/evidence/features.js';
+import { hasFeature } from '#evidence/features.js';
 import type { Json } from '../../../shared/output/output.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import {
@@ -10,16 +10,12 @@ import {
   lostPeriod,
   needsStopAgain,
   reasonToStopAgain,
-} from '../../../../src/operations/procedures/recovery/findings.js';
-import {
-  isEnterable,
-  type Reentered,
-  type Reentry,
-} from '../../../../src/operations/procedures/recovery/reentry.js';
-import type { StoredStop } from '../../../../src/operations/procedures/recovery/stored-stops.js';
-import { utc } from '../../../../src/operations/operator/time-text.js';
-import { fingerprintOf } from '../../../../src/operations/cluster-client/answers.js';
-import type { ReleaseResult } from '../../../../src/operations/procedures/recovery/release.js';
+} from '#operations/procedures/recovery/findings.js';
+import { isEnterable, type Reentered, type Reentry } from '#operations/procedures/recovery/reentry.js';
+import type { StoredStop } from '#operations/procedures/recovery/stored-stops.js';
+import { utc } from '#operations/operator/time-text.js';
+import { fingerprintOf } from '#operations/cluster-client/answers.js';
+import type { ReleaseResult } from '#operations/procedures/recovery/release.js';
 
 /** A prefix of the fingerprint, which `taactl key compromise` accepts. */
 const short = (fingerprint: string): string => fingerprint.slice(0, 16);

@@ -1,13 +1,13 @@
 /** The command-line options of an entry, and their conversion to the days, documents and texts of an order. */
 
-import { fileKinds, readNamedFile } from '../../../../src/platform/files/named-file.js';
-import type { DocumentMaker } from '../../../../src/operations/cluster-client/documents.js';
-import { readers, type EntryFields } from '../../../../src/state-machine/register/entry.js';
-import { meansNone } from '../../../../src/state-machine/register/entry-list.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
+import type { DocumentMaker } from '#operations/cluster-client/documents.js';
+import { readers, type EntryFields } from '#state-machine/register/entry.js';
+import { meansNone } from '#state-machine/register/entry-list.js';
 import { parseInstant } from '../../cli/durations.js';
 import { requireSetting, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { entryNumber, parseDay } from '../../../../src/operations/operator/register/entries.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { entryNumber, parseDay } from '#operations/operator/register/entries.js';
 import { optionalString, optionalStrings } from '../../../shared/options.js';
 
 export const entryOptions = {
@@ -58,7 +58,7 @@ export function plainFields(flags: EntryFlags): Partial<EntryFields> {
 
 /** Returns a function that turns bytes into a document, salted with the caller's key. */
 export async function documentMaker(given: GlobalFlags, session: Session): Promise<DocumentMaker> {
-  const { documentOf } = await import('../../../../src/operations/cluster-client/documents.js');
+  const { documentOf } = await import('#operations/cluster-client/documents.js');
   const key = requireSetting(resolveFlags(given, session), 'key', 'it names your private key');
   const secret = readNamedFile(key, fileKinds.pem);
   return (bytes) => documentOf(secret, bytes);

@@ -1,17 +1,17 @@
 /** `taactl register incident`: reads from the log an incident's timeline, and the certificates that it puts in doubt. */
 
-import { approvedLeapTable } from '../../../../src/operations/cluster-client/approved-leap-table.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { formatUtc } from '../../../../src/base/time/utc-label.js';
+import { approvedLeapTable } from '#operations/cluster-client/approved-leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
 import { searchResultTable, recordJson, warnOfLogScan, decodeLeaf } from '../audit/index.js';
 import { certificatesJson, scopeFields, certificatesTable, doubtJson } from '../doubt/text.js';
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
-import { doubtSentence } from '../../../../src/operations/operator/orders/doubt-changes.js';
-import { isStolenUnitRecording } from '../../../../src/operations/operator/recording-units.js';
-import { incidentCauses } from '../../../../src/state-machine/register/kinds.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
+import { doubtSentence } from '#operations/operator/orders/doubt-changes.js';
+import { isStolenUnitRecording } from '#operations/operator/recording-units.js';
+import { incidentCauses } from '#state-machine/register/kinds.js';
 import { requiredNumber } from '../../../shared/options.js';
 
 export const incidentCommand = command(
@@ -23,8 +23,7 @@ export const incidentCommand = command(
   (sub) => sub.positional('number', requiredNumber('number of its entry')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { investigateIncident, MAX_PER_TYPE } =
-        await import('../../../../src/operations/procedures/incident.js');
+      const { investigateIncident, MAX_PER_TYPE } = await import('#operations/procedures/incident.js');
       const {
         entry,
         cause,

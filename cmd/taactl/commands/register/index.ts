@@ -1,23 +1,14 @@
 /** `taactl register …`: what a TAA must be able to show beside its measurements. Each change of an entry is a signed order. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { dayText } from '../../../../src/platform/files/written-day.js';
-import type { DrillDays } from '../../../../src/state-machine/register/drills.js';
-import { UNREGISTERED_PERSON, outcomes } from '../../../../src/state-machine/register/entry.js';
-import {
-  entryKindNames,
-  entryKinds,
-  stagesOf,
-  type EntryKind,
-} from '../../../../src/state-machine/register/kinds.js';
-import { kindNamed, columnNames } from '../../../../src/state-machine/register/entry-list.js';
-import {
-  unmetDemandsOf,
-  lastDay,
-  entryStatusOf,
-} from '../../../../src/state-machine/register/entry-status.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { hexOf } from '#base/bytes.js';
+import { dayText } from '#platform/files/written-day.js';
+import type { DrillDays } from '#state-machine/register/drills.js';
+import { UNREGISTERED_PERSON, outcomes } from '#state-machine/register/entry.js';
+import { entryKindNames, entryKinds, stagesOf, type EntryKind } from '#state-machine/register/kinds.js';
+import { kindNamed, columnNames } from '#state-machine/register/entry-list.js';
+import { unmetDemandsOf, lastDay, entryStatusOf } from '#state-machine/register/entry-status.js';
+import { taiNs } from '#base/time/types.js';
 import { documentMaker, entryOptions, plainFields } from './entry-options.js';
 import { incidentCommand } from './incident.js';
 import { submitOrder } from '../../order/submit.js';
@@ -29,21 +20,17 @@ import {
   nextStepOf,
   today,
   type EntryWithTexts,
-} from '../../../../src/operations/operator/register/entries.js';
-import { fetchOpenedNumbers, stepsOf } from '../../../../src/operations/operator/register/steps.js';
+} from '#operations/operator/register/entries.js';
+import { fetchOpenedNumbers, stepsOf } from '#operations/operator/register/steps.js';
 import { print, withConnection, warnerOf } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { utc } from '../../../../src/operations/operator/time-text.js';
-import { warnOfFiles, readDocument } from '../../../../src/operations/operator/register/entry-documents.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { utc } from '#operations/operator/time-text.js';
+import { warnOfFiles, readDocument } from '#operations/operator/register/entry-documents.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
-import {
-  checkNewEntry,
-  prepareOpening,
-  prepareChange,
-} from '../../../../src/operations/operator/register/entry-orders.js';
-import { readEntryList, prepareImport } from '../../../../src/operations/operator/register/list-import.js';
+import { checkNewEntry, prepareOpening, prepareChange } from '#operations/operator/register/entry-orders.js';
+import { readEntryList, prepareImport } from '#operations/operator/register/list-import.js';
 
 const number = requiredNumber('number of the entry (taactl register list)');
 
@@ -154,7 +141,7 @@ const list = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const kind = flags.kind === undefined ? null : kindOf(flags.kind);
-      const { withFiling } = await import('../../../../src/operations/auditor/compliance-source.js');
+      const { withFiling } = await import('#operations/auditor/compliance-source.js');
       const entries = (await withFiling(connected.connection, await fetchNewestEntries(connected))).filter(
         (entry) =>
           (flags.all || entry.closed === null) &&
@@ -200,7 +187,7 @@ const show = command(
   (sub) => sub.positional('number', number),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { withFiling } = await import('../../../../src/operations/auditor/compliance-source.js');
+      const { withFiling } = await import('#operations/auditor/compliance-source.js');
       const listed = await fetchEntry(connected, flags.number);
       const [entry = listed] = await withFiling(connected.connection, [listed]);
       const steps = await stepsOf(connected.connection, entry);

@@ -1,11 +1,11 @@
 /** `taactl report …`: the subscribers' monthly reports, which are derived from the log. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
-import { decodeReport } from '../../../../src/reporting/reports/core/format.js';
-import { formatMonth, parseMonth, type Month } from '../../../../src/base/time/month.js';
-import type { VerifiedReport } from '../../../../src/evidence/report-receipt.js';
-import { languages } from '../../../../src/state-machine/subscribers/details.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { decodeReport } from '#reporting/reports/core/format.js';
+import { formatMonth, parseMonth, type Month } from '#base/time/month.js';
+import type { VerifiedReport } from '#evidence/report-receipt.js';
+import { languages } from '#state-machine/subscribers/details.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import {
@@ -15,7 +15,7 @@ import {
   reportFromLog,
   reportFromNode,
   findReportRecord,
-} from '../../../../src/operations/auditor/reports/get.js';
+} from '#operations/auditor/reports/get.js';
 import {
   connectsAsSubscriber,
   print,
@@ -27,28 +27,23 @@ import {
   type Session,
 } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import {
-  wholeNumber,
-  CliError,
-  exitCodes,
-  usageError,
-} from '../../../../src/operations/cluster-client/errors.js';
+import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import { wholeNumber, CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import {
   listReportRecords,
   type ReportSource,
   clusterReportSource,
   scannedReportSource,
-} from '../../../../src/operations/auditor/reports/log.js';
+} from '#operations/auditor/reports/log.js';
 import {
   ownReport,
   ownReports,
   requireSigned,
   type WantedReport,
-} from '../../../../src/operations/auditor/reports/own-reports.js';
-import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
-import { verifyGenesis } from '../../../../src/evidence/genesis.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
+} from '#operations/auditor/reports/own-reports.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
 const subscriber = requiredString('id of the subscriber, as given when its devices were registered');
@@ -166,7 +161,7 @@ const get = command(
       : await withReports(flags, session, (log) => reportFromLog(log, wanted, flags));
     const file = flags.out ?? fileNameOf(wanted, record.number, flags.format);
     const beside = receipt === null ? null : { file: `${file}.receipt`, contents: receipt };
-    const { writeTogether } = await import('../../../../src/operations/operator/new-files.js');
+    const { writeTogether } = await import('#operations/operator/new-files.js');
     writeTogether([{ file, contents }, ...(beside === null ? [] : [beside])]);
     if (warning !== null) session.stderr.write(`taactl: ${warning}\n`);
     const document = {
@@ -346,7 +341,7 @@ async function submitNote(
   session: Parameters<typeof submitOrder>[1],
   concerned: string,
 ): Promise<void> {
-  const { detailsOf } = await import('../../../../src/operations/operator/submit-order.js');
+  const { detailsOf } = await import('#operations/operator/submit-order.js');
   const details = detailsOf(new TextEncoder().encode(flags.text));
   const order: Order = {
     command: 'noteForReport',
@@ -372,7 +367,7 @@ export async function withReports<T>(
   work: (log: ReportSource) => Promise<T>,
 ): Promise<T> {
   if (flags.dataDir !== undefined) {
-    const { withDirectoryLog } = await import('../../../../src/operations/auditor/offline/log.js');
+    const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
     return withDirectoryLog(flags.dataDir, async (log) => work(await scannedReportSource(log)));
   }
   return withConnection(flags, session, async ({ connection }) =>

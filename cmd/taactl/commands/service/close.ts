@@ -1,11 +1,11 @@
 /** `taactl service close` and `taactl service export-final`: the last steps of a TAA. */
 
 import { existsSync } from 'node:fs';
-import { safeText } from '../../../../src/base/safe-text.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import { utc } from '../../../../src/operations/operator/time-text.js';
-import type { FinalEvidence } from '../../../../src/operations/procedures/final-export.js';
+import { safeText } from '#base/safe-text.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import { utc } from '#operations/operator/time-text.js';
+import type { FinalEvidence } from '#operations/procedures/final-export.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command, publicReason, withDryRun } from '../../cli/options.js';
@@ -103,7 +103,7 @@ export const exportFinalCommand = command(
   async (flags, session) => {
     if (!/^\d{1,8}$/.test(flags.maxGapProofs))
       throw usageError(`--max-gap-proofs: ${flags.maxGapProofs} is not a whole number of MiB`);
-    const { exportFinalEvidence } = await import('../../../../src/operations/procedures/final-export.js');
+    const { exportFinalEvidence } = await import('#operations/procedures/final-export.js');
     const path = requireSetting(resolveFlags(flags, session), 'genesis', 'it goes into each folder');
     const { genesis } = readGenesisFile(path);
     const site = { directory: flags.out, genesis, genesisFile: readFileOf('--genesis', path) };

@@ -1,23 +1,23 @@
 /** `taactl service …`: interrupts or terminates the service. The cluster notifies the subscribers by itself. */
 
 import type { Argv } from 'yargs';
-import { taiNs, type TaiNs } from '../../../../src/base/time/types.js';
-import type { Interruption__Output } from '../../../../src/platform/wire/gen/taa/v1/Interruption.js';
-import { lookUpDevice } from '../../../../src/operations/cluster-client/device-lookup.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import type { Interruption__Output } from '#platform/wire/gen/taa/v1/Interruption.js';
+import { lookUpDevice } from '#operations/cluster-client/device-lookup.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, publicReason, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { closeCommand, exportFinalCommand } from './close.js';
-import { closingOf } from '../../../../src/operations/cluster-client/closing.js';
-import { closingFields, closingJson } from '../../../../src/operations/operator/closing-text.js';
+import { closingOf } from '#operations/cluster-client/closing.js';
+import { closingFields, closingJson } from '#operations/operator/closing-text.js';
 import { pageCommand } from './page.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { wholeNumber, usageError } from '../../../../src/operations/cluster-client/errors.js';
-import { utc } from '../../../../src/operations/operator/time-text.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { wholeNumber, usageError } from '#operations/cluster-client/errors.js';
+import { utc } from '#operations/operator/time-text.js';
 import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
-import type { ServiceScope } from '../../../../src/state-machine/subscribers/interruption-state.js';
+import type { ServiceScope } from '#state-machine/subscribers/interruption-state.js';
 
 const withScope = <T>(cli: Argv<T>) =>
   cli

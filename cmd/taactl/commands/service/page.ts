@@ -2,18 +2,18 @@
 
 import { createPrivateKey } from 'node:crypto';
 import { join } from 'node:path';
-import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import { fileKinds } from '../../../../src/platform/files/named-file.js';
-import { NS_PER_S } from '../../../../src/base/time/types.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import { fileKinds } from '#platform/files/named-file.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { parseDuration } from '../../cli/durations.js';
 import { command } from '../../cli/options.js';
-import { publicStatusOf, collectStatus } from '../../../../src/operations/operator/public-status.js';
+import { publicStatusOf, collectStatus } from '#operations/operator/public-status.js';
 import { printFields, requireSetting, resolveFlags, withConnection } from '../../cli/settings.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import { usageError } from '../../../../src/operations/cluster-client/errors.js';
+import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import { usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
-import { writeFileAtomically } from '../../../../src/platform/files/atomic-file.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 
 const LEAST_FRESH_SECONDS = 60;
 
@@ -32,9 +32,8 @@ export const pageCommand = command(
         default: '15min',
       }),
   async (flags, session) => {
-    const { MAX_FRESH_SECONDS, signStatus, verifyStatus } =
-      await import('../../../../src/verifier/pages/status.js');
-    const { checkPage, statusPage } = await import('../../../../src/verifier/pages/pages.js');
+    const { MAX_FRESH_SECONDS, signStatus, verifyStatus } = await import('#verifier/pages/status.js');
+    const { checkPage, statusPage } = await import('#verifier/pages/pages.js');
     const fresh = Number(parseDuration('--stale-after', flags.staleAfter) / NS_PER_S);
     if (fresh < LEAST_FRESH_SECONDS || fresh > MAX_FRESH_SECONDS)
       throw usageError('--stale-after must be between 1min and 1d');
@@ -55,7 +54,7 @@ export const pageCommand = command(
         ...publicStatusOf(collected),
       };
       // Visitors verify it by the certificate, so the TLS key signs even if the person has a card.
-      const { softwareSigner } = await import('../../../../src/platform/pki/signer.js');
+      const { softwareSigner } = await import('#platform/pki/signer.js');
       const signer = softwareSigner(createPrivateKey(credentials.tls.key));
       const signed = signStatus(status, credentials.tls.chain, (message) => signer.signNow(message));
       const verdict = verifyStatus(bytesOf(signed), trusted);

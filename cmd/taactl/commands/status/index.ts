@@ -1,27 +1,27 @@
 /** `taactl status`: the state of the cluster, as each node sees it. */
 
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
-import type { GetStatusResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { jsonOf } from '../../cli/answers.js';
-import type { Connection } from '../../../../src/operations/cluster-client/connection.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { warningLine } from '../../../../src/state-machine/expiry/texts.js';
-import type { Finding } from '../../../../src/operations/operator/doctor/finding.js';
-import { diagnose, valuesOf } from '../../../../src/operations/operator/doctor/findings.js';
-import { observe } from '../../../../src/operations/operator/doctor/observe.js';
+import { warningLine } from '#state-machine/expiry/texts.js';
+import type { Finding } from '#operations/operator/doctor/finding.js';
+import { diagnose, valuesOf } from '#operations/operator/doctor/findings.js';
+import { observe } from '#operations/operator/doctor/observe.js';
 import { findingLines } from '../doctor/lines.js';
-import { fetchExpiryWarnings } from '../../../../src/operations/operator/renewal/list.js';
+import { fetchExpiryWarnings } from '#operations/operator/renewal/list.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { backupAges } from '../../../../src/operations/operator/backup-ages.js';
-import { leaseSummary } from '../../../../src/operations/operator/doctor/tsas.js';
+import { backupAges } from '#operations/operator/backup-ages.js';
+import { leaseSummary } from '#operations/operator/doctor/tsas.js';
 import { command } from '../../cli/options.js';
-import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
 import {
   enumLabel,
   type NodeAnswer,
   type StatusAnswer,
   bestView,
-} from '../../../../src/operations/cluster-client/answers.js';
+} from '#operations/cluster-client/answers.js';
 
 /** The preferred site of the leader, if one was ordered. */
 export function preferenceOf({

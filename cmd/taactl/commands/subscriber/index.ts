@@ -1,15 +1,15 @@
 /** `taactl subscriber …`: the names and contacts with which the TAA notifies subscribers about their devices. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { languages, type Contact } from '../../../../src/state-machine/subscribers/details.js';
-import type { Details } from '../../../../src/operations/operator/submit-order.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { languages, type Contact } from '#state-machine/subscribers/details.js';
+import type { Details } from '#operations/operator/submit-order.js';
 import { contactText, undeliveredFields, waitingText } from '../notice/deliveries.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { wholeNumber, notFoundError } from '../../../../src/operations/cluster-client/errors.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { wholeNumber, notFoundError } from '#operations/cluster-client/errors.js';
 import { flag, requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import {
   emailOf,
@@ -19,11 +19,8 @@ import {
   fetchSubscribers,
   requireContacts,
   prepareSubscriberChange,
-} from '../../../../src/operations/operator/subscribers/details.js';
-import {
-  contactStates,
-  undeliveredNotices,
-} from '../../../../src/operations/operator/subscribers/deliveries.js';
+} from '#operations/operator/subscribers/details.js';
+import { contactStates, undeliveredNotices } from '#operations/operator/subscribers/deliveries.js';
 
 const subscriberId = requiredString('id of the subscriber, as given when its devices were registered');
 
@@ -63,7 +60,7 @@ const set = command(
     ];
     requireContacts(contacts);
     const again = flags.again === undefined ? null : wholeNumber('--again', flags.again, 0);
-    const { fontWarning } = await import('../../../../src/reporting/reports/rendering/font.js');
+    const { fontWarning } = await import('#reporting/reports/rendering/font.js');
     const unprintable = flags.name === undefined ? null : fontWarning(flags.name);
     if (unprintable !== null) session.stderr.write(`taactl: ${unprintable}\n`);
     let details: Details | null = null;

@@ -3,8 +3,8 @@
  * the reference can be compared with it after an outage or a jump.
  */
 
-import { taiMinusUtcAt, type LeapTable } from '../../../base/time/leap-table.js';
-import { NS_PER_MS, taiNs, type TaiNs } from '../../../base/time/types.js';
+import { taiMinusUtcAt, type LeapTable } from '#base/time/leap-table.js';
+import { NS_PER_MS, taiNs, type TaiNs } from '#base/time/types.js';
 import type { Bound } from '../bound.js';
 import type { InputTime } from '../inputs.js';
 import type { Sample } from '../sample.js';

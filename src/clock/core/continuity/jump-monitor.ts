@@ -21,9 +21,9 @@
  * Invariant: no wait ends because two bounds overlap. The earlier bound widens by 54 ms an hour, and so grows over any jump in the end.
  */
 
-import type { LeapTable } from '../../../base/time/leap-table.js';
-import { canStopClock } from '../../../base/time/monitor-votes.js';
-import type { MonoNs } from '../../../base/time/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { canStopClock } from '#base/time/monitor-votes.js';
+import type { MonoNs } from '#base/time/types.js';
 import { boundsExclude, middleOf, scaleUp, withRate, type Bound } from '../bound.js';
 import { claimAt, waitsAfterJump } from '../own-view.js';
 import { excludes, type Range } from '../peer-relation.js';

@@ -3,7 +3,7 @@
  * jump of the reference ends the epoch, so telling that jump from one of the oscillator needs a comparison that goes on.
  */
 
-import type { MonoNs } from '../../../base/time/types.js';
+import type { MonoNs } from '#base/time/types.js';
 import { OscillatorTrack, type NodeView } from '../peer-relation.js';
 import { peerTuning, type RoundViews } from '../peers.js';
 

@@ -5,7 +5,7 @@
  * whole outage in doubt and a single packet may be forged.
  */
 
-import { durNs, monoNs, taiNs, type MonoNs } from '../../../base/time/types.js';
+import { durNs, monoNs, taiNs, type MonoNs } from '#base/time/types.js';
 import { boundAt, boundFromSample, intersectSample, type Bound } from '../bound.js';
 import type { OutageComparison, OutageEnd } from '../events.js';
 import type { ClockProfile } from '../profile.js';

@@ -3,7 +3,7 @@
  * than a small jump, and a hull overlaps both times.
  */
 
-import type { MonoNs } from '../../../base/time/types.js';
+import type { MonoNs } from '#base/time/types.js';
 import { waitsAfterJump } from '../own-view.js';
 import type { NodeView, PeerExchange } from '../peer-relation.js';
 import type { PeersConfig } from '../peers.js';

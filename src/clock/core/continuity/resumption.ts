@@ -10,7 +10,7 @@
  * Invariant: a clock resumes only the service that the restart has ended. A wait, a latch or a disruption outlasts the restart.
  */
 
-import { monoNs, NS_PER_S, type MonoNs } from '../../../base/time/types.js';
+import { monoNs, NS_PER_S, type MonoNs } from '#base/time/types.js';
 import { scaleUp, type Bound } from '../bound.js';
 import type { LeapTracker } from '../leap/leap-tracker.js';
 import { claimAt, waitsAfterJump } from '../own-view.js';

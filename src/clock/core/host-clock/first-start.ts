@@ -4,7 +4,7 @@
  * interval. So the clock keeps the assumption of a cold oscillator, which covers the rate before and after, until chronyd has settled.
  */
 
-import { MINUTE, type MonoNs } from '../../../base/time/types.js';
+import { MINUTE, type MonoNs } from '#base/time/types.js';
 import type { ClockMemory } from '../memory.js';
 import type { ClockProfile } from '../profile.js';
 import { maxCoveredSlewPpm } from './chrony-conf.js';

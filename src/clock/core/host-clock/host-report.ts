@@ -7,8 +7,8 @@
  * combined with it, as UTC(NICT), otherwise a `monitor` (a GNSS receiver without common-view data to NICT gives another timescale).
  */
 
-import { taiFromPosixNs, type LeapTable } from '../../../base/time/leap-table.js';
-import { monoNs, type MonoNs } from '../../../base/time/types.js';
+import { taiFromPosixNs, type LeapTable } from '#base/time/leap-table.js';
+import { monoNs, type MonoNs } from '#base/time/types.js';
 import { scaleUp } from '../bound.js';
 import { shortAddress, type ChronydSource, type ChronydTracking } from '../packets/chronyd-packets.js';
 import type { SourceRole } from '../events.js';

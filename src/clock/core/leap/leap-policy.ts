@@ -5,8 +5,8 @@
  * A leap second may come at the end of any UTC month (ITU-R TF.460-6); June and December are only preferred.
  */
 
-import type { IndicatorVote, LeapChange, ListVote, OperatorVote } from '../../../base/time/leap-votes.js';
-import { leapCoverageEnd } from '../../../base/time/leap-renewal.js';
+import type { IndicatorVote, LeapChange, ListVote, OperatorVote } from '#base/time/leap-votes.js';
+import { leapCoverageEnd } from '#base/time/leap-renewal.js';
 import {
   FINAL_LIST_DAYS,
   isFinalList,
@@ -15,12 +15,12 @@ import {
   posixNsFromTai,
   withLeap,
   type LeapTable,
-} from '../../../base/time/leap-table.js';
-import { NS_PER_S, type TaiNs, SECONDS_PER_DAY } from '../../../base/time/types.js';
-import { civilFromDays, nextMonthPosix } from '../../../base/time/utc-label.js';
+} from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs, SECONDS_PER_DAY } from '#base/time/types.js';
+import { civilFromDays, nextMonthPosix } from '#base/time/utc-label.js';
 import { tuning } from '../profile.js';
 
-export { nextMonthPosix, nextPossibleLeap } from '../../../base/time/utc-label.js';
+export { nextMonthPosix, nextPossibleLeap } from '#base/time/utc-label.js';
 
 /** An operator's recorded entry about the leap second at one midnight. */
 export interface OperatorLeap {

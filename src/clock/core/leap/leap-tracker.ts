@@ -6,14 +6,9 @@
  * that the table was right, or when a new table, an operator's entry or a release settles the doubt.
  */
 
-import {
-  nextLeap,
-  taiMinusUtcAt,
-  taiMinusUtcAtPosix,
-  type LeapTable,
-} from '../../../base/time/leap-table.js';
-import { NS_PER_S, taiNs, type LeapState, type TaiNs, DAY, HOUR } from '../../../base/time/types.js';
-import { daysFromCivil, utcParts } from '../../../base/time/utc-label.js';
+import { nextLeap, taiMinusUtcAt, taiMinusUtcAtPosix, type LeapTable } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs, type LeapState, type TaiNs, DAY, HOUR } from '#base/time/types.js';
+import { daysFromCivil, utcParts } from '#base/time/utc-label.js';
 import type { EventTime, LeapEvent, LeapPhase } from '../events.js';
 import {
   coveredDaysLeft,
@@ -34,7 +29,7 @@ import {
   type LeapDoubtReason,
   type LeapVotes,
   type OperatorVote,
-} from '../../../base/time/leap-votes.js';
+} from '#base/time/leap-votes.js';
 import { tuning } from '../profile.js';
 
 /** A result of `collectFindings`, which becomes a record. */

@@ -3,8 +3,8 @@
  * smears is refused, and a monitor that smears does not count as evidence against the reference.
  */
 
-import type { LeapTable } from '../../../base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, type TaiNs } from '../../../base/time/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, type TaiNs } from '#base/time/types.js';
 import type { Bound } from '../bound.js';
 import { inSmearWindow, isFirmRate, isSmearRate, recentLeap } from './leap-policy.js';
 import { looksSmeared, type MonitorView } from '../sources/monitors.js';

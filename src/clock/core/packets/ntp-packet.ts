@@ -5,8 +5,8 @@
  * end. Time stamps stay 64-bit integers (32.32 seconds since 1900, era unknown) until `posixNsFromNtp` unfolds them.
  */
 
-import { NTP_TO_POSIX_S } from '../../../base/time/leap-table.js';
-import { NS_PER_S } from '../../../base/time/types.js';
+import { NTP_TO_POSIX_S } from '#base/time/leap-table.js';
+import { NS_PER_S } from '#base/time/types.js';
 
 export const NTP_HEADER_BYTES = 48;
 /** Larger datagrams are refused without parsing. No expected response comes near this size. */

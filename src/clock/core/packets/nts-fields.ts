@@ -8,7 +8,7 @@
 
 import { MAX_PACKET_BYTES, NTP_HEADER_BYTES } from './ntp-packet.js';
 import { MAX_COOKIES, MAX_COOKIE_BYTES } from './nts-records.js';
-import { concat } from '../../../base/bytes.js';
+import { concat } from '#base/bytes.js';
 
 export const fieldTypes = {
   uniqueIdentifier: 0x0104,

@@ -12,14 +12,7 @@
  * `decodePeerPacket` is total: it returns null for anything but exactly such a datagram. It does not check authenticity.
  */
 
-import {
-  clockStates,
-  monoNs,
-  taiNs,
-  type ClockState,
-  type MonoNs,
-  type TaiNs,
-} from '../../../base/time/types.js';
+import { clockStates, monoNs, taiNs, type ClockState, type MonoNs, type TaiNs } from '#base/time/types.js';
 
 export const PEER_PACKET_BYTES = 104;
 /** Number of leading octets that the MAC covers. */

@@ -1,6 +1,6 @@
 /** Runs an inquiry (./inquiry.ts): asks all addresses at once, says when their answers suffice, and excludes the outvoted ones. */
 
-import { clamp, MINUTE } from '../../../base/time/types.js';
+import { clamp, MINUTE } from '#base/time/types.js';
 import type { Bound } from '../bound.js';
 import type { ClockProfile } from '../profile.js';
 import type { Timekeeper } from '../timekeeper.js';

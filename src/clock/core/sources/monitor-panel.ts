@@ -3,7 +3,7 @@
  * until it agrees with anything. Nor has a monitor that smears a leap second.
  */
 
-import type { MonoNs, ReferenceAnomaly } from '../../../base/time/types.js';
+import type { MonoNs, ReferenceAnomaly } from '#base/time/types.js';
 import { keepsContradicting, verdictOf, type MonitorView } from './monitors.js';
 
 /** A change of the verdict, for a record. */

@@ -5,8 +5,8 @@
  * stop, never a correction.
  */
 
-import { canStopClock, type Monitor } from '../../../base/time/monitor-votes.js';
-import type { MonoNs, ReferenceAnomaly } from '../../../base/time/types.js';
+import { canStopClock, type Monitor } from '#base/time/monitor-votes.js';
+import type { MonoNs, ReferenceAnomaly } from '#base/time/types.js';
 import { boundAt, boundFromSample, type Bound } from '../bound.js';
 import { tuning } from '../profile.js';
 import type { Sample } from '../sample.js';

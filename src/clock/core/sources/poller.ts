@@ -3,7 +3,7 @@
  * frequent as the bound requires. No address is polled more often than its operator allows.
  */
 
-import { NS_PER_S } from '../../../base/time/types.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { AddressMonitor } from './address-monitor.js';
 import type { Continuity } from '../continuity/continuity.js';
 import type { SourceFaultCode } from '../events.js';

@@ -12,7 +12,7 @@
  * Invariant: two requests to one address are at least the interval of a start apart, also as the server sees them.
  */
 
-import { HOUR } from '../../../base/time/types.js';
+import { HOUR } from '#base/time/types.js';
 import {
   afterKiss,
   relaxBackOff,

@@ -16,7 +16,7 @@
  * Invariant: a sample that is set aside, or that says a jumped time, never narrows the bound and never steers the served time.
  */
 
-import { NS_PER_MS, NS_PER_S, taiNs } from '../../../base/time/types.js';
+import { NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
 import { boundFromSample, boundsExclude, intersectSample, scaleUp, type Bound } from '../bound.js';
 import type { SampleContinuity } from '../continuity/continuity.js';
 import type { LeapTracker } from '../leap/leap-tracker.js';

@@ -3,7 +3,7 @@
  * and are only counted.
  */
 
-import { NS_PER_S, type MonoNs } from '../../../base/time/types.js';
+import { NS_PER_S, type MonoNs } from '#base/time/types.js';
 import type { RejectionTest } from '../events.js';
 
 /** A source is reported after this long, and this many responses in a row, without a usable one. */

@@ -5,7 +5,7 @@
  * Invariant: a monitor's sample never affects the bound, the estimate or the served time.
  */
 
-import { taiNs, type ReferenceAnomaly } from '../../../base/time/types.js';
+import { taiNs, type ReferenceAnomaly } from '#base/time/types.js';
 import type { SampleContinuity } from '../continuity/continuity.js';
 import type { HostReport } from '../host-clock/host-report.js';
 import type { LeapTracker } from '../leap/leap-tracker.js';

@@ -1,7 +1,7 @@
 /** Counts the samples of all kinds of sources for the status, and reports them as events. */
 
-import { taiMinusUtcAt } from '../../../base/time/leap-table.js';
-import { durNs } from '../../../base/time/types.js';
+import { taiMinusUtcAt } from '#base/time/leap-table.js';
+import { durNs } from '#base/time/types.js';
 import type { RejectionTest } from '../events.js';
 import type { LeapTracker } from '../leap/leap-tracker.js';
 import type { Sample } from '../sample.js';

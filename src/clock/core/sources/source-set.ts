@@ -1,6 +1,6 @@
 /** All sources of one clock: which are due, how long they need for a number of samples, and which have answered recently. */
 
-import type { MonoNs } from '../../../base/time/types.js';
+import type { MonoNs } from '#base/time/types.js';
 import { mayAsk } from '../budget.js';
 import type { InputTime } from '../inputs.js';
 import type { SourceMemory } from '../memory.js';

@@ -1,7 +1,7 @@
 /** One time source: its configuration, its polling schedule, and its counters and last measurement for the status. */
 
-import type { LeapTable } from '../../../base/time/leap-table.js';
-import type { MonoNs } from '../../../base/time/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { MonoNs } from '#base/time/types.js';
 import { questionsLeft } from '../budget.js';
 import type { RejectionTest, SourceRole, SourceFaultCode } from '../events.js';
 import { judgeHostReport, type HostReport, type HostTest } from '../host-clock/host-report.js';

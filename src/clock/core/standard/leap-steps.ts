@@ -1,7 +1,7 @@
 /** At a leap second a frequency standard either counts on, or steps by exactly that second. The node need not be told which. */
 
-import type { LeapTable } from '../../../base/time/leap-table.js';
-import { MINUTE, NS_PER_S } from '../../../base/time/types.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { MINUTE, NS_PER_S } from '#base/time/types.js';
 import type { Range } from '../peer-relation.js';
 import { tuning } from '../profile.js';
 

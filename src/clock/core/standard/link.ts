@@ -6,7 +6,7 @@
  * proved. Two measurements prove a rate of about one round trip divided by the time between them: 11 ms over two days prove 64 ppb.
  */
 
-import { DAY, NS_PER_S } from '../../../base/time/types.js';
+import { DAY, NS_PER_S } from '#base/time/types.js';
 import { scaleUp } from '../bound.js';
 import { hull, intersect, type Range } from '../peer-relation.js';
 import { tuning } from '../profile.js';

@@ -15,8 +15,8 @@
  * Invariant: the standard narrows the bound only while the reference is silent, so it cannot spoil normal service.
  */
 
-import { taiMinusUtcAt } from '../../../base/time/leap-table.js';
-import { DAY, monoNs, NS_PER_S, taiNs, type MonoNs, type TaiNs } from '../../../base/time/types.js';
+import { taiMinusUtcAt } from '#base/time/leap-table.js';
+import { DAY, monoNs, NS_PER_S, taiNs, type MonoNs, type TaiNs } from '#base/time/types.js';
 import { boundFromSample, intersectSample, scaleUp, type Bound } from '../bound.js';
 import type { LeapTracker } from '../leap/leap-tracker.js';
 import { claimAt } from '../own-view.js';

@@ -9,7 +9,7 @@
  * clock that is blamed stops until the reference or another voter confirms its standard.
  */
 
-import { MINUTE, NS_PER_MS, NS_PER_S, type MonoNs } from '../../../base/time/types.js';
+import { MINUTE, NS_PER_MS, NS_PER_S, type MonoNs } from '#base/time/types.js';
 import type { Bound } from '../bound.js';
 import { claimAt } from '../own-view.js';
 import type { NodeView, Range } from '../peer-relation.js';

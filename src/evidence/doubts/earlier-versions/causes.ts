@@ -1,7 +1,7 @@
 /** Where state machine versions 7 to 9 derive other doubts from a record than ../causes.ts does. These rules are frozen. */
 
-import type { CborMap } from '../../../base/cbor.js';
-import { taiNs } from '../../../base/time/types.js';
+import type { CborMap } from '#base/cbor.js';
+import { taiNs } from '#base/time/types.js';
 import { hasFeature } from '../../features.js';
 import {
   hasRoomFor,

@@ -3,10 +3,10 @@
  * had earlier, and the key and the measured error of each earlier doubt. ./earlier-clocks.ts reads it from the log.
  */
 
-import { hexOf } from '../../../base/bytes.js';
-import type { CborObject } from '../../../base/cbor.js';
-import { asBytes, type CborReader } from '../../../base/cbor-reader.js';
-import { taiNs, type TaiNs } from '../../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import type { CborObject } from '#base/cbor.js';
+import { asBytes, type CborReader } from '#base/cbor-reader.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { isWithdrawn, type Doubt, type MeasuredError } from '../doubt.js';
 import type { KeyHolder } from '../key-holders.js';
 import { readMeasuredError } from '../measured-error.js';

@@ -9,9 +9,9 @@
  *   restored         [───────────────────────────────────────────────────────]      the raise opens a further doubt
  */
 
-import { equalBytes } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { taiNs, type TaiNs } from '../../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { introducesFeature } from '../../features.js';
 import type { KnownDoubts } from '../known-doubts.js';
 import { missingHistory, type ClockHistory, type EarlierClock } from './clock-history.js';

@@ -1,8 +1,8 @@
 /** Applies a `doubtsEntered` record, in which people enter from the log what earlier versions did not keep in the state. */
 
-import type { CborMap } from '../../../base/cbor.js';
-import { orNull, readMap } from '../../../base/cbor-reader.js';
-import type { TaiNs } from '../../../base/time/types.js';
+import type { CborMap } from '#base/cbor.js';
+import { orNull, readMap } from '#base/cbor-reader.js';
+import type { TaiNs } from '#base/time/types.js';
 import { readDoubt, type Doubt } from '../doubt.js';
 import { changeDoubts, withDoubts, type Head, type KnownDoubts } from '../known-doubts.js';
 import { listOf } from '../record-fields.js';

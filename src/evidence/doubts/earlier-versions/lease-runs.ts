@@ -10,7 +10,7 @@
  *   written (behind) [──────────────────────────────────────────]      proposed by tokyo, put in force by osaka
  */
 
-import type { CborMap } from '../../../base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
 import { measurementIn } from '../../log/audit-records.js';
 import { failureIn, type UncheckedFailure } from '../open-lease-runs.js';
 import {

@@ -1,8 +1,8 @@
 /** The runs of failed audits by token at state machine version 8, under which a doubt grows only with further failures. */
 
-import { equalBytes } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { DAY, HOUR } from '../../../base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { DAY, HOUR } from '#base/time/types.js';
 import { MAX_UNITS } from '../../moment/units.js';
 import {
   areFarApart,

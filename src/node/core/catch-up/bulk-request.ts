@@ -3,7 +3,7 @@
  * limited, so that traffic for clients is not crowded out. A transfer that knows its later requests sends them early (./read-ahead.ts).
  */
 
-import { clamp, durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '../../../base/time/types.js';
+import { clamp, durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '#base/time/types.js';
 import type { ReadAhead } from './read-ahead.js';
 import { encodeSnapshotMessage, type SnapshotMessage } from './snapshot-messages.js';
 

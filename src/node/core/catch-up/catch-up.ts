@@ -5,16 +5,16 @@
  * has its records (./former-ledger.ts).
  */
 
-import type { Ledger } from '../../../audit/ledger.js';
-import type { FormerLedger, LedgerOrigin, LedgerStore } from '../../../audit/storage.js';
-import type { RaftLimits } from '../../../raft/driver-api.js';
-import type { RaftLogStore } from '../../../raft/storage.js';
-import { DEFAULT_LIMITS } from '../../../raft/timing.js';
-import { durNs, NS_PER_S, type DurNs } from '../../../base/time/types.js';
-import { hasFeature } from '../../../evidence/features.js';
-import type { CheckpointPolicy } from '../../../evidence/log/checkpoint-policy.js';
-import { EMPTY_ROOT } from '../../../evidence/log/merkle.js';
-import type { MembershipStep } from '../../../evidence/members/membership-chain.js';
+import type { Ledger } from '#audit/ledger.js';
+import type { FormerLedger, LedgerOrigin, LedgerStore } from '#audit/storage.js';
+import type { RaftLimits } from '#raft/driver-api.js';
+import type { RaftLogStore } from '#raft/storage.js';
+import { DEFAULT_LIMITS } from '#raft/timing.js';
+import { durNs, NS_PER_S, type DurNs } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { EMPTY_ROOT } from '#evidence/log/merkle.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
 import type { Environment } from '../environment.js';
 import { PULL_RATE, type BulkPeers } from './bulk-request.js';
 import { RecordsSearch } from './former-ledger.js';
@@ -27,7 +27,7 @@ import {
   type SnapshotMessage,
 } from './snapshot-messages.js';
 import { SnapshotPull, type ProvenSnapshot } from './snapshot-pull.js';
-import type { RecordedState } from '../../../audit/kept-snapshot.js';
+import type { RecordedState } from '#audit/kept-snapshot.js';
 import { SnapshotServer } from './snapshot-server.js';
 import { installSnapshot } from './snapshot-install.js';
 

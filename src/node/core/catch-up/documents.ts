@@ -4,13 +4,13 @@
  * disk (`replicate`). Then the loss of one disk cannot lose a document that the log names.
  */
 
-import type { RegisterState } from '../../../state-machine/entries/register-state.js';
-import { hexOf } from '../../../base/bytes.js';
-import { durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '../../../base/time/types.js';
+import type { RegisterState } from '#state-machine/entries/register-state.js';
+import { hexOf } from '#base/bytes.js';
+import { durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '#base/time/types.js';
 import { BulkRequest } from './bulk-request.js';
 import type { DocumentStore } from '../environment.js';
 import { encodeSnapshotMessage, PART_BYTES, type DocumentMessage } from './snapshot-messages.js';
-import type { DocumentPiece, ReplicationProgress } from '../../../platform/wire/node-types.js';
+import type { DocumentPiece, ReplicationProgress } from '#platform/wire/node-types.js';
 
 /** The fetch rate in bytes a second, low enough not to disturb running audits. */
 const RATE = 4 << 20;

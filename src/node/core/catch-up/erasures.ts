@@ -3,7 +3,7 @@
  * entries that carried them. It is driven by the state and not by the order, so that a node that was killed or away catches up.
  */
 
-import type { PersonalDataState } from '../../../state-machine/subscribers/personal-data.js';
+import type { PersonalDataState } from '#state-machine/subscribers/personal-data.js';
 
 export interface ErasureContext {
   readonly names: PersonalDataState;

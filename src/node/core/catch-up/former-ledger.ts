@@ -7,8 +7,8 @@
  * this node had cosigned.
  */
 
-import type { FormerLedger, LedgerStore } from '../../../audit/storage.js';
-import { NS_PER_S, type MonoNs } from '../../../base/time/types.js';
+import type { FormerLedger, LedgerStore } from '#audit/storage.js';
+import { NS_PER_S, type MonoNs } from '#base/time/types.js';
 import type { Logger } from '../environment.js';
 import type { BulkPeers } from './bulk-request.js';
 import type { NodeCondition } from '../health/condition.js';

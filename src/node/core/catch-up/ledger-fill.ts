@@ -6,20 +6,13 @@
  * could take away pieces but leave a position behind them, and nobody would ever fetch them again.
  */
 
-import {
-  checkBody,
-  checkBundle,
-  checkTile,
-  fillAfter,
-  fillRun,
-  missingRecords,
-} from '../../../audit/fill.js';
-import type { Ledger } from '../../../audit/ledger.js';
-import type { FillPosition, LedgerOrigin, LedgerStore, LedgerWrites } from '../../../audit/storage.js';
-import { fullTiles, TILE_WIDTH } from '../../../audit/tiles.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { durNs, NS_PER_S, type DurNs, type MonoNs } from '../../../base/time/types.js';
-import { HASH_BYTES } from '../../../evidence/log/merkle.js';
+import { checkBody, checkBundle, checkTile, fillAfter, fillRun, missingRecords } from '#audit/fill.js';
+import type { Ledger } from '#audit/ledger.js';
+import type { FillPosition, LedgerOrigin, LedgerStore, LedgerWrites } from '#audit/storage.js';
+import { fullTiles, TILE_WIDTH } from '#audit/tiles.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { durNs, NS_PER_S, type DurNs, type MonoNs } from '#base/time/types.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
 import { BulkRequest, type BulkPeers } from './bulk-request.js';
 import { ReadAhead } from './read-ahead.js';
 import { MAX_TILES, type SnapshotMessage } from './snapshot-messages.js';

@@ -8,11 +8,11 @@
  * well (log matching); if not, the entries of that last term are removed.
  */
 
-import { MAX_TIME } from '../../../raft/codec.js';
-import { isMembership } from '../../../raft/core/membership/membership-rules.js';
-import { lacksEntry, restartAfter } from '../../../raft/restart.js';
-import type { LogBase, LogBatch, StoredLog, RaftLogStore } from '../../../raft/storage.js';
-import { logIndex, type Entry, type HardState } from '../../../raft/types.js';
+import { MAX_TIME } from '#raft/codec.js';
+import { isMembership } from '#raft/core/membership/membership-rules.js';
+import { lacksEntry, restartAfter } from '#raft/restart.js';
+import type { LogBase, LogBatch, StoredLog, RaftLogStore } from '#raft/storage.js';
+import { logIndex, type Entry, type HardState } from '#raft/types.js';
 import { BulkRequest, type BulkPeers } from './bulk-request.js';
 import type { SnapshotMessage } from './snapshot-messages.js';
 

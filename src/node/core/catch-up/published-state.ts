@@ -6,26 +6,26 @@
  * signed membership steps.
  */
 
-import type { RecordedState } from '../../../audit/kept-snapshot.js';
-import { ledgerSnapshotFault, Ledger } from '../../../audit/ledger.js';
-import type { LedgerSnapshot } from '../../../audit/storage.js';
-import type { LedgerReader } from '../../../audit/tile-reader.js';
-import type { DetachedBody } from '../../../audit/types.js';
-import type { StateMachine } from '../../../state-machine/api.js';
+import type { RecordedState } from '#audit/kept-snapshot.js';
+import { ledgerSnapshotFault, Ledger } from '#audit/ledger.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import type { LedgerReader } from '#audit/tile-reader.js';
+import type { DetachedBody } from '#audit/types.js';
+import type { StateMachine } from '#state-machine/api.js';
 import {
   bootstrapStateMachine,
   restoreStateMachine,
   type StateMachineDeps,
-} from '../../../state-machine/state-machine.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
-import { toApplicableEntry } from '../../../raft/configuration.js';
-import { NO_BASE, type LogBase } from '../../../raft/storage.js';
-import { logIndex, term, type Entry } from '../../../raft/types.js';
-import { readStateDigestRecord } from '../../../evidence/log/audit-records.js';
-import { readCheckpoint, verifyCheckpoint } from '../../../evidence/log/checkpoint.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { policyAfter } from '../../../evidence/members/member-history.js';
+} from '#state-machine/state-machine.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { toApplicableEntry } from '#raft/configuration.js';
+import { NO_BASE, type LogBase } from '#raft/storage.js';
+import { logIndex, term, type Entry } from '#raft/types.js';
+import { readStateDigestRecord } from '#evidence/log/audit-records.js';
+import { readCheckpoint, verifyCheckpoint } from '#evidence/log/checkpoint.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { policyAfter } from '#evidence/members/member-history.js';
 
 export interface StateClaim {
   /** The snapshot to start from; null if the entries begin with the bootstrap. */

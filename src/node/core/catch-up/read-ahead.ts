@@ -7,8 +7,8 @@
  * heartbeats that share it.
  */
 
-import { hexOf } from '../../../base/bytes.js';
-import { NS_PER_MS, type MonoNs } from '../../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { NS_PER_MS, type MonoNs } from '#base/time/types.js';
 import type { BulkPeers } from './bulk-request.js';
 import { encodeSnapshotMessage, type SnapshotMessage } from './snapshot-messages.js';
 

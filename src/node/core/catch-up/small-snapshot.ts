@@ -6,19 +6,19 @@
  * entry, which becomes that of the log's base.
  */
 
-import { ledgerSnapshotFault } from '../../../audit/ledger.js';
-import { decodeSnapshot, type SnapshotBody } from '../../../audit/snapshot.js';
-import type { LedgerSnapshot } from '../../../audit/storage.js';
-import { TreeEdge } from '../../../audit/tree.js';
-import type { TreeHead } from '../../../audit/types.js';
-import { readStateDigestRecord } from '../../../evidence/log/audit-records.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { CborError } from '../../../base/cbor.js';
-import type { CheckpointPolicy } from '../../../evidence/log/checkpoint-policy.js';
-import { verifyCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { sha256, type SignatureVerifier } from '../../../base/crypto.js';
-import type { MembershipStep } from '../../../evidence/members/membership-chain.js';
-import { leafHash, verifyConsistency, verifyInclusion } from '../../../evidence/log/merkle.js';
+import { ledgerSnapshotFault } from '#audit/ledger.js';
+import { decodeSnapshot, type SnapshotBody } from '#audit/snapshot.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import { TreeEdge } from '#audit/tree.js';
+import type { TreeHead } from '#audit/types.js';
+import { readStateDigestRecord } from '#evidence/log/audit-records.js';
+import { equalBytes } from '#base/bytes.js';
+import { CborError } from '#base/cbor.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { verifyCheckpoint } from '#evidence/log/checkpoint.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
+import { leafHash, verifyConsistency, verifyInclusion } from '#evidence/log/merkle.js';
 import type { SnapshotProof } from './snapshot-messages.js';
 
 export type SnapshotVerdict =

@@ -1,7 +1,7 @@
 /** Installs a verified snapshot in the ledger's store. ../lifecycle.ts stops the node's components before, and starts new ones after. */
 
-import { filledPrefix, fillStart, missingRecords } from '../../../audit/fill.js';
-import { encodeKeptSnapshot } from '../../../audit/kept-snapshot.js';
+import { filledPrefix, fillStart, missingRecords } from '#audit/fill.js';
+import { encodeKeptSnapshot } from '#audit/kept-snapshot.js';
 import type { CatchUpDeps } from './catch-up.js';
 import type { ProvenSnapshot } from './snapshot-pull.js';
 

@@ -3,19 +3,14 @@
  * Each may be lost or repeated, so an answer repeats the parameters of its request.
  */
 
-import { logIndex, term as asTerm, type Entry } from '../../../raft/types.js';
-import {
-  hashes,
-  publicationBody,
-  readPublication,
-  type PublicationProof,
-} from '../../../audit/kept-snapshot.js';
-import type { DetachedBody } from '../../../audit/types.js';
-import { orNull, asBytes, decodeMap, type CborReader } from '../../../base/cbor-reader.js';
-import { encode, type CborLimits, type CborObject } from '../../../base/cbor.js';
-import { MAX_BUNDLE_BYTES, MAX_LEAF_BYTES, TILE_WIDTH } from '../../../audit/tiles.js';
-import { HASH_BYTES } from '../../../evidence/log/merkle.js';
-import type { DocumentPiece } from '../../../platform/wire/node-types.js';
+import { logIndex, term as asTerm, type Entry } from '#raft/types.js';
+import { hashes, publicationBody, readPublication, type PublicationProof } from '#audit/kept-snapshot.js';
+import type { DetachedBody } from '#audit/types.js';
+import { orNull, asBytes, decodeMap, type CborReader } from '#base/cbor-reader.js';
+import { encode, type CborLimits, type CborObject } from '#base/cbor.js';
+import { MAX_BUNDLE_BYTES, MAX_LEAF_BYTES, TILE_WIDTH } from '#audit/tiles.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
+import type { DocumentPiece } from '#platform/wire/node-types.js';
 
 /** The proof of a snapshot: the record of its state's digest is in a published log that continues its tree. */
 export interface SnapshotProof {

@@ -3,18 +3,18 @@
  * first one stopped. Nothing changes until the proof is verified; then the caller installs it, once.
  */
 
-import type { RecordedState } from '../../../audit/kept-snapshot.js';
-import type { LedgerSnapshot } from '../../../audit/storage.js';
-import type { TreeHead } from '../../../audit/types.js';
-import type { MonoNs } from '../../../base/time/types.js';
-import { readStateDigestRecord } from '../../../evidence/log/audit-records.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { CheckpointPolicy } from '../../../evidence/log/checkpoint-policy.js';
-import type { MembershipStep } from '../../../evidence/members/membership-chain.js';
-import { sha256, type SignatureVerifier } from '../../../base/crypto.js';
+import type { RecordedState } from '#audit/kept-snapshot.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import type { TreeHead } from '#audit/types.js';
+import type { MonoNs } from '#base/time/types.js';
+import { readStateDigestRecord } from '#evidence/log/audit-records.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import { BulkRequest, SNAPSHOT_RETENTION, type BulkPeers } from './bulk-request.js';
 import type { SnapshotMessage } from './snapshot-messages.js';
-import { MAX_SNAPSHOT_BYTES } from '../../../audit/snapshot.js';
+import { MAX_SNAPSHOT_BYTES } from '#audit/snapshot.js';
 import { verifySnapshot } from './small-snapshot.js';
 
 type Offer = Extract<SnapshotMessage, { kind: 'snapshot' }>;

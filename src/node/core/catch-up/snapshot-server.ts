@@ -5,15 +5,15 @@
  * A node that lacks old records serves those that it has, so that ledgers with different gaps complete each other.
  */
 
-import type { Ledger } from '../../../audit/ledger.js';
-import type { LedgerStore } from '../../../audit/storage.js';
-import { encodeBundle, fullTiles } from '../../../audit/tiles.js';
-import type { RaftLogStore } from '../../../raft/storage.js';
-import { logIndex } from '../../../raft/types.js';
-import { NS_PER_S, type MonoNs } from '../../../base/time/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { sha256 } from '../../../base/crypto.js';
+import type { Ledger } from '#audit/ledger.js';
+import type { LedgerStore } from '#audit/storage.js';
+import { encodeBundle, fullTiles } from '#audit/tiles.js';
+import type { RaftLogStore } from '#raft/storage.js';
+import { logIndex } from '#raft/types.js';
+import { NS_PER_S, type MonoNs } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { sha256 } from '#base/crypto.js';
 import { SNAPSHOT_RETENTION } from './bulk-request.js';
 import { LAST_HASH } from './former-ledger.js';
 import {
@@ -24,9 +24,9 @@ import {
   type SnapshotMessage,
   type SnapshotProof,
 } from './snapshot-messages.js';
-import type { MembershipStep } from '../../../evidence/members/membership-chain.js';
-import type { PublicationProof, RecordedState } from '../../../audit/kept-snapshot.js';
-import { encodeSnapshot } from '../../../audit/snapshot.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
+import type { PublicationProof, RecordedState } from '#audit/kept-snapshot.js';
+import { encodeSnapshot } from '#audit/snapshot.js';
 
 /** This many of the newest snapshots are kept: they wait for their checkpoint, or another node may have offered them. */
 const NEWEST = 3;

@@ -3,7 +3,7 @@
  * readings (./cluster-time.ts).
  */
 
-import type { ClockReading, DurNs } from '../../../base/time/types.js';
+import type { ClockReading, DurNs } from '#base/time/types.js';
 import type { Environment } from '../environment.js';
 import { type ClusterTime, decodeClockGossip, encodeClockGossip } from './cluster-time.js';
 

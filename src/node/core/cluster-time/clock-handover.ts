@@ -4,8 +4,8 @@
  * still be committed.
  */
 
-import { NS_PER_S, type ClockReading, type MonoNs } from '../../../base/time/types.js';
-import { isServing } from '../../../clock/core/peer-relation.js';
+import { NS_PER_S, type ClockReading, type MonoNs } from '#base/time/types.js';
+import { isServing } from '#clock/core/peer-relation.js';
 
 /** Most disruptions are over within this time. It is also the pause between two attempts. */
 const HANDOVER_DELAY = 10n * NS_PER_S;

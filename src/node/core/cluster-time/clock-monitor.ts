@@ -6,9 +6,9 @@
  * without an event is recorded as it was seen, without a reason.
  */
 
-import { isServing } from '../../../clock/core/peer-relation.js';
-import { formatDurationsInText } from '../../../base/time/duration-text.js';
-import { NS_PER_MS, type ClockReading, type ClockState, type MonoNs } from '../../../base/time/types.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { formatDurationsInText } from '#base/time/duration-text.js';
+import { NS_PER_MS, type ClockReading, type ClockState, type MonoNs } from '#base/time/types.js';
 import type { Logger } from '../environment.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 

@@ -6,9 +6,9 @@
  * The stamp is the *earliest* instant that the clock admits, so a deadline at that stamp has certainly been reached.
  */
 
-import { scaleUp } from '../../../clock/core/bound.js';
-import { isServing } from '../../../clock/core/peer-relation.js';
-import { tuning } from '../../../clock/core/profile.js';
+import { scaleUp } from '#clock/core/bound.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { tuning } from '#clock/core/profile.js';
 import {
   NS_PER_S,
   taiNs,
@@ -16,9 +16,9 @@ import {
   type ClockState,
   type MonoNs,
   type TaiNs,
-} from '../../../base/time/types.js';
-import { decode, encode } from '../../../base/cbor.js';
-import { isMap } from '../../../base/cbor-reader.js';
+} from '#base/time/types.js';
+import { decode, encode } from '#base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
 
 /** Advance beyond the oscillator's own count that one node may make alone: covers slewing and a widening bound. */
 const JUMP_ALLOWANCE = NS_PER_S;

@@ -1,11 +1,11 @@
 /** Puts a clock's holdover on record while its reference is silent (src/state-machine/members/outages.ts). */
 
-import type { Holdover } from '../../../state-machine/commands/node-commands.js';
-import { isRunningOut } from '../../../state-machine/members/outages.js';
-import type { OutageEnd } from '../../../clock/core/events.js';
-import { isServing } from '../../../clock/core/peer-relation.js';
-import { halfWidthOf } from '../../../clock/core/reading.js';
-import { durNs, MINUTE, taiNs, type ClockReading, type MonoNs } from '../../../base/time/types.js';
+import type { Holdover } from '#state-machine/commands/node-commands.js';
+import { isRunningOut } from '#state-machine/members/outages.js';
+import type { OutageEnd } from '#clock/core/events.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { halfWidthOf } from '#clock/core/reading.js';
+import { durNs, MINUTE, taiNs, type ClockReading, type MonoNs } from '#base/time/types.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 
 /** As often as the comparisons that are missing, so that a monthly report does not take an idle cluster for a stopped one. */

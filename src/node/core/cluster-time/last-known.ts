@@ -4,8 +4,8 @@
  * oscillator. Like the fault itself, this is the node's own claim, and not a guaranteed bound.
  */
 
-import type { Happened } from '../../../state-machine/commands/commands.js';
-import { taiNs, type ClockReading, type TaiNs } from '../../../base/time/types.js';
+import type { Happened } from '#state-machine/commands/commands.js';
+import { taiNs, type ClockReading, type TaiNs } from '#base/time/types.js';
 
 /** The widest bound that a record may state. Every instant of the service's life is inside it, so clamping keeps a bound true. */
 const WIDEST = 1n << 62n;

@@ -3,10 +3,10 @@
  * beginning and the end of a difference are each logged once.
  */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import type { ApprovedLeap } from '../../../state-machine/model.js';
-import { builtinLeapTable } from '../../../base/time/leap-table.js';
-import type { Refusal } from '../../../platform/wire/messages.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { ApprovedLeap } from '#state-machine/model.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import type { Refusal } from '#platform/wire/messages.js';
 import type { Logger } from '../environment.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 

@@ -3,7 +3,7 @@
  * while it was down. From then on it applies entries as they come.
  */
 
-import type { Raft } from '../../../raft/driver-api.js';
+import type { Raft } from '#raft/driver-api.js';
 
 export class CaughtUp {
   readonly #raft: Pick<Raft, 'readIndex'>;

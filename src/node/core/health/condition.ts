@@ -1,6 +1,6 @@
 /** The current impairments of this node. Each is logged once, and shown in `taactl status` until it is cleared. */
 
-import type { Refusal } from '../../../platform/wire/messages.js';
+import type { Refusal } from '#platform/wire/messages.js';
 import type { Logger } from '../environment.js';
 import { calledOff } from './check-alarm.js';
 

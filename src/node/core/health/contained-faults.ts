@@ -6,9 +6,9 @@
  * clock, storage, consensus or apply, the state that all clients share is unknown, so those stay fatal.
  */
 
-import { safeText } from '../../../base/safe-text.js';
-import { asError } from '../../../base/thrown.js';
-import { MINUTE, type MonoNs } from '../../../base/time/types.js';
+import { safeText } from '#base/safe-text.js';
+import { asError } from '#base/thrown.js';
+import { MINUTE, type MonoNs } from '#base/time/types.js';
 import type { Logger } from '../environment.js';
 
 export interface Job {

@@ -1,14 +1,14 @@
 /** Derives the reasons why a node does not do all of its work from the current state of its components and its clock. */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import type { ClockReading } from '../../../base/time/types.js';
-import { isVoter, memberOf } from '../../../evidence/members/membership.js';
-import type { Refusal } from '../../../platform/wire/messages.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { ClockReading } from '#base/time/types.js';
+import { isVoter, memberOf } from '#evidence/members/membership.js';
+import type { Refusal } from '#platform/wire/messages.js';
 import { clockRefusal, issuerRefusal, leapRefusal } from '../sessions/admission.js';
 import { LEAP_TABLE_NOT_APPROVED } from '../cluster-time/leap-table-monitor.js';
 import { aloneRefusal } from '../recovery/survivor.js';
 import type { NodeContext } from '../components.js';
-import type { ServiceScope } from '../../../state-machine/subscribers/interruption-state.js';
+import type { ServiceScope } from '#state-machine/subscribers/interruption-state.js';
 
 /** The reason codes; empty for a healthy node. `/readyz`, the health service, `taactl status` and the metrics all show them. */
 export function impairmentsOf(node: NodeContext): readonly string[] {

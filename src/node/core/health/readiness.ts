@@ -3,7 +3,7 @@
  * leader.
  */
 
-import type { Member } from '../../../evidence/members/membership.js';
+import type { Member } from '#evidence/members/membership.js';
 
 /** The largest backlog of committed but unapplied entries with which a node may still take over from a leader. */
 const MAX_READY_BACKLOG = 1024;

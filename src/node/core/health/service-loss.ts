@@ -12,12 +12,12 @@
  * The loss follows from the replicated state alone, so every node finds the same one, also after a restart.
  */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import type { DeviceCondition } from '../../../state-machine/audits/conditions.js';
-import { conditionFactsOf, conditionOf } from '../../../state-machine/audits/device-condition.js';
-import { leasesOf } from '../../../state-machine/audits/leases.js';
-import type { Device } from '../../../state-machine/model.js';
-import { DAY_S, NS_PER_S } from '../../../base/time/types.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { DeviceCondition } from '#state-machine/audits/conditions.js';
+import { conditionFactsOf, conditionOf } from '#state-machine/audits/device-condition.js';
+import { leasesOf } from '#state-machine/audits/leases.js';
+import type { Device } from '#state-machine/model.js';
+import { DAY_S, NS_PER_S } from '#base/time/types.js';
 
 /** A device's newest lease, in TAI ns. Both are 0 if it never had one. */
 export interface LastLease {

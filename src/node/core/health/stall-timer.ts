@@ -1,6 +1,6 @@
 /** The one rule by which a node finds that some of its work is stuck: work has waited for 20 s, and none has advanced. */
 
-import { type MonoNs, NS_PER_S } from '../../../base/time/types.js';
+import { type MonoNs, NS_PER_S } from '#base/time/types.js';
 
 /** Well above the few seconds that an election, a membership change or a restart takes. */
 export const STALL_SECONDS = 20;

@@ -1,6 +1,6 @@
 /** The stages through which a node's work passes, for the host that watches whether each advances. */
 
-import { votersOf } from '../../../evidence/members/membership.js';
+import { votersOf } from '#evidence/members/membership.js';
 import type { NodeContext } from '../components.js';
 import type { Progress } from './stall-timer.js';
 

@@ -4,11 +4,11 @@
  * that was signed, so their incarnations are not known until the first leader records them.
  */
 
-import type { MembershipView } from '../../../state-machine/api.js';
-import type { KnownMembership } from '../../../raft/driver-api.js';
-import { decodeMembership, type Membership } from '../../../raft/membership.js';
-import { logIndex, nodeId } from '../../../raft/types.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import type { MembershipView } from '#state-machine/api.js';
+import type { KnownMembership } from '#raft/driver-api.js';
+import { decodeMembership, type Membership } from '#raft/membership.js';
+import { logIndex, nodeId } from '#raft/types.js';
+import type { Genesis } from '#evidence/genesis.js';
 
 export function initialMembership(genesis: Genesis): Membership {
   return {

@@ -3,7 +3,7 @@
  * reports too), or a future voter does not catch up.
  */
 
-import type { RaftEvent, RaftStatus } from '../../../raft/driver-api.js';
+import type { RaftEvent, RaftStatus } from '#raft/driver-api.js';
 import type { Logger } from '../environment.js';
 import { CheckAlarm } from '../health/check-alarm.js';
 

@@ -10,9 +10,9 @@ import {
   type MembershipTarget,
   type Voter,
   type VoterKind,
-} from '../../../raft/membership.js';
-import { nodeId, type Incarnation } from '../../../raft/types.js';
-import { isVoter, type Member, type Membership as Members } from '../../../evidence/members/membership.js';
+} from '#raft/membership.js';
+import { nodeId, type Incarnation } from '#raft/types.js';
+import { isVoter, type Member, type Membership as Members } from '#evidence/members/membership.js';
 
 export type RaftStep =
   /** Raft has the ordered members, or will reach them by itself. */

@@ -6,24 +6,24 @@
  * peer what its own log does not say yet: who joined meanwhile, or that it was removed.
  */
 
-import type { StateMachine, MembershipView } from '../../../state-machine/api.js';
-import type { ChangeResult, Raft } from '../../../raft/driver-api.js';
-import { NS_PER_S, type MonoNs } from '../../../base/time/types.js';
-import type { SignatureVerifier } from '../../../base/crypto.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { isVoter, memberOf, type Member } from '../../../evidence/members/membership.js';
-import type { MembershipStep } from '../../../evidence/members/membership-chain.js';
-import { decodeRecoveryOrder, type RecoveryOrder } from '../../../evidence/members/recovery.js';
+import type { StateMachine, MembershipView } from '#state-machine/api.js';
+import type { ChangeResult, Raft } from '#raft/driver-api.js';
+import { NS_PER_S, type MonoNs } from '#base/time/types.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { isVoter, memberOf, type Member } from '#evidence/members/membership.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
+import { decodeRecoveryOrder, type RecoveryOrder } from '#evidence/members/recovery.js';
 import type { Logger } from '../environment.js';
 import { CheckAlarm } from '../health/check-alarm.js';
-import type { PeerNetwork } from '../../../platform/wire/peer-network.js';
+import type { PeerNetwork } from '#platform/wire/peer-network.js';
 import {
   historyOf,
   laterMembers,
   readHistory,
   settledPart,
   type LaterMembers,
-} from '../../../evidence/members/member-history.js';
+} from '#evidence/members/member-history.js';
 import { isTargetReached, nextRaftStep } from './raft-target.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 

@@ -6,21 +6,16 @@
  * All earlier entries become committed with them, whether a majority had them or not. Entries that only the lost nodes had are lost.
  */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import { encodeCommand } from '../../../state-machine/commands/commands.js';
-import { toApplicableEntry } from '../../../raft/configuration.js';
-import {
-  decodeMembership,
-  encodeMembership,
-  MAX_RETIRED,
-  type Membership,
-} from '../../../raft/membership.js';
-import { logIndex, nodeId, term, type Entry, type HardState, type Incarnation } from '../../../raft/types.js';
-import type { SignatureVerifier } from '../../../base/crypto.js';
-import type { TaiNs } from '../../../base/time/types.js';
-import { hasFeature } from '../../../evidence/features.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { followMembership, membershipTrust } from '../../../evidence/members/membership-chain.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { encodeCommand } from '#state-machine/commands/commands.js';
+import { toApplicableEntry } from '#raft/configuration.js';
+import { decodeMembership, encodeMembership, MAX_RETIRED, type Membership } from '#raft/membership.js';
+import { logIndex, nodeId, term, type Entry, type HardState, type Incarnation } from '#raft/types.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import type { TaiNs } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { followMembership, membershipTrust } from '#evidence/members/membership-chain.js';
 import { initialMembership } from './initial.js';
 
 /** The end of the survivor's log, and the state after applying all of it. */

@@ -3,9 +3,9 @@
  * so that hosts which already share a unit become a group without anybody's order.
  */
 
-import { unitsToEnter } from '../../../state-machine/units.js';
-import { MINUTE, NS_PER_S } from '../../../base/time/types.js';
-import { hasFeature } from '../../../evidence/features.js';
+import { unitsToEnter } from '#state-machine/units.js';
+import { MINUTE, NS_PER_S } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
 import type { NodeContext } from '../components.js';
 
 const LISTS_PER_SECOND = 16;

@@ -4,9 +4,9 @@
  * is gone. A command that makes no record of its own serves both.
  */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import { clockReason } from '../../../state-machine/audits/verdict.js';
-import { NS_PER_S, type ClockReading, type MonoNs } from '../../../base/time/types.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { clockReason } from '#state-machine/audits/verdict.js';
+import { NS_PER_S, type ClockReading, type MonoNs } from '#base/time/types.js';
 
 /** The entry is proposed once it has been needed for this long. */
 const CHECKPOINT_AFTER = NS_PER_S;

@@ -3,8 +3,8 @@
  * the next leader. Commands are retried in the same way (./proposals.ts).
  */
 
-import type { Raft, ReadResult } from '../../../raft/driver-api.js';
-import { durNs, NS_PER_MS, type DurNs, type MonoNs, type Timers } from '../../../base/time/types.js';
+import type { Raft, ReadResult } from '#raft/driver-api.js';
+import { durNs, NS_PER_MS, type DurNs, type MonoNs, type Timers } from '#base/time/types.js';
 import { RETRY_MAX } from './proposals.js';
 
 /** A little less than callers usually wait (5 s), so that they receive the reason. */

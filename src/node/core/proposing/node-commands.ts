@@ -14,19 +14,19 @@ import type {
   DerivedReportSummary,
   NodeCommand as Statement,
   CommandBody,
-} from '../../../state-machine/commands/node-commands.js';
-import type { ComparisonEvent, EventTime, LeapEvent } from '../../../clock/core/events.js';
-import { halfWidthOf } from '../../../clock/core/reading.js';
-import { encodeCommand, isBatchable } from '../../../state-machine/commands/commands.js';
-import type { MeasurementFacts } from '../../../state-machine/model.js';
-import { rolesAt, type NodeReport } from '../../../state-machine/members/node-report.js';
-import type { NtpSummary } from '../../../state-machine/ntp.js';
-import { needsNodeSignature } from '../../../state-machine/commands/node-signature.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { type ClockReading, type DurNs, durNs, NS_PER_S } from '../../../base/time/types.js';
-import type { SignedDeviceReport } from '../../../evidence/device-reports.js';
-import type { TlsCertificateReport } from '../../../state-machine/expiry/commands.js';
-import type { SignedNotice } from '../../../evidence/device-statements.js';
+} from '#state-machine/commands/node-commands.js';
+import type { ComparisonEvent, EventTime, LeapEvent } from '#clock/core/events.js';
+import { halfWidthOf } from '#clock/core/reading.js';
+import { encodeCommand, isBatchable } from '#state-machine/commands/commands.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import { rolesAt, type NodeReport } from '#state-machine/members/node-report.js';
+import type { NtpSummary } from '#state-machine/ntp.js';
+import { needsNodeSignature } from '#state-machine/commands/node-signature.js';
+import { hasFeature } from '#evidence/features.js';
+import { type ClockReading, type DurNs, durNs, NS_PER_S } from '#base/time/types.js';
+import type { SignedDeviceReport } from '#evidence/device-reports.js';
+import type { TlsCertificateReport } from '#state-machine/expiry/commands.js';
+import type { SignedNotice } from '#evidence/device-statements.js';
 import type { ClockChange } from '../cluster-time/clock-monitor.js';
 import type { CommandResult, Proposals } from './proposals.js';
 import type { Denial } from '../sessions/denials.js';
@@ -34,9 +34,9 @@ import { clampToRecordable } from '../cluster-time/last-known.js';
 import type { OwnMeasurements } from '../sessions/own-measurements.js';
 import type { UnsignedCommand, SignedProposals } from './signed-proposals.js';
 import type { Spool } from './spool.js';
-import type { AnchorAttempt } from '../../../state-machine/anchors.js';
-import type { NoticeSent } from '../../../state-machine/subscribers/delivery-results.js';
-import type { SignedCommandSubmission } from '../../../platform/wire/node-types.js';
+import type { AnchorAttempt } from '#state-machine/anchors.js';
+import type { NoticeSent } from '#state-machine/subscribers/delivery-results.js';
+import type { SignedCommandSubmission } from '#platform/wire/node-types.js';
 
 /** The timeout of a command that a caller waits for. */
 const COMMAND_TIMEOUT: DurNs = durNs(5n * NS_PER_S);

@@ -4,12 +4,12 @@
  * retry, and never gives a wrong answer.
  */
 
-import type { StateMachineEvent } from '../../../state-machine/api.js';
-import { decodeSignedCommand } from '../../../state-machine/commands/node-signature.js';
-import type { ProposeResult, Raft } from '../../../raft/driver-api.js';
-import type { Entry } from '../../../raft/types.js';
-import { type DurNs, type MonoNs, type Timers, durNs, NS_PER_MS } from '../../../base/time/types.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
+import type { StateMachineEvent } from '#state-machine/api.js';
+import { decodeSignedCommand } from '#state-machine/commands/node-signature.js';
+import type { ProposeResult, Raft } from '#raft/driver-api.js';
+import type { Entry } from '#raft/types.js';
+import { type DurNs, type MonoNs, type Timers, durNs, NS_PER_MS } from '#base/time/types.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import type { Progress } from '../health/stall-timer.js';
 
 /** First wait before a refused proposal is tried again; doubled up to RETRY_MAX. */

@@ -12,9 +12,9 @@ import {
   commandToBeSigned,
   batchToBeSigned,
   logKeyInput,
-} from '../../../state-machine/commands/node-signature.js';
-import { type DurNs, type MonoNs, durNs, NS_PER_MS } from '../../../base/time/types.js';
-import { hasFeature } from '../../../evidence/features.js';
+} from '#state-machine/commands/node-signature.js';
+import { type DurNs, type MonoNs, durNs, NS_PER_MS } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
 import type { NodeSigner } from '../environment.js';
 import type { AwaitedCommand, CommandResult, Proposals } from './proposals.js';
 

@@ -14,9 +14,9 @@ import {
   encodeCommand,
   type Command,
   type Happened,
-} from '../../../state-machine/commands/commands.js';
-import { MAX_DELAYED, SUPPORTED_VERSION } from '../../../state-machine/state.js';
-import { durNs, NS_PER_S, type DurNs, type MonoNs } from '../../../base/time/types.js';
+} from '#state-machine/commands/commands.js';
+import { MAX_DELAYED, SUPPORTED_VERSION } from '#state-machine/state.js';
+import { durNs, NS_PER_S, type DurNs, type MonoNs } from '#base/time/types.js';
 import type { SpoolStore } from '../environment.js';
 import type { CommandResult } from './proposals.js';
 

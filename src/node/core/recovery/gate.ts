@@ -4,17 +4,17 @@
  * people can end that stop, by entering it again and releasing it.
  */
 
-import type { Ledger } from '../../../audit/ledger.js';
-import type { StateMachine } from '../../../state-machine/api.js';
-import { HOLD_REASON } from '../../../state-machine/recovery/hold.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import type { Refusal, StopOrderMessage, StopReport } from '../../../platform/wire/messages.js';
+import type { Ledger } from '#audit/ledger.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { HOLD_REASON } from '#state-machine/recovery/hold.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import type { Refusal, StopOrderMessage, StopReport } from '#platform/wire/messages.js';
 import type { CaughtUp } from '../health/caught-up.js';
 import { CATCHING_UP } from '../health/condition.js';
 import type { Holds } from './holds.js';
 import { hasOwnCause, type ReportedStops } from './reported-stops.js';
 import { aloneRefusal } from './survivor.js';
-import { recordAs } from '../../../state-machine/records/index.js';
+import { recordAs } from '#state-machine/records/index.js';
 
 export interface GateDeps {
   readonly authority: Pick<StateMachine, 'checkpointPolicy' | 'device' | 'recoveries'>;

@@ -7,14 +7,14 @@
  * devices of a cluster that an earlier release recovered long ago go on working.
  */
 
-import type { Ledger } from '../../../audit/ledger.js';
-import { TILE_WIDTH } from '../../../audit/tiles.js';
-import type { LeafIndex } from '../../../audit/types.js';
-import type { StateMachine } from '../../../state-machine/api.js';
-import type { Device } from '../../../state-machine/model.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
+import type { Ledger } from '#audit/ledger.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { Device } from '#state-machine/model.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import type { CommandResult } from '../proposing/proposals.js';
-import { commonOf } from '../../../state-machine/records/index.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 /** The answer to an approval that apply would still accept before version 7. */
 export const ENDED_BY_RECOVERY: CommandResult = {

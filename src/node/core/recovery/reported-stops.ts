@@ -3,13 +3,13 @@
  * again, at one node after the other, and reports its stop each time.
  */
 
-import type { StateMachineEvent } from '../../../state-machine/api.js';
-import type { Stop } from '../../../state-machine/model.js';
-import { HOLD_REASON, isOrderedStop } from '../../../state-machine/recovery/hold.js';
-import type { StopOrderMessage } from '../../../platform/wire/messages.js';
+import type { StateMachineEvent } from '#state-machine/api.js';
+import type { Stop } from '#state-machine/model.js';
+import { HOLD_REASON, isOrderedStop } from '#state-machine/recovery/hold.js';
+import type { StopOrderMessage } from '#platform/wire/messages.js';
 import type { Logger } from '../environment.js';
 import { CheckAlarm } from '../health/check-alarm.js';
-import type { ReportedStop } from '../../../platform/wire/node-types.js';
+import type { ReportedStop } from '#platform/wire/node-types.js';
 
 /** The longest reason that a stop order can have. */
 const MAX_REASON = 256;

@@ -1,8 +1,8 @@
 /** The survivor of a recovery publishes checkpoints alone, but a receipt verifies only with the time-stamp of a second node. */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import { possibleMeasurers } from '../../../evidence/log/checkpoint.js';
-import type { Refusal } from '../../../platform/wire/messages.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { possibleMeasurers } from '#evidence/log/checkpoint.js';
+import type { Refusal } from '#platform/wire/messages.js';
 
 const ALONE: Refusal = {
   reason: 'SECOND_MEMBER_NEEDED',

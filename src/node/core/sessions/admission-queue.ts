@@ -15,7 +15,7 @@ import {
   type DurNs,
   type MonoNs,
   type Timers,
-} from '../../../base/time/types.js';
+} from '#base/time/types.js';
 
 export interface AdmissionLimits {
   /** How many clients are admitted at the same time. */

@@ -3,16 +3,16 @@
  * condition, so that a suspension takes effect as soon as it is committed.
  */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import { tlsKeyInForce } from '../../../state-machine/members/tls-keys.js';
-import { clockReason } from '../../../state-machine/audits/verdict.js';
-import { nextPossibleLeap } from '../../../clock/core/leap/leap-policy.js';
-import { halfWidthOf } from '../../../clock/core/reading.js';
-import { taiNs, type ClockReading } from '../../../base/time/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { posixSeconds } from '../../../base/calendar.js';
-import { personNamed } from '../../../evidence/members/people.js';
-import type { Refusal } from '../../../platform/wire/messages.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { tlsKeyInForce } from '#state-machine/members/tls-keys.js';
+import { clockReason } from '#state-machine/audits/verdict.js';
+import { nextPossibleLeap } from '#clock/core/leap/leap-policy.js';
+import { halfWidthOf } from '#clock/core/reading.js';
+import { taiNs, type ClockReading } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { posixSeconds } from '#base/calendar.js';
+import { personNamed } from '#evidence/members/people.js';
+import type { Refusal } from '#platform/wire/messages.js';
 
 /** A caller, as authenticated by the TLS handshake. */
 export interface AdmittedCaller {

@@ -3,9 +3,9 @@
  * events of the state machine. The client's clock is measured in ./client-measurement.ts.
  */
 
-import type { StateMachine, StateMachineEvent } from '../../../state-machine/api.js';
-import { ROUNDS_TO_CONFIRM } from '../../../state-machine/audits/issuance.js';
-import type { Audit, Device, MeasurementFacts } from '../../../state-machine/model.js';
+import type { StateMachine, StateMachineEvent } from '#state-machine/api.js';
+import { ROUNDS_TO_CONFIRM } from '#state-machine/audits/issuance.js';
+import type { Audit, Device, MeasurementFacts } from '#state-machine/model.js';
 import {
   durNs,
   monoNs,
@@ -14,9 +14,9 @@ import {
   type ClockReading,
   type DurNs,
   type MonoNs,
-} from '../../../base/time/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { isStopSigned } from '../../../evidence/device-statements.js';
+} from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { isStopSigned } from '#evidence/device-statements.js';
 import type {
   MembersMessage,
   ReachReport,
@@ -24,7 +24,7 @@ import type {
   SessionRequest,
   SessionResponse,
   StopReport,
-} from '../../../platform/wire/messages.js';
+} from '#platform/wire/messages.js';
 import type { AdmissionQueue } from './admission-queue.js';
 import type { Issuance } from './issuance.js';
 import { ClientMeasurement, type MeasuringNode } from './client-measurement.js';
@@ -39,8 +39,8 @@ import { withoutVerdict, type Outcomes } from './outcomes.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 import type { CommandResult } from '../proposing/proposals.js';
 import type { RecoveryGate, SessionStage } from '../recovery/gate.js';
-import type { AuditSummary } from '../../../state-machine/audits/summary.js';
-import { hasFeature } from '../../../evidence/features.js';
+import type { AuditSummary } from '#state-machine/audits/summary.js';
+import { hasFeature } from '#evidence/features.js';
 
 /**
  * A device that asks more often than this, over all its streams together, is

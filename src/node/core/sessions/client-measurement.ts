@@ -6,15 +6,15 @@
  * garbage collector make the interval wider, never wrong.
  */
 
-import type { AuditSample, MeasurementFacts } from '../../../state-machine/model.js';
-import { isJudgeable, outageFacts } from '../../../state-machine/audits/measurement-facts.js';
-import { bestSample } from '../../../state-machine/audits/verdict.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { durNs, NS_PER_MS, NS_PER_S, type ClockReading, type DurNs } from '../../../base/time/types.js';
-import { isMeasurementSigned, probeNonce, interlockOfReadings } from '../../../evidence/device-statements.js';
-import { hostReportOfReadings } from '../../../evidence/host-report.js';
-import { featureOfReport } from '../../../evidence/interlock-report.js';
-import type { SessionRequest, SessionResponse } from '../../../platform/wire/messages.js';
+import type { AuditSample, MeasurementFacts } from '#state-machine/model.js';
+import { isJudgeable, outageFacts } from '#state-machine/audits/measurement-facts.js';
+import { bestSample } from '#state-machine/audits/verdict.js';
+import { equalBytes } from '#base/bytes.js';
+import { durNs, NS_PER_MS, NS_PER_S, type ClockReading, type DurNs } from '#base/time/types.js';
+import { isMeasurementSigned, probeNonce, interlockOfReadings } from '#evidence/device-statements.js';
+import { hostReportOfReadings } from '#evidence/host-report.js';
+import { featureOfReport } from '#evidence/interlock-report.js';
+import type { SessionRequest, SessionResponse } from '#platform/wire/messages.js';
 import type { Environment } from '../environment.js';
 import { faultOfReadings } from './statement-faults.js';
 

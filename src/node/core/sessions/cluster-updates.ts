@@ -3,10 +3,10 @@
  * which roots are distrusted. Each is sent again only when it has changed.
  */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import type { AuditPolicy } from '../../../state-machine/model.js';
-import { historyOf, settledPart } from '../../../evidence/members/member-history.js';
-import type { MembersMessage, SessionResponse } from '../../../platform/wire/messages.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { AuditPolicy } from '#state-machine/model.js';
+import { historyOf, settledPart } from '#evidence/members/member-history.js';
+import type { MembersMessage, SessionResponse } from '#platform/wire/messages.js';
 import type { Receipts } from './receipts.js';
 
 /** The message about the members, shared by all sessions of a node: the history is encoded once for each change. */

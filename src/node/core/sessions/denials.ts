@@ -3,7 +3,7 @@
  * once, further ones once a minute, as a count: otherwise each would cost the cluster a log entry.
  */
 
-import { type MonoNs, MINUTE } from '../../../base/time/types.js';
+import { type MonoNs, MINUTE } from '#base/time/types.js';
 
 export interface Denial {
   readonly identity: string;

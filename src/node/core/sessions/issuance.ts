@@ -4,24 +4,18 @@
  * point continues from the log.
  */
 
-import type { StateMachine, IssuanceStep } from '../../../state-machine/api.js';
-import { ROUNDS_TO_CONFIRM, confirmedBy, nextSteps } from '../../../state-machine/audits/issuance.js';
-import type { Audit, MeasurementFacts } from '../../../state-machine/model.js';
-import { clockReason } from '../../../state-machine/audits/verdict.js';
-import {
-  type ClockReading,
-  type MonoNs,
-  durNs,
-  isContradicted,
-  NS_PER_MS,
-} from '../../../base/time/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { hasFeature } from '../../../evidence/features.js';
-import type { OutcomeMessage } from '../../../platform/wire/messages.js';
+import type { StateMachine, IssuanceStep } from '#state-machine/api.js';
+import { ROUNDS_TO_CONFIRM, confirmedBy, nextSteps } from '#state-machine/audits/issuance.js';
+import type { Audit, MeasurementFacts } from '#state-machine/model.js';
+import { clockReason } from '#state-machine/audits/verdict.js';
+import { type ClockReading, type MonoNs, durNs, isContradicted, NS_PER_MS } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { hasFeature } from '#evidence/features.js';
+import type { OutcomeMessage } from '#platform/wire/messages.js';
 import type { Environment } from '../environment.js';
 import { CheckAlarm } from '../health/check-alarm.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
-import { isPending } from '../../../state-machine/audits/summary.js';
+import { isPending } from '#state-machine/audits/summary.js';
 
 export interface IssuanceListener {
   /** Whether this node may confirm and sign now, given that its clock serves time. */

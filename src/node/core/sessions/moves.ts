@@ -5,11 +5,11 @@
  * Being known is not enough for that. After a long outage every TSA is known and every audit is due, and they must not all begin at once.
  */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import type { Device } from '../../../state-machine/model.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { isServing } from '../../../clock/core/peer-relation.js';
-import { durNs, NS_PER_MS, type ClockReading } from '../../../base/time/types.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { Device } from '#state-machine/model.js';
+import { equalBytes } from '#base/bytes.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { durNs, NS_PER_MS, type ClockReading } from '#base/time/types.js';
 import { ADMISSION_LIMITS, type AdmissionLimits } from './admission-queue.js';
 
 /** The openings of one batch of commands. */

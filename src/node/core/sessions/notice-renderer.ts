@@ -6,25 +6,20 @@
  * key, and one that was passed over would count as acknowledged with the next.
  */
 
-import type { DetachedBody } from '../../../audit/types.js';
-import type { StateMachine } from '../../../state-machine/api.js';
-import { decodeDetails, type SubscriberDetails } from '../../../state-machine/subscribers/details.js';
-import { decode, type CborMap } from '../../../base/cbor.js';
-import { isMap, parse } from '../../../base/cbor-reader.js';
-import { type RenderedNotice, bareMessageOf, messageOf } from '../../../reporting/notices/index.js';
-import { severalLines } from '../../../reporting/notices/template.js';
+import type { DetachedBody } from '#audit/types.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { decodeDetails, type SubscriberDetails } from '#state-machine/subscribers/details.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import { isMap, parse } from '#base/cbor-reader.js';
+import { type RenderedNotice, bareMessageOf, messageOf } from '#reporting/notices/index.js';
+import { severalLines } from '#reporting/notices/template.js';
 import type { CatchUp } from '../catch-up/catch-up.js';
 import type { NodeContext } from '../components.js';
-import {
-  readNoticeRecord,
-  plainValuesOf,
-  valuesOf,
-  type NoticeRecord,
-} from '../../../reporting/notices/values.js';
-import { builtinLeapTable, type LeapTable } from '../../../base/time/leap-table.js';
-import { parseIdentity } from '../../../evidence/identity.js';
-import { recordAs } from '../../../state-machine/records/index.js';
-import type { Language } from '../../../base/language.js';
+import { readNoticeRecord, plainValuesOf, valuesOf, type NoticeRecord } from '#reporting/notices/values.js';
+import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
+import { parseIdentity } from '#evidence/identity.js';
+import { recordAs } from '#state-machine/records/index.js';
+import type { Language } from '#base/language.js';
 import type { ContainedFaults, Job } from '../health/contained-faults.js';
 
 const utf8 = new TextDecoder('utf-8');

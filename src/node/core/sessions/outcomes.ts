@@ -4,9 +4,9 @@
  * certificate; the receipt is made against the newest published checkpoint that covers it.
  */
 
-import { durNs } from '../../../base/time/types.js';
-import type { OutcomeMessage } from '../../../platform/wire/messages.js';
-import type { AuditSummary } from '../../../state-machine/audits/summary.js';
+import { durNs } from '#base/time/types.js';
+import type { OutcomeMessage } from '#platform/wire/messages.js';
+import type { AuditSummary } from '#state-machine/audits/summary.js';
 
 export interface OutcomeSource {
   /** The audit as it stands now. */

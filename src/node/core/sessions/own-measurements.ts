@@ -3,11 +3,11 @@
  * another node could otherwise make this node confirm and sign what it never measured.
  */
 
-import { encodeCommand } from '../../../state-machine/commands/commands.js';
-import type { MeasurementFacts } from '../../../state-machine/model.js';
-import { type DurNs, type MonoNs, NS_PER_S } from '../../../base/time/types.js';
-import { hexOf } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
+import { encodeCommand } from '#state-machine/commands/commands.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import { type DurNs, type MonoNs, NS_PER_S } from '#base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 
 /** A measurement that was never applied is forgotten after this long. */
 const RETENTION = (24n * 3600n * NS_PER_S) as DurNs;

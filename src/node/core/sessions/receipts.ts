@@ -3,13 +3,13 @@
  * anew against the newest checkpoint each time; the certificate's bytes never change.
  */
 
-import type { Ledger } from '../../../audit/ledger.js';
-import type { StateMachine } from '../../../state-machine/api.js';
-import type { StatementCodec } from '../../../state-machine/audits/statements.js';
-import { encodeReceipt, type ProvenLeaf } from '../../../evidence/log/receipt.js';
-import { encodeRecordProof } from '../../../evidence/log/record-proof.js';
-import type { AuditSummary } from '../../../state-machine/audits/summary.js';
-import { readCertificateRecord } from '../../../evidence/log/audit-records.js';
+import type { Ledger } from '#audit/ledger.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { StatementCodec } from '#state-machine/audits/statements.js';
+import { encodeReceipt, type ProvenLeaf } from '#evidence/log/receipt.js';
+import { encodeRecordProof } from '#evidence/log/record-proof.js';
+import type { AuditSummary } from '#state-machine/audits/summary.js';
+import { readCertificateRecord } from '#evidence/log/audit-records.js';
 import type { ContainedFaults } from '../health/contained-faults.js';
 
 /** Where the newest published checkpoint is found. */

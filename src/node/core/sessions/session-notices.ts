@@ -3,10 +3,10 @@
  * session until a device of the subscriber has acknowledged it.
  */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import { durNs, NS_PER_MS } from '../../../base/time/types.js';
-import { isNoticeSigned, type SignedNotice } from '../../../evidence/device-statements.js';
-import type { SessionResponse } from '../../../platform/wire/messages.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { durNs, NS_PER_MS } from '#base/time/types.js';
+import { isNoticeSigned, type SignedNotice } from '#evidence/device-statements.js';
+import type { SessionResponse } from '#platform/wire/messages.js';
 import type { Environment } from '../environment.js';
 import type { NoticeRenderer } from './notice-renderer.js';
 import type { NodeCommands } from '../proposing/node-commands.js';

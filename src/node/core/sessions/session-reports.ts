@@ -3,29 +3,25 @@
  * service. That message is also the only acknowledgement of a report, except for a token list, which gets the proof of its record.
  */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import { checkDeviceReport, type ReportConditions } from '../../../state-machine/audits/device-reports.js';
-import { hexOf, equalBytes } from '../../../base/bytes.js';
-import { taiNs } from '../../../base/time/types.js';
-import {
-  decodeDeviceReport,
-  type SignedDeviceReport,
-  type TokenList,
-} from '../../../evidence/device-reports.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { decodeUnits, withoutIssuers, type Units } from '../../../evidence/moment/units.js';
-import { readUnitCertificate, type UnitCertificate } from '../../../evidence/time-stamp-token.js';
-import type { DeviceStateMessage, SessionResponse } from '../../../platform/wire/messages.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { checkDeviceReport, type ReportConditions } from '#state-machine/audits/device-reports.js';
+import { hexOf, equalBytes } from '#base/bytes.js';
+import { taiNs } from '#base/time/types.js';
+import { decodeDeviceReport, type SignedDeviceReport, type TokenList } from '#evidence/device-reports.js';
+import { hasFeature } from '#evidence/features.js';
+import { decodeUnits, withoutIssuers, type Units } from '#evidence/moment/units.js';
+import { readUnitCertificate, type UnitCertificate } from '#evidence/time-stamp-token.js';
+import type { DeviceStateMessage, SessionResponse } from '#platform/wire/messages.js';
 import type { Environment } from '../environment.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 import type { Outcomes } from './outcomes.js';
 import type { Receipts } from './receipts.js';
-import type { Device } from '../../../state-machine/model.js';
-import { withList } from '../../../state-machine/audits/token-log.js';
-import type { Interruption } from '../../../state-machine/subscribers/interruption-state.js';
-import { terminationOf } from '../../../state-machine/subscribers/interruptions.js';
-import { MAX_LISTS_IN_FLIGHT } from '../../../evidence/token-lists.js';
-import { sha256 } from '../../../base/crypto.js';
+import type { Device } from '#state-machine/model.js';
+import { withList } from '#state-machine/audits/token-log.js';
+import type { Interruption } from '#state-machine/subscribers/interruption-state.js';
+import { terminationOf } from '#state-machine/subscribers/interruptions.js';
+import { MAX_LISTS_IN_FLIGHT } from '#evidence/token-lists.js';
+import { sha256 } from '#base/crypto.js';
 
 export interface ReportsNode {
   readonly env: Pick<Environment, 'clockReading' | 'storage' | 'verifier'>;

@@ -6,12 +6,12 @@
  * Welcome of the next session states the stop.
  */
 
-import type { StateMachineEvent } from '../../../state-machine/api.js';
-import { SHUT_DOWN } from '../../../state-machine/audits/sessions.js';
-import type { OrderCommand } from '../../../state-machine/commands/commands.js';
-import { NS_PER_S, type MonoNs } from '../../../base/time/types.js';
-import type { Refusal, SessionResponse } from '../../../platform/wire/messages.js';
-import { tallyReports, type ReachTally } from '../../../platform/wire/reach-tally.js';
+import type { StateMachineEvent } from '#state-machine/api.js';
+import { SHUT_DOWN } from '#state-machine/audits/sessions.js';
+import type { OrderCommand } from '#state-machine/commands/commands.js';
+import { NS_PER_S, type MonoNs } from '#base/time/types.js';
+import type { Refusal, SessionResponse } from '#platform/wire/messages.js';
+import { tallyReports, type ReachTally } from '#platform/wire/reach-tally.js';
 import { admissionRefusal } from './admission.js';
 import { AdmissionQueue, type AdmissionCounts } from './admission-queue.js';
 import { AuditSession, type SessionNode } from './audit-session.js';
@@ -27,7 +27,7 @@ import { SessionNotices } from './session-notices.js';
 import { SessionReports } from './session-reports.js';
 import type { SessionCaller } from '../node-api.js';
 import type { NodeContext } from '../components.js';
-import type { SessionPeer, ReportedStop } from '../../../platform/wire/node-types.js';
+import type { SessionPeer, ReportedStop } from '#platform/wire/node-types.js';
 
 /** The cause names files and tokens, and is for the operator only. */
 const NO_LOG_KEY: Refusal = {

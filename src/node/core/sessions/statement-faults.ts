@@ -3,17 +3,17 @@
  * src/evidence/device-statements.ts decides. No text of the client is repeated.
  */
 
-import { equalBytes } from '../../../base/bytes.js';
-import { decode, encode, type CborMap, type CborValue } from '../../../base/cbor.js';
-import { CborReader, isMap, parse } from '../../../base/cbor-reader.js';
+import { equalBytes } from '#base/bytes.js';
+import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
+import { CborReader, isMap, parse } from '#base/cbor-reader.js';
 import {
   probeNonce,
   type Prober,
   type SignedMeasurement,
   type SignedStop,
-} from '../../../evidence/device-statements.js';
-import { readHostReport } from '../../../evidence/host-report.js';
-import { readInterlockReport } from '../../../evidence/interlock-report.js';
+} from '#evidence/device-statements.js';
+import { readHostReport } from '#evidence/host-report.js';
+import { readInterlockReport } from '#evidence/interlock-report.js';
 
 /** The keys that a statement must have: each value, and how to name it to the client. */
 type Expected = Readonly<Record<string, readonly [value: CborValue, description: string]>>;

@@ -7,11 +7,11 @@
  *  - After any failure a key is *unavailable*: requests fail at once, until a probe is signed correctly and in time.
  */
 
-import { bytesOf } from '../../../base/bytes.js';
-import { durNs, NS_PER_S, type DurNs, type MonoNs } from '../../../base/time/types.js';
-import { ed25519Spki } from '../../../evidence/log/checkpoint-policy.js';
-import type { Member } from '../../../evidence/members/membership.js';
-import type { Refusal } from '../../../platform/wire/messages.js';
+import { bytesOf } from '#base/bytes.js';
+import { durNs, NS_PER_S, type DurNs, type MonoNs } from '#base/time/types.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
+import type { Member } from '#evidence/members/membership.js';
+import type { Refusal } from '#platform/wire/messages.js';
 import type { Environment, NodeSigner, SigningKey } from '../environment.js';
 import { secondsText, TokenQueue, type SignResult } from './token-queue.js';
 

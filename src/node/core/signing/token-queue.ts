@@ -3,7 +3,7 @@
  * and not in the token's own queue. Every job ends exactly once, by its deadline at the latest; an answer after that is dropped.
  */
 
-import { durNs, NS_PER_MS, NS_PER_S, type DurNs, type MonoNs } from '../../../base/time/types.js';
+import { durNs, NS_PER_MS, NS_PER_S, type DurNs, type MonoNs } from '#base/time/types.js';
 
 /** How long a job may wait for its turn. */
 export const QUEUE_TIMEOUT = durNs(10n * NS_PER_S);

@@ -7,10 +7,10 @@
  * enough for a steady clock, and a third one catches a clock that has drifted a little. Otherwise each further question halves the interval.
  */
 
-import type { AuditSample, Judgement } from '../../../state-machine/model.js';
-import { intersect } from '../../../state-machine/token-audits/verdict.js';
-import { NS_PER_MS, NS_PER_S } from '../../../base/time/types.js';
-import { resolutionOf } from '../../../evidence/token/audit.js';
+import type { AuditSample, Judgement } from '#state-machine/model.js';
+import { intersect } from '#state-machine/token-audits/verdict.js';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import { resolutionOf } from '#evidence/token/audit.js';
 
 export interface AimingPlan {
   /** The limit of the audit, in ns. */

@@ -3,7 +3,7 @@
  * is in the `detail` of the audit's record, so all sites wait, also after a restart.
  */
 
-import { clamp, DAY, HOUR, NS_PER_S } from '../../../base/time/types.js';
+import { clamp, DAY, HOUR, NS_PER_S } from '#base/time/types.js';
 
 /** All nodes wait this long at most, because they have only one node's word. The node that was told waits up to a day. */
 const MAX_BACK_OFF = HOUR;

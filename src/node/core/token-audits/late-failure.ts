@@ -8,9 +8,9 @@
  *   recent          [───────────────────────────────────────────────────────────────]
  */
 
-import type { Command, Happened } from '../../../state-machine/commands/commands.js';
-import { MAX_RECORDING_DELAY } from '../../../evidence/doubts/written-times.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
+import type { Command, Happened } from '#state-machine/commands/commands.js';
+import { MAX_RECORDING_DELAY } from '#evidence/doubts/written-times.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
 
 /** @param recentFrom the size of the smallest checkpoint that is recent */
 export function wouldPassForFresh(

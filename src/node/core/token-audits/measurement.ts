@@ -5,29 +5,29 @@
  * between makes the interval wider, never wrong.
  */
 
-import { isJudgeable, outageFacts } from '../../../state-machine/audits/measurement-facts.js';
-import type { AuditSample, Judgement, MeasurementFacts } from '../../../state-machine/model.js';
-import { clamp, durNs, NS_PER_S, taiNs, type ClockReading } from '../../../base/time/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { SignatureVerifier } from '../../../base/crypto.js';
-import { posixSeconds } from '../../../base/calendar.js';
-import { matchUnit, type UnitKey } from '../../../evidence/moment/unit-match.js';
-import { unjudgedKey } from '../../../evidence/token/algorithms.js';
+import { isJudgeable, outageFacts } from '#state-machine/audits/measurement-facts.js';
+import type { AuditSample, Judgement, MeasurementFacts } from '#state-machine/model.js';
+import { clamp, durNs, NS_PER_S, taiNs, type ClockReading } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { posixSeconds } from '#base/calendar.js';
+import { matchUnit, type UnitKey } from '#evidence/moment/unit-match.js';
+import { unjudgedKey } from '#evidence/token/algorithms.js';
 import {
   readingsOfStamp,
   requestOf,
   resolutionOf,
   type TokenBinding,
   type TokenFacts,
-} from '../../../evidence/token/audit.js';
-import { encodeTimeStampRequest, type TimeStampRequest } from '../../../evidence/token/request.js';
+} from '#evidence/token/audit.js';
+import { encodeTimeStampRequest, type TimeStampRequest } from '#evidence/token/request.js';
 import {
   answersRequest,
   readStamp,
   readTimeStampResponse,
   withoutCertificates,
   type Stamp,
-} from '../../../evidence/token/response.js';
+} from '#evidence/token/response.js';
 import type { Environment } from '../environment.js';
 import { isSettled, waitBeforeRequest, type AimingPlan } from './aiming.js';
 import {
@@ -41,7 +41,7 @@ import {
   MAX_TOKEN_BYTES,
   MAX_EVIDENCE_BYTES,
   MAX_FAILURE_DETAIL,
-} from '../../../state-machine/token-audits/policy.js';
+} from '#state-machine/token-audits/policy.js';
 
 /** No request is planned later than this. With spacing and timeouts, the checkpoint of the audit is still recent when it is recorded. */
 export const MAX_DURATION = 25n * NS_PER_S;

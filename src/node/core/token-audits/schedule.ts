@@ -3,8 +3,8 @@
  * first node begins when the audit is due, and each further one begins if no audit was recorded while those before it had their time.
  */
 
-import { MINUTE, NS_PER_S, clamp } from '../../../base/time/types.js';
-import type { AuditSummary } from '../../../state-machine/audits/summary.js';
+import { MINUTE, NS_PER_S, clamp } from '#base/time/types.js';
+import type { AuditSummary } from '#state-machine/audits/summary.js';
 
 export interface Auditor {
   readonly id: string;

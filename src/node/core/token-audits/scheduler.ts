@@ -3,16 +3,16 @@
  * confirmed and certified like any other audit. A failure waits in the spool until it is recorded; a restart needs nothing else.
  */
 
-import type { StateMachineEvent } from '../../../state-machine/api.js';
-import { ROUNDS_TO_CONFIRM } from '../../../state-machine/audits/issuance.js';
-import type { Device, MeasurementFacts, TokenDevice } from '../../../state-machine/model.js';
-import { isRestricting } from '../../../state-machine/token-audits/evidence.js';
-import { judgeTokens } from '../../../state-machine/token-audits/verdict.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { safeText } from '../../../base/safe-text.js';
-import { clamp, durNs, MINUTE, NS_PER_MS, NS_PER_S, type ClockReading } from '../../../base/time/types.js';
-import { OPEN_END } from '../../../evidence/doubts/doubt.js';
-import { hasFeature } from '../../../evidence/features.js';
+import type { StateMachineEvent } from '#state-machine/api.js';
+import { ROUNDS_TO_CONFIRM } from '#state-machine/audits/issuance.js';
+import type { Device, MeasurementFacts, TokenDevice } from '#state-machine/model.js';
+import { isRestricting } from '#state-machine/token-audits/evidence.js';
+import { judgeTokens } from '#state-machine/token-audits/verdict.js';
+import { equalBytes } from '#base/bytes.js';
+import { safeText } from '#base/safe-text.js';
+import { clamp, durNs, MINUTE, NS_PER_MS, NS_PER_S, type ClockReading } from '#base/time/types.js';
+import { OPEN_END } from '#evidence/doubts/doubt.js';
+import { hasFeature } from '#evidence/features.js';
 import type { NodeContext } from '../components.js';
 import { CheckAlarm } from '../health/check-alarm.js';
 import { ErrorBoundary } from '../health/contained-faults.js';
@@ -22,7 +22,7 @@ import { backOff, isRateLimit, RATE_LIMIT_REMEDY, retryAfterIn } from './back-of
 import { auditorsInOrder, dueIn, turnLength, turnsToWait } from './schedule.js';
 import { requestProfile, type TsaProblem, type TsaTransport } from './transport.js';
 import { UnitRotation, type Round } from './unit-rotation.js';
-import { maxTokensFor } from '../../../state-machine/policy.js';
+import { maxTokensFor } from '#state-machine/policy.js';
 
 /** Audits that one node runs at once. Most of them aim at the same instant, and each response delays the others a little. */
 const MAX_RUNNING = 32;

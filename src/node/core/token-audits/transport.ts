@@ -1,10 +1,10 @@
 /** How a node reaches a TSA. The host implements it with HTTP (src/node/runtime/tsa/client.ts), the simulator without sockets. */
 
-import type { TokenHash } from '../../../base/crypto.js';
-import type { DurNs } from '../../../base/time/types.js';
-import { firstVersionWith, hasFeature } from '../../../evidence/features.js';
-import type { TsaFailure } from '../../../evidence/token/audit.js';
-import { failureBitsOf } from '../../../evidence/token/response.js';
+import type { TokenHash } from '#base/crypto.js';
+import type { DurNs } from '#base/time/types.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
+import type { TsaFailure } from '#evidence/token/audit.js';
+import { failureBitsOf } from '#evidence/token/response.js';
 
 export interface TsaProblem {
   readonly failure: TsaFailure;

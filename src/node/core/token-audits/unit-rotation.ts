@@ -4,10 +4,10 @@
  * Times are monotonic. After a restart all units count as new.
  */
 
-import type { Judgement } from '../../../state-machine/model.js';
-import { hexOf } from '../../../base/bytes.js';
-import { NS_PER_S } from '../../../base/time/types.js';
-import { resolutionOf } from '../../../evidence/token/audit.js';
+import type { Judgement } from '#state-machine/model.js';
+import { hexOf } from '#base/bytes.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { resolutionOf } from '#evidence/token/audit.js';
 import type { TokenAuditResult } from './measurement.js';
 
 /** For how many intervals a unit is sought after its last token, or after its registration. */

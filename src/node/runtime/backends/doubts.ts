@@ -1,25 +1,25 @@
 /** Makes doubts files for the gRPC services, from the last `doubtRoot` record and its detached body. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { StateMachine } from '../../../state-machine/api.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { LogBackend } from '../../../rpc/backend.js';
-import type { DoubtsBackend } from '../../../rpc/doubts.js';
-import { lacksClockHistory, type KnownDoubts } from '../../../evidence/doubts/known-doubts.js';
-import { measuredErrorOf } from '../../../evidence/doubts/decisions.js';
-import { sourceOf, type Doubt } from '../../../evidence/doubts/doubt.js';
-import { listedProposals } from '../../../evidence/doubts/proposals.js';
-import { doubtsFileOf } from '../../../evidence/doubts/file.js';
-import { decodeDoubtLists, DoubtTree } from '../../../evidence/doubts/lists.js';
-import { hasFeature } from '../../../evidence/features.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { equalBytes } from '#base/bytes.js';
+import type { LogBackend } from '#rpc/backend.js';
+import type { DoubtsBackend } from '#rpc/doubts.js';
+import { lacksClockHistory, type KnownDoubts } from '#evidence/doubts/known-doubts.js';
+import { measuredErrorOf } from '#evidence/doubts/decisions.js';
+import { sourceOf, type Doubt } from '#evidence/doubts/doubt.js';
+import { listedProposals } from '#evidence/doubts/proposals.js';
+import { doubtsFileOf } from '#evidence/doubts/file.js';
+import { decodeDoubtLists, DoubtTree } from '#evidence/doubts/lists.js';
+import { hasFeature } from '#evidence/features.js';
 import {
   AWAITS_REVIEW,
   DOUBTS_NOT_ENTERED,
   LACKS_CLOCK_HISTORY,
   openDoubtsAdvice,
   proposedDoubtsText,
-} from '../../../platform/wire/doubts.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+} from '#platform/wire/doubts.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** The ledger is written in the background, so a body can be missing for a moment after its record was published. */
 const BODY_ATTEMPTS = 20;

@@ -4,31 +4,26 @@
  */
 
 import { join } from 'node:path';
-import { MAX_TLS_CERTIFICATE, type TlsCertificateReport } from '../../../state-machine/expiry/commands.js';
-import type { Expiry } from '../../../state-machine/expiry/expiry.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { PosixSeconds } from '../../../base/calendar.js';
-import { parseCertificate } from '../../../base/x509.js';
-import {
-  dateFault,
-  RENEWED_CERTIFICATE,
-  renews,
-  storeRenewal,
-} from '../../../platform/files/renewed-certificate.js';
+import { MAX_TLS_CERTIFICATE, type TlsCertificateReport } from '#state-machine/expiry/commands.js';
+import type { Expiry } from '#state-machine/expiry/expiry.js';
+import { equalBytes } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { parseCertificate } from '#base/x509.js';
+import { dateFault, RENEWED_CERTIFICATE, renews, storeRenewal } from '#platform/files/renewed-certificate.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { NodeCore } from '../../core/node.js';
-import { decodeOrderStatement } from '../../../state-machine/orders/index.js';
-import { orNull } from '../../../base/cbor-reader.js';
+import { decodeOrderStatement } from '#state-machine/orders/index.js';
+import { orNull } from '#base/cbor-reader.js';
 import type { CommandResult } from '../../core/proposing/proposals.js';
-import type { Caller, ExpiryBackend, LogBackend } from '../../../rpc/backend.js';
-import type { LeapTable } from '../../../base/time/leap-table.js';
-import { firstVersionWith, hasFeature } from '../../../evidence/features.js';
-import { parseIdentity } from '../../../evidence/identity.js';
-import { peerOf } from '../../../evidence/peer.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import type { Caller, ExpiryBackend, LogBackend } from '#rpc/backend.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
+import { parseIdentity } from '#evidence/identity.js';
+import { peerOf } from '#evidence/peer.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { CredentialsRenewal } from '../keys/credentials-renewal.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { operatorMessage } from '#platform/program/failure.js';
 
 const REFRESH_MS = 30_000;
 /** While a crowd of TSAs is admitted, so many refreshes in a row leave their certificates for later: five minutes. */

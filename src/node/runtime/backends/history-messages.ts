@@ -1,10 +1,10 @@
 /** The messages between a node and the worker thread that maintains its history index. */
 
-import type { ClockSum } from '../../../reporting/history/clock-sums.js';
-import type { AuditAnswer, AuditQuery } from '../../../reporting/history/past-audits.js';
-import type { ClockQuery } from '../../../reporting/history/past-clocks.js';
-import type { RecordAnswer, RecordQuery } from '../../../reporting/history/past-records.js';
-import type { TrendAnswer, TrendQuery, TrendStep } from '../../../reporting/history/trend.js';
+import type { ClockSum } from '#reporting/history/clock-sums.js';
+import type { AuditAnswer, AuditQuery } from '#reporting/history/past-audits.js';
+import type { ClockQuery } from '#reporting/history/past-clocks.js';
+import type { RecordAnswer, RecordQuery } from '#reporting/history/past-records.js';
+import type { TrendAnswer, TrendQuery, TrendStep } from '#reporting/history/trend.js';
 
 export type HistoryQuery =
   | {

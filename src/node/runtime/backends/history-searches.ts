@@ -3,13 +3,13 @@
  * and it ends at the next turn once its caller has gone.
  */
 
-import { concat } from '../../../base/bytes.js';
-import type { AuditQuery } from '../../../reporting/history/past-audits.js';
-import type { RecordAnswer } from '../../../reporting/history/past-records.js';
-import type { TrendAnswer, TrendQuery, TrendStep } from '../../../reporting/history/trend.js';
-import type { RecordSearch, SearchOptions } from '../../../rpc/backend.js';
+import { concat } from '#base/bytes.js';
+import type { AuditQuery } from '#reporting/history/past-audits.js';
+import type { RecordAnswer } from '#reporting/history/past-records.js';
+import type { TrendAnswer, TrendQuery, TrendStep } from '#reporting/history/trend.js';
+import type { RecordSearch, SearchOptions } from '#rpc/backend.js';
 import type { EncodedAudits, HistoryAnswer, HistoryQuery } from './history-messages.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** Has `answerTurn` run on the thread of the index. @param query gets the present size of the log */
 export type AskIndex = (query: (size: number) => HistoryQuery) => Promise<HistoryAnswer>;

@@ -1,12 +1,12 @@
 /** One turn of a search (./history-searches.ts), as the thread of the index runs it. */
 
-import type { AuditRow } from '../../../reporting/history/audit-row.js';
-import { forEachAudit, queryAudits } from '../../../reporting/history/past-audits.js';
-import { queryClocks } from '../../../reporting/history/past-clocks.js';
-import { queryRecords } from '../../../reporting/history/past-records.js';
-import type { IsSpent, Segment } from '../../../reporting/history/segment.js';
-import { queryTrend } from '../../../reporting/history/trend.js';
-import { encodePastAudits } from '../../../platform/wire/past-audits.js';
+import type { AuditRow } from '#reporting/history/audit-row.js';
+import { forEachAudit, queryAudits } from '#reporting/history/past-audits.js';
+import { queryClocks } from '#reporting/history/past-clocks.js';
+import { queryRecords } from '#reporting/history/past-records.js';
+import type { IsSpent, Segment } from '#reporting/history/segment.js';
+import { queryTrend } from '#reporting/history/trend.js';
+import { encodePastAudits } from '#platform/wire/past-audits.js';
 import type { EncodedAudits, HistoryAnswer, HistoryQuery } from './history-messages.js';
 
 export function answerTurn(

@@ -4,8 +4,8 @@
  */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { messageOf } from '../../../base/thrown.js';
-import { decodeBundle } from '../../../audit/tiles.js';
+import { messageOf } from '#base/thrown.js';
+import { decodeBundle } from '#audit/tiles.js';
 import { History } from '../../store/history-files/history.js';
 import { storedBundle } from '../../store/ledger/values.js';
 import { answerTurn } from './history-turn.js';

@@ -3,10 +3,10 @@
  * entry. Each request is answered with its own range of leaves.
  */
 
-import { MAX_LAB_ITEMS } from '../../../state-machine/commands/node-commands.js';
-import type { LabBackend } from '../../../rpc/backend.js';
+import { MAX_LAB_ITEMS } from '#state-machine/commands/node-commands.js';
+import type { LabBackend } from '#rpc/backend.js';
 import type { CommandResult } from '../../core/proposing/proposals.js';
-import { isErrorReason } from '../../../platform/wire/reasons.js';
+import { isErrorReason } from '#platform/wire/reasons.js';
 
 /** A batch takes no further request beyond this many bytes of records. */
 const MAX_COMMAND_BYTES = 1 << 20;

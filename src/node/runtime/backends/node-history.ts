@@ -5,19 +5,19 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { LedgerError } from '../../../audit/errors.js';
-import type { Ledger } from '../../../audit/ledger.js';
-import { encodeBundle, TILE_WIDTH } from '../../../audit/tiles.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { ClockSum } from '../../../reporting/history/clock-sums.js';
-import type { AuditAnswer, AuditQuery } from '../../../reporting/history/past-audits.js';
-import type { ClockQuery } from '../../../reporting/history/past-clocks.js';
-import type { RecordAnswer } from '../../../reporting/history/past-records.js';
-import type { TrendQuery, TrendStep } from '../../../reporting/history/trend.js';
+import { LedgerError } from '#audit/errors.js';
+import type { Ledger } from '#audit/ledger.js';
+import { encodeBundle, TILE_WIDTH } from '#audit/tiles.js';
+import { equalBytes } from '#base/bytes.js';
+import type { ClockSum } from '#reporting/history/clock-sums.js';
+import type { AuditAnswer, AuditQuery } from '#reporting/history/past-audits.js';
+import type { ClockQuery } from '#reporting/history/past-clocks.js';
+import type { RecordAnswer } from '#reporting/history/past-records.js';
+import type { TrendQuery, TrendStep } from '#reporting/history/trend.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import { promisifyCall, type DataDirectory } from '../../store/index.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type {
   FromHistoryWorker,
   HistoryAnswer as Answer,
@@ -26,7 +26,7 @@ import type {
   BundleRequest,
 } from './history-messages.js';
 import { searchAudits, searchRecords, searchTrend } from './history-searches.js';
-import type { RecordSearch, SearchOptions } from '../../../rpc/backend.js';
+import type { RecordSearch, SearchOptions } from '#rpc/backend.js';
 
 export interface NodeHistoryDeps {
   readonly directory: string;

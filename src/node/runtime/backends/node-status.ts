@@ -1,12 +1,12 @@
 /** Builds the answer to AdminService.GetStatus: the status of this node and of the other members. */
 
-import { SUPPORTED_VERSION } from '../../../state-machine/state.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { NodeCore } from '../../core/node.js';
 import { knownMembers } from '../../core/membership/reconciler.js';
-import type { RaftStatus } from '../../../raft/driver-api.js';
-import type { StatusMessage } from '../../../rpc/backend.js';
-import { criticalSites, type BrokenLink } from '../../../evidence/members/membership.js';
-import { clockStates } from '../../../platform/wire/mapping/common.js';
+import type { RaftStatus } from '#raft/driver-api.js';
+import type { StatusMessage } from '#rpc/backend.js';
+import { criticalSites, type BrokenLink } from '#evidence/members/membership.js';
+import { clockStates } from '#platform/wire/mapping/common.js';
 import type { LinkMonitor } from '../monitors/links.js';
 import { awaitedHistory, historyOfMember, lastCopySite } from '../monitors/history-copies.js';
 import type { ProgressMonitor } from '../monitors/progress.js';

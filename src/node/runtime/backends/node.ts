@@ -1,6 +1,6 @@
 /** Adapts the callbacks of NodeCore to the backend interfaces that the gRPC services call (src/rpc/backend.ts). */
 
-import type { ClockService, ClockStatus } from '../../../clock/index.js';
+import type { ClockService, ClockStatus } from '#clock/index.js';
 import type {
   AdminBackend,
   ClockMessage,
@@ -9,14 +9,14 @@ import type {
   LogBackend,
   NodeBackend,
   StatusMessage,
-} from '../../../rpc/backend.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
-import { LedgerError } from '../../../audit/errors.js';
+} from '#rpc/backend.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { LedgerError } from '#audit/errors.js';
 import { promisifyCall } from '../../store/index.js';
-import type { LeapTable } from '../../../base/time/leap-table.js';
-import { nodeId } from '../../../raft/types.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { encodeMembershipSteps } from '../../../evidence/members/membership-chain.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { nodeId } from '#raft/types.js';
+import { hasFeature } from '#evidence/features.js';
+import { encodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import { READ_TIMEOUT, readWhenCurrent } from '../../core/proposing/linearizable-read.js';
 import type { NodeCore } from '../../core/node.js';
 import { suspicions } from '../../core/membership/participant-monitor.js';
@@ -29,11 +29,11 @@ import { expiryWarnings, type CertificateExpiry } from '../keys/certificate-expi
 import { clockStatus } from '../timekeeping/status.js';
 import { requireUnexpiredIssuer } from './expiry.js';
 import type { Delivery } from '../delivery/index.js';
-import { lastResultsOf } from '../../../state-machine/audits/device-condition.js';
+import { lastResultsOf } from '#state-machine/audits/device-condition.js';
 import type { DiskMonitor } from '../monitors/disk-space.js';
 import type { IntegrityMonitor } from '../integrity/monitor.js';
 import { LedgerDamagedError } from '../../store/errors.js';
-import type { Refusal } from '../../../platform/wire/messages.js';
+import type { Refusal } from '#platform/wire/messages.js';
 import { SubscriberIndex } from './subscriber-index.js';
 import { LabAppendBatcher } from './lab-appends.js';
 import { NodeDoubtsBackend } from './doubts.js';
@@ -52,7 +52,7 @@ import type { ServiceMonitor } from '../monitors/service.js';
 import { recoveryState } from './recovery-state.js';
 import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
-import { maxTokensFor } from '../../../state-machine/policy.js';
+import { maxTokensFor } from '#state-machine/policy.js';
 
 const CLOSED_NOTE =
   'CLUSTER_CLOSED: the cluster is closed, and accepts only anchors, erasures and new doubts (docs/guides/ending.md)';

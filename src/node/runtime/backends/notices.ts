@@ -1,10 +1,10 @@
 /** The part of the admin backend that lists subscribers and the notices addressed to them. */
 
-import { subscriberStateOf } from '../../../state-machine/subscribers/subscribers.js';
+import { subscriberStateOf } from '#state-machine/subscribers/subscribers.js';
 import type { NodeCore } from '../../core/node.js';
-import type { AdminBackend, SubscriberView } from '../../../rpc/backend.js';
+import type { AdminBackend, SubscriberView } from '#rpc/backend.js';
 import { stillFetching } from '../monitors/history-copies.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 export const createNoticeBackend = (
   core: NodeCore,

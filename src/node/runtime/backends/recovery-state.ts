@@ -1,9 +1,9 @@
 /** Builds the answer to AdminService.GetRecoveryState. */
 
 import { knownMembers } from '../../core/membership/reconciler.js';
-import type { StateMachine } from '../../../state-machine/api.js';
-import { recordedHistoryOf } from '../../../state-machine/audits/device-state.js';
-import type { GetRecoveryStateResponse } from '../../../platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { recordedHistoryOf } from '#state-machine/audits/device-state.js';
+import type { GetRecoveryStateResponse } from '#platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
 
 export function recoveryState(stateMachine: StateMachine, logSize: number): GetRecoveryStateResponse {
   const steps = stateMachine.membershipSteps(Infinity).filter(({ allowed }) => allowed !== undefined);

@@ -1,20 +1,20 @@
 /** The register backend of the gRPC services: entries with their texts, and the documents on this node's disk. */
 
-import { documentsNamedBy, decodeOrderStatement } from '../../../state-machine/orders/index.js';
-import type { RegisterState } from '../../../state-machine/entries/register-state.js';
-import { hexOf } from '../../../base/bytes.js';
-import { parse } from '../../../base/cbor-reader.js';
+import { documentsNamedBy, decodeOrderStatement } from '#state-machine/orders/index.js';
+import type { RegisterState } from '#state-machine/entries/register-state.js';
+import { hexOf } from '#base/bytes.js';
+import { parse } from '#base/cbor-reader.js';
 import type { NodeCore } from '../../core/node.js';
 import { isReplicated, type DocumentReplicator } from '../../core/catch-up/documents.js';
 import type { Document, DocumentStore } from '../../core/environment.js';
-import type { Entry } from '../../../state-machine/register/entry.js';
-import { decodeTexts, type EntryTexts } from '../../../state-machine/register/texts.js';
-import type { RegisterBackend } from '../../../rpc/backend.js';
+import type { Entry } from '#state-machine/register/entry.js';
+import { decodeTexts, type EntryTexts } from '#state-machine/register/texts.js';
+import type { RegisterBackend } from '#rpc/backend.js';
 import { promisifyCall } from '../../store/index.js';
-import { durNs, NS_PER_S } from '../../../base/time/types.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { durNs, NS_PER_S } from '#base/time/types.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { DocumentSizes } from '../monitors/document-sizes.js';
-import type { DocumentPiece, ReplicationProgress } from '../../../platform/wire/node-types.js';
+import type { DocumentPiece, ReplicationProgress } from '#platform/wire/node-types.js';
 
 /** How long the upload of a document's last piece waits for replication; after that the caller retries. */
 const UPLOAD_REPLICATION_TIMEOUT = durNs(3n * NS_PER_S);

@@ -5,26 +5,17 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { CborMap } from '../../../base/cbor.js';
-import { CborReader } from '../../../base/cbor-reader.js';
-import type { Concern } from '../../../reporting/history/concerns/concern.js';
-import { ConcernLog, concernRecordTypes } from '../../../reporting/history/concerns/concern-log.js';
-import {
-  Deliveries,
-  readDeliveryResult,
-  type SubscriberDeliveries,
-} from '../../../reporting/history/deliveries.js';
-import type {
-  ConfirmedReport,
-  HistoryBackend,
-  SubscriberIndexBackend,
-  LogBackend,
-} from '../../../rpc/backend.js';
-import { MAX_SEARCH_LEAVES } from '../../../rpc/services/own-evidence.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { readReportRecord, reportConfirmedBy } from '../../../evidence/report-receipt.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
-import { commonOf, fieldsOf, recordAs } from '../../../state-machine/records/index.js';
+import type { CborMap } from '#base/cbor.js';
+import { CborReader } from '#base/cbor-reader.js';
+import type { Concern } from '#reporting/history/concerns/concern.js';
+import { ConcernLog, concernRecordTypes } from '#reporting/history/concerns/concern-log.js';
+import { Deliveries, readDeliveryResult, type SubscriberDeliveries } from '#reporting/history/deliveries.js';
+import type { ConfirmedReport, HistoryBackend, SubscriberIndexBackend, LogBackend } from '#rpc/backend.js';
+import { MAX_SEARCH_LEAVES } from '#rpc/services/own-evidence.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { readReportRecord, reportConfirmedBy } from '#evidence/report-receipt.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { commonOf, fieldsOf, recordAs } from '#state-machine/records/index.js';
 
 const types = [
   ...new Set(['report', 'reportConfirmed', 'reportNote', 'units', 'noticesSent', ...concernRecordTypes]),

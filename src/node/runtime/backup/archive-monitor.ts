@@ -9,7 +9,7 @@
 import { stat } from 'node:fs/promises';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
-import { DAY_MS } from '../../../base/time/types.js';
+import { DAY_MS } from '#base/time/types.js';
 import { lastBackupsFile } from './last-runs.js';
 
 const CHECK_MS = 5_000;

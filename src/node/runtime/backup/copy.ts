@@ -4,20 +4,13 @@
  */
 
 import { join } from 'node:path';
-import { checkBody } from '../../../audit/fill.js';
-import { LedgerError } from '../../../audit/errors.js';
-import { Ledger } from '../../../audit/ledger.js';
-import { wrongLeaf } from '../../../audit/tile-reader.js';
-import {
-  decodeBundle,
-  encodeBundle,
-  entriesPath,
-  TILE_WIDTH,
-  tilePath,
-  tilesWith,
-} from '../../../audit/tiles.js';
-import type { DetachedBody } from '../../../audit/types.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
+import { checkBody } from '#audit/fill.js';
+import { LedgerError } from '#audit/errors.js';
+import { Ledger } from '#audit/ledger.js';
+import { wrongLeaf } from '#audit/tile-reader.js';
+import { decodeBundle, encodeBundle, entriesPath, TILE_WIDTH, tilePath, tilesWith } from '#audit/tiles.js';
+import type { DetachedBody } from '#audit/types.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import {
   backupDamaged,
   readFileIfPresent,
@@ -37,8 +30,8 @@ import type { Recheck } from '../../store/backup/recheck.js';
 import { unlessDamaged } from '../../store/damage/diagnosis.js';
 import { LedgerDamagedError } from '../../store/errors.js';
 import { Backup, promisifyCall, type BackupWriter } from '../../store/index.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
 import { bodiesNamedBy, bodiesOfProposal, type BodyPiece } from '../integrity/pieces.js';
 import { verifyBackupState, type BackupSource } from './source.js';
 import type { StoredHistory } from './stored-history.js';

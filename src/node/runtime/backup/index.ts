@@ -7,12 +7,12 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { LedgerError } from '../../../audit/errors.js';
-import { hexOf } from '../../../base/bytes.js';
-import { nodeVerifier, sha256 } from '../../../base/crypto.js';
+import { LedgerError } from '#audit/errors.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
 import type { PublishedState } from '../../core/catch-up/published-state.js';
-import { readPassphrase } from '../../../platform/pki/key-store.js';
-import { passphraseWeakness } from '../../../platform/pki/passphrase.js';
+import { readPassphrase } from '#platform/pki/key-store.js';
+import { passphraseWeakness } from '#platform/pki/passphrase.js';
 import { COPY_KEYS_AGAIN, keyDamageText, verifyKeyFiles } from '../../store/backup-key-files.js';
 import {
   decodeLastRun,
@@ -25,11 +25,11 @@ import {
 } from '../../store/backup/recheck.js';
 import { LedgerDamagedError } from '../../store/errors.js';
 import { BackupWriter, RunningNode } from '../../store/index.js';
-import { builtinLeapTable, taiFromDate } from '../../../base/time/leap-table.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../../../base/time/types.js';
-import { formatUtc } from '../../../base/time/utc-label.js';
-import { firstVersionWith, hasFeature } from '../../../evidence/features.js';
-import { verifyGenesis } from '../../../evidence/genesis.js';
+import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
+import { verifyGenesis } from '#evidence/genesis.js';
 import { copyBodies, copyCheckpoints, copyDocuments, copyTree, type CopyRun } from './copy.js';
 import {
   copyKeys,

@@ -9,29 +9,24 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { StateMachine } from '../../../state-machine/api.js';
-import { bytesOf, equalBytes } from '../../../base/bytes.js';
-import { syncDirectory } from '../../../platform/files/atomic-file.js';
-import {
-  checksumOf,
-  CHECKSUMS,
-  encodeChecksums,
-  verifyChecksums,
-} from '../../../platform/files/checksums.js';
-import { fileKinds, readNamedFile } from '../../../platform/files/named-file.js';
-import { RENEWED_CERTIFICATE } from '../../../platform/files/renewed-certificate.js';
-import { certificatesOf } from '../../../platform/pki/foreign-files.js';
-import { openKey, protectKey } from '../../../platform/pki/key-protection.js';
-import { encodePem, pemContents } from '../../../platform/pki/pem.js';
-import { spkiOf } from '../../../platform/pki/signer.js';
-import { TokenError } from '../../../platform/pki/signers/pkcs11/errors.js';
-import { openTokenKey, proveKey } from '../../../platform/pki/signers/pkcs11/index.js';
-import { encodeKeyReference } from '../../../platform/pki/signers/pkcs11/reference.js';
-import { parseTokenUri, type TokenUri } from '../../../platform/pki/signers/pkcs11/uri.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { bytesOf, equalBytes } from '#base/bytes.js';
+import { syncDirectory } from '#platform/files/atomic-file.js';
+import { checksumOf, CHECKSUMS, encodeChecksums, verifyChecksums } from '#platform/files/checksums.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
+import { RENEWED_CERTIFICATE } from '#platform/files/renewed-certificate.js';
+import { certificatesOf } from '#platform/pki/foreign-files.js';
+import { openKey, protectKey } from '#platform/pki/key-protection.js';
+import { encodePem, pemContents } from '#platform/pki/pem.js';
+import { spkiOf } from '#platform/pki/signer.js';
+import { TokenError } from '#platform/pki/signers/pkcs11/errors.js';
+import { openTokenKey, proveKey } from '#platform/pki/signers/pkcs11/index.js';
+import { encodeKeyReference } from '#platform/pki/signers/pkcs11/reference.js';
+import { parseTokenUri, type TokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { listDirectory } from '../../store/backup/files.js';
 import { keyDirectoriesIn } from '../../store/backup-key-files.js';
 import type { BackupWriter } from '../../store/index.js';
-import type { Member, Membership } from '../../../evidence/members/membership.js';
+import type { Member, Membership } from '#evidence/members/membership.js';
 import type { NodeConfig } from '../config/index.js';
 import { openKeys } from '../keys/credentials.js';
 import { rejectedPinsFile, type KeySource } from '../keys/signing-keys.js';

@@ -15,16 +15,16 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BackupKind } from '../../../state-machine/members/node-report.js';
-import { bytesOf } from '../../../base/bytes.js';
-import { posixSeconds, type PosixSeconds } from '../../../base/calendar.js';
-import { makeDirectory, writeFileAtomically } from '../../../platform/files/atomic-file.js';
+import type { BackupKind } from '#state-machine/members/node-report.js';
+import { bytesOf } from '#base/bytes.js';
+import { posixSeconds, type PosixSeconds } from '#base/calendar.js';
+import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
 import { readFileIfPresent } from '../../store/backup/files.js';
 import { layoutOf } from '../../store/directory-files.js';
 import { requireOwnership } from '../../store/directory-lock.js';
-import { builtinLeapTable, taiMinusUtcAt } from '../../../base/time/leap-table.js';
-import type { TaiNs } from '../../../base/time/types.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { builtinLeapTable, taiMinusUtcAt } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { operatorMessage } from '#platform/program/failure.js';
 
 export const backupUnits = { local: 'taad-backup', offsite: 'taad-offsite' } as const;
 

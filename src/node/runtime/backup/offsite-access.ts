@@ -8,10 +8,10 @@ import { readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { requireAllowed } from '../../../base/allow-list.js';
-import { bytesOf, hexOf } from '../../../base/bytes.js';
-import { checksumOf } from '../../../platform/files/checksums.js';
-import { minIterations } from '../../../platform/pki/passphrase.js';
+import { requireAllowed } from '#base/allow-list.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { checksumOf } from '#platform/files/checksums.js';
+import { minIterations } from '#platform/pki/passphrase.js';
 import { lastBackupsFile, writeLastBackupsFile } from './last-runs.js';
 
 /** restic's environment variables. */

@@ -9,11 +9,11 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hexOf } from '../../../base/bytes.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { safeText } from '../../../base/safe-text.js';
-import { messageOf } from '../../../base/thrown.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { safeText } from '#base/safe-text.js';
+import { messageOf } from '#base/thrown.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import {
   backupDamaged,
   isSystemEntry,
@@ -24,8 +24,8 @@ import {
 import { layoutOf, readGenesis, readIdentity, requireComplete } from '../../store/directory-files.js';
 import { requireOwnership, withLock } from '../../store/directory-lock.js';
 import { Backup } from '../../store/index.js';
-import { DAY_S, taiNs } from '../../../base/time/types.js';
-import { verifyGenesis } from '../../../evidence/genesis.js';
+import { DAY_S, taiNs } from '#base/time/types.js';
+import { verifyGenesis } from '#evidence/genesis.js';
 import { formatUpTo, type BackupOutput } from './index.js';
 import { lastBackupsFile, withOutcome, type GoodRun } from './last-runs.js';
 import { directoryOf, hashAccess, noteUsedAccess, readAccess, repositoryOf } from './offsite-access.js';

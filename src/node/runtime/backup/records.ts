@@ -6,16 +6,16 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BackupMade } from '../../../state-machine/commands/node-commands.js';
-import { hexOf } from '../../../base/bytes.js';
-import { decodeMap, orNull } from '../../../base/cbor-reader.js';
-import { encode } from '../../../base/cbor.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
+import type { BackupMade } from '#state-machine/commands/node-commands.js';
+import { hexOf } from '#base/bytes.js';
+import { decodeMap, orNull } from '#base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { CommandResult } from '../../core/proposing/proposals.js';
 import { readFileIfPresent, listDirectory } from '../../store/backup/files.js';
 import { backupWorkDirectoryOf } from '../../store/index.js';
-import { readBackupMade } from '../../../state-machine/members/backups.js';
-import { hasFeature } from '../../../evidence/features.js';
+import { readBackupMade } from '#state-machine/members/backups.js';
+import { hasFeature } from '#evidence/features.js';
 
 const POLL_MS = 1_000;
 /** Marker names sort by the size of the backup, so they are proposed in the order in which the backups were made. */

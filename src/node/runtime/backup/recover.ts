@@ -10,15 +10,15 @@
 
 import { randomBytes } from 'node:crypto';
 import { stringify } from 'yaml';
-import { missingRecords } from '../../../audit/fill.js';
-import type { LedgerOrigin } from '../../../audit/storage.js';
-import { fileKinds, readNamedFile } from '../../../platform/files/named-file.js';
-import { bootstrapStateMachine, restoreStateMachine } from '../../../state-machine/state-machine.js';
-import { statementCodec } from '../../../state-machine/audits/statements.js';
-import { toApplicableEntry } from '../../../raft/configuration.js';
-import { incarnationOf } from '../../../raft/membership.js';
-import type { StoredLog } from '../../../raft/storage.js';
-import type { Entry, LogIndex } from '../../../raft/types.js';
+import { missingRecords } from '#audit/fill.js';
+import type { LedgerOrigin } from '#audit/storage.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
+import { bootstrapStateMachine, restoreStateMachine } from '#state-machine/state-machine.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { toApplicableEntry } from '#raft/configuration.js';
+import { incarnationOf } from '#raft/membership.js';
+import type { StoredLog } from '#raft/storage.js';
+import type { Entry, LogIndex } from '#raft/types.js';
 import {
   promisifyCall,
   markRecovered,
@@ -26,22 +26,22 @@ import {
   recordedEngine,
   type DataDirectory,
 } from '../../store/index.js';
-import { taiFromDate } from '../../../base/time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../../../base/time/types.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { CborError } from '../../../base/cbor.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { CborError } from '#base/cbor.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { Genesis } from '#evidence/genesis.js';
 import {
   decodeRecovery,
   decodeRecoveryOrder,
   orderedAt,
   type Recovery,
   type RecoveryOrder,
-} from '../../../evidence/members/recovery.js';
+} from '#evidence/members/recovery.js';
 import { recoveryEntries, type SurvivorLog } from '../../core/membership/recovery-entries.js';
-import { ABANDONED_HISTORY, WITHOUT_HISTORY } from '../../../platform/wire/missing-history.js';
+import { ABANDONED_HISTORY, WITHOUT_HISTORY } from '#platform/wire/missing-history.js';
 import { readConfig, type NodeConfig } from '../config/index.js';
 import { readGenesis } from '../config/genesis-file.js';
 

@@ -4,15 +4,15 @@
  */
 
 import { statSync } from 'node:fs';
-import type { TreeHead } from '../../../audit/types.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { orNull } from '../../../base/cbor-reader.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { fileKinds, readNamedFile } from '../../../platform/files/named-file.js';
+import type { TreeHead } from '#audit/types.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { orNull } from '#base/cbor-reader.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
 import type { PublishedState } from '../../core/catch-up/published-state.js';
 import { promisifyCall, Backup } from '../../store/index.js';
-import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '../../../evidence/log/checkpoint.js';
-import { decodeReceipt } from '../../../evidence/log/receipt.js';
+import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '#evidence/log/checkpoint.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
 import { BackupError } from './source.js';
 
 export interface ExternalCheckpoint extends Checkpoint {

@@ -8,23 +8,16 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fillStart } from '../../../audit/fill.js';
-import { decodeKeptSnapshot } from '../../../audit/kept-snapshot.js';
-import type { LedgerOrigin } from '../../../audit/storage.js';
-import {
-  entriesPath,
-  fullTiles,
-  TILE_WIDTH,
-  tilePath,
-  tilesWith,
-  type TileRef,
-} from '../../../audit/tiles.js';
+import { fillStart } from '#audit/fill.js';
+import { decodeKeptSnapshot } from '#audit/kept-snapshot.js';
+import type { LedgerOrigin } from '#audit/storage.js';
+import { entriesPath, fullTiles, TILE_WIDTH, tilePath, tilesWith, type TileRef } from '#audit/tiles.js';
 import type { PublishedState } from '../../core/catch-up/published-state.js';
-import { commonOf } from '../../../state-machine/records/index.js';
+import { commonOf } from '#state-machine/records/index.js';
 import { saltedPath } from '../../store/backup/files.js';
-import type { TaiNs } from '../../../base/time/types.js';
-import { firstVersionWith, hasFeature } from '../../../evidence/features.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
+import type { TaiNs } from '#base/time/types.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { formatUpTo } from './index.js';
 import type { RestorePieces } from './restore-pieces.js';
 import { BackupError } from './source.js';

@@ -6,16 +6,16 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { LedgerError } from '../../../audit/errors.js';
-import { checkTile } from '../../../audit/fill.js';
-import { Ledger } from '../../../audit/ledger.js';
-import { wrongLeaf } from '../../../audit/tile-reader.js';
-import { decodeBundle, entriesPath, TILE_WIDTH, tilePath } from '../../../audit/tiles.js';
-import { FullTile } from '../../../audit/tree.js';
-import type { TreeHead } from '../../../audit/types.js';
-import { concat, equalBytes } from '../../../base/bytes.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { codeOf } from '../../../base/thrown.js';
+import { LedgerError } from '#audit/errors.js';
+import { checkTile } from '#audit/fill.js';
+import { Ledger } from '#audit/ledger.js';
+import { wrongLeaf } from '#audit/tile-reader.js';
+import { decodeBundle, entriesPath, TILE_WIDTH, tilePath } from '#audit/tiles.js';
+import { FullTile } from '#audit/tree.js';
+import type { TreeHead } from '#audit/types.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { codeOf } from '#base/thrown.js';
 import type { PublishedState } from '../../core/catch-up/published-state.js';
 import {
   isContentOf,
@@ -32,8 +32,8 @@ import {
 import type { BackupHead, SaltedName } from '../../store/backup/head.js';
 import type { Backup } from '../../store/index.js';
 import { deliver, promisifyCall } from '../../store/promisify.js';
-import { readCheckpoint, verifyCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { HASH_BYTES, leafHash } from '../../../evidence/log/merkle.js';
+import { readCheckpoint, verifyCheckpoint } from '#evidence/log/checkpoint.js';
+import { HASH_BYTES, leafHash } from '#evidence/log/merkle.js';
 
 /** A further backup or an archive. Both name their tiles, bundles and bodies alike. */
 export interface FurtherCopy {

@@ -3,11 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
-import { wrongLeaf } from '../../../audit/tile-reader.js';
-import { decodeBundle, entriesPath, TILE_WIDTH, tilePath } from '../../../audit/tiles.js';
-import { FullTile } from '../../../audit/tree.js';
+import { wrongLeaf } from '#audit/tile-reader.js';
+import { decodeBundle, entriesPath, TILE_WIDTH, tilePath } from '#audit/tiles.js';
+import { FullTile } from '#audit/tree.js';
 import { compressBundleNow } from '../../store/ledger/full-bundle.js';
-import { HASH_BYTES } from '../../../evidence/log/merkle.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
 
 /** The bundle, the tile and the root agree. Whether the root is that of the published tree is for the main thread to check. */
 export interface PreparedBundle {

@@ -5,14 +5,14 @@
  */
 
 import { join, resolve } from 'node:path';
-import { LedgerError } from '../../../audit/errors.js';
-import { NO_WRITES, type LedgerWrites } from '../../../audit/storage.js';
-import { decodeBundle, fullTiles, TILE_WIDTH, tilesWith } from '../../../audit/tiles.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { initialiseMemory } from '../../../clock/memory-file.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
+import { LedgerError } from '#audit/errors.js';
+import { NO_WRITES, type LedgerWrites } from '#audit/storage.js';
+import { decodeBundle, fullTiles, TILE_WIDTH, tilesWith } from '#audit/tiles.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { initialiseMemory } from '#clock/memory-file.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { PublishedState } from '../../core/catch-up/published-state.js';
-import type { LogBatch } from '../../../raft/storage.js';
+import type { LogBatch } from '#raft/storage.js';
 import { isArchive } from '../../store/archive/reader.js';
 import { backupDamaged, MEND_BACKUP, packOf, readHeads } from '../../store/backup/files.js';
 import { fileNameOf } from '../../store/backup/head.js';
@@ -26,9 +26,9 @@ import {
   type DataDirectory,
   type RestoredOptions,
 } from '../../store/index.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { memberOf } from '../../../evidence/members/membership.js';
-import { WITHOUT_HISTORY } from '../../../platform/wire/missing-history.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { memberOf } from '#evidence/members/membership.js';
+import { WITHOUT_HISTORY } from '#platform/wire/missing-history.js';
 import { BackupError, verifyBackupState } from './source.js';
 import { formatUpTo, type BackupOutput } from './index.js';
 import { readConfig, type NodeConfig } from '../config/index.js';

@@ -5,10 +5,10 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { bytesOf } from '../../../base/bytes.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
-import { checksumOf } from '../../../platform/files/checksums.js';
-import { pemContents } from '../../../platform/pki/pem.js';
+import { bytesOf } from '#base/bytes.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { checksumOf } from '#platform/files/checksums.js';
+import { pemContents } from '#platform/pki/pem.js';
 import { KEYS, type KeyCopies } from './keys.js';
 import { lastBackupsFile, writeLastBackupsFile } from './last-runs.js';
 import type { AccessHashes, UsedAccess } from './offsite-access.js';

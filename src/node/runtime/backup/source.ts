@@ -1,20 +1,20 @@
 /** Reads the input of a backup: the newest published state of a running node, from its data directory. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { decodeKeptSnapshot } from '../../../audit/kept-snapshot.js';
-import type { LedgerOrigin, LedgerStore } from '../../../audit/storage.js';
-import { statementCodec } from '../../../state-machine/audits/statements.js';
-import { restoreStateMachine } from '../../../state-machine/state-machine.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { CodedError } from '../../../base/errors.js';
+import { decodeKeptSnapshot } from '#audit/kept-snapshot.js';
+import type { LedgerOrigin, LedgerStore } from '#audit/storage.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { CodedError } from '#base/errors.js';
 import { provePublished, type PublishedState } from '../../core/catch-up/published-state.js';
-import { toApplicableEntry } from '../../../raft/configuration.js';
-import type { Entry } from '../../../raft/types.js';
+import { toApplicableEntry } from '#raft/configuration.js';
+import type { Entry } from '#raft/types.js';
 import { backupDamaged, listSaltedFiles } from '../../store/backup/files.js';
 import type { SaltedName } from '../../store/backup/head.js';
 import { promisifyCall, StoreError, type Backup, type RunningNode } from '../../store/index.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
 
 export class BackupError extends CodedError<
   | 'BACKUP_NOT_YET'

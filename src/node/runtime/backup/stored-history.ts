@@ -4,15 +4,15 @@
  */
 
 import { join } from 'node:path';
-import type { Ledger } from '../../../audit/ledger.js';
-import { wrongLeaf } from '../../../audit/tile-reader.js';
-import { decodeBundle, entriesPath, fullTiles, TILE_WIDTH, tilePath } from '../../../audit/tiles.js';
-import type { TreeHead } from '../../../audit/types.js';
-import { equalBytes } from '../../../base/bytes.js';
+import type { Ledger } from '#audit/ledger.js';
+import { wrongLeaf } from '#audit/tile-reader.js';
+import { decodeBundle, entriesPath, fullTiles, TILE_WIDTH, tilePath } from '#audit/tiles.js';
+import type { TreeHead } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
 import { backupDamaged, lastStoredCheckpoint, listSaltedFiles, listTiles } from '../../store/backup/files.js';
 import type { SaltedName } from '../../store/backup/head.js';
 import { promisifyCall, type BackupWriter } from '../../store/index.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
 import { BackupError } from './source.js';
 
 /** What earlier runs have left, and this one must keep. */

@@ -5,7 +5,7 @@
 
 import { existsSync, readdirSync, readFileSync, realpathSync, statfsSync, statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
-import { bytesOf } from '../../../base/bytes.js';
+import { bytesOf } from '#base/bytes.js';
 import { deviceNumberOf } from '../monitors/volume.js';
 import { lastBackupsFile, writeLastBackupsFile } from './last-runs.js';
 import { BackupError } from './source.js';

@@ -4,24 +4,24 @@
  */
 
 import { isIPv6, SocketAddress } from 'node:net';
-import type { ClusterPolicy } from '../../../state-machine/model.js';
-import { policyOfGenesis } from '../../../state-machine/policy.js';
+import type { ClusterPolicy } from '#state-machine/model.js';
+import { policyOfGenesis } from '#state-machine/policy.js';
 import { chooseEngine, openForInspection, recordedEngine, StoreError } from '../../store/index.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import type { Genesis } from '#evidence/genesis.js';
 import {
   membershipOfGenesis,
   describeSiteLoss,
   votersOf,
   type Membership,
-} from '../../../evidence/members/membership.js';
-import { addressText, type HostPort } from '../../../platform/wire/host-port.js';
+} from '#evidence/members/membership.js';
+import { addressText, type HostPort } from '#platform/wire/host-port.js';
 import { certificateExpiries, expiryWarnings } from '../keys/certificate-expiry.js';
-import { ConfigError } from '../../../platform/program/config-section.js';
+import { ConfigError } from '#platform/program/config-section.js';
 import { readConfig, type NodeConfig } from './index.js';
 import { checkTokenKeys } from '../keys/token-check.js';
 import { openCredentials } from '../keys/credentials.js';
 import { unusableFiles } from '../delivery/secrets.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { operatorMessage } from '#platform/program/failure.js';
 import { standardAdvice } from './clock.js';
 import { readGenesis, requireConfigFitsGenesis } from './genesis-file.js';
 import { readLeapList } from '../timekeeping/leap-list.js';

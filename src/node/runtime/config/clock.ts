@@ -2,10 +2,10 @@
 
 import type { Stats } from 'node:fs';
 import { isIP } from 'node:net';
-import { MAX_LISTED } from '../../../state-machine/members/node-report.js';
-import type { ClusterPolicy } from '../../../state-machine/model.js';
-import { CHRONY_FILES, findChronyFile } from '../../../clock/chronyd/configuration.js';
-import { isDeclared } from '../../../clock/core/standard/identity.js';
+import { MAX_LISTED } from '#state-machine/members/node-report.js';
+import type { ClusterPolicy } from '#state-machine/model.js';
+import { CHRONY_FILES, findChronyFile } from '#clock/chronyd/configuration.js';
+import { isDeclared } from '#clock/core/standard/identity.js';
 import {
   canSteer,
   checkSources,
@@ -16,18 +16,18 @@ import {
   type NtpSourceOptions,
   type ProfileName,
   type SourceRole,
-} from '../../../clock/index.js';
+} from '#clock/index.js';
 import {
   fileKinds,
   NamedFileError,
   readNamedFile,
   readNamedText,
   textOf,
-} from '../../../platform/files/named-file.js';
-import { isPrivate } from '../../../platform/pki/key-store.js';
-import { NS_PER_S, NS_PER_US } from '../../../base/time/types.js';
-import { endsInNumber, parseHostPort, type HostPort } from '../../../platform/wire/host-port.js';
-import type { Section } from '../../../platform/program/config-section.js';
+} from '#platform/files/named-file.js';
+import { isPrivate } from '#platform/pki/key-store.js';
+import { NS_PER_S, NS_PER_US } from '#base/time/types.js';
+import { endsInNumber, parseHostPort, type HostPort } from '#platform/wire/host-port.js';
+import type { Section } from '#platform/program/config-section.js';
 
 export interface HostClockConfig {
   /** Command interface of the host's chronyd. */

@@ -2,18 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileKinds, NamedFileError, readNamedFile } from '../../../platform/files/named-file.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { NS_PER_S } from '../../../base/time/types.js';
-import {
-  GenesisError,
-  verifyGenesis,
-  type Genesis,
-  type VerifiedGenesis,
-} from '../../../evidence/genesis.js';
+import { fileKinds, NamedFileError, readNamedFile } from '#platform/files/named-file.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { GenesisError, verifyGenesis, type Genesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import type { NodeConfig } from './index.js';
-import { ConfigError } from '../../../platform/program/config-section.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { ConfigError } from '#platform/program/config-section.js';
+import { operatorMessage } from '#platform/program/failure.js';
 
 /** The longest time allowed between the genesis and the first start of its members. */
 const BOOTSTRAP_WITHIN_DAYS = 30;

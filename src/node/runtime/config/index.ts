@@ -3,16 +3,16 @@
  * policy, and have no key in this file.
  */
 
-import { isWildcard } from '../../../platform/wire/announced-address.js';
+import { isWildcard } from '#platform/wire/announced-address.js';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
-import { fileKinds, NamedFileError, readNamedText } from '../../../platform/files/named-file.js';
-import { TokenError } from '../../../platform/pki/signers/pkcs11/errors.js';
-import { parseTokenUri, type TokenUri } from '../../../platform/pki/signers/pkcs11/uri.js';
+import { fileKinds, NamedFileError, readNamedText } from '#platform/files/named-file.js';
+import { TokenError } from '#platform/pki/signers/pkcs11/errors.js';
+import { parseTokenUri, type TokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { readClock, type ClockConfig } from './clock.js';
-import { ConfigError, rootSection, type Section } from '../../../platform/program/config-section.js';
+import { ConfigError, rootSection, type Section } from '#platform/program/config-section.js';
 import { readNotices, type NoticeConfig } from './notices.js';
-import type { HostPort } from '../../../platform/wire/host-port.js';
+import type { HostPort } from '#platform/wire/host-port.js';
 import { readTsaAccess, type TsaAccess } from './tsa-access.js';
 
 /** How much of the consensus log is kept, and how fast a node may catch up. None of it can change a record. */

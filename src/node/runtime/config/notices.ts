@@ -1,8 +1,8 @@
 /** The `notices` section of the configuration: how notices are delivered. Their recipients and contents come from the log. */
 
-import { contactFault } from '../../../state-machine/subscribers/details.js';
-import type { HostPort } from '../../../platform/wire/host-port.js';
-import type { Section } from '../../../platform/program/config-section.js';
+import { contactFault } from '#state-machine/subscribers/details.js';
+import type { HostPort } from '#platform/wire/host-port.js';
+import type { Section } from '#platform/program/config-section.js';
 
 /** The client credentials grant of OAuth 2.0, for AUTH XOAUTH2. */
 export interface OAuth2Config {

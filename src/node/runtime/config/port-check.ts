@@ -4,9 +4,9 @@
  */
 
 import { createServer, isIP } from 'node:net';
-import { startNtpServer } from '../../../clock/ntp-server/server.js';
-import { ListenError } from '../../../rpc/listen-error.js';
-import type { HostPort } from '../../../platform/wire/host-port.js';
+import { startNtpServer } from '#clock/ntp-server/server.js';
+import { ListenError } from '#rpc/listen-error.js';
+import type { HostPort } from '#platform/wire/host-port.js';
 import type { NodeConfig } from './index.js';
 
 /** @throws ListenError */

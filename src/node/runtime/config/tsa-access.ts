@@ -1,12 +1,12 @@
 /** The section `tsaAccess` of the configuration: what this node shows to a TSA, and which CA it trusts there. None of it is ever in the log. */
 
-import { isTsaUrl } from '../../../state-machine/token-audits/policy.js';
-import { isOid } from '../../../base/der.js';
+import { isTsaUrl } from '#state-machine/token-audits/policy.js';
+import { isOid } from '#base/der.js';
 import { ANCHOR_PACES_H } from '../../core/anchor-schedule.js';
 import { MAX_SPACING_S } from '../../core/token-audits/measurement.js';
 import type { RequestProfile } from '../../core/token-audits/transport.js';
-import { NS_PER_S } from '../../../base/time/types.js';
-import type { Section } from '../../../platform/program/config-section.js';
+import { NS_PER_S } from '#base/time/types.js';
+import type { Section } from '#platform/program/config-section.js';
 
 /** All values but the URL and the profile are paths of files. */
 export interface TsaAccess {

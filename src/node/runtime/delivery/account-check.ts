@@ -5,7 +5,7 @@
 
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
-import { HOUR_MS } from '../../../base/time/types.js';
+import { HOUR_MS } from '#base/time/types.js';
 import { senderAddress, type SmtpConfig } from '../config/notices.js';
 import { DailyJob } from '../reporting/daily-job.js';
 import { SmtpClient } from './smtp-client.js';

@@ -1,9 +1,9 @@
 /** Reports why notices are not delivered: as a log event when a cause first appears, and in `taactl status` while it lasts. */
 
-import type { Contact } from '../../../state-machine/subscribers/details.js';
+import type { Contact } from '#state-machine/subscribers/details.js';
 import type { Logger } from '../../core/environment.js';
 import type { DeliveryFailure } from './transport.js';
-import type { NoticeSent } from '../../../state-machine/subscribers/delivery-results.js';
+import type { NoticeSent } from '#state-machine/subscribers/delivery-results.js';
 
 export type Recipient = Pick<NoticeSent, 'subscriber' | 'contact' | 'notice'>;
 

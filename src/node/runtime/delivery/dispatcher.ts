@@ -4,16 +4,16 @@
  * of up to an hour until the notice expires, unless the recipient is refused permanently.
  */
 
-import type { Contact, SubscriberDetails } from '../../../state-machine/subscribers/details.js';
-import type { Mailbox } from '../../../state-machine/subscribers/subscribers.js';
-import { hexOf } from '../../../base/bytes.js';
+import type { Contact, SubscriberDetails } from '#state-machine/subscribers/details.js';
+import type { Mailbox } from '#state-machine/subscribers/subscribers.js';
+import { hexOf } from '#base/bytes.js';
 import type { Logger } from '../../core/environment.js';
 import { DeliveryAlarms, type PendingDelivery } from './alarms.js';
 import type { Attachment, DeliveryAttempt, DeliveryFailure, Transport } from './transport.js';
-import { HOUR_MS, DAY_MS } from '../../../base/time/types.js';
-import { MAX_NOTICES_SENT, type NoticeSent } from '../../../state-machine/subscribers/delivery-results.js';
+import { HOUR_MS, DAY_MS } from '#base/time/types.js';
+import { MAX_NOTICES_SENT, type NoticeSent } from '#state-machine/subscribers/delivery-results.js';
 import type { ContainedFaults, Job } from '../../core/health/contained-faults.js';
-import type { RenderedNotice } from '../../../reporting/notices/index.js';
+import type { RenderedNotice } from '#reporting/notices/index.js';
 
 /** What the dispatcher needs of its node. */
 export interface DispatcherHost {

@@ -1,11 +1,11 @@
 /** Sets up the delivery of notices: connects the dispatcher to the node and to the configured transports. */
 
-import { noticeTime } from '../../../state-machine/subscribers/outbox.js';
-import type { StateMachine } from '../../../state-machine/api.js';
+import { noticeTime } from '#state-machine/subscribers/outbox.js';
+import type { StateMachine } from '#state-machine/api.js';
 import type { Logger } from '../../core/environment.js';
 import type { NodeCore } from '../../core/node.js';
-import type { MailTestResult } from '../../../rpc/backend.js';
-import { formatUtcOf } from '../../../base/time/utc-label.js';
+import type { MailTestResult } from '#rpc/backend.js';
+import { formatUtcOf } from '#base/time/utc-label.js';
 import { noticeConfigWarnings, type NoticeConfig } from '../config/notices.js';
 import { MailAccountCheck } from './account-check.js';
 import { ReportAttachments } from './report-attachments.js';

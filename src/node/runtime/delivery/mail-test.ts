@@ -3,8 +3,8 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import type { MailTestResult } from '../../../rpc/backend.js';
-import { addressText } from '../../../platform/wire/host-port.js';
+import type { MailTestResult } from '#rpc/backend.js';
+import { addressText } from '#platform/wire/host-port.js';
 import { senderAddress, type SmtpConfig } from '../config/notices.js';
 import { SmtpClient } from './smtp-client.js';
 import { classifySmtpError, statusCodes } from './smtp-errors.js';

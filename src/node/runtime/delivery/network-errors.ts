@@ -1,7 +1,7 @@
 /** Describes failed connections for the audit log and the logger. */
 
-import { safeText } from '../../../base/safe-text.js';
-import { messageOf } from '../../../base/thrown.js';
+import { safeText } from '#base/safe-text.js';
+import { messageOf } from '#base/thrown.js';
 
 /** Matched against the error's code and message: nodemailer replaces the code, and keeps the message of Node or OpenSSL. */
 const summaries: readonly (readonly [RegExp, string])[] = [

@@ -1,6 +1,6 @@
 /** Access tokens for SMTP's AUTH XOAUTH2, by the client credentials grant of OAuth 2.0 (RFC 6749 §4.4), as Microsoft 365 issues them. */
 
-import { bytesOf } from '../../../base/bytes.js';
+import { bytesOf } from '#base/bytes.js';
 import type { OAuth2Config } from '../config/notices.js';
 import { httpExchange, type HttpRequest } from './http-client.js';
 import { errorText, oneLine } from './network-errors.js';

@@ -1,26 +1,26 @@
 /** Builds the attachments of the e-mail about a monthly report: PDF, CSV, and the report itself with its receipt. */
 
-import type { DetachedBody } from '../../../audit/types.js';
-import type { SubscriberDetails } from '../../../state-machine/subscribers/details.js';
-import { hexOf } from '../../../base/bytes.js';
-import { CborReader } from '../../../base/cbor-reader.js';
-import { messageOf } from '../../../base/thrown.js';
+import type { DetachedBody } from '#audit/types.js';
+import type { SubscriberDetails } from '#state-machine/subscribers/details.js';
+import { hexOf } from '#base/bytes.js';
+import { CborReader } from '#base/cbor-reader.js';
+import { messageOf } from '#base/thrown.js';
 import type { Document } from '../../core/environment.js';
 import type { NodeCore } from '../../core/node.js';
-import type { DeviceNames, ReportNames } from '../../../reporting/reports/rendering/names.js';
+import type { DeviceNames, ReportNames } from '#reporting/reports/rendering/names.js';
 import { promisifyCall } from '../../store/index.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { parseIdentity } from '../../../evidence/identity.js';
-import type { ProvenLeaf } from '../../../evidence/log/receipt.js';
-import { encodeReportReceipt } from '../../../evidence/report-receipt.js';
-import { decodeUnits } from '../../../evidence/moment/units.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { parseIdentity } from '#evidence/identity.js';
+import type { ProvenLeaf } from '#evidence/log/receipt.js';
+import { encodeReportReceipt } from '#evidence/report-receipt.js';
+import { decodeUnits } from '#evidence/moment/units.js';
 import type { Attachment } from './transport.js';
 import { ReportRenderer } from '../reporting/report-renderer.js';
 import type { NamesRequest } from '../reporting/report-worker.js';
-import { subjectOf } from '../../../platform/files/certificate-chain.js';
-import { LedgerError } from '../../../audit/errors.js';
+import { subjectOf } from '#platform/files/certificate-chain.js';
+import { LedgerError } from '#audit/errors.js';
 import { StoreError } from '../../store/errors.js';
-import type { RenderedNotice } from '../../../reporting/notices/index.js';
+import type { RenderedNotice } from '#reporting/notices/index.js';
 
 type Files = readonly Attachment[] | null;
 

@@ -4,10 +4,10 @@
  */
 
 import { rootCertificates } from 'node:tls';
-import { fileKinds, readNamedFile, readNamedText } from '../../../platform/files/named-file.js';
-import { certificatesOf, explainWrongFile } from '../../../platform/pki/foreign-files.js';
-import { encodePem } from '../../../platform/pki/pem.js';
-import { ConfigError } from '../../../platform/program/config-section.js';
+import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
+import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { ConfigError } from '#platform/program/config-section.js';
 import type { NoticeConfig } from '../config/notices.js';
 import { errorText } from './network-errors.js';
 

@@ -4,9 +4,9 @@
  * reply is about the recipient. In every doubtful case the notice waits, and an alarm is raised.
  */
 
-import { NamedFileError } from '../../../platform/files/named-file.js';
-import { addressText } from '../../../platform/wire/host-port.js';
-import { ConfigError } from '../../../platform/program/config-section.js';
+import { NamedFileError } from '#platform/files/named-file.js';
+import { addressText } from '#platform/wire/host-port.js';
+import { ConfigError } from '#platform/program/config-section.js';
 import type { SmtpConfig } from '../config/notices.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
 import { TokenError } from './oauth2.js';

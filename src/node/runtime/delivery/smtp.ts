@@ -1,7 +1,7 @@
 /** The transport that sends notices as e-mail through the operator's mail server. Bounces go to the sender's address. */
 
 import { createHash } from 'node:crypto';
-import { missingAttachmentsText } from '../../../reporting/notices/index.js';
+import { missingAttachmentsText } from '#reporting/notices/index.js';
 import type { SmtpConfig } from '../config/notices.js';
 import { SmtpClient, type Mail } from './smtp-client.js';
 import { classifySmtpError, isContentRejected, statusCodes } from './smtp-errors.js';

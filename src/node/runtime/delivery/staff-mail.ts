@@ -4,15 +4,15 @@
  */
 
 import { createHash } from 'node:crypto';
-import { safeText } from '../../../base/safe-text.js';
+import { safeText } from '#base/safe-text.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { Compliance, DueEntry } from '../monitors/compliance.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
-import type { ExpiryWarning } from '../../../state-machine/expiry/texts.js';
+import { operatorMessage } from '#platform/program/failure.js';
+import type { ExpiryWarning } from '#state-machine/expiry/texts.js';
 import type { NoticeConfig, SmtpConfig } from '../config/notices.js';
 import { SmtpClient } from './smtp-client.js';
-import { DAY_S } from '../../../base/time/types.js';
+import { DAY_S } from '#base/time/types.js';
 
 const WEEK = 7 * DAY_S;
 

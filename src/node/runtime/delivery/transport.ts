@@ -1,7 +1,7 @@
 /** The interface between the dispatcher and the transports that send notices: SMTP and webhooks. */
 
-import type { Language } from '../../../base/language.js';
-import type { RenderedNotice } from '../../../reporting/notices/index.js';
+import type { Language } from '#base/language.js';
+import type { RenderedNotice } from '#reporting/notices/index.js';
 
 /** Why an attempt failed. */
 export interface DeliveryFailure {

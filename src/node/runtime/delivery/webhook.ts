@@ -3,7 +3,7 @@
  * every verifier of receipts has. They go only to the URL that an order named; redirects are not followed.
  */
 
-import { bytesOf, concat } from '../../../base/bytes.js';
+import { bytesOf, concat } from '#base/bytes.js';
 import { httpExchange, type HttpResponse } from './http-client.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
 import { ProxyError, type EnvironmentVariables } from './proxy.js';

@@ -4,9 +4,9 @@
  */
 
 import type { LogEvent, Logger } from '../../core/environment.js';
-import { declarationOf } from '../../../reporting/diagnosis/catalogue.js';
-import { check, type Lifetime } from '../../../reporting/diagnosis/declaration.js';
-import { HOUR_MS } from '../../../base/time/types.js';
+import { declarationOf } from '#reporting/diagnosis/catalogue.js';
+import { check, type Lifetime } from '#reporting/diagnosis/declaration.js';
+import { HOUR_MS } from '#base/time/types.js';
 
 export interface ActiveFinding {
   readonly code: string;

@@ -2,8 +2,8 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { codeOf, messageOf } from '../../../base/thrown.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
+import { codeOf, messageOf } from '#base/thrown.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { FindingStore, ActiveFinding } from './board.js';

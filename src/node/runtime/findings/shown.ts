@@ -1,7 +1,7 @@
 /** Joins the findings that stand on the board with those that monitors compute on demand, for the status and the metrics. */
 
-import type { PulledMetrics, Sample } from '../../../platform/program/pulled-metric.js';
-import { codeIn } from '../../../reporting/diagnosis/catalogue.js';
+import type { PulledMetrics, Sample } from '#platform/program/pulled-metric.js';
+import { codeIn } from '#reporting/diagnosis/catalogue.js';
 import type { ShownFinding } from './board.js';
 
 /** Sentences with cause and remedy, by subject. */

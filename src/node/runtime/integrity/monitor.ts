@@ -7,11 +7,11 @@
  */
 
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { LedgerError } from '../../../audit/errors.js';
-import { TILE_WIDTH } from '../../../audit/tiles.js';
-import type { StorageDamage } from '../../../state-machine/commands/node-commands.js';
-import { hexOf } from '../../../base/bytes.js';
-import { messageOf } from '../../../base/thrown.js';
+import { LedgerError } from '#audit/errors.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import type { StorageDamage } from '#state-machine/commands/node-commands.js';
+import { hexOf } from '#base/bytes.js';
+import { messageOf } from '#base/thrown.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { NodeCore } from '../../core/node.js';
@@ -23,9 +23,9 @@ import {
   requestRebuild,
 } from '../../store/damage/rebuild.js';
 import { promisifyCall, type DataDirectory } from '../../store/index.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { votersOf } from '../../../evidence/members/membership.js';
-import type { Refusal } from '../../../platform/wire/messages.js';
+import { hasFeature } from '#evidence/features.js';
+import { votersOf } from '#evidence/members/membership.js';
+import type { Refusal } from '#platform/wire/messages.js';
 import { RepairPeers } from './peers.js';
 import { bodiesNamedBy, nameOf, piecesAt, type Piece } from './pieces.js';
 import { RebuildTurn } from './rebuild-turn.js';

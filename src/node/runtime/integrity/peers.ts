@@ -1,6 +1,6 @@
 /** Sends a node's requests for repairs to its peers, one at a time, and answers theirs. Tiles and bundles are served by the core. */
 
-import { hexOf } from '../../../base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import {
   encodeSnapshotMessage,
   type RepairMessage,
@@ -9,7 +9,7 @@ import {
 import type { NodeCore } from '../../core/node.js';
 import { readCheckpoints } from '../../store/damage/diagnosis.js';
 import type { OpenLedger } from '../../store/ledger/store.js';
-import { firstVersionWith } from '../../../evidence/features.js';
+import { firstVersionWith } from '#evidence/features.js';
 
 const TIMEOUT_MS = 10_000;
 

@@ -1,13 +1,13 @@
 /** The pieces in which a node's data is checked and repaired, and which of them must exist. */
 
-import { commonOf } from '../../../state-machine/records/index.js';
-import type { TreePiece } from '../../../audit/errors.js';
-import { entriesPath, fullTiles, MAX_TILE_LEVEL, TILE_WIDTH, tilePath } from '../../../audit/tiles.js';
-import { decodeOrderStatement, detailsOf } from '../../../state-machine/orders/index.js';
-import { bodyFields } from '../../../state-machine/records/declaration.js';
-import { hexOf } from '../../../base/bytes.js';
-import { CborKeyPicker } from '../../../base/cbor-pick.js';
-import { orNull } from '../../../base/cbor-reader.js';
+import { commonOf } from '#state-machine/records/index.js';
+import type { TreePiece } from '#audit/errors.js';
+import { entriesPath, fullTiles, MAX_TILE_LEVEL, TILE_WIDTH, tilePath } from '#audit/tiles.js';
+import { decodeOrderStatement, detailsOf } from '#state-machine/orders/index.js';
+import { bodyFields } from '#state-machine/records/declaration.js';
+import { hexOf } from '#base/bytes.js';
+import { CborKeyPicker } from '#base/cbor-pick.js';
+import { orNull } from '#base/cbor-reader.js';
 
 /** Hashes are hexadecimal. Personal data must exist only until it is erased. */
 export interface BodyPiece {

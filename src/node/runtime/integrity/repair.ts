@@ -5,12 +5,12 @@
  */
 
 import { randomInt } from 'node:crypto';
-import { checkBody, checkBundle, checkTile } from '../../../audit/fill.js';
-import type { LedgerWrites } from '../../../audit/storage.js';
-import { wrongLeaf } from '../../../audit/tile-reader.js';
-import { fullTiles, TILE_WIDTH } from '../../../audit/tiles.js';
-import type { DetachedBody, TreeHead } from '../../../audit/types.js';
-import { equalBytes } from '../../../base/bytes.js';
+import { checkBody, checkBundle, checkTile } from '#audit/fill.js';
+import type { LedgerWrites } from '#audit/storage.js';
+import { wrongLeaf } from '#audit/tile-reader.js';
+import { fullTiles, TILE_WIDTH } from '#audit/tiles.js';
+import type { DetachedBody, TreeHead } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
 import type { SnapshotMessage } from '../../core/catch-up/snapshot-messages.js';
 import type { NodeCore } from '../../core/node.js';
 import {
@@ -23,8 +23,8 @@ import {
 import { promisifyCall } from '../../store/index.js';
 import type { OpenLedger } from '../../store/ledger/store.js';
 import { bodyKey, bundleKey, tileKey } from '../../store/ledger/values.js';
-import { durNs } from '../../../base/time/types.js';
-import { readCheckpoint, verifyCheckpoint } from '../../../evidence/log/checkpoint.js';
+import { durNs } from '#base/time/types.js';
+import { readCheckpoint, verifyCheckpoint } from '#evidence/log/checkpoint.js';
 import type { RepairPeers } from './peers.js';
 import { bodiesNamedBy, bodiesOfProposal, type BodyPiece, type Piece } from './pieces.js';
 

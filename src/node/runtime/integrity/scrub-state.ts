@@ -6,10 +6,10 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StorageDamage } from '../../../state-machine/commands/node-commands.js';
-import { bytesOf } from '../../../base/bytes.js';
-import { codeOf } from '../../../base/thrown.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
+import type { StorageDamage } from '#state-machine/commands/node-commands.js';
+import { bytesOf } from '#base/bytes.js';
+import { codeOf } from '#base/thrown.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { seal, unseal } from '../../store/sealed-value.js';
 import type { Piece } from './pieces.js';
 

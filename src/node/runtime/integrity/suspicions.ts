@@ -3,9 +3,9 @@
  * absent because it has not been written or fetched yet.
  */
 
-import type { LedgerStore } from '../../../audit/storage.js';
-import { TILE_WIDTH } from '../../../audit/tiles.js';
-import { hexOf } from '../../../base/bytes.js';
+import type { LedgerStore } from '#audit/storage.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import { hexOf } from '#base/bytes.js';
 import type { Logger } from '../../core/environment.js';
 import type { DamageListener } from '../../store/damage/rebuild.js';
 import { nameOf, type Piece } from './pieces.js';

@@ -3,11 +3,11 @@
  * is certified. So warnings start two months ahead, and grow more urgent.
  */
 
-import type { PosixSeconds } from '../../../base/calendar.js';
-import { ALARM_DAYS, daysLeft, expiryWarning, WARNING_DAYS } from '../../../evidence/certificate-expiry.js';
-import { parseCertificate } from '../../../base/x509.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { ALARM_DAYS, daysLeft, expiryWarning, WARNING_DAYS } from '#evidence/certificate-expiry.js';
+import { parseCertificate } from '#base/x509.js';
 import type { Logger } from '../../core/environment.js';
-import { HOUR_MS, DAY_MS } from '../../../base/time/types.js';
+import { HOUR_MS, DAY_MS } from '#base/time/types.js';
 
 const certificates = { tls: 'TLS', issuing: 'issuing' } as const;
 

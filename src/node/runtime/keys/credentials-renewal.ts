@@ -10,11 +10,11 @@ import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { TlsMaterial } from '../../../platform/pki/tls.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { posixLabel, type PosixSeconds } from '../../../base/calendar.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { parseCertificate, type Certificate } from '../../../base/x509.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import { equalBytes } from '#base/bytes.js';
+import { posixLabel, type PosixSeconds } from '#base/calendar.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { parseCertificate, type Certificate } from '#base/x509.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { NodeConfig } from '../config/index.js';
@@ -24,7 +24,7 @@ import type {
   IssuingAnswer,
   IssuingKeysRequest,
 } from './credentials-worker.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { operatorMessage } from '#platform/program/failure.js';
 
 const POLL_MS = 5_000;
 /** Refused credentials are retried, because a certificate may become valid only seconds later by this host's clock. */

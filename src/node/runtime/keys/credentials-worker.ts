@@ -4,11 +4,11 @@
  */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import type { TlsMaterial } from '../../../platform/pki/tls.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import type { Genesis } from '#evidence/genesis.js';
 import type { NodeConfig } from '../config/index.js';
 import { readIssuingFiles, openCredentials, openKeys, type IssuingFiles } from './credentials.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { operatorMessage } from '#platform/program/failure.js';
 
 export interface CredentialsRequest {
   readonly config: NodeConfig;

@@ -4,19 +4,19 @@
  */
 
 import { join } from 'node:path';
-import { equalBytes } from '../../../base/bytes.js';
-import { codeOf } from '../../../base/thrown.js';
+import { equalBytes } from '#base/bytes.js';
+import { codeOf } from '#base/thrown.js';
 import type { Logger, NodeSigner } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
-import { destroyRetiredKey, rotateKeyFile } from '../../../platform/pki/key-store.js';
-import type { SignDone } from '../../../platform/pki/signer.js';
-import { keyDigest } from '../../../state-machine/members/retired-keys.js';
+import { destroyRetiredKey, rotateKeyFile } from '#platform/pki/key-store.js';
+import type { SignDone } from '#platform/pki/signer.js';
+import { keyDigest } from '#state-machine/members/retired-keys.js';
 import type { IssuingFiles } from './credentials.js';
 import type { IssuingAnswer } from './credentials-worker.js';
 import { fingerprintOf, openKeysInWorker } from './credentials-renewal.js';
 import type { KeyPlace, SigningKey, SigningKeys } from './signing-keys.js';
 import type { NodeConfig } from '../config/index.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { operatorMessage } from '#platform/program/failure.js';
 
 const POLL_MS = 5_000;
 

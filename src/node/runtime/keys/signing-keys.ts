@@ -1,23 +1,23 @@
 /** The issuing and log keys of a running node: each is in a file, or on a PKCS#11 token that a signer process speaks to. */
 import { createPrivateKey } from 'node:crypto';
 import { join } from 'node:path';
-import type { KeyInUse } from '../../../state-machine/members/node-report.js';
-import type { SignatureAlgorithm } from '../../../base/crypto.js';
-import { keyAlgorithm } from '../../../base/x509.js';
-import { KeyFileError, type KeyStore } from '../../../platform/pki/key-store.js';
-import { softwareSigner, type SignDone } from '../../../platform/pki/signer.js';
-import { TokenConnection } from '../../../platform/pki/signers/pkcs11/connection.js';
-import { TokenError } from '../../../platform/pki/signers/pkcs11/errors.js';
+import type { KeyInUse } from '#state-machine/members/node-report.js';
+import type { SignatureAlgorithm } from '#base/crypto.js';
+import { keyAlgorithm } from '#base/x509.js';
+import { KeyFileError, type KeyStore } from '#platform/pki/key-store.js';
+import { softwareSigner, type SignDone } from '#platform/pki/signer.js';
+import { TokenConnection } from '#platform/pki/signers/pkcs11/connection.js';
+import { TokenError } from '#platform/pki/signers/pkcs11/errors.js';
 import {
   fromBase64,
   toBase64,
   type Operation,
   type TokenRequest,
-} from '../../../platform/pki/signers/pkcs11/protocol.js';
-import { readKeyReference, type TokenKeyName } from '../../../platform/pki/signers/pkcs11/reference.js';
-import { formatTokenUri, tokenName } from '../../../platform/pki/signers/pkcs11/uri.js';
+} from '#platform/pki/signers/pkcs11/protocol.js';
+import { readKeyReference, type TokenKeyName } from '#platform/pki/signers/pkcs11/reference.js';
+import { formatTokenUri, tokenName } from '#platform/pki/signers/pkcs11/uri.js';
 import type { NodeConfig } from '../config/index.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { operatorMessage } from '#platform/program/failure.js';
 
 export type SigningKeyName = 'issuing' | 'issuing.next' | 'log';
 

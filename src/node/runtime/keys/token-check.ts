@@ -1,12 +1,12 @@
 /** The part of `taad --check-config` that tries the keys on tokens. A node starts without them, so this is where a mistake shows early. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { equalBytes } from '../../../base/bytes.js';
-import { custodyText } from '../../../platform/pki/signers/index.js';
-import { openTokenKey, proveKey } from '../../../platform/pki/signers/pkcs11/index.js';
-import { longMessageProblem } from '../../../platform/pki/signers/pkcs11/trial.js';
-import { ed25519Spki } from '../../../evidence/log/checkpoint-policy.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import { equalBytes } from '#base/bytes.js';
+import { custodyText } from '#platform/pki/signers/index.js';
+import { openTokenKey, proveKey } from '#platform/pki/signers/pkcs11/index.js';
+import { longMessageProblem } from '#platform/pki/signers/pkcs11/trial.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
+import type { Genesis } from '#evidence/genesis.js';
 import type { NodeConfig } from '../config/index.js';
 import { CredentialError, type NodeKeys } from './credentials.js';
 import { algorithmOf, rejectedPinsFile } from './signing-keys.js';

@@ -1,11 +1,11 @@
 /** Keeps the roots that this node's TLS accepts in step with the replicated state, in which an order can distrust one. */
 
-import { nodeVerifier } from '../../../base/crypto.js';
-import { parseCertificate } from '../../../base/x509.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { parseCertificate } from '#base/x509.js';
 import type { Logger } from '../../core/environment.js';
 import type { NodeCore } from '../../core/node.js';
-import type { TlsMaterial } from '../../../platform/pki/tls.js';
-import { isIssuedUnder, trustedRoots } from '../../../evidence/roots.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import { isIssuedUnder, trustedRoots } from '#evidence/roots.js';
 
 export class TrustedRoots {
   readonly #core: NodeCore;

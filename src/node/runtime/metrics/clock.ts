@@ -6,16 +6,10 @@ import {
   peerVerdicts,
   referenceAnomalies,
   type ClockReading,
-} from '../../../base/time/types.js';
-import { halfWidthOf } from '../../../clock/core/reading.js';
-import type { ClockStatus, PeerStatus, SourceStatus } from '../../../clock/index.js';
-import {
-  flag,
-  perItem,
-  seconds,
-  type PulledMetrics,
-  type Sample,
-} from '../../../platform/program/pulled-metric.js';
+} from '#base/time/types.js';
+import { halfWidthOf } from '#clock/core/reading.js';
+import type { ClockStatus, PeerStatus, SourceStatus } from '#clock/index.js';
+import { flag, perItem, seconds, type PulledMetrics, type Sample } from '#platform/program/pulled-metric.js';
 import { carrierOf, carriers, holdoverLeft, referenceAge } from '../timekeeping/holdover.js';
 
 /** Event counts since the start of the process. The keys come from fixed lists. */

@@ -1,12 +1,8 @@
 /** Counts the TSAs by state for the metrics: how many may issue according to the log, and why the others may not. */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import type { DeviceCondition } from '../../../state-machine/audits/conditions.js';
-import {
-  conditionFactsOf,
-  conditionOf,
-  isCertified,
-} from '../../../state-machine/audits/device-condition.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { DeviceCondition } from '#state-machine/audits/conditions.js';
+import { conditionFactsOf, conditionOf, isCertified } from '#state-machine/audits/device-condition.js';
 
 /** The values of the metric's label. Each stands for several conditions. */
 export const deviceStates = ['certified', 'expired', 'failed', 'stopped', 'new'] as const;

@@ -8,17 +8,13 @@ import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom
 import type { AdmissionCounts } from '../../core/sessions/admission-queue.js';
 import type { NodeCore, Observer } from '../../core/node.js';
 import type { TokenKeyStatus } from '../../core/signing/supervised-signer.js';
-import type { RaftStatus } from '../../../raft/driver-api.js';
-import type { CallEvent } from '../../../rpc/authorize.js';
-import type { PeerLaneStatistics } from '../../../rpc/peers/peers.js';
-import type { DurNs } from '../../../base/time/types.js';
-import {
-  criticalSites as criticalSitesOf,
-  votersOf,
-  type BrokenLink,
-} from '../../../evidence/members/membership.js';
+import type { RaftStatus } from '#raft/driver-api.js';
+import type { CallEvent } from '#rpc/authorize.js';
+import type { PeerLaneStatistics } from '#rpc/peers/peers.js';
+import type { DurNs } from '#base/time/types.js';
+import { criticalSites as criticalSitesOf, votersOf, type BrokenLink } from '#evidence/members/membership.js';
 import type { CertificateExpiry } from '../keys/certificate-expiry.js';
-import type { Expiry } from '../../../state-machine/expiry/expiry.js';
+import type { Expiry } from '#state-machine/expiry/expiry.js';
 import { expiryMetrics } from '../monitors/expiry.js';
 import type { ShownFinding } from '../findings/board.js';
 import { findingMetrics } from '../findings/shown.js';
@@ -31,14 +27,8 @@ import { backupMetrics, type BackupState } from '../monitors/backups.js';
 import type { DiskSpace } from '../monitors/disk-space.js';
 import { complianceMetrics, type Compliance } from '../monitors/compliance.js';
 import type { NtpCounts } from '../ntp/worker-protocol.js';
-import {
-  flag,
-  perItem,
-  seconds,
-  type PulledMetrics,
-  type Sample,
-} from '../../../platform/program/pulled-metric.js';
-import { tsaFailures } from '../../../evidence/token/audit.js';
+import { flag, perItem, seconds, type PulledMetrics, type Sample } from '#platform/program/pulled-metric.js';
+import { tsaFailures } from '#evidence/token/audit.js';
 
 /** What a scrape reads from the node. Counters start at 0 with the process. */
 export interface MetricsSnapshot {

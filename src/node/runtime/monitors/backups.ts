@@ -1,15 +1,15 @@
 /** Watches the local and the off-site backup of this node. Both are made by other processes, whose failure nobody would notice otherwise. */
 
 import { stat } from 'node:fs/promises';
-import { backupKinds, type BackupKind } from '../../../state-machine/members/node-report.js';
-import type { PosixSeconds } from '../../../base/calendar.js';
+import { backupKinds, type BackupKind } from '#state-machine/members/node-report.js';
+import type { PosixSeconds } from '#base/calendar.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import { layoutOf } from '../../store/directory-files.js';
-import { DAY_S } from '../../../base/time/types.js';
+import { DAY_S } from '#base/time/types.js';
 import { backupUnits, readLastRuns, type LastRuns } from '../backup/last-runs.js';
 import { accessFileWrittenMs } from '../backup/safe-note.js';
-import { flag, perItem, type PulledMetrics } from '../../../platform/program/pulled-metric.js';
+import { flag, perItem, type PulledMetrics } from '#platform/program/pulled-metric.js';
 
 const CHECK_MS = 5_000;
 /** Daily runs are at most 27 hours apart. The alert TaaBackupOverdue has the same limit. */

@@ -1,22 +1,22 @@
 /** Evaluates the compliance table periodically on a running node, for the metrics, and to log red rows and due entries. */
 
-import { hexOf } from '../../../base/bytes.js';
-import { factsOf, type ClusterFacts } from '../../../reporting/compliance/core/cluster-facts.js';
-import { colours, dateOf, type Finding } from '../../../reporting/compliance/core/finding.js';
-import { schemes } from '../../../reporting/compliance/core/schemes/index.js';
-import { colourAt, countOf, rowsOf, tasksOf, type Table } from '../../../reporting/compliance/core/table.js';
-import { gatherTable, type FindRecords } from '../../../reporting/compliance/gather.js';
+import { hexOf } from '#base/bytes.js';
+import { factsOf, type ClusterFacts } from '#reporting/compliance/core/cluster-facts.js';
+import { colours, dateOf, type Finding } from '#reporting/compliance/core/finding.js';
+import { schemes } from '#reporting/compliance/core/schemes/index.js';
+import { colourAt, countOf, rowsOf, tasksOf, type Table } from '#reporting/compliance/core/table.js';
+import { gatherTable, type FindRecords } from '#reporting/compliance/gather.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { NodeCore } from '../../core/node.js';
 import { promisifyCall } from '../../store/index.js';
-import { hasFeature } from '../../../evidence/features.js';
-import type { BrokenLink } from '../../../evidence/members/membership.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { hasFeature } from '#evidence/features.js';
+import type { BrokenLink } from '#evidence/members/membership.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { operatorMessage } from '#platform/program/failure.js';
 import { DocumentSizes } from './document-sizes.js';
 import type { NodeHistory } from '../backends/node-history.js';
-import type { PulledMetrics } from '../../../platform/program/pulled-metric.js';
+import type { PulledMetrics } from '#platform/program/pulled-metric.js';
 
 /** Long enough for nodes that start together to record their first daily reports. */
 const FIRST_DELAY_MS = 120_000;

@@ -3,7 +3,7 @@
 import { constants } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { asError } from '../../../base/thrown.js';
+import { asError } from '#base/thrown.js';
 
 export type DiskProbe = (done: (error: Error | null) => void) => void;
 

@@ -1,9 +1,9 @@
 /** The sizes of the documents on the disk of this node. */
 
-import { hexOf } from '../../../base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import type { DocumentStore } from '../../core/environment.js';
 import { promisifyCall } from '../../store/index.js';
-import type { DocumentPiece } from '../../../platform/wire/node-types.js';
+import type { DocumentPiece } from '#platform/wire/node-types.js';
 
 /** Twice as many as the register can name. */
 const MAX_CACHED = 131_072;

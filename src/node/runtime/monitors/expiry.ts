@@ -1,9 +1,9 @@
 /** Brings the list of what ends or fills up into a node's log and metrics. */
 
-import { expiryKinds, urgencies, urgencyOf, type Expiry } from '../../../state-machine/expiry/expiry.js';
-import { warningLine, warningsOf } from '../../../state-machine/expiry/texts.js';
+import { expiryKinds, urgencies, urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';
+import { warningLine, warningsOf } from '#state-machine/expiry/texts.js';
 import type { Logger } from '../../core/environment.js';
-import type { PulledMetrics, Sample } from '../../../platform/program/pulled-metric.js';
+import type { PulledMetrics, Sample } from '#platform/program/pulled-metric.js';
 import { DailyJob } from '../reporting/daily-job.js';
 import type { ContainedFaults } from '../../core/health/contained-faults.js';
 

@@ -3,16 +3,11 @@
 import type { FillProgress } from '../../core/catch-up/ledger-fill.js';
 import { knownMembers } from '../../core/membership/reconciler.js';
 import type { NodeCore } from '../../core/node.js';
-import type { HistoryState } from '../../../raft/driver-api.js';
-import { formatRoughly } from '../../../base/time/duration-text.js';
-import type { Member } from '../../../evidence/members/membership.js';
-import {
-  BRING_HISTORY,
-  NO_SOURCE,
-  STILL_FETCHING,
-  WITHOUT_HISTORY,
-} from '../../../platform/wire/missing-history.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import type { HistoryState } from '#raft/driver-api.js';
+import { formatRoughly } from '#base/time/duration-text.js';
+import type { Member } from '#evidence/members/membership.js';
+import { BRING_HISTORY, NO_SOURCE, STILL_FETCHING, WITHOUT_HISTORY } from '#platform/wire/missing-history.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 type Node = Pick<NodeCore, 'raft' | 'catchUp' | 'authority' | 'impairments'>;
 

@@ -1,7 +1,7 @@
 /** Logs changes of leader, and when this node has had no majority for longer than an election takes. */
 
 import type { Logger } from '../../core/environment.js';
-import type { RaftStatus } from '../../../raft/driver-api.js';
+import type { RaftStatus } from '#raft/driver-api.js';
 
 /** The longest election timeout, and time for the votes. */
 const ELECTION_MS = 5_000;

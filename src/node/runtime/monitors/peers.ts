@@ -3,8 +3,8 @@
  * cut off from each other; when the leader's site is lost, they cannot form a majority. Only the dialling side learns why it is refused.
  */
 
-import type { PeerEvent } from '../../../rpc/peers/peers.js';
-import { posixLabel, type PosixSeconds } from '../../../base/calendar.js';
+import type { PeerEvent } from '#rpc/peers/peers.js';
+import { posixLabel, type PosixSeconds } from '#base/calendar.js';
 import type { Logger } from '../../core/environment.js';
 
 const CHECK_MS = 10_000;

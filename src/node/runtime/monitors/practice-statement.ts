@@ -3,21 +3,21 @@
  * servers, so each node checks the version in the register, the values that it states, and the page at its URL.
  */
 
-import { SINGLE_SIGNATURE } from '../../../state-machine/approval/approvals.js';
-import type { StateMachine } from '../../../state-machine/api.js';
-import type { ExaminedPractice } from '../../../state-machine/members/node-report.js';
-import { practiceEntry } from '../../../state-machine/entries/register.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
+import { SINGLE_SIGNATURE } from '#state-machine/approval/approvals.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { ExaminedPractice } from '#state-machine/members/node-report.js';
+import { practiceEntry } from '#state-machine/entries/register.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import type { Document, DocumentStore, Logger } from '../../core/environment.js';
 import type { AlarmLevel } from '../../core/health/check-alarm.js';
 import { knownMembers } from '../../core/membership/reconciler.js';
-import { findOutdatedVariables, type PracticeTerms } from '../../../reporting/practice/terms.js';
-import { decodeVersion, isComplete, type RegisteredVersion } from '../../../reporting/practice/version.js';
-import type { Entry } from '../../../state-machine/register/entry.js';
+import { findOutdatedVariables, type PracticeTerms } from '#reporting/practice/terms.js';
+import { decodeVersion, isComplete, type RegisteredVersion } from '#reporting/practice/version.js';
+import type { Entry } from '#state-machine/register/entry.js';
 import { promisifyCall } from '../../store/index.js';
 import { httpExchange } from '../delivery/http-client.js';
 import { errorText } from '../delivery/network-errors.js';
-import { policyValue } from '../../../state-machine/policy.js';
+import { policyValue } from '#state-machine/policy.js';
 
 /** Unit: ms. */
 export interface PracticeTiming {

@@ -3,16 +3,16 @@
  * their reports follows whether a site may fail. This only changes what is reported: elections and repairs do not depend on it.
  */
 
-import type { ClockStatus, PeerStatus } from '../../../clock/index.js';
+import type { ClockStatus, PeerStatus } from '#clock/index.js';
 import { STALL_SECONDS, StallTimer, type Progress } from '../../core/health/stall-timer.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import { stages, type Stage } from '../../core/health/work.js';
 import type { NodeCore } from '../../core/node.js';
 import { clockRefusal } from '../../core/sessions/admission.js';
-import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '../../../base/time/types.js';
-import type { Contribution } from '../../../platform/wire/link-report.js';
-import type { Refusal } from '../../../platform/wire/messages.js';
-import type { ErrorReason } from '../../../platform/wire/reasons.js';
+import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '#base/time/types.js';
+import type { Contribution } from '#platform/wire/link-report.js';
+import type { Refusal } from '#platform/wire/messages.js';
+import type { ErrorReason } from '#platform/wire/reasons.js';
 import { clockObstacle } from '../timekeeping/restart-safety.js';
 import type { DiskProbe } from './disk-probe.js';
 import type { LinkMonitor } from './links.js';

@@ -1,7 +1,7 @@
 /** Asks a running node for `/readyz` at the address in its configuration, so that a probe need not repeat `listen.metrics`. */
 
-import { addressText } from '../../../platform/wire/host-port.js';
-import { ConfigError } from '../../../platform/program/config-section.js';
+import { addressText } from '#platform/wire/host-port.js';
+import { ConfigError } from '#platform/program/config-section.js';
 import { readConfig } from '../config/index.js';
 import { httpExchange } from '../delivery/http-client.js';
 import { errorText } from '../delivery/network-errors.js';

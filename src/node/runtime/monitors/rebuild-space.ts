@@ -3,7 +3,7 @@
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import { StoreError } from '../../store/errors.js';
-import { HOUR_MS } from '../../../base/time/types.js';
+import { HOUR_MS } from '#base/time/types.js';
 
 export class RebuildSpaceMonitor {
   readonly #requireSpace: () => Promise<unknown>;

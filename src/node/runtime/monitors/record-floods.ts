@@ -1,7 +1,7 @@
 /** Reads the new records of the log, and raises a finding for each device that fills the ledger (src/node/core/health/record-floods.ts). */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { TILE_WIDTH } from '../../../audit/tiles.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import { RecordFloods, type RecordFlood } from '../../core/health/record-floods.js';

@@ -1,5 +1,5 @@
 /** A recovery, and so every restore, needs the log keys of a quorum. These are the findings while backups or copies of keys are missing. */
-import type { StateMachine } from '../../../state-machine/api.js';
+import type { StateMachine } from '#state-machine/api.js';
 import type { NodeCore } from '../../core/node.js';
 import { allowsRecovery, keysForRecovery, votersAmong } from '../backup/keys.js';
 import type { SafeNote } from '../backup/safe-note.js';

@@ -4,10 +4,10 @@
  * repeatedly requests a read index and waits until it is applied, which needs request, answer and entries to get through.
  */
 
-import type { Raft } from '../../../raft/driver-api.js';
-import type { PeerLaneStatistics } from '../../../rpc/peers/peers.js';
+import type { Raft } from '#raft/driver-api.js';
+import type { PeerLaneStatistics } from '#rpc/peers/peers.js';
 import type { Logger } from '../../core/environment.js';
-import type { BrokenLink } from '../../../evidence/members/membership.js';
+import type { BrokenLink } from '#evidence/members/membership.js';
 import type { LinkMonitor } from './links.js';
 
 const CHECK_MS = 1_000;

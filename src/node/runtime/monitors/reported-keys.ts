@@ -1,8 +1,8 @@
 /** Warns of stolen signing keys that still work. `taactl key compromise` says so too, but may be killed between its two orders. */
 
-import type { StateMachine } from '../../../state-machine/api.js';
-import { keepsReportedKey } from '../../../evidence/members/people.js';
-import { outstandingSuspensionText } from '../../../platform/wire/reported-keys.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { keepsReportedKey } from '#evidence/members/people.js';
+import { outstandingSuspensionText } from '#platform/wire/reported-keys.js';
 
 export const outstandingSuspensions = (
   stateMachine: Pick<StateMachine, 'people' | 'isKeyRetired'>,

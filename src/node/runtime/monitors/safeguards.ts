@@ -2,10 +2,10 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Safeguards } from '../../../state-machine/members/node-report.js';
-import { isLoopback } from '../../../reporting/compliance/core/addresses.js';
-import { readPassphrase } from '../../../platform/pki/key-store.js';
-import { passphraseWeakness } from '../../../platform/pki/passphrase.js';
+import type { Safeguards } from '#state-machine/members/node-report.js';
+import { isLoopback } from '#reporting/compliance/core/addresses.js';
+import { readPassphrase } from '#platform/pki/key-store.js';
+import { passphraseWeakness } from '#platform/pki/passphrase.js';
 import type { NodeConfig } from '../config/index.js';
 import { sendsCredentialsInClear, type SmtpConfig } from '../config/notices.js';
 

@@ -1,7 +1,7 @@
 /** The worker thread that reads what a start would read. Decrypting the keys takes most of a second, which a leader cannot spare. */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { operatorMessage } from '#platform/program/failure.js';
 import { readGenesis, requireConfigFitsGenesis } from '../config/genesis-file.js';
 import { readConfig } from '../config/index.js';
 import { openCredentials, readIssuingFiles } from '../keys/credentials.js';

@@ -6,7 +6,7 @@
 import { rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { codeOf, messageOf } from '../../../base/thrown.js';
+import { codeOf, messageOf } from '#base/thrown.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { NodeConfig } from '../config/index.js';

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { VolumeEncryption } from '../../../state-machine/members/node-report.js';
+import type { VolumeEncryption } from '#state-machine/members/node-report.js';
 
 /** The device mapper also gives the prefix CRYPT- to dm-verity and dm-integrity, which encrypt nothing. */
 const ENCRYPTING = /^CRYPT-(LUKS|PLAIN|BITLK|TCRYPT|LOOPAES)/;

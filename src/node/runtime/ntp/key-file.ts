@@ -3,9 +3,9 @@
  * `openssl enc -aes-256-cbc -pbkdf2 -iter 600000`. An operator who changes the passphrase can therefore encrypt it anew with OpenSSL.
  */
 
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
-import { readSecretFile } from '../../../platform/pki/key-store.js';
-import { decryptSalted, encryptSalted, isSalted } from '../../../platform/pki/salted-file.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { readSecretFile } from '#platform/pki/key-store.js';
+import { decryptSalted, encryptSalted, isSalted } from '#platform/pki/salted-file.js';
 import { decodeDeviceKeys, encodeDeviceKeys, type DeviceKey } from './keys.js';
 
 export interface NtpKeyFile {

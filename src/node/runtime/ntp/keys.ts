@@ -4,10 +4,10 @@
  */
 
 import { randomBytes, randomInt } from 'node:crypto';
-import { encode } from '../../../base/cbor.js';
-import { decodeMap } from '../../../base/cbor-reader.js';
-import type { NtpKey } from '../../../clock/mac.js';
-import { MAX_NTP_KEY_ID } from '../../../state-machine/records/nodes.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap } from '#base/cbor-reader.js';
+import type { NtpKey } from '#clock/mac.js';
+import { MAX_NTP_KEY_ID } from '#state-machine/records/nodes.js';
 
 export interface DeviceKey extends NtpKey {
   readonly device: string;

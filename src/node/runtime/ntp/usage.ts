@@ -1,8 +1,8 @@
 /** Adds up which device took time from this node, by UTC day, until each day's summary is on record. */
 
-import { readNtpSummary, type NtpSummary } from '../../../state-machine/ntp.js';
-import { encode } from '../../../base/cbor.js';
-import { decodeMap } from '../../../base/cbor-reader.js';
+import { readNtpSummary, type NtpSummary } from '#state-machine/ntp.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap } from '#base/cbor-reader.js';
 
 export interface DailyUsage extends NtpSummary {
   /** UTC days since 1970-01-01. */

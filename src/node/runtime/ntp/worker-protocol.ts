@@ -1,8 +1,8 @@
 /** The messages between a node's main thread and its NTP thread. */
 
-import type { ClockHandle } from '../../../clock/reader.js';
-import type { LeapTable } from '../../../base/time/leap-table.js';
-import type { HostPort } from '../../../platform/wire/host-port.js';
+import type { ClockHandle } from '#clock/reader.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { HostPort } from '#platform/wire/host-port.js';
 import type { DeviceKey } from './keys.js';
 import type { DailyUsage } from './usage.js';
 

@@ -5,15 +5,11 @@
 
 import { getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
-import { ClockReader } from '../../../clock/reader.js';
-import {
-  DISTRIBUTED_TIME_REFID,
-  servedTimeOf,
-  type ServedTime,
-} from '../../../clock/ntp-server/served-time.js';
-import { startNtpServer, type NtpExchange } from '../../../clock/ntp-server/server.js';
-import { nextLeap } from '../../../base/time/leap-table.js';
-import { clockReason, isContradicted, DAY, durNs, NS_PER_S, taiNs } from '../../../base/time/types.js';
+import { ClockReader } from '#clock/reader.js';
+import { DISTRIBUTED_TIME_REFID, servedTimeOf, type ServedTime } from '#clock/ntp-server/served-time.js';
+import { startNtpServer, type NtpExchange } from '#clock/ntp-server/server.js';
+import { nextLeap } from '#base/time/leap-table.js';
+import { clockReason, isContradicted, DAY, durNs, NS_PER_S, taiNs } from '#base/time/types.js';
 import type { DeviceKey } from './keys.js';
 import { NtpUsage } from './usage.js';
 import { noCounts, type FromNtpWorker, type NtpWorkerData, type ToNtpWorker } from './worker-protocol.js';

@@ -1,21 +1,21 @@
 /** Derives the coverage statements of a day when it is this node's turn, in small steps between its other work. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { DetachedBody } from '../../../audit/types.js';
-import type { DueCoverage } from '../../../state-machine/subscribers/coverage.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { messageOf } from '../../../base/thrown.js';
+import type { DetachedBody } from '#audit/types.js';
+import type { DueCoverage } from '#state-machine/subscribers/coverage.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { messageOf } from '#base/thrown.js';
 import type { NodeCore } from '../../core/node.js';
 import type { CommandResult } from '../../core/proposing/proposals.js';
-import { firstAt } from '../../../reporting/reports/scan.js';
+import { firstAt } from '#reporting/reports/scan.js';
 import { promisifyCall } from '../../store/index.js';
-import { MINUTE } from '../../../base/time/types.js';
-import { trustOfGenesis } from '../../../evidence/certificate/bundle.js';
-import { deriveCoverage, type CoverageLog } from '../../../reporting/reports/coverage/derive.js';
-import { dueAt, formatDay } from '../../../evidence/coverage/statement.js';
-import { digestOfStatements } from '../../../evidence/coverage/tree.js';
+import { MINUTE } from '#base/time/types.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { deriveCoverage, type CoverageLog } from '#reporting/reports/coverage/derive.js';
+import { dueAt, formatDay } from '#evidence/coverage/statement.js';
+import { digestOfStatements } from '#evidence/coverage/tree.js';
 import { isUpToDate } from './monthly-reports.js';
-import { stackOf } from '../../../platform/program/failure.js';
+import { stackOf } from '#platform/program/failure.js';
 
 const POLL_MS = 1_000;
 /** After an error, or while no other node derives the same. */

@@ -1,6 +1,6 @@
 /** A job that runs shortly after the node's start and then once a day, and is retried until it succeeds. */
 
-import { DAY_MS } from '../../../base/time/types.js';
+import { DAY_MS } from '#base/time/types.js';
 
 /** The delay keeps a node in a crash loop from filling the log, and gives the clock time to synchronise. */
 const FIRST_DELAY_MS = 60_000;

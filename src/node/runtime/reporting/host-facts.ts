@@ -3,7 +3,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { release } from 'node:os';
 import { join } from 'node:path';
-import type { HostFacts } from '../../../state-machine/members/node-report.js';
+import type { HostFacts } from '#state-machine/members/node-report.js';
 
 /** Packages that affect a node's security or its timekeeping. */
 const RELEVANT_PACKAGES =

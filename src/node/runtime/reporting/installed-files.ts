@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { InstalledFiles } from '../../../state-machine/members/node-report.js';
+import type { InstalledFiles } from '#state-machine/members/node-report.js';
 
 interface PackageFile {
   readonly files?: readonly string[];

@@ -3,24 +3,24 @@
  * in small steps between the node's other work.
  */
 
-import { reportKey, type ReportOnRecord } from '../../../state-machine/subscribers/reports.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
-import { saltedHash } from '../../../base/salted-hash.js';
-import { messageOf } from '../../../base/thrown.js';
+import { reportKey, type ReportOnRecord } from '#state-machine/subscribers/reports.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { messageOf } from '#base/thrown.js';
 import type { NodeCore } from '../../core/node.js';
 import type { CommandResult } from '../../core/proposing/proposals.js';
 import { isScheduledFor, reportTasks, type ReportTask } from '../../core/report-schedule.js';
-import { ReportDeriver, type DerivedReport, type ReportLog } from '../../../reporting/reports/derive.js';
-import type { NoReport } from '../../../reporting/reports/core/report-builder.js';
+import { ReportDeriver, type DerivedReport, type ReportLog } from '#reporting/reports/derive.js';
+import type { NoReport } from '#reporting/reports/core/report-builder.js';
 import { promisifyCall } from '../../store/index.js';
-import { formatMonth } from '../../../base/time/month.js';
-import { taiNs } from '../../../base/time/types.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
-import { policyValue } from '../../../state-machine/policy.js';
+import { formatMonth } from '#base/time/month.js';
+import { taiNs } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { policyValue } from '#state-machine/policy.js';
 import type { ClockRecorder } from '../timekeeping/records.js';
-import { stackOf } from '../../../platform/program/failure.js';
+import { stackOf } from '#platform/program/failure.js';
 
 const POLL_MS = 5_000;
 /** The first retry, and each one while the node waits for its index or for a clock's record. */

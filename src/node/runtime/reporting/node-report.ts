@@ -13,37 +13,32 @@ import {
   type ReportedSource,
   type Safeguards,
   type Tracked,
-} from '../../../state-machine/members/node-report.js';
-import { MAX_LENGTH } from '../../../state-machine/commands/values.js';
-import { allowList, allowListExceptions, tlsProfile } from '../../../base/allow-list.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { CborReader } from '../../../base/cbor-reader.js';
-import { sha256 } from '../../../base/crypto.js';
-import { keyAlgorithm, parseCertificate } from '../../../base/x509.js';
-import {
-  queryServerClock,
-  canSteer,
-  type ClockService,
-  type ClockSourceOptions,
-} from '../../../clock/index.js';
+} from '#state-machine/members/node-report.js';
+import { MAX_LENGTH } from '#state-machine/commands/values.js';
+import { allowList, allowListExceptions, tlsProfile } from '#base/allow-list.js';
+import { equalBytes } from '#base/bytes.js';
+import { CborReader } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { keyAlgorithm, parseCertificate } from '#base/x509.js';
+import { queryServerClock, canSteer, type ClockService, type ClockSourceOptions } from '#clock/index.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { NodeCore } from '../../core/node.js';
 import type { CommandResult } from '../../core/proposing/proposals.js';
-import type { TlsMaterial } from '../../../platform/pki/tls.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
 import { promisifyCall } from '../../store/index.js';
-import { posixNsFromTai } from '../../../base/time/leap-table.js';
-import { durNs, NS_PER_S, taiNs } from '../../../base/time/types.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { ed25519Spki } from '../../../evidence/log/checkpoint-policy.js';
-import { memberOf, type Member } from '../../../evidence/members/membership.js';
-import { addressText } from '../../../platform/wire/host-port.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { posixNsFromTai } from '#base/time/leap-table.js';
+import { durNs, NS_PER_S, taiNs } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
+import { memberOf, type Member } from '#evidence/members/membership.js';
+import { addressText } from '#platform/wire/host-port.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NodeConfig } from '../config/index.js';
 import type { SigningKey } from '../keys/signing-keys.js';
 import { DailyJob } from './daily-job.js';
-import { operatorMessage } from '../../../platform/program/failure.js';
+import { operatorMessage } from '#platform/program/failure.js';
 import { holdoverLeft } from '../timekeeping/holdover.js';
 import type { HostClockMonitor } from '../timekeeping/host-clock.js';
 import type { BackupMonitor } from '../monitors/backups.js';

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import type { ReportNames } from '../../../reporting/reports/rendering/names.js';
+import type { ReportNames } from '#reporting/reports/rendering/names.js';
 import type { NamesRequest, RenderedReport, RenderRequest } from './report-worker.js';
 
 /** Enough for the largest report there can be. */

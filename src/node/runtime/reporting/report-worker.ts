@@ -2,13 +2,13 @@
 
 import { once } from 'node:events';
 import { parentPort, workerData, type MessagePort } from 'node:worker_threads';
-import { decodeReport, reportHash } from '../../../reporting/reports/core/format.js';
-import { csvOf } from '../../../reporting/reports/rendering/csv.js';
-import { madeAt } from '../../../reporting/reports/rendering/figures.js';
-import type { ReportNames } from '../../../reporting/reports/rendering/names.js';
-import { pdfOf } from '../../../reporting/reports/rendering/pdf.js';
-import { reportPage } from '../../../reporting/reports/rendering/report-page.js';
-import type { Language } from '../../../base/language.js';
+import { decodeReport, reportHash } from '#reporting/reports/core/format.js';
+import { csvOf } from '#reporting/reports/rendering/csv.js';
+import { madeAt } from '#reporting/reports/rendering/figures.js';
+import type { ReportNames } from '#reporting/reports/rendering/names.js';
+import { pdfOf } from '#reporting/reports/rendering/pdf.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
+import type { Language } from '#base/language.js';
 import { lowerThreadPriority } from '../process/cpu-priority.js';
 
 /** The worker's input. */

@@ -1,13 +1,13 @@
 /** The alarms about the clock's sources, and about a clock that waits for something other than a release. */
 
-import { refidLabel } from '../../../clock/core/packets/ntp-packet.js';
-import { isFreeRunning } from '../../../clock/core/packets/refid-marks.js';
-import { describeIdentity } from '../../../clock/core/standard/identity.js';
-import type { ClockStatus, SourceStatus, StandardStatus } from '../../../clock/index.js';
+import { refidLabel } from '#clock/core/packets/ntp-packet.js';
+import { isFreeRunning } from '#clock/core/packets/refid-marks.js';
+import { describeIdentity } from '#clock/core/standard/identity.js';
+import type { ClockStatus, SourceStatus, StandardStatus } from '#clock/index.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
-import { formatDurationsInText, formatNs } from '../../../base/time/duration-text.js';
-import { HOUR, MINUTE, type MonoNs } from '../../../base/time/types.js';
+import { formatDurationsInText, formatNs } from '#base/time/duration-text.js';
+import { HOUR, MINUTE, type MonoNs } from '#base/time/types.js';
 
 const MAX_MONITOR_SILENCE_NS = HOUR;
 /** An excluded address waits for its turn to be tested. One that has not had it after this long is silent, or no longer in the DNS. */

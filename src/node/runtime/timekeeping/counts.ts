@@ -1,6 +1,6 @@
 /** Counts clock events for the metrics. The keys come from fixed lists, so that data from a server never becomes a label. */
 
-import type { ClockEvent, ClockService } from '../../../clock/index.js';
+import type { ClockEvent, ClockService } from '#clock/index.js';
 import type { ClockCounts } from '../metrics/clock.js';
 
 /** From RFC 5905 §7.4 and RFC 8915. Any other code is counted as `other`. */

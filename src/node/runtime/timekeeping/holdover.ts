@@ -1,5 +1,5 @@
-import type { ClockStatus } from '../../../clock/index.js';
-import type { ClockReading } from '../../../base/time/types.js';
+import type { ClockStatus } from '#clock/index.js';
+import type { ClockReading } from '#base/time/types.js';
 
 /** For how long the clock has been in holdover, nanoseconds: at least 1, and 0 in any other state or if that is not known. */
 export const holdoverAge = (status: ClockStatus | null, { state, mono }: ClockReading): bigint =>

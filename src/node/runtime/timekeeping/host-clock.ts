@@ -9,9 +9,9 @@ import {
   measureWallOffsetRange,
   type ClockService,
   type HostClockFinding,
-} from '../../../clock/index.js';
-import { posixNsFromTai } from '../../../base/time/leap-table.js';
-import { durNs, HOUR_MS, type ClockReading } from '../../../base/time/types.js';
+} from '#clock/index.js';
+import { posixNsFromTai } from '#base/time/leap-table.js';
+import { durNs, HOUR_MS, type ClockReading } from '#base/time/types.js';
 import type { Logger } from '../../core/environment.js';
 import type { NodeCore } from '../../core/node.js';
 import type { Comparison } from '../../core/proposing/node-commands.js';

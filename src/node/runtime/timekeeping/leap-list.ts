@@ -4,20 +4,20 @@
  */
 
 import { join } from 'node:path';
-import { latin1 } from '../../../state-machine/file-rules.js';
-import type { ApprovedLeap, ApprovedLeapTable } from '../../../state-machine/model.js';
-import { commonOf } from '../../../state-machine/records/index.js';
-import type { DetachedBody } from '../../../audit/types.js';
-import { messageOf } from '../../../base/thrown.js';
-import { coveredDaysLeft } from '../../../clock/core/leap/leap-policy.js';
-import type { ClockService, LeapKnowledge } from '../../../clock/index.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
-import { fileKinds, NamedFileError, readNamedFile } from '../../../platform/files/named-file.js';
+import { latin1 } from '#state-machine/file-rules.js';
+import type { ApprovedLeap, ApprovedLeapTable } from '#state-machine/model.js';
+import { commonOf } from '#state-machine/records/index.js';
+import type { DetachedBody } from '#audit/types.js';
+import { messageOf } from '#base/thrown.js';
+import { coveredDaysLeft } from '#clock/core/leap/leap-policy.js';
+import type { ClockService, LeapKnowledge } from '#clock/index.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { fileKinds, NamedFileError, readNamedFile } from '#platform/files/named-file.js';
 import type { LeapListHolder } from '../../core/cluster-time/leap-table-monitor.js';
 import type { Logger } from '../../core/environment.js';
 import type { NodeCore } from '../../core/node.js';
 import { promisifyCall } from '../../store/index.js';
-import { deriveLeapList } from '../../../base/time/leap-renewal.js';
+import { deriveLeapList } from '#base/time/leap-renewal.js';
 import {
   LeapTableError,
   builtinLeapTable,
@@ -26,10 +26,10 @@ import {
   taiFromDate,
   taiMinusUtcAt,
   type LeapTable,
-} from '../../../base/time/leap-table.js';
-import type { LeapState, TaiNs } from '../../../base/time/types.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { ConfigError } from '../../../platform/program/config-section.js';
+} from '#base/time/leap-table.js';
+import type { LeapState, TaiNs } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { ConfigError } from '#platform/program/config-section.js';
 
 const POLL_MS = 2_000;
 

@@ -3,9 +3,9 @@
  * whether a frequency standard may carry the clock.
  */
 
-import type { ClusterPolicy } from '../../../state-machine/model.js';
-import type { BoundLimits, ClockService } from '../../../clock/index.js';
-import { hasFeature } from '../../../evidence/features.js';
+import type { ClusterPolicy } from '#state-machine/model.js';
+import type { BoundLimits, ClockService } from '#clock/index.js';
+import { hasFeature } from '#evidence/features.js';
 
 type Policy = Pick<ClusterPolicy, 'version' | 'taaAlarm' | 'taaStop'>;
 

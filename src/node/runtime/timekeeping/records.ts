@@ -3,11 +3,11 @@
  * each source, even when no TSA asks. The clock starts before the node, so its early events are buffered here.
  */
 
-import type { AnomalyEvent, ClockEvent, ClockService, ComparisonEvent } from '../../../clock/index.js';
-import type { LeapEvent } from '../../../clock/core/events.js';
-import { isServing } from '../../../clock/core/peer-relation.js';
-import { NS_PER_S, type MonoNs } from '../../../base/time/types.js';
-import { allowListExceptions } from '../../../base/allow-list.js';
+import type { AnomalyEvent, ClockEvent, ClockService, ComparisonEvent } from '#clock/index.js';
+import type { LeapEvent } from '#clock/core/events.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { NS_PER_S, type MonoNs } from '#base/time/types.js';
+import { allowListExceptions } from '#base/allow-list.js';
 import type { NodeCore } from '../../core/node.js';
 import {
   HOLDOVER_REPORT_INTERVAL,

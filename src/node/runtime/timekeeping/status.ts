@@ -1,6 +1,6 @@
 /** Builds the answer to AdminService.GetClock: the node's clock, its sources, the peers' clocks and leap seconds. */
 
-import type { ApprovedLeap } from '../../../state-machine/model.js';
+import type { ApprovedLeap } from '#state-machine/model.js';
 import type {
   ClockService,
   ClockStatus,
@@ -8,13 +8,13 @@ import type {
   SourceStatus,
   StampStatus,
   StandardStatus,
-} from '../../../clock/index.js';
-import type { ClockMessage } from '../../../rpc/backend.js';
-import { coveredDaysLeft } from '../../../clock/core/leap/leap-policy.js';
-import { refidLabel } from '../../../clock/core/packets/ntp-packet.js';
-import { builtinLeapTable, type LeapTable } from '../../../base/time/leap-table.js';
-import { NS_PER_S, type ClockReading, type MonoNs } from '../../../base/time/types.js';
-import { clockStates, instantToProto, leapStates } from '../../../platform/wire/mapping/common.js';
+} from '#clock/index.js';
+import type { ClockMessage } from '#rpc/backend.js';
+import { coveredDaysLeft } from '#clock/core/leap/leap-policy.js';
+import { refidLabel } from '#clock/core/packets/ntp-packet.js';
+import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
+import { NS_PER_S, type ClockReading, type MonoNs } from '#base/time/types.js';
+import { clockStates, instantToProto, leapStates } from '#platform/wire/mapping/common.js';
 import { carrierOf, holdoverAge, holdoverLeft, referenceAge } from './holdover.js';
 
 export interface ClockKnowledge {

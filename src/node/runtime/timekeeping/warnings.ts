@@ -3,9 +3,9 @@
  * starts have used up. They appear in `taactl status` and the log output.
  */
 
-import type { AnomalyEvent, ClockService, ClockStatus } from '../../../clock/index.js';
-import { formatAtMost } from '../../../base/time/duration-text.js';
-import { NS_PER_MS, NS_PER_S } from '../../../base/time/types.js';
+import type { AnomalyEvent, ClockService, ClockStatus } from '#clock/index.js';
+import { formatAtMost } from '#base/time/duration-text.js';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import type { Logger } from '../../core/environment.js';
 import { ClockAlarms } from './alarms.js';
 

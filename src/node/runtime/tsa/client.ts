@@ -17,9 +17,9 @@ import type {
   TsaProblem,
   TsaTransport,
 } from '../../core/token-audits/transport.js';
-import { NS_PER_MS, type DurNs } from '../../../base/time/types.js';
-import type { TsaFailure } from '../../../evidence/token/audit.js';
-import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '../../../platform/program/plain-http.js';
+import { NS_PER_MS, type DurNs } from '#base/time/types.js';
+import type { TsaFailure } from '#evidence/token/audit.js';
+import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
 import type { TsaAccess } from '../config/tsa-access.js';
 import { errorText, networkErrorSummary } from '../delivery/network-errors.js';
 import { hostOf, openTunnel, ProxyError, proxyFor, type EnvironmentVariables } from '../delivery/proxy.js';

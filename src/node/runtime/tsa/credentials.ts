@@ -2,10 +2,10 @@
 
 import { createPrivateKey } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
-import { fileKinds, readNamedFile, readNamedText, textOf } from '../../../platform/files/named-file.js';
-import { certificatesOf, explainWrongFile } from '../../../platform/pki/foreign-files.js';
-import { encodePem } from '../../../platform/pki/pem.js';
-import { ConfigError } from '../../../platform/program/config-section.js';
+import { fileKinds, readNamedFile, readNamedText, textOf } from '#platform/files/named-file.js';
+import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { ConfigError } from '#platform/program/config-section.js';
 import type { TsaAccess } from '../config/tsa-access.js';
 import { errorText } from '../delivery/network-errors.js';
 import { readAccount, trustedRoots } from '../delivery/secrets.js';

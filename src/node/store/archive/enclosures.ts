@@ -2,8 +2,8 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { bytesOf } from '../../../base/bytes.js';
-import { findPackageRoot } from '../../../platform/files/package-root.js';
+import { bytesOf } from '#base/bytes.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 
 /** Both folders are among the `files` of package.json. */
 const REFERENCE = 'docs/reference';

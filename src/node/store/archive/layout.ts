@@ -15,11 +15,11 @@
  *    SHA256SUMS                   covers the files that the tree does not
  */
 
-import { entriesPath, fullTiles, MAX_TILE_LEVEL, partialWidth, tilePath } from '../../../audit/tiles.js';
-import { bytesOf, concat } from '../../../base/bytes.js';
-import { checksumOf, encodeChecksums, type Checksums } from '../../../platform/files/checksums.js';
+import { entriesPath, fullTiles, MAX_TILE_LEVEL, partialWidth, tilePath } from '#audit/tiles.js';
+import { bytesOf, concat } from '#base/bytes.js';
+import { checksumOf, encodeChecksums, type Checksums } from '#platform/files/checksums.js';
 
-export { CHECKSUMS, checksumOf, type Checksums } from '../../../platform/files/checksums.js';
+export { CHECKSUMS, checksumOf, type Checksums } from '#platform/files/checksums.js';
 
 export const FORMAT_FILE = 'ARCHIVE';
 export const FORMAT = 'taa-archive 1\n';

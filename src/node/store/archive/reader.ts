@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { codeOf } from '../../../base/thrown.js';
+import { codeOf } from '#base/thrown.js';
 import {
   hashPrefixOf,
   listDirectory,

@@ -9,15 +9,15 @@
 import { rename, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { bytesOf, equalBytes } from '../../../base/bytes.js';
-import { codeOf } from '../../../base/thrown.js';
+import { bytesOf, equalBytes } from '#base/bytes.js';
+import { codeOf } from '#base/thrown.js';
 import {
   makeDirectory,
   syncDirectory,
   TEMPORARY_SUFFIX,
   writeFileAtomically,
-} from '../../../platform/files/atomic-file.js';
-import { isDiskFull } from '../../../platform/files/disk-full.js';
+} from '#platform/files/atomic-file.js';
+import { isDiskFull } from '#platform/files/disk-full.js';
 import { isSystemEntry, listDirectory, removeSaltedFiles } from '../backup/files.js';
 import { withLock } from '../directory-lock.js';
 import { StoreError } from '../errors.js';

@@ -19,16 +19,16 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { checkBody } from '../../../audit/fill.js';
-import { concat, equalBytes, hexOf } from '../../../base/bytes.js';
-import { asBytes, decodeMap, orNull } from '../../../base/cbor-reader.js';
-import { encode } from '../../../base/cbor.js';
-import { nodeVerifier, sha256 } from '../../../base/crypto.js';
-import { codeOf, messageOf } from '../../../base/thrown.js';
-import { syncDirectory } from '../../../platform/files/atomic-file.js';
-import type { DamagedFile } from '../../../platform/files/checksums.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { verifyGenesis } from '../../../evidence/genesis.js';
+import { checkBody } from '#audit/fill.js';
+import { concat, equalBytes, hexOf } from '#base/bytes.js';
+import { asBytes, decodeMap, orNull } from '#base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { codeOf, messageOf } from '#base/thrown.js';
+import { syncDirectory } from '#platform/files/atomic-file.js';
+import type { DamagedFile } from '#platform/files/checksums.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { verifyGenesis } from '#evidence/genesis.js';
 import { decodeHead, fileNameOf, type BackupHead, type SaltedName } from './head.js';
 import { StoreError } from '../errors.js';
 

@@ -4,12 +4,12 @@
  * (src/node/core/catch-up/published-state.ts).
  */
 
-import type { LedgerSnapshot } from '../../../audit/storage.js';
-import { concat, equalBytes, hexOf } from '../../../base/bytes.js';
-import { asBytes, decodeMap, orNull, type CborReader } from '../../../base/cbor-reader.js';
-import { encode } from '../../../base/cbor.js';
-import { sha256 } from '../../../base/crypto.js';
-import { logIndex, term, type Entry } from '../../../raft/types.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import { concat, equalBytes, hexOf } from '#base/bytes.js';
+import { asBytes, decodeMap, orNull, type CborReader } from '#base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { logIndex, term, type Entry } from '#raft/types.js';
 import { decodeImage, encodeImage } from '../ledger/values.js';
 
 /** The name of a document or a detached body. */

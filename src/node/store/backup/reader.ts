@@ -2,13 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LedgerStore } from '../../../audit/storage.js';
-import { decodeBundle, entriesPath, fullTiles, tilePath } from '../../../audit/tiles.js';
-import type { DetachedBody } from '../../../audit/types.js';
-import { hexOf } from '../../../base/bytes.js';
-import type { DamagedFile } from '../../../platform/files/checksums.js';
-import type { RaftLogStore } from '../../../raft/storage.js';
-import { logIndex, term } from '../../../raft/types.js';
+import type { LedgerStore } from '#audit/storage.js';
+import { decodeBundle, entriesPath, fullTiles, tilePath } from '#audit/tiles.js';
+import type { DetachedBody } from '#audit/types.js';
+import { hexOf } from '#base/bytes.js';
+import type { DamagedFile } from '#platform/files/checksums.js';
+import type { RaftLogStore } from '#raft/storage.js';
+import { logIndex, term } from '#raft/types.js';
 import { deliver } from '../promisify.js';
 import {
   backupDamaged,

@@ -7,12 +7,12 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { entriesPath, TILE_WIDTH, tilePath, tilesWith } from '../../../audit/tiles.js';
-import { concat, equalBytes } from '../../../base/bytes.js';
-import { decodeMap, orNull, type CborReader } from '../../../base/cbor-reader.js';
-import { encode, type CborObject } from '../../../base/cbor.js';
-import { sha256 } from '../../../base/crypto.js';
-import { DAY_S } from '../../../base/time/types.js';
+import { entriesPath, TILE_WIDTH, tilePath, tilesWith } from '#audit/tiles.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import { decodeMap, orNull, type CborReader } from '#base/cbor-reader.js';
+import { encode, type CborObject } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { DAY_S } from '#base/time/types.js';
 
 export const LAST_RUN_FILE = 'checked';
 

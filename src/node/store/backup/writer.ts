@@ -7,10 +7,10 @@
 
 import { rename, stat, statfs } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { bytesOf, equalBytes } from '../../../base/bytes.js';
-import { codeOf, messageOf } from '../../../base/thrown.js';
-import { makeDirectory, syncDirectory, writeFileAtomically } from '../../../platform/files/atomic-file.js';
-import { isDiskFull } from '../../../platform/files/disk-full.js';
+import { bytesOf, equalBytes } from '#base/bytes.js';
+import { codeOf, messageOf } from '#base/thrown.js';
+import { makeDirectory, syncDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { isDiskFull } from '#platform/files/disk-full.js';
 import {
   FORMAT,
   hasFormat,

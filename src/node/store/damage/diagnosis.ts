@@ -4,8 +4,8 @@
  * compact a damaged table.
  */
 
-import type { LedgerWrites } from '../../../audit/storage.js';
-import { TILE_WIDTH } from '../../../audit/tiles.js';
+import type { LedgerWrites } from '#audit/storage.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
 import { NO_KEYS, type KeyRange, type KeyValueStore } from '../engines/kv.js';
 import { LedgerDamagedError } from '../errors.js';
 import type { LedgerDatabases } from '../ledger/check.js';

@@ -7,7 +7,7 @@
 
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { codeOf, messageOf } from '../../../base/thrown.js';
+import { codeOf, messageOf } from '#base/thrown.js';
 import { engineAt, type DiskEngine } from '../engines/engine.js';
 import { openKeyValueStore } from '../engines/kv.js';
 import { repairLevelDb } from '../engines/level.js';

@@ -10,10 +10,10 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { WitnessState } from '../../../audit/storage.js';
-import { fullTiles } from '../../../audit/tiles.js';
-import { messageOf } from '../../../base/thrown.js';
-import { syncDirectory } from '../../../platform/files/atomic-file.js';
+import type { WitnessState } from '#audit/storage.js';
+import { fullTiles } from '#audit/tiles.js';
+import { messageOf } from '#base/thrown.js';
+import { syncDirectory } from '#platform/files/atomic-file.js';
 import { ledgerDatabases, type DirectoryLayout } from '../directory-files.js';
 import { LedgerDamagedError, StorageFailedError, StoreError } from '../errors.js';
 import {

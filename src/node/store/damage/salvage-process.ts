@@ -6,10 +6,10 @@
  */
 
 import { openSync, writeSync } from 'node:fs';
-import { decodeKeptSnapshot } from '../../../audit/kept-snapshot.js';
-import { fullTiles, tilesWith } from '../../../audit/tiles.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { messageOf } from '../../../base/thrown.js';
+import { decodeKeptSnapshot } from '#audit/kept-snapshot.js';
+import { fullTiles, tilesWith } from '#audit/tiles.js';
+import { equalBytes } from '#base/bytes.js';
+import { messageOf } from '#base/thrown.js';
 import { ledgerDatabases } from '../directory-files.js';
 import { engineAt, type DiskEngine } from '../engines/engine.js';
 import { openKeyValueStore, type KeyRange, type KeyValueStore, type Operation } from '../engines/kv.js';

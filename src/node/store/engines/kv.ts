@@ -11,8 +11,8 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf } from '../../../base/thrown.js';
-import { isDiskFull } from '../../../platform/files/disk-full.js';
+import { messageOf } from '#base/thrown.js';
+import { isDiskFull } from '#platform/files/disk-full.js';
 import { StorageClosedError, StorageFailedError, StoreError, REPLACE_NODE_REMEDY } from '../errors.js';
 
 export type Operation =

@@ -6,8 +6,8 @@
 import { cp, link, open, opendir, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
-import { codeOf, messageOf } from '../../../base/thrown.js';
-import { syncDirectory } from '../../../platform/files/atomic-file.js';
+import { codeOf, messageOf } from '#base/thrown.js';
+import { syncDirectory } from '#platform/files/atomic-file.js';
 import { bufferOf, rangeOf, toBinding } from './binding.js';
 import { linkable } from '../ledger/database-copy.js';
 import { StoreError } from '../errors.js';

@@ -4,7 +4,7 @@
  */
 
 import type { RocksDB } from 'rocksdb';
-import { asError } from '../../../base/thrown.js';
+import { asError } from '#base/thrown.js';
 import { bufferOf, rangeOf, toBinding } from './binding.js';
 import type { Engine, IterateOptions, Operation } from './kv.js';
 

@@ -3,14 +3,14 @@
  * missing or damaged, its leaves are requested again.
  */
 
-import type { SegmentOutline } from '../../../reporting/history/stored-segment.js';
+import type { SegmentOutline } from '#reporting/history/stored-segment.js';
 import {
   SegmentBuilder,
   SEGMENT_LEAVES,
   lazySegment,
   type Segment,
   type IsSpent,
-} from '../../../reporting/history/segment.js';
+} from '#reporting/history/segment.js';
 import { isDamage, SegmentFiles } from './segment-files.js';
 
 /** One thread answers all queries, so each reads only this many files before the others have their turn. */

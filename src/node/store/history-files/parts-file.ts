@@ -11,7 +11,7 @@
 
 import { closeSync, openSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { TEMPORARY_SUFFIX } from '../../../platform/files/atomic-file.js';
+import { TEMPORARY_SUFFIX } from '#platform/files/atomic-file.js';
 import { seal, unseal } from '../sealed-value.js';
 
 /** The checksum covers the file's name and the part's number, so that no other part can be mistaken for it. */

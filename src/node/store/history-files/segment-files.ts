@@ -5,16 +5,16 @@
 
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { codeOf } from '../../../base/thrown.js';
+import { codeOf } from '#base/thrown.js';
 import {
   readSegmentOutline,
   StoredSegment,
   type SegmentOutline,
   type ReadPart,
-} from '../../../reporting/history/stored-segment.js';
-import type { SegmentBuilder } from '../../../reporting/history/segment.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { CborError } from '../../../base/cbor.js';
+} from '#reporting/history/stored-segment.js';
+import type { SegmentBuilder } from '#reporting/history/segment.js';
+import { equalBytes } from '#base/bytes.js';
+import { CborError } from '#base/cbor.js';
 import { PartsDamagedError, PartsFile, writeParts } from './parts-file.js';
 
 export const historyDirectoryOf = (dataDirectory: string): string => join(dataDirectory, 'history');

@@ -10,7 +10,7 @@
 import { close, constants, fstat, open, read, writev } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { asError, codeOf } from '../../../base/thrown.js';
+import { asError, codeOf } from '#base/thrown.js';
 import { encodeFileHead, SECTOR, type FileHead } from './format.js';
 
 const INITIAL_PREALLOCATION = 64 << 10;

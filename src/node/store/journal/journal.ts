@@ -20,7 +20,7 @@
 import { randomBytes } from 'node:crypto';
 import { access, mkdir, readdir, unlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { syncDirectory } from '../../../platform/files/atomic-file.js';
+import { syncDirectory } from '#platform/files/atomic-file.js';
 import { StoreError } from '../errors.js';
 import type {
   Engine,

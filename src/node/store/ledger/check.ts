@@ -7,8 +7,8 @@
  * (../raft-log/outline.ts). `verifyLedger` checks all of them.
  */
 
-import type { LedgerSnapshot, LedgerOrigin } from '../../../audit/storage.js';
-import { fullTiles, MAX_TILE_LEVEL } from '../../../audit/tiles.js';
+import type { LedgerSnapshot, LedgerOrigin } from '#audit/storage.js';
+import { fullTiles, MAX_TILE_LEVEL } from '#audit/tiles.js';
 import { LedgerDamagedError } from '../errors.js';
 import type { KeyValueStore } from '../engines/kv.js';
 import {

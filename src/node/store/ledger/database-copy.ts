@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { codeOf } from '../../../base/thrown.js';
+import { codeOf } from '#base/thrown.js';
 import { StoreError } from '../errors.js';
 
 const numberIn = (name: string, pattern: RegExp): number => Number(pattern.exec(name)?.[1] ?? NaN);

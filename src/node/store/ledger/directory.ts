@@ -11,8 +11,8 @@
 
 import { lstat, mkdir, readdir, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { codeOf } from '../../../base/thrown.js';
-import { syncDirectory, writeFileAtomically } from '../../../platform/files/atomic-file.js';
+import { codeOf } from '#base/thrown.js';
+import { syncDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
 import {
   encodeIdentity,
   ledgerDatabases,

@@ -15,8 +15,8 @@ import {
   type BrotliDecompress,
   type BrotliOptions,
 } from 'node:zlib';
-import { decodeBundle, encodeBundle, MAX_BUNDLE_BYTES, TILE_WIDTH } from '../../../audit/tiles.js';
-import { concat } from '../../../base/bytes.js';
+import { decodeBundle, encodeBundle, MAX_BUNDLE_BYTES, TILE_WIDTH } from '#audit/tiles.js';
+import { concat } from '#base/bytes.js';
 import { seal, unsealAny } from '../sealed-value.js';
 
 /** Takes 4 ms per bundle, off the main thread. The highest quality would take a hundred times as long for another 3 %. */

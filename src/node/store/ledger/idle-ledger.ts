@@ -1,6 +1,6 @@
 /** Opens a ledger that no node is using for a single task, and reads its extent. */
 
-import type { LedgerSnapshot, LedgerOrigin } from '../../../audit/storage.js';
+import type { LedgerSnapshot, LedgerOrigin } from '#audit/storage.js';
 import { promisifyCall } from '../promisify.js';
 import { ledgerDatabases } from '../directory-files.js';
 import { engineAt, type DiskEngine } from '../engines/engine.js';

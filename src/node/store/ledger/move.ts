@@ -10,8 +10,8 @@
 
 import { createHash } from 'node:crypto';
 import { mkdir, rename, rm } from 'node:fs/promises';
-import { syncDirectory } from '../../../platform/files/atomic-file.js';
-import { isDiskFull } from '../../../platform/files/disk-full.js';
+import { syncDirectory } from '#platform/files/atomic-file.js';
+import { isDiskFull } from '#platform/files/disk-full.js';
 import {
   layoutOf,
   ledgerDatabases,

@@ -4,8 +4,8 @@
  * so only the last one of each ten seconds is kept.
  */
 
-import type { TreeSize } from '../../../audit/types.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
+import type { TreeSize } from '#audit/types.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
 
 /** Certificates are dated with a tolerance of minutes (src/evidence/certificate/dating.ts). */
 const SPAN_MS = 10_000;

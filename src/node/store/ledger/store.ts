@@ -11,9 +11,9 @@ import {
   type LedgerSnapshot,
   type LedgerStore,
   type LedgerWrites,
-} from '../../../audit/storage.js';
-import { TILE_WIDTH } from '../../../audit/tiles.js';
-import type { DetachedBody } from '../../../audit/types.js';
+} from '#audit/storage.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import type { DetachedBody } from '#audit/types.js';
 import type { LiveDatabases } from '../damage/diagnosis.js';
 import { LedgerDamagedError } from '../errors.js';
 import { Compression, stateFormatOf } from './compression.js';

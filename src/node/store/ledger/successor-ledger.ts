@@ -6,8 +6,8 @@
  * are started in this way at once, they lose nothing and can be switched back.
  */
 
-import type { FormerLedger, LedgerStore, WitnessState } from '../../../audit/storage.js';
-import type { StoredLog } from '../../../raft/storage.js';
+import type { FormerLedger, LedgerStore, WitnessState } from '#audit/storage.js';
+import type { StoredLog } from '#raft/storage.js';
 import { promisifyCall, deliver } from '../promisify.js';
 import type { DirectoryIdentity, DirectoryLayout } from '../directory-files.js';
 import { MOVE_LEDGER_REMEDY } from '../engines/engine.js';

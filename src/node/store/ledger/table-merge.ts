@@ -5,8 +5,8 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encode } from '../../../base/cbor.js';
-import { decodeMap } from '../../../base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap } from '#base/cbor-reader.js';
 import { NO_KEYS, type KeyValueStore } from '../engines/kv.js';
 import { unsealAny } from '../sealed-value.js';
 import type { LedgerDatabases } from './check.js';

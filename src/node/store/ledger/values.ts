@@ -22,12 +22,12 @@ import type {
   LedgerSnapshot,
   LedgerOrigin,
   LedgerWrites,
-} from '../../../audit/storage.js';
-import { TILE_WIDTH } from '../../../audit/tiles.js';
-import type { DetachedBody } from '../../../audit/types.js';
-import { encode } from '../../../base/cbor.js';
-import { asBytes, decodeMap, readMap, type CborReader } from '../../../base/cbor-reader.js';
-import { messageOf } from '../../../base/thrown.js';
+} from '#audit/storage.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import type { DetachedBody } from '#audit/types.js';
+import { encode } from '#base/cbor.js';
+import { asBytes, decodeMap, readMap, type CborReader } from '#base/cbor-reader.js';
+import { messageOf } from '#base/thrown.js';
 import { LedgerDamagedError, StoreError } from '../errors.js';
 import { sealBundle, unsealBundle } from './full-bundle.js';
 import type { Operation } from '../engines/kv.js';

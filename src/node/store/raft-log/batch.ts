@@ -1,7 +1,7 @@
 /** Plans the writes of one `persist` call, and the state of the log after them. */
 
-import type { LogBatch } from '../../../raft/storage.js';
-import type { Entry, HardState } from '../../../raft/types.js';
+import type { LogBatch } from '#raft/storage.js';
+import type { Entry, HardState } from '#raft/types.js';
 import type { Operation } from '../engines/kv.js';
 import { encodeBlock } from './block.js';
 import {
@@ -13,7 +13,7 @@ import {
   OUTLINE_KEY,
   type LogEnd,
 } from './outline.js';
-import type { TermRun } from '../../../raft/core/log.js';
+import type { TermRun } from '#raft/core/log.js';
 
 /** Payload bytes after which a batch continues in a further block, so that reading one entry reads at most about this. */
 const BLOCK_PAYLOAD_BYTES = 1 << 20;

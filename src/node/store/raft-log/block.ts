@@ -12,9 +12,9 @@
  * another history does not fit, whatever the database says about its own integrity.
  */
 
-import type { Entry, EntryKind, LogIndex, Term } from '../../../raft/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
+import type { Entry, EntryKind, LogIndex, Term } from '#raft/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 
 const MAGIC = 0x54524231; // "TRB1"
 const HEADER = 48;

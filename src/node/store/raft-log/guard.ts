@@ -7,8 +7,8 @@
  * they acknowledged. The last index lags by at most `GUARD_LAG_MS`, and is lowered before a truncation.
  */
 
-import { asError, messageOf } from '../../../base/thrown.js';
-import type { HardState, LogIndex, NodeId, Term } from '../../../raft/types.js';
+import { asError, messageOf } from '#base/thrown.js';
+import type { HardState, LogIndex, NodeId, Term } from '#raft/types.js';
 import { LogDamagedError, StorageFailedError, StoreError } from '../errors.js';
 import { readUint53, writeUint53 } from './block.js';
 import {

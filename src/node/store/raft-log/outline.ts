@@ -9,16 +9,16 @@
  * and by `verifyAll`. The outline records where each earlier term began.
  */
 
-import { messageOf } from '../../../base/thrown.js';
-import type { Entry, HardState, LogIndex, NodeId, Term } from '../../../raft/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { encode } from '../../../base/cbor.js';
-import { decodeMap, type CborReader } from '../../../base/cbor-reader.js';
+import { messageOf } from '#base/thrown.js';
+import type { Entry, HardState, LogIndex, NodeId, Term } from '#raft/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap, type CborReader } from '#base/cbor-reader.js';
 import { LogDamagedError, StoreError } from '../errors.js';
 import type { KeyValueStore } from '../engines/kv.js';
 import { decodeBlock, writeUint53, type Block } from './block.js';
 import { seal, unseal } from '../sealed-value.js';
-import type { TermRun } from '../../../raft/core/log.js';
+import type { TermRun } from '#raft/core/log.js';
 
 export const WALKED_BYTES = 12 << 20;
 

@@ -8,7 +8,7 @@
  * 4. `done` is called. The guard's last index follows within 100 ms.
  */
 
-import { asError } from '../../../base/thrown.js';
+import { asError } from '#base/thrown.js';
 import {
   requireBelowLast,
   requireContiguous,
@@ -16,9 +16,9 @@ import {
   type LogBatch,
   type StoredLog,
   type RaftLogStore,
-} from '../../../raft/storage.js';
-import type { Entry, HardState, LogIndex, Term } from '../../../raft/types.js';
-import { equalBytes } from '../../../base/bytes.js';
+} from '#raft/storage.js';
+import type { Entry, HardState, LogIndex, Term } from '#raft/types.js';
+import { equalBytes } from '#base/bytes.js';
 import { deliver } from '../promisify.js';
 import { withReadFailure, withRestartRemedy, LogDamagedError, StorageClosedError } from '../errors.js';
 import { checkAgainstGuard, type Guard } from './guard.js';

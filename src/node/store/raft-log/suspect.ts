@@ -15,10 +15,10 @@
  * during a repair never lowers that index.
  */
 
-import type { RaftLogStore } from '../../../raft/storage.js';
-import type { HardState, LogIndex } from '../../../raft/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { encode } from '../../../base/cbor.js';
+import type { RaftLogStore } from '#raft/storage.js';
+import type { HardState, LogIndex } from '#raft/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
 import { withReadFailure, LogDamagedError } from '../errors.js';
 import type { Guard } from './guard.js';
 import type { KeyValueStore, Operation } from '../engines/kv.js';
@@ -38,7 +38,7 @@ import {
 import { readMarker, type LogMarker } from './trim.js';
 import { openRaftLog, type OpenRaftLog } from './raft-log.js';
 import { seal } from '../sealed-value.js';
-import type { TermRun } from '../../../raft/core/log.js';
+import type { TermRun } from '#raft/core/log.js';
 
 export const REPAIR_KEY: Uint8Array = Uint8Array.of(0x52); // R
 

@@ -11,15 +11,15 @@
  * So a log is damaged, not trimmed, if it has no marker and does not begin at entry 1, or does not continue the marker's hash.
  */
 
-import { NO_BASE, type LogBase } from '../../../raft/storage.js';
-import type { LogIndex, Term } from '../../../raft/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { encode } from '../../../base/cbor.js';
+import { NO_BASE, type LogBase } from '#raft/storage.js';
+import type { LogIndex, Term } from '#raft/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
 import { ALL_KEYS, type KeyValueStore } from '../engines/kv.js';
 import { NO_HASH } from './block.js';
 import { blockHolding, blockKey, logHoleError, readRecord, type Boundary } from './outline.js';
 import { seal } from '../sealed-value.js';
-import type { TermRun } from '../../../raft/core/log.js';
+import type { TermRun } from '#raft/core/log.js';
 
 export const MARKER_KEY: Uint8Array = Uint8Array.of(0x46); // F
 

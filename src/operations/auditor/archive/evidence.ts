@@ -1,10 +1,10 @@
 /** Judges and renews the evidence record of one export of an archive, or of a single file with its token. */
 
 import { randomBytes } from 'node:crypto';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { posixLabel, type PosixSeconds } from '../../../base/calendar.js';
-import type { TokenHash } from '../../../base/crypto.js';
-import { DerError } from '../../../base/der.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { posixLabel, type PosixSeconds } from '#base/calendar.js';
+import type { TokenHash } from '#base/crypto.js';
+import { DerError } from '#base/der.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import {
   planRenewal,
@@ -12,20 +12,12 @@ import {
   type DataObject,
   type EvidenceRecord,
   type Renewal,
-} from '../../../evidence/renewal/evidence-record.js';
-import {
-  readOutsideToken,
-  verifyOutsideToken,
-  type Refusal,
-} from '../../../evidence/renewal/outside-token.js';
-import { toDer } from '../../../evidence/renewal/to-der.js';
-import {
-  coverageOf,
-  verifyEvidenceRecord,
-  type VerifiedRecord,
-} from '../../../evidence/renewal/verify-record.js';
-import { encodeTimeStampRequest } from '../../../evidence/token/request.js';
-import { readTimeStampResponse } from '../../../evidence/token/response.js';
+} from '#evidence/renewal/evidence-record.js';
+import { readOutsideToken, verifyOutsideToken, type Refusal } from '#evidence/renewal/outside-token.js';
+import { toDer } from '#evidence/renewal/to-der.js';
+import { coverageOf, verifyEvidenceRecord, type VerifiedRecord } from '#evidence/renewal/verify-record.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import { readTimeStampResponse } from '#evidence/token/response.js';
 import { damage, gap, type AuditFinding } from '../audit-report.js';
 
 export const DEFAULT_HASH: TokenHash = 'sha512';

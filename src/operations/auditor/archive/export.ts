@@ -6,7 +6,7 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { checkBody } from '../../../audit/fill.js';
+import { checkBody } from '#audit/fill.js';
 import {
   decodeBundle,
   encodeBundle,
@@ -15,22 +15,22 @@ import {
   TILE_HEIGHT,
   TILE_WIDTH,
   tilePath,
-} from '../../../audit/tiles.js';
-import { FullTile } from '../../../audit/tree.js';
-import { concat, equalBytes } from '../../../base/bytes.js';
-import { nodeVerifier } from '../../../base/crypto.js';
+} from '#audit/tiles.js';
+import { FullTile } from '#audit/tree.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
-import { exportPath, partialBundlePath, partialTilePath } from '../../../node/store/archive/layout.js';
-import type { Archive } from '../../../node/store/archive/reader.js';
-import { ArchiveWriter } from '../../../node/store/archive/writer.js';
-import { isContentOf, saltedPath } from '../../../node/store/backup/files.js';
-import { fileNameOf, type SaltedName } from '../../../node/store/backup/head.js';
-import { LAST_RUN_FILE, SMALL_LOG, type RecheckOptions } from '../../../node/store/backup/recheck.js';
-import { verifyGenesis, type Genesis, type VerifiedGenesis } from '../../../evidence/genesis.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { leafHash, verifyConsistency, verifyInclusion } from '../../../evidence/log/merkle.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { exportPath, partialBundlePath, partialTilePath } from '#node/store/archive/layout.js';
+import type { Archive } from '#node/store/archive/reader.js';
+import { ArchiveWriter } from '#node/store/archive/writer.js';
+import { isContentOf, saltedPath } from '#node/store/backup/files.js';
+import { fileNameOf, type SaltedName } from '#node/store/backup/head.js';
+import { LAST_RUN_FILE, SMALL_LOG, type RecheckOptions } from '#node/store/backup/recheck.js';
+import { verifyGenesis, type Genesis, type VerifiedGenesis } from '#evidence/genesis.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { leafHash, verifyConsistency, verifyInclusion } from '#evidence/log/merkle.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { ProofError } from '../evidence/leaf-proof.js';
 import type { ProgressCallback } from '../progress.js';
 import { readOwnGenesis, verifyHead, type ArchiveHead } from './head.js';

@@ -1,16 +1,11 @@
 /** The end of an archive: a checkpoint, with the membership changes that show who had to sign it. */
 
-import { nodeVerifier } from '../../../base/crypto.js';
+import { nodeVerifier } from '#base/crypto.js';
 import { membersOf } from '../../cluster-client/checkpoint-members.js';
-import { exportPath } from '../../../node/store/archive/layout.js';
-import type { Archive } from '../../../node/store/archive/reader.js';
-import {
-  GenesisError,
-  verifyGenesis,
-  type Genesis,
-  type VerifiedGenesis,
-} from '../../../evidence/genesis.js';
-import { readCheckpoint, verifyCheckpoint } from '../../../evidence/log/checkpoint.js';
+import { exportPath } from '#node/store/archive/layout.js';
+import type { Archive } from '#node/store/archive/reader.js';
+import { GenesisError, verifyGenesis, type Genesis, type VerifiedGenesis } from '#evidence/genesis.js';
+import { readCheckpoint, verifyCheckpoint } from '#evidence/log/checkpoint.js';
 
 export interface ArchiveHead {
   readonly size: number;

@@ -5,20 +5,20 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { encodeBundle } from '../../../audit/tiles.js';
-import { concat, equalBytes } from '../../../base/bytes.js';
-import { recordDigest } from '../../../base/crypto.js';
-import { checksumOf, CHECKSUMS, exportPath, UNFINISHED } from '../../../node/store/archive/layout.js';
-import type { Archive } from '../../../node/store/archive/reader.js';
-import { isContentOf, listDirectory, saltedPath } from '../../../node/store/backup/files.js';
-import type { VerifiedGenesis } from '../../../evidence/genesis.js';
+import { encodeBundle } from '#audit/tiles.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import { recordDigest } from '#base/crypto.js';
+import { checksumOf, CHECKSUMS, exportPath, UNFINISHED } from '#node/store/archive/layout.js';
+import type { Archive } from '#node/store/archive/reader.js';
+import { isContentOf, listDirectory, saltedPath } from '#node/store/backup/files.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
 import {
   readEvidenceRecord,
   EMPTY_RECORD,
   type DataObject,
   type RecordHash,
-} from '../../../evidence/renewal/evidence-record.js';
-import { refusal } from '../../../evidence/renewal/outside-token.js';
+} from '#evidence/renewal/evidence-record.js';
+import { refusal } from '#evidence/renewal/outside-token.js';
 import { damage, gap, type AuditFinding } from '../audit-report.js';
 import type { ProgressCallback } from '../progress.js';
 import type { ProtectedData } from './evidence.js';

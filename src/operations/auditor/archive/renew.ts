@@ -1,7 +1,7 @@
 /** Makes or renews the evidence records of an archive: one for the current export, and those that earlier exports have. */
 
-import { ArchiveWriter } from '../../../node/store/archive/writer.js';
-import { encodeEvidenceRecord } from '../../../evidence/renewal/evidence-record.js';
+import { ArchiveWriter } from '#node/store/archive/writer.js';
+import { encodeEvidenceRecord } from '#evidence/renewal/evidence-record.js';
 import { scheduleOf, type Schedule } from './schedule.js';
 import {
   DEFAULT_HASH,

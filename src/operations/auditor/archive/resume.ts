@@ -4,13 +4,13 @@
  * the medium, so the export then begins at the first record, which repairs all of them.
  */
 
-import { TileReader } from '../../../audit/tile-reader.js';
-import { fullTiles } from '../../../audit/tiles.js';
-import { TreeEdge } from '../../../audit/tree.js';
-import type { TreeHead } from '../../../audit/types.js';
-import { asBytes } from '../../../base/cbor-reader.js';
-import type { Archive } from '../../../node/store/archive/reader.js';
-import { decodeLastRun, encodeLastRun, LAST_RUN_FILE, Recheck } from '../../../node/store/backup/recheck.js';
+import { TileReader } from '#audit/tile-reader.js';
+import { fullTiles } from '#audit/tiles.js';
+import { TreeEdge } from '#audit/tree.js';
+import type { TreeHead } from '#audit/types.js';
+import { asBytes } from '#base/cbor-reader.js';
+import type { Archive } from '#node/store/archive/reader.js';
+import { decodeLastRun, encodeLastRun, LAST_RUN_FILE, Recheck } from '#node/store/backup/recheck.js';
 import { isPrefix, type ShownLog } from '../state/keeper.js';
 import { anchorPaths, LogSurvey } from './survey.js';
 import { fullTilesOf } from './tree-check.js';

@@ -3,11 +3,11 @@
  * whole archive can take hours. So this reads only the evidence records.
  */
 
-import { exportPath } from '../../../node/store/archive/layout.js';
-import type { Archive } from '../../../node/store/archive/reader.js';
-import { DAY_S } from '../../../base/time/types.js';
-import { readEvidenceRecord } from '../../../evidence/renewal/evidence-record.js';
-import { verifyEvidenceRecord, type VerifiedRecord } from '../../../evidence/renewal/verify-record.js';
+import { exportPath } from '#node/store/archive/layout.js';
+import type { Archive } from '#node/store/archive/reader.js';
+import { DAY_S } from '#base/time/types.js';
+import { readEvidenceRecord } from '#evidence/renewal/evidence-record.js';
+import { verifyEvidenceRecord, type VerifiedRecord } from '#evidence/renewal/verify-record.js';
 import type { EvidenceTrust } from './evidence.js';
 
 /** A record is renewed this long before it is due. It is also the pause between attempts while the service's certificate ends soon. */

@@ -3,8 +3,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { usageError } from '../../cluster-client/errors.js';
 import { readFileOf } from '../../operator/trust.js';
-import { isArchive } from '../../../node/store/archive/reader.js';
-import { EMPTY_RECORD, readEvidenceRecord } from '../../../evidence/renewal/evidence-record.js';
+import { isArchive } from '#node/store/archive/reader.js';
+import { EMPTY_RECORD, readEvidenceRecord } from '#evidence/renewal/evidence-record.js';
 import {
   judgeEvidenceRecord,
   renewEvidenceRecord,

@@ -3,8 +3,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../../cluster-client/connection.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
-import { isWorthRepeating } from '../../../platform/wire/missing-history.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { isWorthRepeating } from '#platform/wire/missing-history.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ExportSource } from './export.js';
 
 /** The pause grows with each attempt; together they last about two minutes. */

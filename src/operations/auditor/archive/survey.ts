@@ -1,12 +1,12 @@
 /** Collects from the leaves of a log what an archive holds beside the tree: the detached bodies, and the positions of the registrations. */
 
-import { bytesOf, hexOf } from '../../../base/bytes.js';
-import { CborKeyPicker } from '../../../base/cbor-pick.js';
-import type { CborObject } from '../../../base/cbor.js';
-import { asUint, orNull, type CborReader } from '../../../base/cbor-reader.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
-import { exportPath } from '../../../node/store/archive/layout.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { CborKeyPicker } from '#base/cbor-pick.js';
+import type { CborObject } from '#base/cbor.js';
+import { asUint, orNull, type CborReader } from '#base/cbor-reader.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
+import { exportPath } from '#node/store/archive/layout.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { bodyFields } from '../record-view.js';
 import { readAnchorRecord, type AnchorRecord } from '../anchors.js';
 

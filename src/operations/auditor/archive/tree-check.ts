@@ -3,21 +3,14 @@
  * file is compared with hashes that are proven already. A wrong tile is rebuilt from the files below it, so that those are still checked.
  */
 
-import {
-  decodeBundle,
-  entriesPath,
-  fullTiles,
-  partialWidth,
-  TILE_WIDTH,
-  tilePath,
-} from '../../../audit/tiles.js';
-import type { LedgerReader } from '../../../audit/tile-reader.js';
-import { FullTile, TreeEdge } from '../../../audit/tree.js';
-import type { TreeHead } from '../../../audit/types.js';
-import { concat, equalBytes } from '../../../base/bytes.js';
-import { levels } from '../../../node/store/archive/layout.js';
-import type { Archive } from '../../../node/store/archive/reader.js';
-import { HASH_BYTES, leafHash } from '../../../evidence/log/merkle.js';
+import { decodeBundle, entriesPath, fullTiles, partialWidth, TILE_WIDTH, tilePath } from '#audit/tiles.js';
+import type { LedgerReader } from '#audit/tile-reader.js';
+import { FullTile, TreeEdge } from '#audit/tree.js';
+import type { TreeHead } from '#audit/types.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import { levels } from '#node/store/archive/layout.js';
+import type { Archive } from '#node/store/archive/reader.js';
+import { HASH_BYTES, leafHash } from '#evidence/log/merkle.js';
 import type { FileFault } from './head.js';
 
 type Hashes = readonly Uint8Array[];

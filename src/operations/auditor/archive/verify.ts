@@ -1,7 +1,7 @@
 /** Verifies an archive: its files, then its records with the checks of `taactl audit verify`, its anchors, and its evidence records. */
 
-import { exportPath } from '../../../node/store/archive/layout.js';
-import { Archive } from '../../../node/store/archive/reader.js';
+import { exportPath } from '#node/store/archive/layout.js';
+import { Archive } from '#node/store/archive/reader.js';
 import { surveyAnchors, type AnchorReport } from '../anchors.js';
 import { damage, verdictOf, type AuditFinding, type AuditReport } from '../audit-report.js';
 import { auditNode, type NodeAuditOptions } from '../node-audit.js';

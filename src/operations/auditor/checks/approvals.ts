@@ -3,23 +3,23 @@
  * first recorded as a proposal; the votes follow, and the record of the order itself refers to the proposal.
  */
 
-import type { LeafIndex } from '../../../audit/types.js';
+import type { LeafIndex } from '#audit/types.js';
 import {
   SINGLE_SIGNATURE,
   isUnconfirmed,
   mayApprove,
   signaturesNeeded,
   type ApprovalRequirement,
-} from '../../../state-machine/approval/approvals.js';
-import type { Approvals } from '../../../state-machine/model.js';
-import { lapseCausedBy, approvalRequirementOf, type Order } from '../../../state-machine/orders/index.js';
-import type { Vote } from '../../../state-machine/orders/kind.js';
-import { APPROVAL_TIMEOUT } from '../../../state-machine/approval/waiting-orders.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { CborMap, CborValue } from '../../../base/cbor.js';
-import { sha256 } from '../../../base/crypto.js';
-import type { People, Person } from '../../../evidence/members/people.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
+} from '#state-machine/approval/approvals.js';
+import type { Approvals } from '#state-machine/model.js';
+import { lapseCausedBy, approvalRequirementOf, type Order } from '#state-machine/orders/index.js';
+import type { Vote } from '#state-machine/orders/kind.js';
+import { APPROVAL_TIMEOUT } from '#state-machine/approval/waiting-orders.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import type { People, Person } from '#evidence/members/people.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 
 interface Proposal {
   readonly digest: Uint8Array;

@@ -3,12 +3,12 @@
  * roots of the doubts after the order are final, and no record after the order may give a token a better answer.
  */
 
-import { equalBytes } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
-import { taiNs } from '../../../base/time/types.js';
-import { closingIn, CLOSING_WAIT, type Closing } from '../../../evidence/doubts/closing.js';
-import { areComplete, type KnownDoubts } from '../../../evidence/doubts/known-doubts.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
+import { taiNs } from '#base/time/types.js';
+import { closingIn, CLOSING_WAIT, type Closing } from '#evidence/doubts/closing.js';
+import { areComplete, type KnownDoubts } from '#evidence/doubts/known-doubts.js';
 
 const endedByClosing: ReadonlySet<string> = new Set([
   ...['measurement', 'certificate', 'tokenList', 'coverageRoot', 'registration', 'units', 'stopRelease'],

@@ -3,13 +3,13 @@
  * (src/state-machine/audits/device-state.ts), and evidence about a moment relies on that copy alone.
  */
 
-import { hasFeature } from '../../../evidence/features.js';
-import { readDeviceHistory, type RecordedDeviceHistory } from '../../../evidence/log/audit-records.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import { hasFeature } from '#evidence/features.js';
+import { readDeviceHistory, type RecordedDeviceHistory } from '#evidence/log/audit-records.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import type { Genesis } from '#evidence/genesis.js';
 import { LeasesAndGroupsInLog } from './leases-and-groups.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 import { TokenListsInLog } from './token-lists.js';
 
 const initialHistory: RecordedDeviceHistory = { lastFailure: 0, restrictions: 0, units: null };

@@ -3,23 +3,19 @@
  * the time, so a node's stolen keys are not enough to impersonate a device.
  */
 
-import { readFacts } from '../../../state-machine/audits/measurement-facts.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { CborReader, parse } from '../../../base/cbor-reader.js';
-import { nodeVerifier, sha256 } from '../../../base/crypto.js';
-import {
-  decodeDeviceReport,
-  encodeDeviceReport,
-  type DeviceReport,
-} from '../../../evidence/device-reports.js';
+import { readFacts } from '#state-machine/audits/measurement-facts.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { CborReader, parse } from '#base/cbor-reader.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { decodeDeviceReport, encodeDeviceReport, type DeviceReport } from '#evidence/device-reports.js';
 import {
   isMeasurementSigned,
   isNoticeSigned,
   isSignedByOneOf,
   isStopSigned,
-} from '../../../evidence/device-statements.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+} from '#evidence/device-statements.js';
+import type { Genesis } from '#evidence/genesis.js';
 
 interface Key {
   /** Differs for every record that states a key. */

@@ -3,42 +3,38 @@
  * before it. What people entered or stated about a key must agree with the causes in the log.
  */
 
-import type { LeafIndex } from '../../../audit/types.js';
-import { digestOfDevices } from '../../../state-machine/doubts.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { encode, type CborInput, type CborMap } from '../../../base/cbor.js';
-import { orNull } from '../../../base/cbor-reader.js';
-import { enteredDoubtsOf } from '../../../evidence/doubts/earlier-versions/entered-doubts.js';
-import { isSameDoubt, type KnownDoubts } from '../../../evidence/doubts/known-doubts.js';
-import { isEmptyHistory } from '../../../evidence/doubts/earlier-versions/clock-history.js';
-import { decisionFields } from '../../../evidence/doubts/decisions.js';
-import { covers, sourceOf, type Doubt } from '../../../evidence/doubts/doubt.js';
-import { EarlierClocks } from '../../../evidence/doubts/earlier-versions/earlier-clocks.js';
-import { changedFailingKeys } from '../../../evidence/doubts/key-holders.js';
-import { instantIn } from '../../../evidence/doubts/record-fields.js';
-import { DoubtsInLog } from '../../../evidence/doubts/doubts-in-log.js';
+import type { LeafIndex } from '#audit/types.js';
+import { digestOfDevices } from '#state-machine/doubts.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { encode, type CborInput, type CborMap } from '#base/cbor.js';
+import { orNull } from '#base/cbor-reader.js';
+import { enteredDoubtsOf } from '#evidence/doubts/earlier-versions/entered-doubts.js';
+import { isSameDoubt, type KnownDoubts } from '#evidence/doubts/known-doubts.js';
+import { isEmptyHistory } from '#evidence/doubts/earlier-versions/clock-history.js';
+import { decisionFields } from '#evidence/doubts/decisions.js';
+import { covers, sourceOf, type Doubt } from '#evidence/doubts/doubt.js';
+import { EarlierClocks } from '#evidence/doubts/earlier-versions/earlier-clocks.js';
+import { changedFailingKeys } from '#evidence/doubts/key-holders.js';
+import { instantIn } from '#evidence/doubts/record-fields.js';
+import { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
 import {
   decodeDoubtLists,
   DoubtTree,
   encodeDoubtLists,
   readDoubtRootRecord,
   type DoubtRootRecord,
-} from '../../../evidence/doubts/lists.js';
-import {
-  type ClusterOrigin,
-  type UnitClock,
-  type WrittenTimes,
-} from '../../../evidence/doubts/written-times.js';
-import { hasFeature, introducesFeature } from '../../../evidence/features.js';
-import { runsAfter } from '../../../evidence/doubts/failure-runs.js';
-import { contentsOfLists } from '../../../evidence/doubts/proposals.js';
-import { interlockIn } from '../../../evidence/interlock-report.js';
-import { unitCertificatesIn, withoutIssuers } from '../../../evidence/moment/units.js';
-import { recordingKeysIn } from '../../../evidence/token-lists.js';
-import { checksEachToken } from '../../../state-machine/unchecked-devices.js';
-import { sha256 } from '../../../base/crypto.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
+} from '#evidence/doubts/lists.js';
+import { type ClusterOrigin, type UnitClock, type WrittenTimes } from '#evidence/doubts/written-times.js';
+import { hasFeature, introducesFeature } from '#evidence/features.js';
+import { runsAfter } from '#evidence/doubts/failure-runs.js';
+import { contentsOfLists } from '#evidence/doubts/proposals.js';
+import { interlockIn } from '#evidence/interlock-report.js';
+import { unitCertificatesIn, withoutIssuers } from '#evidence/moment/units.js';
+import { recordingKeysIn } from '#evidence/token-lists.js';
+import { checksEachToken } from '#state-machine/unchecked-devices.js';
+import { sha256 } from '#base/crypto.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 
 export interface LeafFault {
   readonly leaf: LeafIndex;

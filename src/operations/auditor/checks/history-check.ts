@@ -4,8 +4,8 @@
  */
 
 import { join } from 'node:path';
-import { SegmentBuilder, SEGMENT_LEAVES } from '../../../reporting/history/segment.js';
-import { historyDirectoryOf, SegmentFiles } from '../../../node/store/index.js';
+import { SegmentBuilder, SEGMENT_LEAVES } from '#reporting/history/segment.js';
+import { historyDirectoryOf, SegmentFiles } from '#node/store/index.js';
 import { damage, type AuditFinding } from '../audit-report.js';
 
 export class HistoryCheck {

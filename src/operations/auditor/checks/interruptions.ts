@@ -3,9 +3,9 @@
  * only while an ordered interruption is in force, and a release only when it ends.
  */
 
-import type { LeafIndex } from '../../../audit/types.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { CborMap } from '#base/cbor.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 
 interface OrderedInterruption {
   readonly of: unknown;

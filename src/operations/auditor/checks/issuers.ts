@@ -3,14 +3,14 @@
  * Nor may a key that was reported as compromised, or a certificate under a distrusted root.
  */
 
-import { keyDigest } from '../../../state-machine/members/retired-keys.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import type { Certificate } from '../../../base/x509.js';
-import { memberOf, type Membership } from '../../../evidence/members/membership.js';
-import { isIssuedUnder, trustedRoots } from '../../../evidence/roots.js';
-import { fieldsOf } from '../../../state-machine/records/index.js';
+import { keyDigest } from '#state-machine/members/retired-keys.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { Certificate } from '#base/x509.js';
+import { memberOf, type Membership } from '#evidence/members/membership.js';
+import { isIssuedUnder, trustedRoots } from '#evidence/roots.js';
+import { fieldsOf } from '#state-machine/records/index.js';
 
 export class IssuersInLog {
   /** The newest renewed certificate of each node. */

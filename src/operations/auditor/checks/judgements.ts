@@ -3,24 +3,24 @@
  * them. An archive has no consensus log whose replay would do that, and the log of a node holds only its last entries.
  */
 
-import type { LeafIndex } from '../../../audit/types.js';
-import { readFacts } from '../../../state-machine/audits/measurement-facts.js';
-import { bestSample, judge, measuredAt } from '../../../state-machine/audits/verdict.js';
-import type { AuditPolicy, ClusterPolicy, MeasurementFacts } from '../../../state-machine/model.js';
-import { readAuditOverrides } from '../../../state-machine/policy.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
-import { policyFor } from '../../../state-machine/state.js';
-import { judgeTokens } from '../../../state-machine/token-audits/verdict.js';
-import { admitsFinding } from '../../../state-machine/unchecked-devices.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { CborReader, parse } from '../../../base/cbor-reader.js';
-import { taiNs } from '../../../base/time/types.js';
-import { midpoint, type TimeAuditStatement } from '../../../evidence/certificate/statement.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { hostReportOfReadings } from '../../../evidence/host-report.js';
-import { memberOf, type Membership } from '../../../evidence/members/membership.js';
-import { interlockIn, isSameReport } from '../../../evidence/interlock-report.js';
-import { interlockOfReadings } from '../../../evidence/device-statements.js';
+import type { LeafIndex } from '#audit/types.js';
+import { readFacts } from '#state-machine/audits/measurement-facts.js';
+import { bestSample, judge, measuredAt } from '#state-machine/audits/verdict.js';
+import type { AuditPolicy, ClusterPolicy, MeasurementFacts } from '#state-machine/model.js';
+import { readAuditOverrides } from '#state-machine/policy.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
+import { policyFor } from '#state-machine/state.js';
+import { judgeTokens } from '#state-machine/token-audits/verdict.js';
+import { admitsFinding } from '#state-machine/unchecked-devices.js';
+import type { CborMap } from '#base/cbor.js';
+import { CborReader, parse } from '#base/cbor-reader.js';
+import { taiNs } from '#base/time/types.js';
+import { midpoint, type TimeAuditStatement } from '#evidence/certificate/statement.js';
+import { hasFeature } from '#evidence/features.js';
+import { hostReportOfReadings } from '#evidence/host-report.js';
+import { memberOf, type Membership } from '#evidence/members/membership.js';
+import { interlockIn, isSameReport } from '#evidence/interlock-report.js';
+import { interlockOfReadings } from '#evidence/device-statements.js';
 
 /** What a certificate states beyond the values that it copies from its measurement record. */
 export interface CertifiedTerms extends Pick<AuditPolicy, 'limit' | 'maxDelay' | 'lease'> {

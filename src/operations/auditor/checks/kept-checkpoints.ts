@@ -3,11 +3,11 @@
  * however consistent a log is in itself, it must also contain their trees.
  */
 
-import type { TreeEdge } from '../../../audit/tree.js';
-import type { TreeHead, TreeSize } from '../../../audit/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { readCheckpoint, verifyCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { nodeVerifier } from '../../../base/crypto.js';
+import type { TreeEdge } from '#audit/tree.js';
+import type { TreeHead, TreeSize } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { readCheckpoint, verifyCheckpoint } from '#evidence/log/checkpoint.js';
+import { nodeVerifier } from '#base/crypto.js';
 import { damage, gap, rootMismatchFinding, type AuditFinding } from '../audit-report.js';
 import type { RecordChecks } from './record-checks.js';
 

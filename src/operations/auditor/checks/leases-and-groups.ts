@@ -3,9 +3,9 @@
  * Which devices share a key is not checked, because the lists of units are detached bodies that may have been erased.
  */
 
-import type { CborMap } from '../../../base/cbor.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
-import { readLapse, readDeviceState } from '../../../evidence/moment/device-state.js';
+import type { CborMap } from '#base/cbor.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
+import { readLapse, readDeviceState } from '#evidence/moment/device-state.js';
 
 interface Followed {
   certificates: number;

@@ -7,16 +7,16 @@
  * *incomplete*, not damaged: a running node replays the rest from its consensus log.
  */
 
-import { equalBytes } from '../../../base/bytes.js';
-import type { CheckpointPolicy } from '../../../evidence/log/checkpoint-policy.js';
-import { readCheckpoint, verifyCheckpoint } from '../../../evidence/log/checkpoint.js';
-import type { SignatureVerifier } from '../../../base/crypto.js';
-import { HASH_BYTES, leafHash } from '../../../evidence/log/merkle.js';
-import { ledgerSnapshotFault } from '../../../audit/ledger.js';
-import type { LedgerSnapshot, LedgerStore, WitnessState } from '../../../audit/storage.js';
-import { TILE_WIDTH, entriesPath, tilePath } from '../../../audit/tiles.js';
-import { FullTile, TreeEdge } from '../../../audit/tree.js';
-import type { LeafIndex, TreeHead, TreeSize } from '../../../audit/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { readCheckpoint, verifyCheckpoint } from '#evidence/log/checkpoint.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { HASH_BYTES, leafHash } from '#evidence/log/merkle.js';
+import { ledgerSnapshotFault } from '#audit/ledger.js';
+import type { LedgerSnapshot, LedgerStore, WitnessState } from '#audit/storage.js';
+import { TILE_WIDTH, entriesPath, tilePath } from '#audit/tiles.js';
+import { FullTile, TreeEdge } from '#audit/tree.js';
+import type { LeafIndex, TreeHead, TreeSize } from '#audit/types.js';
 
 export type LedgerFindingCode =
   /** The stored bytes do not match the tree. */

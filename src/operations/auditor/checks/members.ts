@@ -4,28 +4,28 @@
  * a recovery needs the keys of enough members.
  */
 
-import type { LeafIndex } from '../../../audit/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { orNull } from '../../../base/cbor-reader.js';
-import { decodeSignedMinutes, missingSigner } from '../../../state-machine/register/ceremony.js';
-import type { CheckpointPolicy } from '../../../evidence/log/checkpoint-policy.js';
-import { verifyCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import type { LeafIndex } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { orNull } from '#base/cbor-reader.js';
+import { decodeSignedMinutes, missingSigner } from '#state-machine/register/ceremony.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { verifyCheckpoint } from '#evidence/log/checkpoint.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { Genesis } from '#evidence/genesis.js';
 import {
   applyPersonOrder,
   membershipTrust,
   orderedMembership,
   recoveredMembership,
   type RecoveredBoundary,
-} from '../../../evidence/members/membership-chain.js';
-import { membershipHash, policyOfMembership, type Membership } from '../../../evidence/members/membership.js';
-import { isSignedBy, type SignedOrder } from '../../../evidence/orders.js';
-import { personNamed, unconfirmed, type People } from '../../../evidence/members/people.js';
-import type { MemberSignature } from '../../../evidence/members/recovery.js';
+} from '#evidence/members/membership-chain.js';
+import { membershipHash, policyOfMembership, type Membership } from '#evidence/members/membership.js';
+import { isSignedBy, type SignedOrder } from '#evidence/orders.js';
+import { personNamed, unconfirmed, type People } from '#evidence/members/people.js';
+import type { MemberSignature } from '#evidence/members/recovery.js';
 import { signedOrderIn } from './orders.js';
-import { fieldsOf } from '../../../state-machine/records/index.js';
+import { fieldsOf } from '#state-machine/records/index.js';
 
 /** A signature policy that applies to trees of more than `above` leaves. */
 interface Period {

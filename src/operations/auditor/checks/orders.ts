@@ -4,8 +4,8 @@
  * of orders about members and people are checked in ./members.ts.
  */
 
-import type { LeafIndex } from '../../../audit/types.js';
-import type { ClusterPolicy } from '../../../state-machine/model.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { ClusterPolicy } from '#state-machine/model.js';
 import {
   mayOrder,
   decodeOrderStatement,
@@ -14,22 +14,22 @@ import {
   recordTypeOf,
   type Order,
   type OrderStatement,
-} from '../../../state-machine/orders/index.js';
-import { changePolicy, policyOfGenesis, type PolicyChange } from '../../../state-machine/policy.js';
-import { MAX_STATEMENT_LIFETIME } from '../../../state-machine/approval/signed-orders.js';
-import { OLDEST_VERSION } from '../../../state-machine/state.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { encode, type CborInput, type CborMap } from '../../../base/cbor.js';
-import { parse } from '../../../base/cbor-reader.js';
-import { nodeVerifier, sha256 } from '../../../base/crypto.js';
-import { hasFeature } from '../../../evidence/features.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { isSignedBy, type SignedOrder } from '../../../evidence/orders.js';
-import { personNamed, type People, type Person } from '../../../evidence/members/people.js';
+} from '#state-machine/orders/index.js';
+import { changePolicy, policyOfGenesis, type PolicyChange } from '#state-machine/policy.js';
+import { MAX_STATEMENT_LIFETIME } from '#state-machine/approval/signed-orders.js';
+import { OLDEST_VERSION } from '#state-machine/state.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { encode, type CborInput, type CborMap } from '#base/cbor.js';
+import { parse } from '#base/cbor-reader.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { hasFeature } from '#evidence/features.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { isSignedBy, type SignedOrder } from '#evidence/orders.js';
+import { personNamed, type People, type Person } from '#evidence/members/people.js';
 import { ApprovalsInLog, faultOfSignatures, type ApprovalContext } from './approvals.js';
 import { isHoldRecord } from './recoveries.js';
 import { InterruptionsInLog } from './interruptions.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 
 const orderTypes: ReadonlySet<string> = new Set(orderNames.map(recordTypeOf));
 

@@ -4,20 +4,20 @@
  * was done here. Results are small, because the main thread has to deserialise each of them.
  */
 
-import { commonOf } from '../../../state-machine/records/index.js';
-import { readFacts } from '../../../state-machine/audits/measurement-facts.js';
-import { publishedSize } from '../../../state-machine/token-audits/evidence.js';
-import { CborReader, orNull } from '../../../base/cbor-reader.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import type { Certificate } from '../../../base/x509.js';
-import { claimsOf, type MeasurementClaims } from '../../../evidence/certificate/claims.js';
-import { isSignatureValid } from '../../../evidence/certificate/cms.js';
-import { verifyExceptSignature } from '../../../evidence/certificate/signed-statement.js';
-import { isSignedByOneOf, statesReadings } from '../../../evidence/device-statements.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { certificateIn, recordOf } from '../../../evidence/log/audit-records.js';
-import type { CheckpointPolicy } from '../../../evidence/log/checkpoint-policy.js';
-import { tokenFault, type TokenMeasurement } from '../../../evidence/token/audit.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { readFacts } from '#state-machine/audits/measurement-facts.js';
+import { publishedSize } from '#state-machine/token-audits/evidence.js';
+import { CborReader, orNull } from '#base/cbor-reader.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { Certificate } from '#base/x509.js';
+import { claimsOf, type MeasurementClaims } from '#evidence/certificate/claims.js';
+import { isSignatureValid } from '#evidence/certificate/cms.js';
+import { verifyExceptSignature } from '#evidence/certificate/signed-statement.js';
+import { isSignedByOneOf, statesReadings } from '#evidence/device-statements.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { certificateIn, recordOf } from '#evidence/log/audit-records.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { tokenFault, type TokenMeasurement } from '#evidence/token/audit.js';
 import type { DeviceKeys } from './devices.js';
 import { certifiedTermsOf, type CertifiedTerms } from './judgements.js';
 import type { VerifiedTokens } from './token-audits.js';

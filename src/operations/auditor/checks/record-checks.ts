@@ -11,36 +11,36 @@
  * saved for `audit verify --state`; ./check-state.ts has the two rules that follow from that.
  */
 
-import type { LeafIndex } from '../../../audit/types.js';
-import { taiNs, type TaiNs } from '../../../base/time/types.js';
-import { bootstrapStateMachine } from '../../../state-machine/state-machine.js';
-import { statementCodec } from '../../../state-machine/audits/statements.js';
-import { SUPPORTED_VERSION } from '../../../state-machine/state.js';
-import { publishedSize } from '../../../state-machine/token-audits/evidence.js';
+import type { LeafIndex } from '#audit/types.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { bootstrapStateMachine } from '#state-machine/state-machine.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { publishedSize } from '#state-machine/token-audits/evidence.js';
 import {
   certificateIn,
   measurementIn,
   RECORD_VERSION,
   type MeasurementRecord,
-} from '../../../evidence/log/audit-records.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { isMap, orNull } from '../../../base/cbor-reader.js';
-import { decode, encode, type CborMap, type CborValue } from '../../../base/cbor.js';
+} from '#evidence/log/audit-records.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { isMap, orNull } from '#base/cbor-reader.js';
+import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
 import {
   claimsOf,
   matchesMeasurement,
   sameSubject,
   type MeasurementClaims,
-} from '../../../evidence/certificate/claims.js';
-import type { CheckpointPolicy } from '../../../evidence/log/checkpoint-policy.js';
-import type { Checkpoint } from '../../../evidence/log/checkpoint.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { DATING_TOLERANCE } from '../../../evidence/certificate/dating.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { leafHash } from '../../../evidence/log/merkle.js';
-import type { RecoveredBoundary } from '../../../evidence/members/membership-chain.js';
-import { verifyStatement, type StatementRefusal } from '../../../evidence/certificate/signed-statement.js';
-import type { Closing } from '../../../evidence/doubts/closing.js';
+} from '#evidence/certificate/claims.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import type { Checkpoint } from '#evidence/log/checkpoint.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { leafHash } from '#evidence/log/merkle.js';
+import type { RecoveredBoundary } from '#evidence/members/membership-chain.js';
+import { verifyStatement, type StatementRefusal } from '#evidence/certificate/signed-statement.js';
+import type { Closing } from '#evidence/doubts/closing.js';
 import { ClosingInLog } from './closing.js';
 import { DevicesInLog } from './devices.js';
 import { DoubtChecks, type LeafFault } from './doubts.js';
@@ -53,7 +53,7 @@ import { RecoveriesInLog } from './recoveries.js';
 import { RegisterInLog } from './register.js';
 import type { ExpectedSigners, Precheck, VerifiedCertificate } from './precheck.js';
 import { bodyFields } from '../record-view.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 import { TokenAuditsInLog } from './token-audits.js';
 
 /** Totals for the report. */

@@ -4,12 +4,12 @@
  * in ./members.ts, those of a release in ./orders.ts.
  */
 
-import type { LeafIndex } from '../../../audit/types.js';
-import { firstAuditAt, nextAudit } from '../../../state-machine/recovery/numbers.js';
-import type { CborMap, CborValue } from '../../../base/cbor.js';
-import { hasFeature } from '../../../evidence/features.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
+import type { LeafIndex } from '#audit/types.js';
+import { firstAuditAt, nextAudit } from '#state-machine/recovery/numbers.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
+import { hasFeature } from '#evidence/features.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 
 /** Whether this record is the stop that begins a hold, or the release that ends one. Such records are not signed. */
 export const isHoldRecord = (type: string, record: CborMap): boolean =>

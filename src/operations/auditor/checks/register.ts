@@ -3,9 +3,9 @@
  * entry or a step is removed. The signatures on the steps are checked in ./orders.ts.
  */
 
-import type { LeafIndex } from '../../../audit/types.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { fieldsOf } from '../../../state-machine/records/index.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { CborMap } from '#base/cbor.js';
+import { fieldsOf } from '#state-machine/records/index.js';
 
 export class RegisterInLog {
   /** Number of the newest entry. */

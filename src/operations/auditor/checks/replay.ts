@@ -9,20 +9,20 @@
  * cosigned or published tree shows that they were committed.
  */
 
-import type { RecordedState } from '../../../audit/kept-snapshot.js';
-import type { LedgerSnapshot, LedgerStore, WitnessState } from '../../../audit/storage.js';
-import { TreeEdge } from '../../../audit/tree.js';
-import type { TreeHead } from '../../../audit/types.js';
-import type { StateMachine } from '../../../state-machine/api.js';
-import { bootstrapStateMachine, restoreStateMachine } from '../../../state-machine/state-machine.js';
-import { statementCodec } from '../../../state-machine/audits/statements.js';
-import { toApplicableEntry } from '../../../raft/configuration.js';
-import { readStateDigestRecord } from '../../../evidence/log/audit-records.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { nodeVerifier, sha256 } from '../../../base/crypto.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { leafHash } from '../../../evidence/log/merkle.js';
+import type { RecordedState } from '#audit/kept-snapshot.js';
+import type { LedgerSnapshot, LedgerStore, WitnessState } from '#audit/storage.js';
+import { TreeEdge } from '#audit/tree.js';
+import type { TreeHead } from '#audit/types.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { bootstrapStateMachine, restoreStateMachine } from '#state-machine/state-machine.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { toApplicableEntry } from '#raft/configuration.js';
+import { readStateDigestRecord } from '#evidence/log/audit-records.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { leafHash } from '#evidence/log/merkle.js';
 import { damage, gap, type AuditFinding } from '../audit-report.js';
 import { outlineOf, readEntries, type ConsensusLog, type LogEntry } from '../offline/consensus-log.js';
 

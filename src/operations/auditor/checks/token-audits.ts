@@ -3,23 +3,23 @@
  * registered and not compromised, they answer requests for this very audit and a recent checkpoint. ./judgements.ts checks the verdict.
  */
 
-import type { LeafIndex } from '../../../audit/types.js';
-import { readFacts } from '../../../state-machine/audits/measurement-facts.js';
-import { keyDigest } from '../../../state-machine/members/retired-keys.js';
-import type { MeasurementFacts } from '../../../state-machine/model.js';
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
-import { publishedSize } from '../../../state-machine/token-audits/evidence.js';
-import { nextMinuteSizes, type MinuteSizes } from '../../../state-machine/token-audits/policy.js';
-import { hexOf } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { CborReader, orNull } from '../../../base/cbor-reader.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { MINUTE } from '../../../base/time/types.js';
-import { hasFeature } from '../../../evidence/features.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { decodeUnits } from '../../../evidence/moment/units.js';
-import { readUnitCertificate } from '../../../evidence/time-stamp-token.js';
-import { tokenFault } from '../../../evidence/token/audit.js';
+import type { LeafIndex } from '#audit/types.js';
+import { readFacts } from '#state-machine/audits/measurement-facts.js';
+import { keyDigest } from '#state-machine/members/retired-keys.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
+import { publishedSize } from '#state-machine/token-audits/evidence.js';
+import { nextMinuteSizes, type MinuteSizes } from '#state-machine/token-audits/policy.js';
+import { hexOf } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { CborReader, orNull } from '#base/cbor-reader.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { MINUTE } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { decodeUnits } from '#evidence/moment/units.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
+import { tokenFault } from '#evidence/token/audit.js';
 import type { LeafFault } from './doubts.js';
 import type { MembersInLog } from './members.js';
 

@@ -3,9 +3,9 @@
  * units holds is not checked, because such lists are detached bodies that may have been erased.
  */
 
-import { commonOf } from '../../../state-machine/records/index.js';
-import { hexOf } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { hexOf } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
 import {
   certifyingAfter,
   recordingKeysIn,
@@ -14,7 +14,7 @@ import {
   windowEnd,
   windowStart,
   type Certifying,
-} from '../../../evidence/token-lists.js';
+} from '#evidence/token-lists.js';
 
 interface Followed {
   /** Its recording keys, joined. */

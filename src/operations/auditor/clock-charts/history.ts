@@ -3,14 +3,14 @@
  * and later corrections. It orders the records by when things happened, and judges nothing.
  */
 
-import { posixLabel } from '../../../base/calendar.js';
+import { posixLabel } from '#base/calendar.js';
 import { firstAt, timeAt } from '../evidence/receipt.js';
-import { formatNs } from '../../../base/time/duration-text.js';
-import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '../../../base/time/leap-votes.js';
+import { formatNs } from '#base/time/duration-text.js';
+import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '#base/time/leap-votes.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
 import { viewRecord, type RecordJson, type RecordView } from '../record-view.js';
-import { builtinLeapTable, FINAL_LIST_DAYS, taiFromPosixNs } from '../../../base/time/leap-table.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../../../base/time/types.js';
+import { builtinLeapTable, FINAL_LIST_DAYS, taiFromPosixNs } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 
 /** The fields that all facts share: time, node and position in the log. */
 export interface ClockFact {

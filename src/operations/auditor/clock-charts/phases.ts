@@ -4,7 +4,7 @@
  */
 
 import type { ClockHistoryFact, ComparisonFact, Period, RunFact, TransitionFact } from './history.js';
-import type { TaiNs } from '../../../base/time/types.js';
+import type { TaiNs } from '#base/time/types.js';
 
 /** Facts without a time cannot be drawn. */
 export type Timed<Fact extends ClockHistoryFact> = Fact & { readonly time: TaiNs };

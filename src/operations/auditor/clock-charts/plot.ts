@@ -8,9 +8,9 @@ import type { AnomalyFact, ClockHistoryFact, ComparisonFact, LeapFact, Period } 
 import { isIn, isTimed, longestPause, phasesOf, recordedBounds } from './phases.js';
 import type { Timed } from './phases.js';
 import { box, document, element, truncateToFit, hatch, line, text, type Svg } from './svg.js';
-import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '../../../base/time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../../../base/time/types.js';
-import { formatUtc } from '../../../base/time/utc-label.js';
+import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
 
 export interface ClockPlotInput {
   readonly cluster: string;

@@ -3,7 +3,7 @@
  * used, because the drawings are printed and photocopied.
  */
 
-import { escapeHtml } from '../../../base/safe-text.js';
+import { escapeHtml } from '#base/safe-text.js';
 
 type Attributes = Readonly<Record<string, string | number | undefined>>;
 

@@ -1,19 +1,19 @@
 /** Assembles evidence files from the recorded coverage statements. The days are read once, however many devices are published. */
 
-import type { StrictRecord } from '../../../state-machine/records/index.js';
-import { hexOf } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
+import type { StrictRecord } from '#state-machine/records/index.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { notFoundError } from '../../cluster-client/errors.js';
-import { signersIn } from '../../../reporting/reports/coverage/derive.js';
+import { signersIn } from '#reporting/reports/coverage/derive.js';
 import {
   certificatesIn,
   encodeEvidenceFile,
   groupIn,
   SALT_BYTES,
   type ProvenStatement,
-} from '../../../evidence/coverage/file.js';
-import { decodeCoverageStatement, type CoverageStatement } from '../../../evidence/coverage/statement.js';
-import { decodeDayStatements, treeOf } from '../../../evidence/coverage/tree.js';
+} from '#evidence/coverage/file.js';
+import { decodeCoverageStatement, type CoverageStatement } from '#evidence/coverage/statement.js';
+import { decodeDayStatements, treeOf } from '#evidence/coverage/tree.js';
 import type { BracketSource } from '../evidence/bracket.js';
 import { bodyOf } from '../evidence/doubts-from-log.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf } from '../evidence/leaf-proof.js';

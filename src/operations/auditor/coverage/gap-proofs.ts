@@ -5,26 +5,21 @@
  * Brackets show offsets and the reasons for stops, which a TSA has not agreed to publish. Gap proofs are therefore for that TSA alone.
  */
 
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { sha256 } from '../../../base/crypto.js';
-import { commonOf } from '../../../state-machine/records/index.js';
-import { taiNs, type TaiInterval, type TaiNs } from '../../../base/time/types.js';
-import type { VerifiedEvidence } from '../../../evidence/coverage/file.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { HASH_BYTES } from '../../../evidence/log/merkle.js';
-import { decodeReceipt } from '../../../evidence/log/receipt.js';
-import { openMomentFile } from '../../../evidence/moment/files.js';
-import { encodeTokenListsFile } from '../../../evidence/moment/list-file.js';
-import { readDeviceState } from '../../../evidence/moment/device-state.js';
-import { encodeStamps, MAX_FILES_OF_STAMP, MAX_STAMPS } from '../../../evidence/proof/file.js';
-import {
-  CONFIRMED_MARK,
-  hashCount,
-  tokenListIn,
-  type TokenListRecord,
-} from '../../../evidence/token-lists.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import type { VerifiedEvidence } from '#evidence/coverage/file.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
+import { openMomentFile } from '#evidence/moment/files.js';
+import { encodeTokenListsFile } from '#evidence/moment/list-file.js';
+import { readDeviceState } from '#evidence/moment/device-state.js';
+import { encodeStamps, MAX_FILES_OF_STAMP, MAX_STAMPS } from '#evidence/proof/file.js';
+import { CONFIRMED_MARK, hashCount, tokenListIn, type TokenListRecord } from '#evidence/token-lists.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { memoize } from '../evidence/cached-log.js';
 import { SearchCutShort } from '../evidence/device-search.js';
 import { pastRecords } from '../evidence/history-queries.js';

@@ -7,11 +7,11 @@
  *   lists           ─ a ─ b ─── c ── d ── e ──── f ──── g ───── h ──       c, d, e and g are in a gap
  */
 
-import { NS_PER_S, taiNs, type TaiInterval } from '../../../base/time/types.js';
-import type { VerifiedEvidence } from '../../../evidence/coverage/file.js';
-import { dayOf, MAX_MOMENT, windowOf, type UnitCoverage } from '../../../evidence/coverage/statement.js';
-import { doubtsAbout } from '../../../evidence/doubts/doubt.js';
-import type { TokenListRecord } from '../../../evidence/token-lists.js';
+import { NS_PER_S, taiNs, type TaiInterval } from '#base/time/types.js';
+import type { VerifiedEvidence } from '#evidence/coverage/file.js';
+import { dayOf, MAX_MOMENT, windowOf, type UnitCoverage } from '#evidence/coverage/statement.js';
+import { doubtsAbout } from '#evidence/doubts/doubt.js';
+import type { TokenListRecord } from '#evidence/token-lists.js';
 
 /** A list states no accuracy. This covers the longest moment that a statement answers for, with a `genTime` in whole seconds. */
 const MARGIN = MAX_MOMENT / 2n + NS_PER_S;

@@ -1,9 +1,9 @@
 /** Reads from a running cluster or a copy of its log who has opted in to coverage statements, and the days that are recorded. */
 
-import { strictFieldsOf, type RecordType, type StrictRecord } from '../../../state-machine/records/index.js';
-import type { CoverageLog } from '../../../reporting/reports/coverage/derive.js';
-import { dayOf } from '../../../evidence/coverage/statement.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
+import { strictFieldsOf, type RecordType, type StrictRecord } from '#state-machine/records/index.js';
+import type { CoverageLog } from '#reporting/reports/coverage/derive.js';
+import { dayOf } from '#evidence/coverage/statement.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import type { BracketSource } from '../evidence/bracket.js';
 import { bodyOf } from '../evidence/doubts-from-log.js';
 import { pastRecords } from '../evidence/history-queries.js';

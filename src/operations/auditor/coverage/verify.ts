@@ -1,13 +1,13 @@
 /** Derives recorded coverage statements again, and checks that two nodes stood behind each day. */
 
-import { recordAs, type StrictRecord } from '../../../state-machine/records/index.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import type { BundleTrust } from '../../../evidence/certificate/bundle.js';
-import { deriveCoverage } from '../../../reporting/reports/coverage/derive.js';
-import { decodeCoverageStatement, windowOf } from '../../../evidence/coverage/statement.js';
-import { decodeDayStatements, digestOfStatements, treeOf } from '../../../evidence/coverage/tree.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
+import { recordAs, type StrictRecord } from '#state-machine/records/index.js';
+import { equalBytes } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { BundleTrust } from '#evidence/certificate/bundle.js';
+import { deriveCoverage } from '#reporting/reports/coverage/derive.js';
+import { decodeCoverageStatement, windowOf } from '#evidence/coverage/statement.js';
+import { decodeDayStatements, digestOfStatements, treeOf } from '#evidence/coverage/tree.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import type { BracketSource } from '../evidence/bracket.js';
 import { bodyOf } from '../evidence/doubts-from-log.js';
 import { firstAt } from '../evidence/receipt.js';

@@ -1,15 +1,15 @@
 /** Proves the lists of a list file anew, under checkpoints that outside services have time-stamped (src/evidence/answer/outside-date.ts). */
 
-import { equalBytes, latin1Of } from '../../../base/bytes.js';
-import { commonOf } from '../../../state-machine/records/index.js';
-import { HOUR, NS_PER_S, type TaiInterval } from '../../../base/time/types.js';
-import { anchorsInNote, withAnchorLine } from '../../../evidence/log/anchor-lines.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import type { Checkpoint } from '../../../evidence/log/checkpoint.js';
-import type { ProvenLeaf } from '../../../evidence/log/receipt.js';
-import { ANCHOR_LATE_AFTER_S } from '../../../evidence/moment/anchors.js';
-import type { TokenListsFile } from '../../../evidence/moment/list-file.js';
-import { USUAL_DELAY } from '../../../evidence/moment/recording.js';
+import { equalBytes, latin1Of } from '#base/bytes.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { HOUR, NS_PER_S, type TaiInterval } from '#base/time/types.js';
+import { anchorsInNote, withAnchorLine } from '#evidence/log/anchor-lines.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import type { Checkpoint } from '#evidence/log/checkpoint.js';
+import type { ProvenLeaf } from '#evidence/log/receipt.js';
+import { ANCHOR_LATE_AFTER_S } from '#evidence/moment/anchors.js';
+import type { TokenListsFile } from '#evidence/moment/list-file.js';
+import { USUAL_DELAY } from '#evidence/moment/recording.js';
 import { readAnchorRecord, type AnchorRecord } from '../anchors.js';
 import { memoize } from './cached-log.js';
 import { pastRecords } from './history-queries.js';

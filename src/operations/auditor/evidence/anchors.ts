@@ -1,16 +1,16 @@
 /** Builds the anchors file for a bracket from the log (src/evidence/moment/anchors.ts). */
 
-import { commonOf } from '../../../state-machine/records/index.js';
-import { DAY, HOUR } from '../../../base/time/types.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { decodeReceipt } from '../../../evidence/log/receipt.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { DAY, HOUR } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
 import {
   encodeAnchorsFile,
   MAX_ANCHORS_IN_FILE,
   verifyAnchor,
   type ProvingAnchor,
-} from '../../../evidence/moment/anchors.js';
-import { decodeBracket } from '../../../evidence/moment/bracket.js';
+} from '#evidence/moment/anchors.js';
+import { decodeBracket } from '#evidence/moment/bracket.js';
 import { readAnchorRecord, type Anchor } from '../anchors.js';
 import { pastRecords } from './history-queries.js';
 import { firstAt, type LogSource } from './receipt.js';

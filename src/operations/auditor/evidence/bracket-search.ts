@@ -1,30 +1,30 @@
 /** Reads the log outwards from a moment, and collects the records of one device until the audits around the moment are found. */
 
-import { commonOf } from '../../../state-machine/records/index.js';
-import { DAY, HOUR, type TaiInterval } from '../../../base/time/types.js';
-import { readSignedData } from '../../../evidence/certificate/cms.js';
-import { decodeStatement, type TimeAuditStatement } from '../../../evidence/certificate/statement.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { DAY, HOUR, type TaiInterval } from '#base/time/types.js';
+import { readSignedData } from '#evidence/certificate/cms.js';
+import { decodeStatement, type TimeAuditStatement } from '#evidence/certificate/statement.js';
 import {
   certificateIn,
   measurementIn,
   type CertificateRecord,
   type MeasurementRecord,
-} from '../../../evidence/log/audit-records.js';
+} from '#evidence/log/audit-records.js';
 import {
   auditsAround,
   auditsOfUnit,
   reachOf,
   type AuditsAround,
   type DatedAudit,
-} from '../../../evidence/moment/audits.js';
-import { restrictionKindOf, STOPS_SETTLE_AFTER } from '../../../evidence/moment/restriction.js';
+} from '#evidence/moment/audits.js';
+import { restrictionKindOf, STOPS_SETTLE_AFTER } from '#evidence/moment/restriction.js';
 import {
   readLapse,
   readDeviceState,
   type Lapse,
   type DeviceStateRecord,
-} from '../../../evidence/moment/device-state.js';
-import { recordingKeysIn } from '../../../evidence/token-lists.js';
+} from '#evidence/moment/device-state.js';
+import { recordingKeysIn } from '#evidence/token-lists.js';
 import type { DecodedLeaf, DeviceSearch } from './device-search.js';
 import type { CertifiedAudit, WithLeafIndex } from './receipt.js';
 

@@ -3,30 +3,26 @@
  * before the moment, the first one after it, and the records between them. For a token of a recording unit it also builds the list file.
  */
 
-import { hexOf } from '../../../base/bytes.js';
-import { nodeVerifier, type SignatureVerifier } from '../../../base/crypto.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
-import type { TaiInterval } from '../../../base/time/types.js';
-import { taiOf, type UtcMoment } from '../../../evidence/answer/leap-seconds.js';
-import { readMeasurementRecord } from '../../../evidence/log/audit-records.js';
-import type { ProvenLeaf } from '../../../evidence/log/receipt.js';
-import {
-  encodeBracket,
-  MAX_BRACKET_RECEIPTS,
-  MAX_BRACKET_RECORDS,
-} from '../../../evidence/moment/bracket.js';
-import { settlesAt } from '../../../evidence/moment/issuing.js';
-import { readRestriction } from '../../../evidence/moment/restriction.js';
+import type { TaiInterval } from '#base/time/types.js';
+import { taiOf, type UtcMoment } from '#evidence/answer/leap-seconds.js';
+import { readMeasurementRecord } from '#evidence/log/audit-records.js';
+import type { ProvenLeaf } from '#evidence/log/receipt.js';
+import { encodeBracket, MAX_BRACKET_RECEIPTS, MAX_BRACKET_RECORDS } from '#evidence/moment/bracket.js';
+import { settlesAt } from '#evidence/moment/issuing.js';
+import { readRestriction } from '#evidence/moment/restriction.js';
 import {
   encodeSupplement,
   MAX_SUPPLEMENT_LISTS,
   MAX_SUPPLEMENT_RECEIPTS,
   MAX_SUPPLEMENT_RECORDS,
-} from '../../../evidence/moment/supplement.js';
-import type { SaltedUnits } from '../../../evidence/moment/units.js';
-import type { TimeStampToken } from '../../../evidence/time-stamp-token.js';
-import { isStampSignedBy } from '../../../evidence/token/response.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+} from '#evidence/moment/supplement.js';
+import type { SaltedUnits } from '#evidence/moment/units.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { isStampSignedBy } from '#evidence/token/response.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { BracketSearch, findSettlement, type FoundAudit, type FoundDeviceState } from './bracket-search.js';
 import { DeviceSearch, type SearchedLog } from './device-search.js';
 import { restrictionsAfter, restrictionsBetween, restrictionsUntil } from './late-restrictions.js';

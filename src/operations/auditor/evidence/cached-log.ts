@@ -1,9 +1,9 @@
 /** A cluster's log as it was at the first question. What many tokens have in common is fetched once. */
 
-import { LruCache } from '../../../audit/lru-cache.js';
-import { hexOf } from '../../../base/bytes.js';
+import { LruCache } from '#audit/lru-cache.js';
+import { hexOf } from '#base/bytes.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
-import type { TimeStampToken } from '../../../evidence/time-stamp-token.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { BracketSource } from './bracket.js';
 import { FIRST_PAGE } from './device-search.js';
 import { ListBatches } from './list-batches.js';

@@ -2,11 +2,11 @@
 
 import type { Connection } from '../../cluster-client/connection.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
-import { doubtsOfAudit } from '../../../reporting/history/audit-row.js';
-import { HOUR, taiNs, type TaiNs } from '../../../base/time/types.js';
-import { DATING_TOLERANCE } from '../../../evidence/certificate/dating.js';
-import { concernsDevice, isWithdrawn, type Doubt } from '../../../evidence/doubts/doubt.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { doubtsOfAudit } from '#reporting/history/audit-row.js';
+import { HOUR, taiNs, type TaiNs } from '#base/time/types.js';
+import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';
+import { concernsDevice, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 export interface CertificatesOfDevice {
   readonly device: string;

@@ -4,9 +4,9 @@
  */
 
 import type { IndexedLeaf, RecordSearch } from '../../cluster-client/log-reader.js';
-import { commonOf } from '../../../state-machine/records/index.js';
-import { HOUR } from '../../../base/time/types.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { HOUR } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import type { BracketSource } from './bracket.js';
 import { MAX_CACHED, memoize, type CachedLog } from './cached-log.js';
 

@@ -1,14 +1,14 @@
 /** Reads the records of one device from a log. Against a cluster the search is bounded, so that no token can keep the nodes busy. */
 
-import type { CborMap } from '../../../base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
 import {
   fromHistory,
   type IndexedLeaf,
   type LogReader,
   type RecordSearch,
 } from '../../cluster-client/log-reader.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import type { LogSource } from './receipt.js';
 

@@ -3,19 +3,19 @@
  * show.
  */
 
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { saltedHash } from '../../../base/salted-hash.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { saltedHash } from '#base/salted-hash.js';
 import { NOT_KEPT, type FetchedDoubts } from '../../cluster-client/doubts.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import type { KeyUses } from '../../../evidence/doubts/causes.js';
-import type { KnownDoubts } from '../../../evidence/doubts/known-doubts.js';
-import { doubtRecordTypes, DoubtsInLog } from '../../../evidence/doubts/doubts-in-log.js';
-import { doubtsFileOf } from '../../../evidence/doubts/file.js';
-import { KeyHistory, keyRecordTypes, type Issuer } from '../../../evidence/doubts/key-history.js';
-import { decodeDoubtLists, DoubtTree, readDoubtRootRecord } from '../../../evidence/doubts/lists.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { hasFeature } from '#evidence/features.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import type { KeyUses } from '#evidence/doubts/causes.js';
+import type { KnownDoubts } from '#evidence/doubts/known-doubts.js';
+import { doubtRecordTypes, DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
+import { doubtsFileOf } from '#evidence/doubts/file.js';
+import { KeyHistory, keyRecordTypes, type Issuer } from '#evidence/doubts/key-history.js';
+import { decodeDoubtLists, DoubtTree, readDoubtRootRecord } from '#evidence/doubts/lists.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { checkpointIn, ProofError, fetchProvenLeaf } from './leaf-proof.js';
 import { pastRecords } from './history-queries.js';
 import type { LogSource } from './receipt.js';

@@ -1,13 +1,13 @@
 /** Finds what people wrote into the records in a file of evidence. It cannot be removed, so whoever passes the file on should know. */
 
-import { decode } from '../../../base/cbor.js';
-import { isMap, orNull } from '../../../base/cbor-reader.js';
-import { decodeEvidenceFile } from '../../../evidence/coverage/file.js';
-import { decodeDoubtsFile } from '../../../evidence/doubts/file.js';
-import type { MembershipStep } from '../../../evidence/members/membership-chain.js';
-import { openMomentFile } from '../../../evidence/moment/files.js';
-import { readRestriction } from '../../../evidence/moment/restriction.js';
-import type { SignedOrder } from '../../../evidence/orders.js';
+import { decode } from '#base/cbor.js';
+import { isMap, orNull } from '#base/cbor-reader.js';
+import { decodeEvidenceFile } from '#evidence/coverage/file.js';
+import { decodeDoubtsFile } from '#evidence/doubts/file.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
+import { openMomentFile } from '#evidence/moment/files.js';
+import { readRestriction } from '#evidence/moment/restriction.js';
+import type { SignedOrder } from '#evidence/orders.js';
 
 export interface FreeText {
   /** The record of the stop, release or refused key; null for an order that changed the cluster's members or administrators. */

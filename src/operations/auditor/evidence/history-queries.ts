@@ -10,14 +10,14 @@ import {
   rowsOf,
   type AuditFact,
   type AuditRow,
-} from '../../../reporting/history/audit-row.js';
-import type { Period } from '../../../reporting/history/segment.js';
-import { matchesFilter, subjectOf, type RecordFilter } from '../../../reporting/history/subject.js';
+} from '#reporting/history/audit-row.js';
+import type { Period } from '#reporting/history/segment.js';
+import { matchesFilter, subjectOf, type RecordFilter } from '#reporting/history/subject.js';
 import { fromHistory, type LogReader } from '../../cluster-client/log-reader.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { DATING_TOLERANCE } from '../../../evidence/certificate/dating.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';
 import { firstAt, type LogSource } from './receipt.js';
-import { commonOf } from '../../../state-machine/records/index.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 /** A log that may have a history index. */
 type Log = Pick<LogSource, 'size' | 'leaves'> & Partial<Pick<LogReader, 'audits' | 'find'>>;

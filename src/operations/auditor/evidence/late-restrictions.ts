@@ -4,9 +4,9 @@
  * so a binary search reads little of a long log.
  */
 
-import { commonOf } from '../../../state-machine/records/index.js';
-import { measurementIn } from '../../../evidence/log/audit-records.js';
-import { readRestrictionNumber } from '../../../evidence/moment/restriction.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { measurementIn } from '#evidence/log/audit-records.js';
+import { readRestrictionNumber } from '#evidence/moment/restriction.js';
 import type { DecodedLeaf, DeviceSearch, SearchRange } from './device-search.js';
 
 /** A range of at most this many leaves is read in full instead of being searched. */

@@ -5,15 +5,15 @@
 
 import { clockFactsOf, type CorrectionFact } from '../clock-charts/history.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { findingsOfCertificate, newestDoubts, type Findings } from '../../../evidence/answer/findings.js';
-import type { BundleTrust } from '../../../evidence/certificate/bundle.js';
-import type { TimeAuditStatement } from '../../../evidence/certificate/statement.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { findingsOfCertificate, newestDoubts, type Findings } from '#evidence/answer/findings.js';
+import type { BundleTrust } from '#evidence/certificate/bundle.js';
+import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import type { CurrentDoubts } from './source.js';
 import { ProofError } from './leaf-proof.js';
 import { viewRecord } from '../record-view.js';
-import { builtinLeapTable, posixNsFromTai } from '../../../base/time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../../../base/time/types.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 
 /** Circular T has a value every five days; the values before and after an instant apply to it. */
 const CIRCULAR_T_S = 5n * 86_400n;

@@ -1,14 +1,14 @@
 /** Fetches a record with its inclusion proof from a running node, and verifies the proof. */
 
-import { equalBytes } from '../../../base/bytes.js';
-import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '../../../evidence/log/checkpoint.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { inclusionRoot, leafHash } from '../../../evidence/log/merkle.js';
-import type { ProvenLeaf } from '../../../evidence/log/receipt.js';
-import { formatTlogProof } from '../../../evidence/log/tlog-proof.js';
-import { decodeMembershipSteps } from '../../../evidence/members/membership-chain.js';
-import type { LogExcerpt } from '../../../evidence/moment/bracket.js';
+import { equalBytes } from '#base/bytes.js';
+import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '#evidence/log/checkpoint.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { inclusionRoot, leafHash } from '#evidence/log/merkle.js';
+import type { ProvenLeaf } from '#evidence/log/receipt.js';
+import { formatTlogProof } from '#evidence/log/tlog-proof.js';
+import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
+import type { LogExcerpt } from '#evidence/moment/bracket.js';
 import type { IndexedLeaf, LogReader } from '../../cluster-client/log-reader.js';
 import { membersOf } from '../../cluster-client/checkpoint-members.js';
 

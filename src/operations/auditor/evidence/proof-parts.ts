@@ -4,7 +4,7 @@ import {
   decodeTokenListsFile,
   encodeTokenListsFile,
   type TokenListsFile,
-} from '../../../evidence/moment/list-file.js';
+} from '#evidence/moment/list-file.js';
 import type { MomentEvidence } from './source.js';
 
 export type FoundLists = Pick<MomentEvidence, 'source' | 'tokens'>;

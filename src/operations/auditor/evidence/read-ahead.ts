@@ -3,9 +3,9 @@
  * last. One token at a time would spend its time waiting for the network, and on a busy host for the turn of each thread.
  */
 
-import { concat, hexOf } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
-import type { TimeStampToken } from '../../../evidence/time-stamp-token.js';
+import { concat, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 
 /** A node queues eight calls of a subscriber, and a token of a pair of hosts is fetched for both. */
 const TOKENS_AHEAD = 3;

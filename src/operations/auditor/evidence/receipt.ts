@@ -9,16 +9,16 @@ import {
   recordOf,
   type CertificateRecord,
   type MeasurementRecord,
-} from '../../../evidence/log/audit-records.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { readSignedData } from '../../../evidence/certificate/cms.js';
-import { decodeMembershipSteps } from '../../../evidence/members/membership-chain.js';
-import { encodeReceipt } from '../../../evidence/log/receipt.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+} from '#evidence/log/audit-records.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { readSignedData } from '#evidence/certificate/cms.js';
+import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
+import { encodeReceipt } from '#evidence/log/receipt.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { checkpointIn, fetchProvenLeaf, type ProofSource } from './leaf-proof.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
 import { viewRecord } from '../record-view.js';
-import { commonOf } from '../../../state-machine/records/index.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 /** The audit log of a running node, or of a data directory. */
 export type LogSource = ProofSource & Pick<LogReader, 'size' | 'leaves'>;

@@ -1,20 +1,20 @@
 /** Fetches the evidence of one device from a running cluster or a copied data directory, for `taactl cert get` and the console. */
 
-import { orNull } from '../../../base/cbor-reader.js';
-import { nodeVerifier, type SignatureVerifier } from '../../../base/crypto.js';
+import { orNull } from '#base/cbor-reader.js';
+import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { fetchDoubtsFile } from '../../cluster-client/doubts.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
 import { SubscriberLogReader } from '../../cluster-client/subscriber-log-reader.js';
-import { decodeBracket, encodeBracket } from '../../../evidence/moment/bracket.js';
-import { trustOfGenesis, type BundleTrust } from '../../../evidence/certificate/bundle.js';
-import type { Doubt } from '../../../evidence/doubts/doubt.js';
-import { addsToDoubts } from '../../../evidence/doubts/histories.js';
-import type { TimeStampToken } from '../../../evidence/time-stamp-token.js';
-import { decodeDoubtsFile, verifyDoubts } from '../../../evidence/doubts/file.js';
-import { readDoubtRootRecord } from '../../../evidence/doubts/lists.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
-import { verifyGenesis, type Genesis } from '../../../evidence/genesis.js';
+import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
+import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { addsToDoubts } from '#evidence/doubts/histories.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { decodeDoubtsFile, verifyDoubts } from '#evidence/doubts/file.js';
+import { readDoubtRootRecord } from '#evidence/doubts/lists.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
 import {
   judgeMoment,
   queryOfToken,
@@ -22,12 +22,8 @@ import {
   type Asked,
   type JudgedMoment,
   type MomentQuery,
-} from '../../../evidence/moment/index.js';
-import {
-  decodeSupplement,
-  encodeSupplement,
-  MAX_SUPPLEMENT_LISTS,
-} from '../../../evidence/moment/supplement.js';
+} from '#evidence/moment/index.js';
+import { decodeSupplement, encodeSupplement, MAX_SUPPLEMENT_LISTS } from '#evidence/moment/supplement.js';
 import { ListAnchors } from './anchored-lists.js';
 import { anchorsFileFromLog } from './anchors.js';
 import { momentFilesFromLog, type BracketOptions, type BracketSource, type MomentFiles } from './bracket.js';

@@ -1,19 +1,19 @@
 /** Answers for tokens from the coverage statements in a cluster's log. That takes two calls for a day, where a bracket takes five for a token. */
 
-import { strictFieldsOf } from '../../../state-machine/records/index.js';
-import type { SignatureVerifier } from '../../../base/crypto.js';
+import { strictFieldsOf } from '#state-machine/records/index.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import { CliError } from '../../cluster-client/errors.js';
 import { fromHistory } from '../../cluster-client/log-reader.js';
-import { taiNs } from '../../../base/time/types.js';
-import type { BundleTrust } from '../../../evidence/certificate/bundle.js';
-import { verifyEvidenceFile, type VerifiedEvidence } from '../../../evidence/coverage/file.js';
-import { judgeByCoverage } from '../../../evidence/coverage/judge.js';
-import { dayOf, dueAt, hasRecordingUnit } from '../../../evidence/coverage/statement.js';
-import type { TokenVerdict } from '../../../evidence/answer/token-verdict.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import type { VerifiedTokenLists } from '../../../evidence/moment/list-file.js';
-import type { TimeStampToken } from '../../../evidence/time-stamp-token.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { taiNs } from '#base/time/types.js';
+import type { BundleTrust } from '#evidence/certificate/bundle.js';
+import { verifyEvidenceFile, type VerifiedEvidence } from '#evidence/coverage/file.js';
+import { judgeByCoverage } from '#evidence/coverage/judge.js';
+import { dayOf, dueAt, hasRecordingUnit } from '#evidence/coverage/statement.js';
+import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import type { VerifiedTokenLists } from '#evidence/moment/list-file.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   assembleEvidence,
   provenStatements,

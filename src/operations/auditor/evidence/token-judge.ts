@@ -1,23 +1,23 @@
 /** Answers for the tokens of `taactl check` from a log: by its coverage statements where they give a yes, and otherwise by a bracket. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { cachingVerifier } from '../../../base/signature-cache.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { cachingVerifier } from '#base/signature-cache.js';
 import { CliError } from '../../cluster-client/errors.js';
-import type { OutsideDateDemand } from '../../../evidence/answer/outside-date.js';
-import { bilingual, type Bilingual } from '../../../evidence/answer/text.js';
-import type { BundleTrust } from '../../../evidence/certificate/bundle.js';
+import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
+import { bilingual, type Bilingual } from '#evidence/answer/text.js';
+import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import {
   forgedToken,
   verdictOfMoment,
   type TokenJudge,
   type TokenVerdict,
-} from '../../../evidence/answer/token-verdict.js';
-import { judgeMoment, queryOfToken, readMomentQuery } from '../../../evidence/moment/index.js';
-import { decodeTokenListsFile, verifyTokenLists } from '../../../evidence/moment/list-file.js';
-import { checkSignature, type TimeStampToken } from '../../../evidence/time-stamp-token.js';
-import { isWorthRepeating } from '../../../platform/wire/missing-history.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+} from '#evidence/answer/token-verdict.js';
+import { judgeMoment, queryOfToken, readMomentQuery } from '#evidence/moment/index.js';
+import { decodeTokenListsFile, verifyTokenLists } from '#evidence/moment/list-file.js';
+import { checkSignature, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { isWorthRepeating } from '#platform/wire/missing-history.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { SearchCutShort } from './device-search.js';
 import { anchoredLists, proofPartsOf, withPartners, type FoundLists } from './proof-parts.js';
 import type { EvidenceSource, FetchedDoubts, MomentEvidence } from './source.js';

@@ -1,22 +1,22 @@
 /** Builds list files from the log (src/evidence/moment/list-file.ts): for one token, and for one hour. */
 
-import { commonOf, recordAs } from '../../../state-machine/records/index.js';
-import type { SignatureVerifier } from '../../../base/crypto.js';
+import { commonOf, recordAs } from '#state-machine/records/index.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import {
   fromHistory,
   type LogReader,
   type RecordSearch,
   type TokenSearch,
 } from '../../cluster-client/log-reader.js';
-import { MINUTE, NS_PER_S } from '../../../base/time/types.js';
-import type { BundleTrust } from '../../../evidence/certificate/bundle.js';
-import { hasFeature, introducesFeature } from '../../../evidence/features.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import type { Checkpoint } from '../../../evidence/log/checkpoint.js';
-import { HASH_BYTES } from '../../../evidence/log/merkle.js';
-import { MAX_NOTE_BYTES } from '../../../evidence/log/note.js';
-import type { ProvenLeaf } from '../../../evidence/log/receipt.js';
+import { MINUTE, NS_PER_S } from '#base/time/types.js';
+import type { BundleTrust } from '#evidence/certificate/bundle.js';
+import { hasFeature, introducesFeature } from '#evidence/features.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import type { Checkpoint } from '#evidence/log/checkpoint.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
+import { MAX_NOTE_BYTES } from '#evidence/log/note.js';
+import type { ProvenLeaf } from '#evidence/log/receipt.js';
 import {
   encodeTokenListsFile,
   MAX_TOKEN_LISTS_BYTES,
@@ -24,8 +24,8 @@ import {
   readProvenLists,
   verifyTokenLists,
   type VerifiedTokenLists,
-} from '../../../evidence/moment/list-file.js';
-import { tokenHash, type TimeStampToken } from '../../../evidence/time-stamp-token.js';
+} from '#evidence/moment/list-file.js';
+import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import {
   CERTIFYING_FOR,
   certifyingAfter,
@@ -34,7 +34,7 @@ import {
   tokenListIn,
   windowStart,
   type Certifying,
-} from '../../../evidence/token-lists.js';
+} from '#evidence/token-lists.js';
 import type { ListAnchors } from './anchored-lists.js';
 import { DeviceSearch, type SearchedLog } from './device-search.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf, requireProven } from './leaf-proof.js';

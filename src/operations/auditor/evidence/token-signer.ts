@@ -1,19 +1,19 @@
 /** Finds the devices that a time-stamp token may have come from, by the registered unit that signed it. */
 
-import { recordAs } from '../../../state-machine/records/index.js';
-import { hexOf } from '../../../base/bytes.js';
-import { nodeVerifier, type SignatureVerifier } from '../../../base/crypto.js';
+import { recordAs } from '#state-machine/records/index.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { fetchClients } from '../../cluster-client/answers.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { unitCertificatesIn } from '../../../evidence/moment/units.js';
-import { matchUnit } from '../../../evidence/moment/unit-match.js';
-import type { Asked, MomentQuery } from '../../../evidence/moment/index.js';
-import type { TimeStampToken, UnitCertificate } from '../../../evidence/time-stamp-token.js';
-import type { Client__Output } from '../../../platform/wire/gen/taa/v1/Client.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { unitCertificatesIn } from '#evidence/moment/units.js';
+import { matchUnit } from '#evidence/moment/unit-match.js';
+import type { Asked, MomentQuery } from '#evidence/moment/index.js';
+import type { TimeStampToken, UnitCertificate } from '#evidence/time-stamp-token.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
 import { evidenceOfMoment, type EvidenceSource, type MomentEvidence } from './source.js';
 

@@ -5,22 +5,17 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { nodeVerifier, sha256 } from '../../../base/crypto.js';
-import { saltedHash } from '../../../base/salted-hash.js';
-import { messageOf } from '../../../base/thrown.js';
-import {
-  changeIn,
-  lengthIn,
-  readManifest,
-  type FileChange,
-} from '../../../reporting/compliance/core/manifest.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { messageOf } from '#base/thrown.js';
+import { changeIn, lengthIn, readManifest, type FileChange } from '#reporting/compliance/core/manifest.js';
 import { membersOf } from '../../cluster-client/checkpoint-members.js';
-import { MAX_DOCUMENT } from '../../../node/store/documents.js';
-import { verifyCheckpoint, type Checkpoint } from '../../../evidence/log/checkpoint.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { inclusionRoot, leafHash } from '../../../evidence/log/merkle.js';
-import { parseTlogProof } from '../../../evidence/log/tlog-proof.js';
+import { MAX_DOCUMENT } from '#node/store/documents.js';
+import { verifyCheckpoint, type Checkpoint } from '#evidence/log/checkpoint.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { inclusionRoot, leafHash } from '#evidence/log/merkle.js';
+import { parseTlogProof } from '#evidence/log/tlog-proof.js';
 import { MANIFEST, readableRecord, type ListedDocument } from './write.js';
 import { checkpointIn } from '../evidence/leaf-proof.js';
 

@@ -5,22 +5,22 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { bytesOf, hexOf } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
-import type { EntryFacts } from '../../../reporting/compliance/core/cluster-facts.js';
-import { dateOf } from '../../../reporting/compliance/core/finding.js';
-import { encodeManifest, summaryOf } from '../../../reporting/compliance/core/manifest.js';
-import { pageNames, pageOf } from '../../../reporting/compliance/core/page.js';
-import { DIAGRAM, type ExportedEntry } from '../../../reporting/compliance/core/page-parts.js';
-import { isPaper } from '../../../reporting/compliance/core/remedies.js';
-import { rowsOf, type Table } from '../../../reporting/compliance/core/table.js';
-import { jsonOf } from '../../../reporting/compliance/core/table-json.js';
-import { decodeTexts } from '../../../state-machine/register/texts.js';
-import { formatTlogProof } from '../../../evidence/log/tlog-proof.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import type { EntryFacts } from '#reporting/compliance/core/cluster-facts.js';
+import { dateOf } from '#reporting/compliance/core/finding.js';
+import { encodeManifest, summaryOf } from '#reporting/compliance/core/manifest.js';
+import { pageNames, pageOf } from '#reporting/compliance/core/page.js';
+import { DIAGRAM, type ExportedEntry } from '#reporting/compliance/core/page-parts.js';
+import { isPaper } from '#reporting/compliance/core/remedies.js';
+import { rowsOf, type Table } from '#reporting/compliance/core/table.js';
+import { jsonOf } from '#reporting/compliance/core/table-json.js';
+import { decodeTexts } from '#state-machine/register/texts.js';
+import { formatTlogProof } from '#evidence/log/tlog-proof.js';
 import { clockDiagram, type ClockDiagramInput } from '../clock-charts/diagram.js';
 import { checkpointIn, fetchProvenLeaf, type ProofSource } from '../evidence/leaf-proof.js';
 import { viewRecord } from '../record-view.js';
-import { languages } from '../../../base/language.js';
+import { languages } from '#base/language.js';
 
 export const MANIFEST = 'MANIFEST';
 

@@ -1,7 +1,7 @@
 /** The child process in which ./auditor.ts verifies directories. */
 
 import { rmSync } from 'node:fs';
-import { messageOf } from '../../../base/thrown.js';
+import { messageOf } from '#base/thrown.js';
 import { auditDirectory } from './audit.js';
 import type { AuditorResponse, AuditorRequest, AuditorProgress } from './auditor.js';
 import { throttleProgress } from '../progress.js';

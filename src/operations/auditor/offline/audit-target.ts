@@ -1,14 +1,9 @@
 /** Presents a data directory and a backup to ./checks.ts through one interface. */
 
-import type { WitnessState } from '../../../audit/storage.js';
-import {
-  promisifyCall,
-  type Backup,
-  type DataDirectory,
-  type ReadOnlyLedger,
-} from '../../../node/store/index.js';
-import { hexOf } from '../../../base/bytes.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import type { WitnessState } from '#audit/storage.js';
+import { promisifyCall, type Backup, type DataDirectory, type ReadOnlyLedger } from '#node/store/index.js';
+import { hexOf } from '#base/bytes.js';
+import type { Genesis } from '#evidence/genesis.js';
 import type { AuditFinding } from '../audit-report.js';
 import { documentFindings } from './backup-audit.js';
 import type { ConsensusLog } from './consensus-log.js';

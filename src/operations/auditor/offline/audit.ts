@@ -9,13 +9,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import {
-  Backup,
-  isBackup,
-  openForInspection,
-  StoreError,
-  type DataDirectory,
-} from '../../../node/store/index.js';
+import { Backup, isBackup, openForInspection, StoreError, type DataDirectory } from '#node/store/index.js';
 import { gap } from '../audit-report.js';
 import { backupTarget, directoryTarget } from './audit-target.js';
 import { DirectoryAudit, type DirectoryAuditOptions } from './checks.js';

@@ -4,7 +4,7 @@
  */
 
 import { fork, type ChildProcess } from 'node:child_process';
-import { engineAbortSignals } from '../../../node/store/index.js';
+import { engineAbortSignals } from '#node/store/index.js';
 import { damage, gap } from '../audit-report.js';
 import type { DirectoryAuditOptions } from './checks.js';
 import { requireDataDirectory } from './copy.js';

@@ -1,13 +1,13 @@
 /** Verifies the documents and key copies in a backup. A backup must hold every document, because it has no peer to fetch one from. */
 
-import { StateMachineError } from '../../../state-machine/errors.js';
-import { restoreStateMachine } from '../../../state-machine/state-machine.js';
-import { statementCodec } from '../../../state-machine/audits/statements.js';
-import { hexOf } from '../../../base/bytes.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { verifyKeyFiles } from '../../../node/store/backup-key-files.js';
-import { StoreError, type Backup } from '../../../node/store/index.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import { StateMachineError } from '#state-machine/errors.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyKeyFiles } from '#node/store/backup-key-files.js';
+import { StoreError, type Backup } from '#node/store/index.js';
+import type { Genesis } from '#evidence/genesis.js';
 import { damage, gap, type AuditFinding } from '../audit-report.js';
 
 /** Checks that each document named in the state exists and matches its hash. The replay verifies the state itself. */

@@ -9,21 +9,21 @@
  * A backup is verified in the same way, together with its documents.
  */
 
-import { checkBody } from '../../../audit/fill.js';
-import { decodeKeptSnapshot } from '../../../audit/kept-snapshot.js';
-import type { LedgerSnapshot, LedgerOrigin, WitnessState } from '../../../audit/storage.js';
-import type { DetachedBody } from '../../../audit/types.js';
-import { Ledger } from '../../../audit/ledger.js';
-import { entriesPath, TILE_WIDTH } from '../../../audit/tiles.js';
-import { TreeEdge } from '../../../audit/tree.js';
-import { promisifyCall, StoreError } from '../../../node/store/index.js';
-import { NS_PER_S, type TaiNs } from '../../../base/time/types.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { decode } from '../../../base/cbor.js';
-import { isMap, orNull } from '../../../base/cbor-reader.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../../../evidence/genesis.js';
-import { leafHash } from '../../../evidence/log/merkle.js';
+import { checkBody } from '#audit/fill.js';
+import { decodeKeptSnapshot } from '#audit/kept-snapshot.js';
+import type { LedgerSnapshot, LedgerOrigin, WitnessState } from '#audit/storage.js';
+import type { DetachedBody } from '#audit/types.js';
+import { Ledger } from '#audit/ledger.js';
+import { entriesPath, TILE_WIDTH } from '#audit/tiles.js';
+import { TreeEdge } from '#audit/tree.js';
+import { promisifyCall, StoreError } from '#node/store/index.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { decode } from '#base/cbor.js';
+import { isMap, orNull } from '#base/cbor-reader.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
+import { leafHash } from '#evidence/log/merkle.js';
 import {
   uncheckedBodiesFindings,
   newerVersionFindings,
@@ -54,8 +54,8 @@ import { verifyLedger, type LedgerReport } from '../checks/ledger-verification.j
 import type { ProgressCallback } from '../progress.js';
 import { RecordChecks } from '../checks/record-checks.js';
 import { replayLog, type ReplayResult } from '../checks/replay.js';
-import { StateMachineError } from '../../../state-machine/errors.js';
-import { commonOf } from '../../../state-machine/records/index.js';
+import { StateMachineError } from '#state-machine/errors.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 export interface DirectoryAuditOptions {
   readonly path: string;

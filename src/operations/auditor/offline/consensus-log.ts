@@ -1,6 +1,6 @@
 /** Promise-based reading of the consensus log of a copied data directory. */
 
-import type { DataDirectory } from '../../../node/store/index.js';
+import type { DataDirectory } from '#node/store/index.js';
 
 export type ConsensusLog = Pick<DataDirectory['log'], 'load' | 'read'>;
 type LogImage = Parameters<Parameters<ConsensusLog['load']>[0]>[1] & object;

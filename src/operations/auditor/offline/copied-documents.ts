@@ -2,9 +2,9 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { saltedHash } from '../../../base/salted-hash.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** @returns a function that gives a document's size in bytes, or 0 if it is missing */
 export function keptSizes(directory: string): (hash: Uint8Array) => number {

@@ -3,15 +3,15 @@
  * segments are read from the log, newest first and only once. `taactl audit verify` checks that the files omit nothing.
  */
 
-import { equalBytes } from '../../../base/bytes.js';
-import { CborKeyPicker } from '../../../base/cbor-pick.js';
-import type { PastQuery } from '../../../reporting/compliance/core/past-records.js';
-import { SEGMENT_LEAVES, type Segment } from '../../../reporting/history/segment.js';
-import { subjectKeys, subjectOf, type RecordFilter } from '../../../reporting/history/subject.js';
-import { matchingRecords, SubjectList } from '../../../reporting/history/subject-list.js';
-import { historyDirectoryOf, SegmentFiles } from '../../../node/store/index.js';
-import { isDamage } from '../../../node/store/history-files/segment-files.js';
-import { leafHash } from '../../../evidence/log/merkle.js';
+import { equalBytes } from '#base/bytes.js';
+import { CborKeyPicker } from '#base/cbor-pick.js';
+import type { PastQuery } from '#reporting/compliance/core/past-records.js';
+import { SEGMENT_LEAVES, type Segment } from '#reporting/history/segment.js';
+import { subjectKeys, subjectOf, type RecordFilter } from '#reporting/history/subject.js';
+import { matchingRecords, SubjectList } from '#reporting/history/subject-list.js';
+import { historyDirectoryOf, SegmentFiles } from '#node/store/index.js';
+import { isDamage } from '#node/store/history-files/segment-files.js';
+import { leafHash } from '#evidence/log/merkle.js';
 import type { DirectoryLog } from './log.js';
 
 type Index = Pick<Segment, 'leavesAbout'>;

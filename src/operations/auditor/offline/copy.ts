@@ -2,8 +2,8 @@
 
 import { closeSync, cpSync, linkSync, mkdirSync, openSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isArchive } from '../../../node/store/archive/reader.js';
-import { isBackup, StoreError } from '../../../node/store/index.js';
+import { isArchive } from '#node/store/archive/reader.js';
+import { isBackup, StoreError } from '#node/store/index.js';
 
 /** @throws StoreError DIRECTORY_NOT_FOUND, DIRECTORY_UNUSABLE */
 export function requireDataDirectory(path: string): void {

@@ -3,12 +3,12 @@
  * killed node may be missing there. Records that no published checkpoint covers are left out, because they may never have been committed.
  */
 
-import type { Ledger } from '../../../audit/ledger.js';
-import type { DetachedBody, TreeHead } from '../../../audit/types.js';
-import type { StateMachine } from '../../../state-machine/api.js';
-import { toApplicableEntry } from '../../../raft/configuration.js';
-import { promisifyCall } from '../../../node/store/index.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
+import type { Ledger } from '#audit/ledger.js';
+import type { DetachedBody, TreeHead } from '#audit/types.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { toApplicableEntry } from '#raft/configuration.js';
+import { promisifyCall } from '#node/store/index.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import { outlineOf, readEntries, type ConsensusLog } from './consensus-log.js';
 
 /** The state after one entry; `addLastRecords` advances it. */

@@ -1,8 +1,8 @@
 /** Reads the leaves and proofs of a stored tree through the interface of a running node's log. */
 
-import type { Ledger } from '../../../audit/ledger.js';
+import type { Ledger } from '#audit/ledger.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
-import { promisifyCall } from '../../../node/store/index.js';
+import { promisifyCall } from '#node/store/index.js';
 
 /** Leaves that are read at once. */
 const PAGE = 256;

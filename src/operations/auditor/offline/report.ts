@@ -1,7 +1,7 @@
 /** What the verification of a data directory or a backup reports, also of one that cannot be opened. */
 
 import { join } from 'node:path';
-import { StoreError, type StoreErrorCode } from '../../../node/store/index.js';
+import { StoreError, type StoreErrorCode } from '#node/store/index.js';
 import { damage, gap, verdictOf, type AuditFinding, type AuditReport } from '../audit-report.js';
 import type { RecordCounts } from '../checks/record-checks.js';
 

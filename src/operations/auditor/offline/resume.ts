@@ -1,13 +1,13 @@
 /** Where the verification of a directory continues with `--state`, and at which checkpoints it saves the state. */
 
-import { LedgerError } from '../../../audit/errors.js';
-import { Ledger } from '../../../audit/ledger.js';
-import type { LedgerSnapshot } from '../../../audit/storage.js';
-import { TILE_WIDTH } from '../../../audit/tiles.js';
-import type { TreeEdge } from '../../../audit/tree.js';
-import type { TreeHead, TreeSize } from '../../../audit/types.js';
-import { promisifyCall, StoreError } from '../../../node/store/index.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
+import { LedgerError } from '#audit/errors.js';
+import { Ledger } from '#audit/ledger.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import type { TreeEdge } from '#audit/tree.js';
+import type { TreeHead, TreeSize } from '#audit/types.js';
+import { promisifyCall, StoreError } from '#node/store/index.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
 import type { RecordChecks } from '../checks/record-checks.js';
 import type { StateKeeper } from '../state/keeper.js';
 import type { AuditTarget } from './audit-target.js';

@@ -1,7 +1,7 @@
 /** A private temporary directory that is removed after the work, also when a signal ends the process. */
 
 import { tmpdir } from 'node:os';
-import { openScratch, StoreError, type Scratch } from '../../../node/store/index.js';
+import { openScratch, StoreError, type Scratch } from '#node/store/index.js';
 
 /**
  * @param stopWriters stops anything that may still write there, before the directory is removed

@@ -1,17 +1,17 @@
 /** Renders a report in the requested file format. */
 
-import type { MonthlyReport } from '../../../reporting/reports/core/format.js';
-import type { DerivedReport } from '../../../reporting/reports/derive.js';
-import { readReportNames } from '../../../reporting/reports/log-names.js';
-import { csvOf } from '../../../reporting/reports/rendering/csv.js';
-import { madeAt } from '../../../reporting/reports/rendering/figures.js';
-import { fontWarning } from '../../../reporting/reports/rendering/font.js';
-import { htmlOf } from '../../../reporting/reports/rendering/html.js';
-import { textOf } from '../../../reporting/reports/rendering/page.js';
-import { reportPage } from '../../../reporting/reports/rendering/report-page.js';
+import type { MonthlyReport } from '#reporting/reports/core/format.js';
+import type { DerivedReport } from '#reporting/reports/derive.js';
+import { readReportNames } from '#reporting/reports/log-names.js';
+import { csvOf } from '#reporting/reports/rendering/csv.js';
+import { madeAt } from '#reporting/reports/rendering/figures.js';
+import { fontWarning } from '#reporting/reports/rendering/font.js';
+import { htmlOf } from '#reporting/reports/rendering/html.js';
+import { textOf } from '#reporting/reports/rendering/page.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
 import type { ReportSource } from './log.js';
-import type { Language } from '../../../base/language.js';
-import { subjectOf } from '../../../platform/files/certificate-chain.js';
+import type { Language } from '#base/language.js';
+import { subjectOf } from '#platform/files/certificate-chain.js';
 
 export interface ReportFileOptions {
   readonly format: 'pdf' | 'html' | 'csv' | 'cbor';
@@ -46,6 +46,6 @@ export async function renderReportFile(
   if (format === 'csv') return { contents: csvOf(report, hash, names, outputLanguage), warning: null };
   const page = reportPage(report, hash, names, outputLanguage);
   if (format === 'html') return { contents: htmlOf(page), warning: null };
-  const { pdfOf } = await import('../../../reporting/reports/rendering/pdf.js');
+  const { pdfOf } = await import('#reporting/reports/rendering/pdf.js');
   return { contents: await pdfOf(page, madeAt(report)), warning: fontWarning(textOf(page)) };
 }

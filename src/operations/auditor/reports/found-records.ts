@@ -1,9 +1,9 @@
 /** Finds records by type through a node's history index. Scanning the whole log would take hours after some years. */
 
 import type { LogReader } from '../../cluster-client/log-reader.js';
-import type { PlacedLeaf, ReportLog } from '../../../reporting/reports/derive.js';
-import { firstAt } from '../../../reporting/reports/scan.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import type { PlacedLeaf, ReportLog } from '#reporting/reports/derive.js';
+import { firstAt } from '#reporting/reports/scan.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** Records of one type that are held at a time. The token lists of a month can take gigabytes. */
 const PAGE = 1_000;

@@ -1,10 +1,10 @@
 /** Gets one report as a file: staff derive it from the log, and a subscriber's people fetch it with its receipt. */
 
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { decodeReport, reportHash } from '../../../reporting/reports/core/format.js';
-import type { DerivedReport } from '../../../reporting/reports/derive.js';
-import { formatMonth } from '../../../base/time/month.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { decodeReport, reportHash } from '#reporting/reports/core/format.js';
+import type { DerivedReport } from '#reporting/reports/derive.js';
+import { formatMonth } from '#base/time/month.js';
+import type { Genesis } from '#evidence/genesis.js';
 import type { ReportFileOptions, RenderedReport } from './file.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
@@ -29,7 +29,7 @@ export async function findReportRecord(
 
 /** Derives the report again from the log, up to the size that the record names. */
 export async function rederiveReport(log: ReportSource, record: ReportRecord): Promise<DerivedReport> {
-  const { deriveReport } = await import('../../../reporting/reports/derive.js');
+  const { deriveReport } = await import('#reporting/reports/derive.js');
   const derived = await deriveReport(log.upTo(record.size), record);
   if (typeof derived !== 'string') return derived;
   throw new CliError(

@@ -1,12 +1,12 @@
 /** The reports in the log of a running node or of a copied data directory. */
 
-import { readMonth } from '../../../state-machine/commands/values.js';
-import { CborReader } from '../../../base/cbor-reader.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import type { ReportLog } from '../../../reporting/reports/derive.js';
-import type { ReadBody } from '../../../reporting/reports/log-names.js';
-import type { Month } from '../../../base/time/month.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { readMonth } from '#state-machine/commands/values.js';
+import { CborReader } from '#base/cbor-reader.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import type { ReportLog } from '#reporting/reports/derive.js';
+import type { ReadBody } from '#reporting/reports/log-names.js';
+import type { Month } from '#base/time/month.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { DirectoryLog } from '../offline/log.js';
 import type { Connection } from '../../cluster-client/connection.js';
 
@@ -47,7 +47,7 @@ export async function clusterReportSource(connection: Connection): Promise<Repor
 export async function scannedReportSource(
   log: Pick<DirectoryLog, 'size' | 'page' | 'body'>,
 ): Promise<ReportSource> {
-  const { scannedLog } = await import('../../../reporting/reports/scan.js');
+  const { scannedLog } = await import('#reporting/reports/scan.js');
   // A search by time reads single leaves; everything else reads whole pages.
   const read = (start: number, count: number) => log.page(start, count === 1 ? 1 : PAGE);
   return {

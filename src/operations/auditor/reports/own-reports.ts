@@ -2,26 +2,26 @@
  * Fetches reports for a subscriber's people. They cannot derive one from the log, so a node sends the file with the receipt that signs it.
  */
 
-import { decodeDetails } from '../../../state-machine/subscribers/details.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { saltedHash } from '../../../base/salted-hash.js';
-import type { MonthlyReport } from '../../../reporting/reports/core/format.js';
-import type { DeviceNames, ReportNames } from '../../../reporting/reports/rendering/names.js';
-import { formatMonth, parseMonth, type Month } from '../../../base/time/month.js';
-import { trustOfGenesis } from '../../../evidence/certificate/bundle.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { parseIdentity } from '../../../evidence/identity.js';
-import { verifyReport, type VerifiedReport } from '../../../evidence/report-receipt.js';
-import { collectReport } from '../../../platform/wire/report-parts.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { decodeDetails } from '#state-machine/subscribers/details.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { saltedHash } from '#base/salted-hash.js';
+import type { MonthlyReport } from '#reporting/reports/core/format.js';
+import type { DeviceNames, ReportNames } from '#reporting/reports/rendering/names.js';
+import { formatMonth, parseMonth, type Month } from '#base/time/month.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { parseIdentity } from '#evidence/identity.js';
+import { verifyReport, type VerifiedReport } from '#evidence/report-receipt.js';
+import { collectReport } from '#platform/wire/report-parts.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import { fetchClients } from '../../cluster-client/answers.js';
 import { fetchUnits } from '../../operator/units.js';
 import type { ReportRecord } from './log.js';
-import type { Language } from '../../../base/language.js';
-import { subjectOf } from '../../../platform/files/certificate-chain.js';
+import type { Language } from '#base/language.js';
+import { subjectOf } from '#platform/files/certificate-chain.js';
 
 /** @param named the subscriber whom the person asks for, if any @throws CliError if that is not their own */
 export async function ownReports(

@@ -8,16 +8,16 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TreeSize } from '../../../audit/types.js';
-import { bytesOf, concat, equalBytes, hexOf } from '../../../base/bytes.js';
-import { asBytes, decodeMap, orNull } from '../../../base/cbor-reader.js';
-import { encode } from '../../../base/cbor.js';
-import { sha256 } from '../../../base/crypto.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
-import { findPackageRoot } from '../../../platform/files/package-root.js';
+import type { TreeSize } from '#audit/types.js';
+import { bytesOf, concat, equalBytes, hexOf } from '#base/bytes.js';
+import { asBytes, decodeMap, orNull } from '#base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { readFileOf } from '../../operator/trust.js';
-import { HASH_BYTES } from '../../../evidence/log/merkle.js';
+import { HASH_BYTES } from '#evidence/log/merkle.js';
 
 /** The result of checking the first `size` leaves of a log, in which nothing was wrong. */
 export interface VerifiedState {

@@ -7,11 +7,11 @@
  * - A state whose checkpoint the log does not contain is never replaced, because it is the proof.
  */
 
-import { TreeEdge } from '../../../audit/tree.js';
-import type { TreeHead, TreeSize } from '../../../audit/types.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
-import { verifyConsistency } from '../../../evidence/log/merkle.js';
+import { TreeEdge } from '#audit/tree.js';
+import type { TreeHead, TreeSize } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { verifyConsistency } from '#evidence/log/merkle.js';
 import { restoreChecks, saveChecks } from '../checks/check-state.js';
 import type { KeptCheckpoint } from '../checks/kept-checkpoints.js';
 import type { RecordChecks } from '../checks/record-checks.js';

@@ -3,11 +3,11 @@
  * for each kind in ascending order, and gives it exactly the answers of the store, errors included.
  */
 
-import type { LedgerStore } from '../../../audit/storage.js';
-import { TILE_WIDTH } from '../../../audit/tiles.js';
-import type { LeafIndex } from '../../../audit/types.js';
-import type { CheckpointPolicy } from '../../../evidence/log/checkpoint-policy.js';
-import { readCheckpoint } from '../../../evidence/log/checkpoint.js';
+import type { LedgerStore } from '#audit/storage.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import type { LeafIndex } from '#audit/types.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
 import type { Precheck } from '../checks/precheck.js';
 import { runAhead, type CheckPool } from './pool.js';
 

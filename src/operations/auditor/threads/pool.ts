@@ -5,8 +5,8 @@
 
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { encodeBundle, MAX_LEAF_BYTES } from '../../../audit/tiles.js';
-import type { CheckpointPolicy } from '../../../evidence/log/checkpoint-policy.js';
+import { encodeBundle, MAX_LEAF_BYTES } from '#audit/tiles.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
 import type { DeviceKeys } from '../checks/devices.js';
 import type { Precheck, PrecheckTrust } from '../checks/precheck.js';
 import type { RecordChecks } from '../checks/record-checks.js';

@@ -1,10 +1,10 @@
 /** A worker thread of `CheckPool`. It answers jobs in the order in which they come. */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { decodeBundle } from '../../../audit/tiles.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import type { CheckpointPolicy } from '../../../evidence/log/checkpoint-policy.js';
-import { verifyCheckpoint } from '../../../evidence/log/checkpoint.js';
+import { decodeBundle } from '#audit/tiles.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
+import { verifyCheckpoint } from '#evidence/log/checkpoint.js';
 import { precheck, type ExpectedSigners, type PrecheckTrust } from '../checks/precheck.js';
 
 export type Job =

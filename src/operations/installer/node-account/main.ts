@@ -1,7 +1,7 @@
 /** The child process of ./client.ts. */
 
-import { codeOf, messageOf } from '../../../base/thrown.js';
-import { stackOf } from '../../../platform/program/failure.js';
+import { codeOf, messageOf } from '#base/thrown.js';
+import { stackOf } from '#platform/program/failure.js';
 import { ACCOUNT, SITE_PATHS } from '../machine.js';
 import { nodeAccountIn, type TaskReply } from './tasks.js';
 

@@ -6,29 +6,24 @@
 import { accessSync, constants, existsSync, readdirSync, realpathSync, statfsSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { equalBytes } from '../../../base/bytes.js';
-import { codeOf, messageOf } from '../../../base/thrown.js';
-import { makeDirectory, writeFileAtomically } from '../../../platform/files/atomic-file.js';
-import {
-  checksumOf,
-  CHECKSUMS,
-  encodeChecksums,
-  verifyChecksums,
-} from '../../../platform/files/checksums.js';
-import { isDiskFull } from '../../../platform/files/disk-full.js';
-import { copyKeys } from '../../../node/runtime/backup/keys.js';
+import { equalBytes } from '#base/bytes.js';
+import { codeOf, messageOf } from '#base/thrown.js';
+import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { checksumOf, CHECKSUMS, encodeChecksums, verifyChecksums } from '#platform/files/checksums.js';
+import { isDiskFull } from '#platform/files/disk-full.js';
+import { copyKeys } from '#node/runtime/backup/keys.js';
 import {
   hashAccess,
   hasOutsidePassword,
   pathsIn,
   type AccessHashes,
-} from '../../../node/runtime/backup/offsite-access.js';
-import { lackedAccess, replacedKeys } from '../../../node/runtime/backup/safe-note.js';
-import { isOnOwnDisk } from '../../../node/runtime/backup/volumes.js';
+} from '#node/runtime/backup/offsite-access.js';
+import { lackedAccess, replacedKeys } from '#node/runtime/backup/safe-note.js';
+import { isOnOwnDisk } from '#node/runtime/backup/volumes.js';
 import { ensurePassphrase } from '../../operator/enrolment/own-files.js';
-import { openKey } from '../../../platform/pki/key-protection.js';
-import { passphraseWeakness } from '../../../platform/pki/passphrase.js';
-import { isBackup } from '../../../node/store/index.js';
+import { openKey } from '#platform/pki/key-protection.js';
+import { passphraseWeakness } from '#platform/pki/passphrase.js';
+import { isBackup } from '#node/store/index.js';
 import { staysInDirectory } from '../configuration.js';
 import { SiteError } from '../errors.js';
 import { contentsOf } from '../installed-files.js';

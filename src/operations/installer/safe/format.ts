@@ -12,15 +12,15 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { bytesOf, hexOf } from '../../../base/bytes.js';
-import { decodeMap, type CborReader } from '../../../base/cbor-reader.js';
-import { encode, type CborObject } from '../../../base/cbor.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { verifyChecksums } from '../../../platform/files/checksums.js';
-import { fileKinds, readNamedFile, readNamedText, textOf } from '../../../platform/files/named-file.js';
-import { KEYS } from '../../../node/runtime/backup/keys.js';
-import { decryptSalted, encryptSalted } from '../../../platform/pki/salted-file.js';
-import { verifyGenesis } from '../../../evidence/genesis.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { decodeMap, type CborReader } from '#base/cbor-reader.js';
+import { encode, type CborObject } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyChecksums } from '#platform/files/checksums.js';
+import { fileKinds, readNamedFile, readNamedText, textOf } from '#platform/files/named-file.js';
+import { KEYS } from '#node/runtime/backup/keys.js';
+import { decryptSalted, encryptSalted } from '#platform/pki/salted-file.js';
+import { verifyGenesis } from '#evidence/genesis.js';
 import { namedFiles, readValues } from '../configuration.js';
 import { SiteError } from '../errors.js';
 

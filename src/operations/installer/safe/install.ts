@@ -4,14 +4,14 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
-import { bytesOf } from '../../../base/bytes.js';
-import { makeDirectory, writeFileAtomically } from '../../../platform/files/atomic-file.js';
-import { textOf } from '../../../platform/files/named-file.js';
-import { KEYS } from '../../../node/runtime/backup/keys.js';
+import { bytesOf } from '#base/bytes.js';
+import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { textOf } from '#platform/files/named-file.js';
+import { KEYS } from '#node/runtime/backup/keys.js';
 import { ensurePassphrase } from '../../operator/enrolment/own-files.js';
-import { openKey, protectKey } from '../../../platform/pki/key-protection.js';
-import { encryptSalted } from '../../../platform/pki/salted-file.js';
-import { isTokenUri } from '../../../platform/pki/signers/pkcs11/uri.js';
+import { openKey, protectKey } from '#platform/pki/key-protection.js';
+import { encryptSalted } from '#platform/pki/salted-file.js';
+import { isTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import {
   mapAt,
   namedFiles,

@@ -7,9 +7,9 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { bytesOf, equalBytes } from '../../../base/bytes.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
-import { resticCause } from '../../../node/runtime/backup/offsite.js';
+import { bytesOf, equalBytes } from '#base/bytes.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { resticCause } from '#node/runtime/backup/offsite.js';
 import { contentsOf, InstalledFiles } from '../installed-files.js';
 import { ACCOUNT, run, type Machine } from '../machine.js';
 import { variablesOf } from '../offsite-setup.js';

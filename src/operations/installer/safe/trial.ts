@@ -1,12 +1,12 @@
 /** The restore drill's test of a safe: unpacks it as `taad unpack-safe` does, and opens the result as a node would. */
 
 import { join } from 'node:path';
-import { hexOf } from '../../../base/bytes.js';
-import { readConfig } from '../../../node/runtime/config/index.js';
-import { openKeys } from '../../../node/runtime/keys/credentials.js';
+import { hexOf } from '#base/bytes.js';
+import { readConfig } from '#node/runtime/config/index.js';
+import { openKeys } from '#node/runtime/keys/credentials.js';
 import { readLogKey } from '../../operator/recovery-file.js';
-import type { SynchronousSigner } from '../../../platform/pki/signer.js';
-import type { VerifiedGenesis } from '../../../evidence/genesis.js';
+import type { SynchronousSigner } from '#platform/pki/signer.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { SiteError } from '../errors.js';
 import { readSafe } from './format.js';
 import { installSafe, lackingFiles } from './install.js';

@@ -1,6 +1,6 @@
 /** Finds the device for a new key, and the key of a device by its fingerprint. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import { lookUpDevice } from '../../cluster-client/device-lookup.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { usageError } from '../../cluster-client/errors.js';
@@ -8,7 +8,7 @@ import { fetchClients, fingerprintOf } from '../../cluster-client/answers.js';
 
 export async function addKeyOrder(connected: ClusterAccess, file: string): Promise<Order> {
   const { readCertificateFile } = await import('../../cluster-client/credentials.js');
-  const { formatIdentity } = await import('../../../evidence/identity.js');
+  const { formatIdentity } = await import('#evidence/identity.js');
   const { certificate, identity } = readCertificateFile(file);
   const { requireTrustedIssuer } = await import('../orders/root-checks.js');
   await requireTrustedIssuer(connected.connection, file);

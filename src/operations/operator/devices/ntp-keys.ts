@@ -1,11 +1,11 @@
 /** Fetches a device's NTP key from every node. */
 
-import { hexOf } from '../../../base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import type { NodeAnswer } from '../../cluster-client/answers.js';
 import { CliError, exitCodes, isDenied } from '../../cluster-client/errors.js';
-import type { IssueNtpKeyResponse__Output } from '../../../platform/wire/gen/taa/v1/IssueNtpKeyResponse.js';
-import { parseHostPort } from '../../../platform/wire/host-port.js';
-import type { RpcError } from '../../../platform/wire/rpc-error.js';
+import type { IssueNtpKeyResponse__Output } from '#platform/wire/gen/taa/v1/IssueNtpKeyResponse.js';
+import { parseHostPort } from '#platform/wire/host-port.js';
+import type { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../../cluster-client/connection.js';
 
 /** A type, not an interface, so that it is assignable to JSON. */

@@ -2,11 +2,11 @@
 
 import { enumLabel } from '../../cluster-client/answers.js';
 import { boundOf } from '../../cluster-client/clocks.js';
-import { formatRoughly } from '../../../base/time/duration-text.js';
-import { noticedErrors } from '../../../base/time/monitor-votes.js';
-import { MINUTE, NS_PER_MS } from '../../../base/time/types.js';
-import type { GetClockResponse__Output } from '../../../platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse__Output } from '../../../platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { formatRoughly } from '#base/time/duration-text.js';
+import { noticedErrors } from '#base/time/monitor-votes.js';
+import { MINUTE, NS_PER_MS } from '#base/time/types.js';
+import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { describeStandard } from '../standard-text.js';
 import { found, type Finding } from './finding.js';
 

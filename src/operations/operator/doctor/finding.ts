@@ -1,12 +1,7 @@
 /** One finding of the diagnosis that `taactl doctor`, `taactl status` and the console share. src/reporting/diagnosis declares its kind. */
 
-import {
-  catalogue,
-  wordingOf,
-  type Bilingual,
-  type FindingName,
-} from '../../../reporting/diagnosis/catalogue.js';
-import type { Area, Declaration, Severity } from '../../../reporting/diagnosis/declaration.js';
+import { catalogue, wordingOf, type Bilingual, type FindingName } from '#reporting/diagnosis/catalogue.js';
+import type { Area, Declaration, Severity } from '#reporting/diagnosis/declaration.js';
 
 export interface Finding {
   readonly area: Area;

@@ -3,17 +3,12 @@
  * nothing. Whatever a node did not report is `notChecked`, and never `ok`.
  */
 
-import { catalogue, codeIn, declarationOf, type Bilingual } from '../../../reporting/diagnosis/catalogue.js';
-import {
-  areas,
-  type Area,
-  type Declaration,
-  type Severity,
-} from '../../../reporting/diagnosis/declaration.js';
-import { warningLine, type ExpiryWarning } from '../../../state-machine/expiry/texts.js';
-import { DAY_MS } from '../../../base/time/types.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { explainReason } from '../../../platform/wire/reasons.js';
+import { catalogue, codeIn, declarationOf, type Bilingual } from '#reporting/diagnosis/catalogue.js';
+import { areas, type Area, type Declaration, type Severity } from '#reporting/diagnosis/declaration.js';
+import { warningLine, type ExpiryWarning } from '#state-machine/expiry/texts.js';
+import { DAY_MS } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import { explainReason } from '#platform/wire/reasons.js';
 import {
   bestView,
   explainMissingLeader,

@@ -1,6 +1,6 @@
 /** Asks the nodes for everything that the diagnosis needs. A node that does not answer is part of the result. */
 
-import { warningsOf } from '../../../state-machine/expiry/texts.js';
+import { warningsOf } from '#state-machine/expiry/texts.js';
 import { bestView } from '../../cluster-client/answers.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { expiriesFromProto } from '../renewal/list.js';

@@ -1,8 +1,8 @@
 /** The first question of `taactl doctor`: are the TSAs served, and could each site take them over? The nodes report a loss of service. */
 
 import { isLeader } from '../../cluster-client/answers.js';
-import type { GetStatusResponse__Output } from '../../../platform/wire/gen/taa/v1/GetStatusResponse.js';
-import { isUnreachable } from '../../../platform/wire/reach-tally.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { isUnreachable } from '#platform/wire/reach-tally.js';
 import { found, type Finding } from './finding.js';
 
 type Status = GetStatusResponse__Output;

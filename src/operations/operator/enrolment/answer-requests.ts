@@ -5,12 +5,12 @@
 
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { equalBytes } from '../../../base/bytes.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { formatEnrolment, type EnrolmentFile } from '../../../platform/files/enrolment-file.js';
-import type { CertificateAuthority, CertificatePurpose } from '../../../platform/pki/ca.js';
-import { encodePem } from '../../../platform/pki/pem.js';
-import { encodeSignedGenesis, verifyGenesis } from '../../../evidence/genesis.js';
+import { equalBytes } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { formatEnrolment, type EnrolmentFile } from '#platform/files/enrolment-file.js';
+import type { CertificateAuthority, CertificatePurpose } from '#platform/pki/ca.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { encodeSignedGenesis, verifyGenesis } from '#evidence/genesis.js';
 import { usageError } from '../../cluster-client/errors.js';
 import {
   draftGenesis,

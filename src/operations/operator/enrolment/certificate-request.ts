@@ -1,10 +1,10 @@
 /** Reads a certificate request (PKCS#10, RFC 2986). Only its key, common name and two attributes are used: the CA decides everything else. */
 
-import { isTokenSigned, type TokenHash } from '../../../base/crypto.js';
-import { DerError, DerReader, Tag, context, decodeUtf8, type DerElement } from '../../../base/der.js';
-import { oids, taaOids } from '../../../base/oids.js';
-import { textOf } from '../../../platform/files/named-file.js';
-import { decodePem } from '../../../platform/pki/pem.js';
+import { isTokenSigned, type TokenHash } from '#base/crypto.js';
+import { DerError, DerReader, Tag, context, decodeUtf8, type DerElement } from '#base/der.js';
+import { oids, taaOids } from '#base/oids.js';
+import { textOf } from '#platform/files/named-file.js';
+import { decodePem } from '#platform/pki/pem.js';
 import { usageError } from '../../cluster-client/errors.js';
 
 export interface CertificateRequest {

@@ -1,29 +1,25 @@
 /** The operator's step when a TSA joins: from its request to a certificate, the order that registers it, and the addresses of the nodes. */
 
 import { existsSync } from 'node:fs';
-import type { Order } from '../../../state-machine/orders/index.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { posixLabel } from '../../../base/calendar.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { CertificateError, checkChain, parseCertificate, type Certificate } from '../../../base/x509.js';
-import {
-  EnrolmentFileError,
-  parseEnrolment,
-  type EnrolmentFile,
-} from '../../../platform/files/enrolment-file.js';
-import { fileKinds, NamedFileError, readNamedText } from '../../../platform/files/named-file.js';
-import type { CertificateAuthority } from '../../../platform/pki/ca.js';
-import { certificatesOf } from '../../../platform/pki/foreign-files.js';
-import { pemContents } from '../../../platform/pki/pem.js';
-import { DAY_S, durNs } from '../../../base/time/types.js';
-import { verifyGenesis, type VerifiedGenesis } from '../../../evidence/genesis.js';
-import { formatIdentity, isIdentityName, type Identity } from '../../../evidence/identity.js';
-import { peerOf } from '../../../evidence/peer.js';
-import { trustedRoots } from '../../../evidence/roots.js';
-import type { UnitCertificate } from '../../../evidence/time-stamp-token.js';
-import { resolveAnnouncedAddress } from '../../../platform/wire/announced-address.js';
-import type { Client__Output } from '../../../platform/wire/gen/taa/v1/Client.js';
-import { parseHostPort } from '../../../platform/wire/host-port.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { equalBytes } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { CertificateError, checkChain, parseCertificate, type Certificate } from '#base/x509.js';
+import { EnrolmentFileError, parseEnrolment, type EnrolmentFile } from '#platform/files/enrolment-file.js';
+import { fileKinds, NamedFileError, readNamedText } from '#platform/files/named-file.js';
+import type { CertificateAuthority } from '#platform/pki/ca.js';
+import { certificatesOf } from '#platform/pki/foreign-files.js';
+import { pemContents } from '#platform/pki/pem.js';
+import { DAY_S, durNs } from '#base/time/types.js';
+import { verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
+import { formatIdentity, isIdentityName, type Identity } from '#evidence/identity.js';
+import { peerOf } from '#evidence/peer.js';
+import { trustedRoots } from '#evidence/roots.js';
+import type { UnitCertificate } from '#evidence/time-stamp-token.js';
+import { resolveAnnouncedAddress } from '#platform/wire/announced-address.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { parseHostPort } from '#platform/wire/host-port.js';
 import { bestView, fetchAllStatuses } from '../../cluster-client/answers.js';
 import { certificateRequestIn } from './certificate-request.js';
 import type { Connection } from '../../cluster-client/connection.js';

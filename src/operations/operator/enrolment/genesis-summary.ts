@@ -1,12 +1,12 @@
 /** Whom a genesis empowers: what its makers and signers must see, because a genesis can never be changed. */
 
-import { posixLabel } from '../../../base/calendar.js';
-import { parseCertificate } from '../../../base/x509.js';
+import { posixLabel } from '#base/calendar.js';
+import { parseCertificate } from '#base/x509.js';
 import { fingerprintOf } from '../../cluster-client/answers.js';
-import { signaturesNeeded, SINGLE_SIGNATURE } from '../../../state-machine/approval/approvals.js';
-import { policyOfGenesis } from '../../../state-machine/policy.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { peopleOfGenesis } from '../../../evidence/members/people.js';
+import { signaturesNeeded, SINGLE_SIGNATURE } from '#state-machine/approval/approvals.js';
+import { policyOfGenesis } from '#state-machine/policy.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { peopleOfGenesis } from '#evidence/members/people.js';
 import { subjectOf } from '../genesis-making.js';
 import type { Fields } from '../orders/text.js';
 

@@ -3,22 +3,22 @@
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { stringify } from 'yaml';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { CertificateError, checkChain, parseCertificate, type Certificate } from '../../../base/x509.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { CertificateError, checkChain, parseCertificate, type Certificate } from '#base/x509.js';
 import {
   EnrolmentFileError,
   formatEnrolment,
   parseEnrolment,
   type EnrolmentFile,
-} from '../../../platform/files/enrolment-file.js';
-import { fileKinds, readNamedText } from '../../../platform/files/named-file.js';
-import { readPassphrase } from '../../../platform/pki/key-store.js';
-import { encodePem, pemContents } from '../../../platform/pki/pem.js';
-import { rawEd25519 } from '../../../platform/pki/signer.js';
-import { openSigner } from '../../../platform/pki/signers/index.js';
-import { decodeSignedGenesis, verifyGenesis, type VerifiedGenesis } from '../../../evidence/genesis.js';
-import { formatIdentity, type Identity } from '../../../evidence/identity.js';
+} from '#platform/files/enrolment-file.js';
+import { fileKinds, readNamedText } from '#platform/files/named-file.js';
+import { readPassphrase } from '#platform/pki/key-store.js';
+import { encodePem, pemContents } from '#platform/pki/pem.js';
+import { rawEd25519 } from '#platform/pki/signer.js';
+import { openSigner } from '#platform/pki/signers/index.js';
+import { decodeSignedGenesis, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
+import { formatIdentity, type Identity } from '#evidence/identity.js';
 import { identityOf, readCertificateFile } from '../../cluster-client/credentials.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { signGenesis } from '../genesis-making.js';

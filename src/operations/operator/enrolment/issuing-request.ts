@@ -2,11 +2,11 @@
 
 import { accessSync, constants, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { encodeCertificateRequest } from '../../../base/certificate-request.js';
-import { codeOf } from '../../../base/thrown.js';
-import { fileKinds, readNamedFile } from '../../../platform/files/named-file.js';
-import { encodePem } from '../../../platform/pki/pem.js';
-import { openSigner } from '../../../platform/pki/signers/index.js';
+import { encodeCertificateRequest } from '#base/certificate-request.js';
+import { codeOf } from '#base/thrown.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { openSigner } from '#platform/pki/signers/index.js';
 import { readCertificateFile } from '../../cluster-client/credentials.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { publicKeyIn } from '../issuing.js';

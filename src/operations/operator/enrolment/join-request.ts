@@ -3,19 +3,19 @@
  * request for the TLS key, like a TSA's, with one more signed attribute. One fingerprint therefore vouches for everything in it.
  */
 
-import { bytesOf, concat, hexOf } from '../../../base/bytes.js';
-import { decodeMap, type CborReader } from '../../../base/cbor-reader.js';
-import { CborError, encode } from '../../../base/cbor.js';
-import { encodeCertificateRequest } from '../../../base/certificate-request.js';
-import { nodeVerifier, sha256 } from '../../../base/crypto.js';
-import { octetString } from '../../../base/der.js';
-import { taaOids } from '../../../base/oids.js';
-import { encodePem } from '../../../platform/pki/pem.js';
-import type { SynchronousSigner } from '../../../platform/pki/signer.js';
-import { isIdentityName } from '../../../evidence/identity.js';
-import { isNodeName, type MemberRole } from '../../../evidence/members/membership.js';
-import { personRoles } from '../../../evidence/members/person-orders.js';
-import { parseHostPort } from '../../../platform/wire/host-port.js';
+import { bytesOf, concat, hexOf } from '#base/bytes.js';
+import { decodeMap, type CborReader } from '#base/cbor-reader.js';
+import { CborError, encode } from '#base/cbor.js';
+import { encodeCertificateRequest } from '#base/certificate-request.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { octetString } from '#base/der.js';
+import { taaOids } from '#base/oids.js';
+import { encodePem } from '#platform/pki/pem.js';
+import type { SynchronousSigner } from '#platform/pki/signer.js';
+import { isIdentityName } from '#evidence/identity.js';
+import { isNodeName, type MemberRole } from '#evidence/members/membership.js';
+import { personRoles } from '#evidence/members/person-orders.js';
+import { parseHostPort } from '#platform/wire/host-port.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { certificateRequestIn } from './certificate-request.js';
 

@@ -3,9 +3,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { KeyKind, SynchronousSigner } from '../../../platform/pki/signer.js';
-import { openSigner, tokenKeyAt } from '../../../platform/pki/signers/index.js';
-import { keyName, parseTokenUri } from '../../../platform/pki/signers/pkcs11/uri.js';
+import type { KeyKind, SynchronousSigner } from '#platform/pki/signer.js';
+import { openSigner, tokenKeyAt } from '#platform/pki/signers/index.js';
+import { keyName, parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { readCertificateFile } from '../../cluster-client/credentials.js';
 import { CliError, usageError } from '../../cluster-client/errors.js';
 import { withNewKeys, type TokenChoice } from '../keys/new-keys.js';

@@ -1,8 +1,8 @@
 /** The `taad.yaml` with which a node can start as soon as it is enrolled. */
 
 import { stringify } from 'yaml';
-import type { EnrolmentFile } from '../../../platform/files/enrolment-file.js';
-import { addressText, parseHostPort, type HostPort } from '../../../platform/wire/host-port.js';
+import type { EnrolmentFile } from '#platform/files/enrolment-file.js';
+import { addressText, parseHostPort, type HostPort } from '#platform/wire/host-port.js';
 import type { NodeDetails } from './join-request.js';
 
 interface Settings {

@@ -3,9 +3,9 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
-import { makeDirectorySync } from '../../../platform/files/new-file.js';
-import { readPassphrase, writeSecretFile } from '../../../platform/pki/key-store.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { makeDirectorySync } from '#platform/files/new-file.js';
+import { readPassphrase, writeSecretFile } from '#platform/pki/key-store.js';
 import { usageError } from '../../cluster-client/errors.js';
 
 /** Root could write there, but would leave keys that their holder cannot read. @throws CliError usage */

@@ -1,11 +1,11 @@
 /** The orders for people who sign with a card and connect with a key file. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
-import { isTokenUri, openSigner } from '../../../platform/pki/signers/index.js';
-import { proveKey } from '../../../platform/pki/signers/pkcs11/index.js';
-import type { Person__Output } from '../../../platform/wire/gen/taa/v1/Person.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { isTokenUri, openSigner } from '#platform/pki/signers/index.js';
+import { proveKey } from '#platform/pki/signers/pkcs11/index.js';
+import type { Person__Output } from '#platform/wire/gen/taa/v1/Person.js';
 import { requireVersion } from '../../cluster-client/answers.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { readCertificateFile } from '../../cluster-client/credentials.js';

@@ -1,8 +1,8 @@
 /** The rules for the names that the certificate authority puts into certificates and the genesis. */
 
-import { isClusterId, isIdentityName } from '../../../evidence/identity.js';
-import { isNodeName } from '../../../evidence/members/membership.js';
-import { endsInNumber } from '../../../platform/wire/host-port.js';
+import { isClusterId, isIdentityName } from '#evidence/identity.js';
+import { isNodeName } from '#evidence/members/membership.js';
+import { endsInNumber } from '#platform/wire/host-port.js';
 import { usageError } from '../../cluster-client/errors.js';
 
 /** @throws CliError usage */

@@ -1,7 +1,7 @@
 /** Imports a key file into a token for `taactl key import`. */
 
 import { basename } from 'node:path';
-import { importSigner, moveToToken, type StoredKey } from '../../../platform/pki/signers/index.js';
+import { importSigner, moveToToken, type StoredKey } from '#platform/pki/signers/index.js';
 import { usageError } from '../../cluster-client/errors.js';
 
 /** A TLS key whose file was destroyed could never be used again. */

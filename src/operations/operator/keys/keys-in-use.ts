@@ -1,15 +1,15 @@
 /** The keys on which a running cluster depends, so that none of them is destroyed by mistake. */
 
-import { recordAs } from '../../../state-machine/records/index.js';
-import { tlsKeyInForce } from '../../../state-machine/members/tls-keys.js';
-import { hexOf } from '../../../base/bytes.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { parseCertificate } from '../../../base/x509.js';
-import type { CeremonyKey } from '../../../state-machine/register/ceremony.js';
-import { verifyGenesis, type Genesis } from '../../../evidence/genesis.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { ed25519Spki } from '../../../evidence/log/checkpoint-policy.js';
-import { trustedRoots } from '../../../evidence/roots.js';
+import { recordAs } from '#state-machine/records/index.js';
+import { tlsKeyInForce } from '#state-machine/members/tls-keys.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { parseCertificate } from '#base/x509.js';
+import type { CeremonyKey } from '#state-machine/register/ceremony.js';
+import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
+import { trustedRoots } from '#evidence/roots.js';
 import { fingerprintOf } from '../../cluster-client/answers.js';
 import { membersOf } from '../../cluster-client/checkpoint-members.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';

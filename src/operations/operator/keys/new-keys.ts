@@ -1,19 +1,10 @@
 /** The keys that a command of the certificate authority makes: each in a file, or on a token with a key reference as its file. */
 
-import {
-  generateKey,
-  softwareSigner,
-  type KeyKind,
-  type SynchronousSigner,
-} from '../../../platform/pki/signer.js';
-import { keyReference } from '../../../platform/pki/signers/index.js';
-import {
-  destroyTokenKey,
-  generateTokenKey,
-  openTokenKey,
-} from '../../../platform/pki/signers/pkcs11/index.js';
-import type { TokenKeyName } from '../../../platform/pki/signers/pkcs11/reference.js';
-import { parseTokenUri } from '../../../platform/pki/signers/pkcs11/uri.js';
+import { generateKey, softwareSigner, type KeyKind, type SynchronousSigner } from '#platform/pki/signer.js';
+import { keyReference } from '#platform/pki/signers/index.js';
+import { destroyTokenKey, generateTokenKey, openTokenKey } from '#platform/pki/signers/pkcs11/index.js';
+import type { TokenKeyName } from '#platform/pki/signers/pkcs11/reference.js';
+import { parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import type { NewFile } from '../new-files.js';
 
 export interface TokenChoice {

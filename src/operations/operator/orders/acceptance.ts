@@ -1,10 +1,10 @@
 /** Asks a node whether the cluster would accept an order, so that its author finds out now instead of the approver days later. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { prepareOrder, type Details } from '../submit-order.js';
-import type { CheckOrderResponse__Output } from '../../../platform/wire/gen/taa/v1/CheckOrderResponse.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import type { CheckOrderResponse__Output } from '#platform/wire/gen/taa/v1/CheckOrderResponse.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 export type OrderCheck = CheckOrderResponse__Output;
 

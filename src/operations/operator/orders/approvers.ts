@@ -1,10 +1,10 @@
 /** The people of a cluster, and who of them can approve an order. */
 
-import { canApprove } from '../../../state-machine/approval/approvals.js';
-import type { Approval, Approvals } from '../../../state-machine/model.js';
+import { canApprove } from '#state-machine/approval/approvals.js';
+import type { Approval, Approvals } from '#state-machine/model.js';
 import type { Connection } from '../../cluster-client/connection.js';
-import type { Role } from '../../../evidence/identity.js';
-import type { People } from '../../../evidence/members/people.js';
+import type { Role } from '#evidence/identity.js';
+import type { People } from '#evidence/members/people.js';
 
 export const fetchPeople = async (connection: Connection): Promise<People> =>
   (await connection.call('ListPeople', {})).value.people.map(

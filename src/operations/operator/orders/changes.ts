@@ -1,7 +1,7 @@
 /** Lists the values that an order would change, before and after, for its approver. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
-import { hexOf } from '../../../base/bytes.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { hexOf } from '#base/bytes.js';
 import { fingerprintOf } from '../../cluster-client/answers.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { deviceChanges } from './device-changes.js';

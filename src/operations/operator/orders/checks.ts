@@ -3,14 +3,14 @@
  * approval either carries the order out or has it refused for good.
  */
 
-import type { Order } from '../../../state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import type { Fields } from './text.js';
 import { requireHarmless, requireHarmlessFor } from './policy-gaps.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { checkMembershipOrder } from './membership-checks.js';
 import { fetchLeapStatus } from '../../cluster-client/clocks.js';
 import { checkLeapEntry, checkLeapListApproval } from './leap-checks.js';
-import { parseLeapTable } from '../../../base/time/leap-table.js';
+import { parseLeapTable } from '#base/time/leap-table.js';
 
 /**
  * @param file the order's attached file; null if there is none, or no node has it

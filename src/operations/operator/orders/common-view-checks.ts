@@ -1,8 +1,8 @@
 /** Compares the CGGTTS files of two receivers before they are imported, and explains why they cannot be compared. */
 
-import { parseCggtts, type CggttsFile } from '../../../base/time/cggtts.js';
-import { commonView, isMeanOfSeveral, type CommonView } from '../../../base/time/common-view.js';
-import { TimeTransferError, type FileRules } from '../../../base/time/transfer-text.js';
+import { parseCggtts, type CggttsFile } from '#base/time/cggtts.js';
+import { commonView, isMeanOfSeveral, type CommonView } from '#base/time/common-view.js';
+import { TimeTransferError, type FileRules } from '#base/time/transfer-text.js';
 import { usageError } from '../../cluster-client/errors.js';
 
 /** Rejects swapped files, which would record the correction permanently with the wrong sign. */

@@ -1,11 +1,11 @@
 /** What an order about a device would change, each value before and after. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import type { Connection } from '../../cluster-client/connection.js';
-import type { Client__Output } from '../../../platform/wire/gen/taa/v1/Client.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { OrderChange } from './changes.js';
-import { formatNs } from '../../../base/time/duration-text.js';
+import { formatNs } from '#base/time/duration-text.js';
 import { fingerprintOf } from '../../cluster-client/answers.js';
 
 export async function deviceChanges(connection: Connection, order: Order): Promise<readonly OrderChange[]> {

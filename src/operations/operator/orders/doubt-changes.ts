@@ -1,12 +1,12 @@
 /** Doubts in sentences, and what an order would change about them. */
 
-import { causeCodeOf, causeTitle } from '../../../state-machine/concerns/titles.js';
-import type { Order } from '../../../state-machine/orders/index.js';
-import { hexOf } from '../../../base/bytes.js';
+import { causeCodeOf, causeTitle } from '#state-machine/concerns/titles.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { hexOf } from '#base/bytes.js';
 import { approvedLeapTable } from '../../cluster-client/approved-leap-table.js';
 import type { Connection } from '../../cluster-client/connection.js';
-import type { LeapTable } from '../../../base/time/leap-table.js';
-import { formatUtc } from '../../../base/time/utc-label.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import { formatUtc } from '#base/time/utc-label.js';
 import {
   amendmentKindOf,
   isOpenEnded,
@@ -14,10 +14,10 @@ import {
   type Doubt,
   type DoubtPeriod,
   type MeasuredError,
-} from '../../../evidence/doubts/doubt.js';
-import type { ClockHistory } from '../../../evidence/doubts/earlier-versions/clock-history.js';
-import { correctedPeriod } from '../../../evidence/doubts/decisions.js';
-import { withoutProposed } from '../../../evidence/doubts/proposals.js';
+} from '#evidence/doubts/doubt.js';
+import type { ClockHistory } from '#evidence/doubts/earlier-versions/clock-history.js';
+import { correctedPeriod } from '#evidence/doubts/decisions.js';
+import { withoutProposed } from '#evidence/doubts/proposals.js';
 import type { OrderChange } from './changes.js';
 
 export const periodText = ({ since, until }: DoubtPeriod, leap: LeapTable): string =>

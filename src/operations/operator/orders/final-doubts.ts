@@ -1,8 +1,8 @@
 /** What a new doubt does in a closed cluster, which accepts no order that could correct or withdraw it. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
-import { builtinLeapTable } from '../../../base/time/leap-table.js';
-import type { TaiNs } from '../../../base/time/types.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import { utc } from '../time-text.js';
 import { periodText } from './doubt-changes.js';
 

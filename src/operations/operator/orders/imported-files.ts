@@ -3,13 +3,13 @@
  * what every node will record.
  */
 
-import { fileRulesOf, maxBodyOf, MAX_BODY } from '../../../state-machine/file-rules.js';
-import { fileKinds, readNamedFile } from '../../../platform/files/named-file.js';
-import { LeapTableError } from '../../../base/time/leap-table.js';
-import { TimeTransferError, type FileRules } from '../../../base/time/transfer-text.js';
+import { fileRulesOf, maxBodyOf, MAX_BODY } from '#state-machine/file-rules.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
+import { LeapTableError } from '#base/time/leap-table.js';
+import { TimeTransferError, type FileRules } from '#base/time/transfer-text.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
-import { firstVersionWith } from '../../../evidence/features.js';
+import { firstVersionWith } from '#evidence/features.js';
 
 function tooOld(version: number, why: string): CliError {
   return new CliError(

@@ -1,8 +1,8 @@
 /** What an order about leap seconds would do to the clocks of the nodes. */
 
-import { posixLabel } from '../../../base/calendar.js';
-import { monthEndsBetween } from '../../../base/time/leap-renewal.js';
-import type { LeapChange } from '../../../base/time/leap-votes.js';
+import { posixLabel } from '#base/calendar.js';
+import { monthEndsBetween } from '#base/time/leap-renewal.js';
+import type { LeapChange } from '#base/time/leap-votes.js';
 import { usageError } from '../../cluster-client/errors.js';
 import type { NodeLeap } from '../../cluster-client/clocks.js';
 

@@ -3,9 +3,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../../cluster-client/connection.js';
 import { historyOf } from '../../cluster-client/history-copies.js';
-import type { Order } from '../../../state-machine/orders/index.js';
-import type { MembershipOrder } from '../../../evidence/members/membership-orders.js';
-import { ABANDONED_HISTORY } from '../../../platform/wire/missing-history.js';
+import type { Order } from '#state-machine/orders/index.js';
+import type { MembershipOrder } from '#evidence/members/membership-orders.js';
+import { ABANDONED_HISTORY } from '#platform/wire/missing-history.js';
 import { awaitedAttestation } from './attestation.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import {

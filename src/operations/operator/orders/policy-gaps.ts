@@ -1,14 +1,14 @@
 /** Checks what a policy would stop before it is signed. The cluster itself accepts every policy that is self-consistent. */
 
-import type { AuditPolicy } from '../../../state-machine/model.js';
-import type { PolicyChange } from '../../../state-machine/policy.js';
-import type { DurNs } from '../../../base/time/types.js';
-import { auditPolicyFromProto } from '../../../platform/wire/mapping/common.js';
-import type { Client__Output } from '../../../platform/wire/gen/taa/v1/Client.js';
+import type { AuditPolicy } from '#state-machine/model.js';
+import type { PolicyChange } from '#state-machine/policy.js';
+import type { DurNs } from '#base/time/types.js';
+import { auditPolicyFromProto } from '#platform/wire/mapping/common.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { lookUpDevice } from '../../cluster-client/device-lookup.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { usageError } from '../../cluster-client/errors.js';
-import { formatNs } from '../../../base/time/duration-text.js';
+import { formatNs } from '#base/time/duration-text.js';
 import { formatSpan } from '../time-text.js';
 import { fetchClients, enumLabel } from '../../cluster-client/answers.js';
 import { fetchClockBounds } from '../../cluster-client/clocks.js';

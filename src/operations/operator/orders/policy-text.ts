@@ -1,6 +1,6 @@
 /** The cluster's policy in words: for `policy show`, and for whoever approves a change. */
 
-import type { Approval } from '../../../state-machine/model.js';
+import type { Approval } from '#state-machine/model.js';
 import {
   isGroup,
   isLength,
@@ -9,11 +9,11 @@ import {
   protoNameOf,
   type PlainName,
   type PolicyChange,
-} from '../../../state-machine/policy.js';
-import type { PolicyKey } from '../../../state-machine/policy-keys.js';
-import { formatNs } from '../../../base/time/duration-text.js';
-import { auditPolicyFromProto } from '../../../platform/wire/mapping/common.js';
-import type { GetPolicyResponse__Output as PolicyMessage } from '../../../platform/wire/gen/taa/v1/GetPolicyResponse.js';
+} from '#state-machine/policy.js';
+import type { PolicyKey } from '#state-machine/policy-keys.js';
+import { formatNs } from '#base/time/duration-text.js';
+import { auditPolicyFromProto } from '#platform/wire/mapping/common.js';
+import type { GetPolicyResponse__Output as PolicyMessage } from '#platform/wire/gen/taa/v1/GetPolicyResponse.js';
 import { formatSpan } from '../time-text.js';
 import type { OrderChange } from './changes.js';
 

@@ -3,18 +3,18 @@
  * signature is verified, and an approver signs the hash of the statement that was shown.
  */
 
-import { type CborMap, decode } from '../../../base/cbor.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { nodeVerifier, sha256 } from '../../../base/crypto.js';
-import type { Order } from '../../../state-machine/orders/index.js';
-import { saltedHash } from '../../../base/salted-hash.js';
+import { type CborMap, decode } from '#base/cbor.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { saltedHash } from '#base/salted-hash.js';
 import type { Connection, ClusterAccess } from '../../cluster-client/connection.js';
-import { isSignedBy, readSignedOrder, type SignedOrder } from '../../../evidence/orders.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { isSignedBy, readSignedOrder, type SignedOrder } from '#evidence/orders.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import { fingerprintOf } from '../../cluster-client/answers.js';
-import { commonOf } from '../../../state-machine/records/index.js';
-import { CborReader, isMap } from '../../../base/cbor-reader.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { CborReader, isMap } from '#base/cbor-reader.js';
 
 export interface Proposal {
   readonly leaf: number;
@@ -41,7 +41,7 @@ export async function fetchProposal(connection: Connection, leaf: number): Promi
       `leaf ${leaf} is not an order that waits for signatures; taactl approval list shows their numbers`,
     );
   const { LogReader } = await import('../../cluster-client/log-reader.js');
-  const { decodeOrderStatement } = await import('../../../state-machine/orders/index.js');
+  const { decodeOrderStatement } = await import('#state-machine/orders/index.js');
   const record = new CborReader(map, 'orderProposed');
   const hash = record.optionalBytes('statementHash');
   const statement = hash === undefined ? null : (await new LogReader(connection).body(hash)).body;
@@ -95,7 +95,7 @@ async function signerKeyOf(connection: Connection, signed: SignedOrder): Promise
  * @throws CliError if the file does not match its hash
  */
 export async function fetchAttachment(connection: Connection, order: Order): Promise<Uint8Array | null> {
-  const { detailsOf } = await import('../../../state-machine/orders/index.js');
+  const { detailsOf } = await import('#state-machine/orders/index.js');
   const { LogReader } = await import('../../cluster-client/log-reader.js');
   const hash = detailsOf(order);
   if (hash === null) return null;

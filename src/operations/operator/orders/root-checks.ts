@@ -1,11 +1,11 @@
 /** Checks around distrusted roots that apply cannot make, because the replicated state knows the keys of TLS but not its certificates. */
 
-import { equalBytes } from '../../../base/bytes.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { verifyGenesis } from '../../../evidence/genesis.js';
-import { formatIdentity } from '../../../evidence/identity.js';
-import { isIssuedUnder, rootKeyHash, trustedRoots } from '../../../evidence/roots.js';
-import type { GetGenesisResponse__Output } from '../../../platform/wire/gen/taa/v1/GetGenesisResponse.js';
+import { equalBytes } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { formatIdentity } from '#evidence/identity.js';
+import { isIssuedUnder, rootKeyHash, trustedRoots } from '#evidence/roots.js';
+import type { GetGenesisResponse__Output } from '#platform/wire/gen/taa/v1/GetGenesisResponse.js';
 import type { ClusterAccess, Connection } from '../../cluster-client/connection.js';
 import { readCertificateFile } from '../../cluster-client/credentials.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';

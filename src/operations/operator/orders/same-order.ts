@@ -1,12 +1,12 @@
 /** Finds an order that waits for signatures already, so that a repeated command does not ask the approvers twice. */
 
-import { equalBytes } from '../../../base/bytes.js';
+import { equalBytes } from '#base/bytes.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { CliError } from '../../cluster-client/errors.js';
-import { statementOf, type Order } from '../../../state-machine/orders/index.js';
-import { taiNs } from '../../../base/time/types.js';
-import type { WaitingOrder__Output } from '../../../platform/wire/gen/taa/v1/WaitingOrder.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { taiNs } from '#base/time/types.js';
+import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Details } from '../submit-order.js';
 import { fetchAttachment, fetchProposal } from './proposal.js';
 

@@ -1,18 +1,18 @@
 /** Shows an order to its signer: every field of its statement, and the contents of its attached file. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
-import { posixLabel } from '../../../base/calendar.js';
-import { decode, type CborValue } from '../../../base/cbor.js';
-import { hexOf } from '../../../base/bytes.js';
-import { isMap } from '../../../base/cbor-reader.js';
-import { sha256 } from '../../../base/crypto.js';
-import { dayText } from '../../../platform/files/written-day.js';
-import { taiNs } from '../../../base/time/types.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { posixLabel } from '#base/calendar.js';
+import { decode, type CborValue } from '#base/cbor.js';
+import { hexOf } from '#base/bytes.js';
+import { isMap } from '#base/cbor-reader.js';
+import { sha256 } from '#base/crypto.js';
+import { dayText } from '#platform/files/written-day.js';
+import { taiNs } from '#base/time/types.js';
 import { formatSpan, utc } from '../time-text.js';
-import { tryParseCertificate } from '../../../platform/files/certificate-chain.js';
-import { isFinalList, parseLeapTable } from '../../../base/time/leap-table.js';
-import { isGroup, isLength, policyEntries } from '../../../state-machine/policy.js';
-import type { PolicyKey } from '../../../state-machine/policy-keys.js';
+import { tryParseCertificate } from '#platform/files/certificate-chain.js';
+import { isFinalList, parseLeapTable } from '#base/time/leap-table.js';
+import { isGroup, isLength, policyEntries } from '#state-machine/policy.js';
+import type { PolicyKey } from '#state-machine/policy-keys.js';
 
 export type Fields = readonly (readonly [name: string, value: string])[];
 
@@ -80,7 +80,7 @@ export async function fileFields(order: Order, file: Uint8Array): Promise<Fields
   }
   if (order.command === 'setTokenUrl') return [size, ['url', Buffer.from(file).toString()]];
   if (order.command === 'registerUnits') {
-    const { decodeUnits } = await import('../../../evidence/moment/units.js');
+    const { decodeUnits } = await import('#evidence/moment/units.js');
     const { describeUnit } = await import('../units.js');
     return [
       size,
@@ -93,7 +93,7 @@ export async function fileFields(order: Order, file: Uint8Array): Promise<Fields
     ];
   }
   if (order.command === 'setSubscriber') {
-    const { decodeDetails } = await import('../../../state-machine/subscribers/details.js');
+    const { decodeDetails } = await import('#state-machine/subscribers/details.js');
     const details = decodeDetails(file);
     if (details === null) return [size];
     const contacts = details.contacts.map(({ way, address }) => [way, address] as const);

@@ -1,7 +1,7 @@
 /** Inspects a waiting order, and builds the orders that approve or end it. The command line and the console share this code. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { changesOf, type OrderChange } from './changes.js';
 import { requireHistoryKept } from './membership-checks.js';
 import { consequencesOf } from './checks.js';

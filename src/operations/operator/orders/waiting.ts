@@ -1,7 +1,7 @@
 /** How many signatures a waiting order lacks, and until when it waits. */
 
-import { taiNs } from '../../../base/time/types.js';
-import type { WaitingOrder__Output } from '../../../platform/wire/gen/taa/v1/WaitingOrder.js';
+import { taiNs } from '#base/time/types.js';
+import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import { utc } from '../time-text.js';
 
 export const missingSignatures = ({ signatures, approvedBy }: WaitingOrder__Output): number =>

@@ -1,15 +1,15 @@
 /** Fetches entries of the register from a node, and converts them to the types of src/state-machine/register, with their texts. */
 
-import { drillDaysIn, type DrillDays } from '../../../state-machine/register/drills.js';
-import { type Entry, outcomes, readers, LAST_DAY } from '../../../state-machine/register/entry.js';
-import { entryKindNames } from '../../../state-machine/register/kinds.js';
-import { decodeTexts } from '../../../state-machine/register/texts.js';
-import type { RegisterEntry__Output } from '../../../platform/wire/gen/taa/v1/RegisterEntry.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { drillDaysIn, type DrillDays } from '#state-machine/register/drills.js';
+import { type Entry, outcomes, readers, LAST_DAY } from '#state-machine/register/entry.js';
+import { entryKindNames } from '#state-machine/register/kinds.js';
+import { decodeTexts } from '#state-machine/register/texts.js';
+import type { RegisterEntry__Output } from '#platform/wire/gen/taa/v1/RegisterEntry.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes, usageError, notFoundError } from '../../cluster-client/errors.js';
-import { dayText, readDay } from '../../../platform/files/written-day.js';
-import { WrittenValueError } from '../../../platform/files/written-value.js';
+import { dayText, readDay } from '#platform/files/written-day.js';
+import { WrittenValueError } from '#platform/files/written-value.js';
 
 export interface EntryWithTexts extends Entry {
   readonly title: string;

@@ -1,20 +1,20 @@
 /** The documents that an order about an entry names, and how they reach the nodes. */
 
 import type { Document, DocumentMaker } from '../../cluster-client/documents.js';
-import { MAX_FILES } from '../../../state-machine/register/entry.js';
-import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '../../../state-machine/register/texts.js';
+import { MAX_FILES } from '#state-machine/register/entry.js';
+import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '#state-machine/register/texts.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { usageError, CliError, exitCodes, notFoundError } from '../../cluster-client/errors.js';
 import { basename } from 'node:path';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { fileKinds, readNamedFile } from '../../../platform/files/named-file.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
 import {
   kindsByDocument,
   MIN_DOCUMENT_BYTES,
   MAX_KINDS_PER_FILE,
-} from '../../../state-machine/register/implausible-files.js';
-import type { EntryKind } from '../../../state-machine/register/kinds.js';
-import type { StoredDocument__Output } from '../../../platform/wire/gen/taa/v1/StoredDocument.js';
+} from '#state-machine/register/implausible-files.js';
+import type { EntryKind } from '#state-machine/register/kinds.js';
+import type { StoredDocument__Output } from '#platform/wire/gen/taa/v1/StoredDocument.js';
 
 /** A document on disk. Its contents are not kept in memory, because a list may name gigabytes. */
 export interface DocumentFile {

@@ -9,9 +9,9 @@ import {
   MAX_SITES,
   MAX_SUBSCRIBERS,
   NAME,
-} from '../../../state-machine/register/entry.js';
-import { plain, type CellFault } from '../../../state-machine/register/entry-list.js';
-import type { EntryKind } from '../../../state-machine/register/kinds.js';
+} from '#state-machine/register/entry.js';
+import { plain, type CellFault } from '#state-machine/register/entry-list.js';
+import type { EntryKind } from '#state-machine/register/kinds.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 
 export interface KnownNames {

@@ -1,16 +1,16 @@
 /** Builds the orders that open, change and close one entry of the register, and sends their documents to the nodes. */
 
-import type { EntryFields, Entry } from '../../../state-machine/register/entry.js';
+import type { EntryFields, Entry } from '#state-machine/register/entry.js';
 import { usageError } from '../../cluster-client/errors.js';
-import { USE_PRACTICE_PUBLISH } from '../../../state-machine/register/entry-list.js';
-import { entryKinds, type EntryKind } from '../../../state-machine/register/kinds.js';
-import { isDrill } from '../../../state-machine/register/drills.js';
+import { USE_PRACTICE_PUBLISH } from '#state-machine/register/entry-list.js';
+import { entryKinds, type EntryKind } from '#state-machine/register/kinds.js';
+import { isDrill } from '#state-machine/register/drills.js';
 import { today, withTexts, fetchEntry, keptDocuments, nextStepOf } from './entries.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { fetchKnownNames, resolveSites, resolveSubscribers, resolveResponsible } from './entry-names.js';
 import { type DocumentFile, textsDocument, sendDocuments, warnOfFiles } from './entry-documents.js';
 import type { DocumentMaker } from '../../cluster-client/documents.js';
-import type { Order } from '../../../state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 
 /** What a person says of an entry. Whatever is undefined stays as it is, or empty in a new entry. */
 export interface EntryInput {

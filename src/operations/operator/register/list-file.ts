@@ -1,14 +1,14 @@
 /** Reads the rows of a list of entries from a table or from YAML. No content is silently ignored. */
 
-import { textOf } from '../../../platform/files/named-file.js';
-import { readTable, TableError, type TableRow } from '../../../platform/files/written-table.js';
-import { readYaml, YamlError } from '../../../platform/files/yaml-text.js';
+import { textOf } from '#platform/files/named-file.js';
+import { readTable, TableError, type TableRow } from '#platform/files/written-table.js';
+import { readYaml, YamlError } from '#platform/files/yaml-text.js';
 import {
   columnNamed,
   columnNames,
   type Cells,
   type EntryColumn,
-} from '../../../state-machine/register/entry-list.js';
+} from '#state-machine/register/entry-list.js';
 import { usageError, type CliError } from '../../cluster-client/errors.js';
 
 export interface EntryListRow {

@@ -2,15 +2,15 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { openEntry, MAX_OPENED } from '../../../state-machine/orders/open-entry.js';
-import type { NewEntry } from '../../../state-machine/entries/register.js';
-import { hexOf } from '../../../base/bytes.js';
-import { encode } from '../../../base/cbor.js';
-import { messageOf } from '../../../base/thrown.js';
+import { openEntry, MAX_OPENED } from '#state-machine/orders/open-entry.js';
+import type { NewEntry } from '#state-machine/entries/register.js';
+import { hexOf } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { messageOf } from '#base/thrown.js';
 import type { Document, DocumentMaker } from '../../cluster-client/documents.js';
-import type { Entry, EntryFields } from '../../../state-machine/register/entry.js';
-import { entryOf, meansNone, type ListedEntry } from '../../../state-machine/register/entry-list.js';
-import { MAX_STATEMENT } from '../../../evidence/orders.js';
+import type { Entry, EntryFields } from '#state-machine/register/entry.js';
+import { entryOf, meansNone, type ListedEntry } from '#state-machine/register/entry-list.js';
+import { MAX_STATEMENT } from '#evidence/orders.js';
 import {
   resolveResponsible,
   resolveSites,
@@ -22,9 +22,9 @@ import { parseDay, fetchEntries } from './entries.js';
 import { faultAt, type EntryListRow, parseEntryList } from './list-file.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { readDocument, textsDocument, type DocumentFile, sendDocuments } from './entry-documents.js';
-import { readNamedFile, fileKinds } from '../../../platform/files/named-file.js';
+import { readNamedFile, fileKinds } from '#platform/files/named-file.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
-import type { Order } from '../../../state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 
 /** The most bytes that an order needs beside its fields, for example for the cluster id. */
 const ENVELOPE_BYTES = 384;

@@ -1,7 +1,7 @@
 /** Notes the next renewal of an evidence record in the register, as the due date of an entry. Lists, alarms and the compliance table follow it. */
 
-import { dayText } from '../../../platform/files/written-day.js';
-import { DAY_S } from '../../../base/time/types.js';
+import { dayText } from '#platform/files/written-day.js';
+import { DAY_S } from '#base/time/types.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import type { DocumentMaker } from '../../cluster-client/documents.js';
 import { usageError } from '../../cluster-client/errors.js';

@@ -1,12 +1,12 @@
 /** The steps of an entry, read from the log: each record names the one before. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
-import { taiNs } from '../../../base/time/types.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { taiNs } from '#base/time/types.js';
 import type { Connection, ClusterAccess } from '../../cluster-client/connection.js';
 import { fetchRecord } from '../orders/proposal.js';
 import type { EntryWithTexts } from './entries.js';
 import { utc } from '../time-text.js';
-import { commonOf, fieldsOf, recordAs } from '../../../state-machine/records/index.js';
+import { commonOf, fieldsOf, recordAs } from '#state-machine/records/index.js';
 
 export interface EntryStep {
   readonly leaf: number;
@@ -76,7 +76,7 @@ export async function fetchOrderTexts(
   const named = hashes.filter((hash) => hash != null);
   if (named.length === 0) return [];
   const { fetchDocument } = await import('../../cluster-client/documents.js');
-  const { decodeTexts } = await import('../../../state-machine/register/texts.js');
+  const { decodeTexts } = await import('#state-machine/register/texts.js');
   return Promise.all(
     named.map(async (hash, n) => {
       const texts = await fetchDocument(connection, hash).then(decodeTexts, () => null);

@@ -2,15 +2,15 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { hexOf } from '../../../base/bytes.js';
-import type { PosixSeconds } from '../../../base/calendar.js';
-import { sha256 } from '../../../base/crypto.js';
-import { taaOids } from '../../../base/oids.js';
-import { parseCertificate, type Certificate } from '../../../base/x509.js';
-import { holdersIn } from '../../../platform/files/certificate-chain.js';
-import { certificatesOf, explainWrongFile } from '../../../platform/pki/foreign-files.js';
-import { DAY_S } from '../../../base/time/types.js';
-import type { Identity } from '../../../evidence/identity.js';
+import { hexOf } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { sha256 } from '#base/crypto.js';
+import { taaOids } from '#base/oids.js';
+import { parseCertificate, type Certificate } from '#base/x509.js';
+import { holdersIn } from '#platform/files/certificate-chain.js';
+import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
+import { DAY_S } from '#base/time/types.js';
+import type { Identity } from '#evidence/identity.js';
 import { identityOf } from '../../cluster-client/credentials.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { readFileOf } from '../trust.js';

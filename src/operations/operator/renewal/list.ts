@@ -1,9 +1,9 @@
 /** Fetches the list of what ends or fills up. */
 
-import { expiryKinds, type Expiry } from '../../../state-machine/expiry/expiry.js';
-import { warningsOf, type ExpiryWarning } from '../../../state-machine/expiry/texts.js';
-import type { Expiry__Output } from '../../../platform/wire/gen/taa/v1/Expiry.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { expiryKinds, type Expiry } from '#state-machine/expiry/expiry.js';
+import { warningsOf, type ExpiryWarning } from '#state-machine/expiry/texts.js';
+import type { Expiry__Output } from '#platform/wire/gen/taa/v1/Expiry.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../../cluster-client/connection.js';
 
 export const expiriesFromProto = (entries: readonly Expiry__Output[]): readonly Expiry[] =>

@@ -2,15 +2,15 @@
 
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
-import { posixLabel } from '../../../base/calendar.js';
-import { parseCertificate, type Certificate } from '../../../base/x509.js';
+import { posixLabel } from '#base/calendar.js';
+import { parseCertificate, type Certificate } from '#base/x509.js';
 import {
   renewalExportCommand,
   renews,
   storeRenewal,
   withRenewal,
-} from '../../../platform/files/renewed-certificate.js';
-import { daysLeft, WARNING_DAYS } from '../../../evidence/certificate-expiry.js';
+} from '#platform/files/renewed-certificate.js';
+import { daysLeft, WARNING_DAYS } from '#evidence/certificate-expiry.js';
 import { fingerprintOf } from '../../cluster-client/answers.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import type { Credentials } from '../../cluster-client/credentials.js';

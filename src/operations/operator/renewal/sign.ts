@@ -2,17 +2,17 @@
 
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
-import { dateOf } from '../../../state-machine/expiry/texts.js';
-import { equalBytes } from '../../../base/bytes.js';
-import type { PosixSeconds } from '../../../base/calendar.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { oids } from '../../../base/oids.js';
-import { parseCertificate, type Certificate } from '../../../base/x509.js';
-import { subjectOf } from '../../../platform/files/certificate-chain.js';
-import { IssueRefusedError, type CertificateAuthority } from '../../../platform/pki/ca.js';
-import { encodePem } from '../../../platform/pki/pem.js';
-import type { Genesis } from '../../../evidence/genesis.js';
-import { isIssuedUnder } from '../../../evidence/roots.js';
+import { dateOf } from '#state-machine/expiry/texts.js';
+import { equalBytes } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { oids } from '#base/oids.js';
+import { parseCertificate, type Certificate } from '#base/x509.js';
+import { subjectOf } from '#platform/files/certificate-chain.js';
+import { IssueRefusedError, type CertificateAuthority } from '#platform/pki/ca.js';
+import { encodePem } from '#platform/pki/pem.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { isIssuedUnder } from '#evidence/roots.js';
 import { refuseExisting, writeTogether } from '../new-files.js';
 import { renewedEnd, type HolderCertificate } from './certificates.js';
 

@@ -1,17 +1,17 @@
 /** The steps before and after the visit to the root: exporting what ends, and uploading what the root has signed. */
 
-import { commonOf } from '../../../state-machine/records/index.js';
-import { isTlsCertificate, type Expiry } from '../../../state-machine/expiry/expiry.js';
-import { hexOf } from '../../../base/bytes.js';
-import { nodeVerifier, sha256 } from '../../../base/crypto.js';
-import { parseCertificate, type Certificate } from '../../../base/x509.js';
-import { dateFault } from '../../../platform/files/renewed-certificate.js';
-import { DAY_S } from '../../../base/time/types.js';
-import { RENEWAL_DAYS } from '../../../evidence/certificate-expiry.js';
-import { firstVersionWith, hasFeature } from '../../../evidence/features.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { isIssuedUnder } from '../../../evidence/roots.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { isTlsCertificate, type Expiry } from '#state-machine/expiry/expiry.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { parseCertificate, type Certificate } from '#base/x509.js';
+import { dateFault } from '#platform/files/renewed-certificate.js';
+import { DAY_S } from '#base/time/types.js';
+import { RENEWAL_DAYS } from '#evidence/certificate-expiry.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { isIssuedUnder } from '#evidence/roots.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess, Connection } from '../../cluster-client/connection.js';
 import { fetchGenesis } from '../enrolment/enrol.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';

@@ -1,10 +1,10 @@
 /** Whether notices reach subscribers: what is queued for each contact, what never arrived, and the result of a test e-mail. */
 
-import type { Contact } from '../../../state-machine/subscribers/details.js';
-import type { ListNoticesResponse__Output } from '../../../platform/wire/gen/taa/v1/ListNoticesResponse.js';
-import type { NodeStatus__Output } from '../../../platform/wire/gen/taa/v1/NodeStatus.js';
-import type { TestMailResponse__Output } from '../../../platform/wire/gen/taa/v1/TestMailResponse.js';
-import type { RpcError } from '../../../platform/wire/rpc-error.js';
+import type { Contact } from '#state-machine/subscribers/details.js';
+import type { ListNoticesResponse__Output } from '#platform/wire/gen/taa/v1/ListNoticesResponse.js';
+import type { NodeStatus__Output } from '#platform/wire/gen/taa/v1/NodeStatus.js';
+import type { TestMailResponse__Output } from '#platform/wire/gen/taa/v1/TestMailResponse.js';
+import type { RpcError } from '#platform/wire/rpc-error.js';
 import type { NodeAnswer } from '../../cluster-client/answers.js';
 import { isDenied } from '../../cluster-client/errors.js';
 

@@ -7,12 +7,12 @@ import {
   type Contact,
   type SubscriberDetails,
   encodeDetails,
-} from '../../../state-machine/subscribers/details.js';
-import type { Subscriber__Output } from '../../../platform/wire/gen/taa/v1/Subscriber.js';
+} from '#state-machine/subscribers/details.js';
+import type { Subscriber__Output } from '#platform/wire/gen/taa/v1/Subscriber.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { domainToASCII } from 'node:url';
-import type { Order } from '../../../state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import type { Details } from '../submit-order.js';
 
 /** How many notices are searched for undelivered ones. */

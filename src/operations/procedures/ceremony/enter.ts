@@ -4,9 +4,9 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import type { Order } from '../../../state-machine/orders/index.js';
-import { recordAs } from '../../../state-machine/records/index.js';
-import { bytesOf, equalBytes } from '../../../base/bytes.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { recordAs } from '#state-machine/records/index.js';
+import { bytesOf, equalBytes } from '#base/bytes.js';
 import { requireVersion } from '../../cluster-client/answers.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { documentOf } from '../../cluster-client/documents.js';
@@ -20,10 +20,10 @@ import {
   decodeSignedMinutes,
   encodeSignedMinutes,
   type SignedMinutes,
-} from '../../../state-machine/register/ceremony.js';
-import { firstStage } from '../../../state-machine/register/kinds.js';
-import { DAY_S } from '../../../base/time/types.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
+} from '#state-machine/register/ceremony.js';
+import { firstStage } from '#state-machine/register/kinds.js';
+import { DAY_S } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { readMinutes, unsignedOf } from './minutes-file.js';
 import { minutesText, titleOf } from './minutes-text.js';
 

@@ -6,20 +6,15 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { bytesOf, equalBytes, hexOf } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
-import type { Language } from '../../../base/language.js';
-import { fileKinds, readNamedFile, textOf } from '../../../platform/files/named-file.js';
+import { bytesOf, equalBytes, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import type { Language } from '#base/language.js';
+import { fileKinds, readNamedFile, textOf } from '#platform/files/named-file.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import { refuseExisting } from '../../operator/new-files.js';
-import { KeyProtectionError } from '../../../platform/pki/key-protection.js';
-import { readPassphrase } from '../../../platform/pki/key-store.js';
-import {
-  destroySigner,
-  isTokenUri,
-  openSigner,
-  type StoredKey,
-} from '../../../platform/pki/signers/index.js';
+import { KeyProtectionError } from '#platform/pki/key-protection.js';
+import { readPassphrase } from '#platform/pki/key-store.js';
+import { destroySigner, isTokenUri, openSigner, type StoredKey } from '#platform/pki/signers/index.js';
 import {
   encodeMinutes,
   MAX_CEREMONY_KEYS,
@@ -28,8 +23,8 @@ import {
   MAX_PLACE,
   type CeremonyKey,
   type Minutes,
-} from '../../../state-machine/register/ceremony.js';
-import { isIdentityName } from '../../../evidence/identity.js';
+} from '#state-machine/register/ceremony.js';
+import { isIdentityName } from '#evidence/identity.js';
 import { saveMinutes } from './minutes-file.js';
 import { readProgress, removeProgress, saveProgress } from './progress.js';
 

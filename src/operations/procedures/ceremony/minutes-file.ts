@@ -1,19 +1,19 @@
 /** The file that carries the minutes of a key ceremony from person to person, and collects their signatures. */
 
-import { bytesOf, equalBytes } from '../../../base/bytes.js';
-import { orNull } from '../../../base/cbor-reader.js';
-import { nodeVerifier } from '../../../base/crypto.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
+import { bytesOf, equalBytes } from '#base/bytes.js';
+import { orNull } from '#base/cbor-reader.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { readFileOf } from '../../operator/trust.js';
-import type { SynchronousSigner } from '../../../platform/pki/signer.js';
+import type { SynchronousSigner } from '#platform/pki/signer.js';
 import {
   decodeSignedMinutes,
   encodeSignedMinutes,
   minutesToBeSigned,
   signingKeyOf,
   type SignedMinutes,
-} from '../../../state-machine/register/ceremony.js';
+} from '#state-machine/register/ceremony.js';
 import { minutesText } from './minutes-text.js';
 
 /** Writes the minutes, and their text beside them. */

@@ -1,10 +1,10 @@
 /** The minutes of a key ceremony as people read and print them. */
 
-import { hexOf } from '../../../base/bytes.js';
-import { posixLabel } from '../../../base/calendar.js';
-import { nodeVerifier, sha256 } from '../../../base/crypto.js';
-import { safeText } from '../../../base/safe-text.js';
-import { signingKeyOf, type SignedMinutes } from '../../../state-machine/register/ceremony.js';
+import { hexOf } from '#base/bytes.js';
+import { posixLabel } from '#base/calendar.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { safeText } from '#base/safe-text.js';
+import { signingKeyOf, type SignedMinutes } from '#state-machine/register/ceremony.js';
 
 const texts = {
   en: {

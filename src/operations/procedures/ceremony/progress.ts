@@ -4,10 +4,10 @@
  */
 
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { encode } from '../../../base/cbor.js';
-import { decodeMap, orNull } from '../../../base/cbor-reader.js';
-import { writeFileAtomically } from '../../../platform/files/atomic-file.js';
-import { readCeremonyKey, type CeremonyKey } from '../../../state-machine/register/ceremony.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap, orNull } from '#base/cbor-reader.js';
+import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { readCeremonyKey, type CeremonyKey } from '#state-machine/register/ceremony.js';
 
 export interface Progress {
   /** The script that has run to its end: its SHA-256, and its start in POSIX milliseconds. */

@@ -3,12 +3,12 @@
  * transcript (its "protocol") becomes the entry's document. Only a drill that passed reaches the stage `held` and is closed.
  */
 
-import type { Order } from '../../../state-machine/orders/index.js';
-import { bytesOf } from '../../../base/bytes.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { bytesOf } from '#base/bytes.js';
 import type { CommittedOrder } from '../../operator/submit-order.js';
-import { PASSED, protocolName } from '../../../state-machine/register/drills.js';
-import type { EntryKind } from '../../../state-machine/register/kinds.js';
-import { taiFromDate } from '../../../base/time/leap-table.js';
+import { PASSED, protocolName } from '#state-machine/register/drills.js';
+import type { EntryKind } from '#state-machine/register/kinds.js';
+import { taiFromDate } from '#base/time/leap-table.js';
 import {
   fetchEntry,
   keptDocuments,

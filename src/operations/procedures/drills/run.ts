@@ -12,11 +12,11 @@ import {
   drillFailed,
 } from './entry.js';
 import type { DocumentMaker } from '../../cluster-client/documents.js';
-import type { Order } from '../../../state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import { type CommittedOrder, signAndSubmit } from '../../operator/submit-order.js';
 import { requireVersion } from '../../cluster-client/answers.js';
 import { missingSignaturesText } from '../../operator/orders/waiting.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 const POLL_INTERVAL_MS = 500;
 

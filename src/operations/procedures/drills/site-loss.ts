@@ -5,8 +5,8 @@
 
 import type { Connection, ClusterAccess } from '../../cluster-client/connection.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
-import { readCertificateRecord } from '../../../evidence/log/audit-records.js';
-import type { GetStatusResponse__Output as Status } from '../../../platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { readCertificateRecord } from '#evidence/log/audit-records.js';
+import type { GetStatusResponse__Output as Status } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { resolveSites, fetchKnownNames } from '../../operator/register/entry-names.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';

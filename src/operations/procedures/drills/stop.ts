@@ -3,15 +3,15 @@
  * order, then with an emergency stop of its service.
  */
 
-import type { Order } from '../../../state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { lookUpDevice } from '../../cluster-client/device-lookup.js';
 import { fetchEntry } from '../../operator/register/entries.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
-import { recordAs } from '../../../state-machine/records/index.js';
+import { recordAs } from '#state-machine/records/index.js';
 
 const reason = 'drill';
 

@@ -1,17 +1,17 @@
 /** Collects what a recovered cluster knows about its recovery, its people and its devices. */
 
-import { decodeOrderStatement } from '../../../state-machine/orders/index.js';
-import { HOLD_REASON } from '../../../state-machine/recovery/hold.js';
-import { bytesOf, hexOf } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
+import { decodeOrderStatement } from '#state-machine/orders/index.js';
+import { HOLD_REASON } from '#state-machine/recovery/hold.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
-import { EVERYBODY } from '../../../state-machine/register/entry.js';
-import { taiNs, type TaiNs, NS_PER_S } from '../../../base/time/types.js';
-import { hasFeature } from '../../../evidence/features.js';
-import type { People } from '../../../evidence/members/people.js';
-import type { Client__Output } from '../../../platform/wire/gen/taa/v1/Client.js';
-import type { GetStatusResponse__Output } from '../../../platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { EVERYBODY } from '#state-machine/register/entry.js';
+import { taiNs, type TaiNs, NS_PER_S } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
+import type { People } from '#evidence/members/people.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { fetchRecord } from '../../operator/orders/proposal.js';
 import { fetchEntries } from '../../operator/register/entries.js';
 import { listDoubts } from '../../cluster-client/doubts.js';
@@ -25,7 +25,7 @@ import { fingerprintOf } from '../../cluster-client/answers.js';
 import { fetchPeople } from '../../operator/orders/approvers.js';
 import { utc } from '../../operator/time-text.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
-import { commonOf } from '../../../state-machine/records/index.js';
+import { commonOf } from '#state-machine/records/index.js';
 
 export interface DeviceFindings {
   readonly device: string;

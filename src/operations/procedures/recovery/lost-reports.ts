@@ -1,8 +1,8 @@
 /** Decides which reports of stolen keys and wrong clocks a recovery has lost, by comparing the cluster with evidence of the lost period. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
-import { hexOf } from '../../../base/bytes.js';
-import type { TaiNs } from '../../../base/time/types.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { hexOf } from '#base/bytes.js';
+import type { TaiNs } from '#base/time/types.js';
 import {
   concernsDevice,
   covers,
@@ -11,7 +11,7 @@ import {
   isWithdrawn,
   spanning,
   type Doubt,
-} from '../../../evidence/doubts/doubt.js';
+} from '#evidence/doubts/doubt.js';
 
 export const REENTRY_REASON = 'entered again after the recovery';
 

@@ -4,17 +4,17 @@
  */
 
 import { pastRecords } from '../../auditor/evidence/history-queries.js';
-import { equalBytes } from '../../../base/bytes.js';
-import { orNull } from '../../../base/cbor-reader.js';
-import { nodeVerifier } from '../../../base/crypto.js';
+import { equalBytes } from '#base/bytes.js';
+import { orNull } from '#base/cbor-reader.js';
+import { nodeVerifier } from '#base/crypto.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
-import type { TaiNs } from '../../../base/time/types.js';
-import { readDeviceHistory, readMeasurementRecord, recordOf } from '../../../evidence/log/audit-records.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../../evidence/certificate/bundle.js';
-import { decodeReceipt, type ReceiptBundle } from '../../../evidence/log/receipt.js';
-import { readRestrictionNumber } from '../../../evidence/moment/restriction.js';
+import type { TaiNs } from '#base/time/types.js';
+import { readDeviceHistory, readMeasurementRecord, recordOf } from '#evidence/log/audit-records.js';
+import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/bundle.js';
+import { decodeReceipt, type ReceiptBundle } from '#evidence/log/receipt.js';
+import { readRestrictionNumber } from '#evidence/moment/restriction.js';
 import { readFileOf } from '../../operator/trust.js';
-import type { Genesis } from '../../../evidence/genesis.js';
+import type { Genesis } from '#evidence/genesis.js';
 import { comparing, holdsLeaf, noteUncompared, UncomparedError, type KeptEvidence } from './kept-files.js';
 import type { Fork, SurvivingState } from './surviving-state.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';

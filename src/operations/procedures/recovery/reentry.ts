@@ -2,18 +2,18 @@
 
 import { bodyOf } from '../../auditor/evidence/doubts-from-log.js';
 import { pastRecords } from '../../auditor/evidence/history-queries.js';
-import { versionFor, type Order } from '../../../state-machine/orders/index.js';
-import { hexOf } from '../../../base/bytes.js';
+import { versionFor, type Order } from '#state-machine/orders/index.js';
+import { hexOf } from '#base/bytes.js';
 import { fingerprintOf } from '../../cluster-client/answers.js';
 import type { ClusterAccess, Connection } from '../../cluster-client/connection.js';
 import { listDoubts } from '../../cluster-client/doubts.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
 import { signAndSubmit, type CommittedOrder } from '../../operator/submit-order.js';
 import { utc } from '../../operator/time-text.js';
-import type { TaiNs } from '../../../base/time/types.js';
-import { isAboutKey } from '../../../evidence/doubts/doubt.js';
-import { unitCertificatesIn } from '../../../evidence/moment/units.js';
-import type { Client__Output } from '../../../platform/wire/gen/taa/v1/Client.js';
+import type { TaiNs } from '#base/time/types.js';
+import { isAboutKey } from '#evidence/doubts/doubt.js';
+import { unitCertificatesIn } from '#evidence/moment/units.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fetchDoubtsInLog } from '../doubts.js';
 import { planReport, submitSteps } from '../key-compromise.js';
 import { keyReportIn, type KeptEvidence } from './kept-files.js';

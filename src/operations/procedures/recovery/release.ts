@@ -1,22 +1,22 @@
 /** Plans and submits the orders that release held devices, under each version of the state machine. */
 
-import type { Order } from '../../../state-machine/orders/index.js';
-import { activeStaff, MAX_RELEASED } from '../../../state-machine/orders/release-held.js';
-import { HOLD_REASON } from '../../../state-machine/recovery/hold.js';
-import { readDeviceList } from '../../../platform/files/device-list.js';
-import { fileKinds } from '../../../platform/files/named-file.js';
-import { TableError } from '../../../platform/files/written-table.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { activeStaff, MAX_RELEASED } from '#state-machine/orders/release-held.js';
+import { HOLD_REASON } from '#state-machine/recovery/hold.js';
+import { readDeviceList } from '#platform/files/device-list.js';
+import { fileKinds } from '#platform/files/named-file.js';
+import { TableError } from '#platform/files/written-table.js';
 import type { DocumentMaker } from '../../cluster-client/documents.js';
 import { signAndSubmit } from '../../operator/submit-order.js';
-import { EVERYBODY } from '../../../state-machine/register/entry.js';
+import { EVERYBODY } from '#state-machine/register/entry.js';
 import { readFileOf } from '../../operator/trust.js';
-import { hasFeature } from '../../../evidence/features.js';
+import { hasFeature } from '#evidence/features.js';
 import { type DeviceFindings, type RecoveryFindings, lostPeriod, reasonToStopAgain } from './findings.js';
 import { isEnterable } from './reentry.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { usageError, CliError, exitCodes } from '../../cluster-client/errors.js';
 import { sendDocuments, textsDocument } from '../../operator/register/entry-documents.js';
-import { RpcError } from '../../../platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 export interface ReleasePlan {
   readonly released: readonly DeviceFindings[];

@@ -4,16 +4,16 @@
  */
 
 import { dirname, resolve, sep } from 'node:path';
-import { orNull } from '../../../base/cbor-reader.js';
+import { orNull } from '#base/cbor-reader.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
 import { readFileOf } from '../../operator/trust.js';
-import type { Stop } from '../../../sdk/core/interlock.js';
-import { StopStore } from '../../../sdk/store/stop-store.js';
-import { recordAs } from '../../../state-machine/records/index.js';
-import { HOLD_REASON } from '../../../state-machine/recovery/hold.js';
-import { readMeasurementRecord, recordOf } from '../../../evidence/log/audit-records.js';
-import { decodeReceipt } from '../../../evidence/log/receipt.js';
-import type { Client__Output } from '../../../platform/wire/gen/taa/v1/Client.js';
+import type { Stop } from '#sdk/core/interlock.js';
+import { StopStore } from '#sdk/store/stop-store.js';
+import { recordAs } from '#state-machine/records/index.js';
+import { HOLD_REASON } from '#state-machine/recovery/hold.js';
+import { readMeasurementRecord, recordOf } from '#evidence/log/audit-records.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { comparing, leafAt, noteUncompared, type KeptEvidence } from './kept-files.js';
 
 /** A stop that a store holds and the log lacks. */

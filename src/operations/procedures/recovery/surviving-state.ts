@@ -4,15 +4,15 @@
  */
 
 import { pastRecords } from '../../auditor/evidence/history-queries.js';
-import type { CborMap } from '../../../base/cbor.js';
+import type { CborMap } from '#base/cbor.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { fromHistory, LogReader } from '../../cluster-client/log-reader.js';
-import { strictFieldsOf } from '../../../state-machine/records/index.js';
-import { taiNs, type TaiNs } from '../../../base/time/types.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { decodeRecoveryOrder, orderedAt } from '../../../evidence/members/recovery.js';
-import type { GetRecoveryStateResponse__Output } from '../../../platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
-import type { PastRecovery__Output } from '../../../platform/wire/gen/taa/v1/PastRecovery.js';
+import { strictFieldsOf } from '#state-machine/records/index.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { decodeRecoveryOrder, orderedAt } from '#evidence/members/recovery.js';
+import type { GetRecoveryStateResponse__Output } from '#platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
+import type { PastRecovery__Output } from '#platform/wire/gen/taa/v1/PastRecovery.js';
 
 const MAX_RECOVERIES = 256;
 

@@ -7,8 +7,8 @@
  */
 
 import { existsSync } from 'node:fs';
-import { equalBytes } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { KeyFileError, readKeyFile, readSecretFile } from '../key-store.js';
 import { destroyFileKey, openFileKey, replaceFileKey } from './file/index.js';
 import { TokenError } from './pkcs11/errors.js';

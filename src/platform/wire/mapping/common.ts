@@ -1,6 +1,6 @@
 /** Converts the types of proto/taa/v1/common.proto. */
 
-import type { ClockState, LeapState } from '../../../base/time/types.js';
+import type { ClockState, LeapState } from '#base/time/types.js';
 import { instant, message, seconds, span, type Codec } from '../codec.js';
 import { EnumNames } from '../fields.js';
 import type { AuditPolicy__Output } from '../gen/taa/v1/AuditPolicy.js';

@@ -18,7 +18,7 @@ import type {
   TimeMessage,
   TokenLogTerms,
 } from '../messages.js';
-import { taiNs } from '../../../base/time/types.js';
+import { taiNs } from '#base/time/types.js';
 
 const nonce = field.bytes(8, 32);
 const probeNonce = field.bytes(16);

@@ -21,7 +21,7 @@ import {
   type Retired,
   type Voter,
 } from '../../membership.js';
-import { bytesOf } from '../../../base/bytes.js';
+import { bytesOf } from '#base/bytes.js';
 import { isNodeName } from '../config.js';
 
 /** @returns what is wrong with a membership by itself, or null */

@@ -3,14 +3,14 @@
  * a running cluster give the same table, except that only a running cluster knows its broken links.
  */
 
-import { conditionFactsOf, type ConditionFacts } from '../../../state-machine/audits/device-condition.js';
-import type { StateMachine } from '../../../state-machine/api.js';
-import { hexOf } from '../../../base/bytes.js';
-import type { Expiry } from '../../../state-machine/expiry/expiry.js';
-import type { DrillDays } from '../../../state-machine/register/drills.js';
-import type { Day, Entry } from '../../../state-machine/register/entry.js';
-import type { BrokenLink } from '../../../evidence/members/membership.js';
-import { policyValue } from '../../../state-machine/policy.js';
+import { conditionFactsOf, type ConditionFacts } from '#state-machine/audits/device-condition.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { hexOf } from '#base/bytes.js';
+import type { Expiry } from '#state-machine/expiry/expiry.js';
+import type { DrillDays } from '#state-machine/register/drills.js';
+import type { Day, Entry } from '#state-machine/register/entry.js';
+import type { BrokenLink } from '#evidence/members/membership.js';
+import { policyValue } from '#state-machine/policy.js';
 
 export interface ClusterFacts {
   readonly cluster: string;

@@ -3,19 +3,19 @@
  * and drill outcomes are in the records.
  */
 
-import { hexOf } from '../../../base/bytes.js';
-import type { PosixSeconds } from '../../../base/calendar.js';
+import { hexOf } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
 import {
   outcomes,
   readFields,
   type Day,
   type EntryFields,
   type Outcome,
-} from '../../../state-machine/register/entry.js';
-import { entryKindNames, firstStage, type EntryKind } from '../../../state-machine/register/kinds.js';
+} from '#state-machine/register/entry.js';
+import { entryKindNames, firstStage, type EntryKind } from '#state-machine/register/kinds.js';
 import type { EntryFacts } from './cluster-facts.js';
 import type { PastRecords, PastRecord } from './past-records.js';
-import { DAY_S } from '../../../base/time/types.js';
+import { DAY_S } from '#base/time/types.js';
 
 interface Signatures {
   /** The proposer, followed by the approvers. Empty for an automatically opened incident. */

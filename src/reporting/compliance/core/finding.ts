@@ -1,14 +1,14 @@
 /** The input of a compliance check (CheckContext), its output (Finding), and helpers for writing findings. */
 
-import type { PosixSeconds } from '../../../base/calendar.js';
-import type { EntryKind } from '../../../state-machine/register/kinds.js';
-import { civilFromDays } from '../../../base/time/utc-label.js';
-import { hasFeature } from '../../../evidence/features.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import type { EntryKind } from '#state-machine/register/kinds.js';
+import { civilFromDays } from '#base/time/utc-label.js';
+import { hasFeature } from '#evidence/features.js';
 import type { ClusterFacts, MemberFacts } from './cluster-facts.js';
 import type { Histories } from './entry-history.js';
 import type { PastRecords, PastRecord } from './past-records.js';
-import { DAY_S } from '../../../base/time/types.js';
-import type { Language } from '../../../base/language.js';
+import { DAY_S } from '#base/time/types.js';
+import type { Language } from '#base/language.js';
 
 /** From the best to the worst. */
 export const colours = ['green', 'amber', 'red'] as const;

@@ -6,8 +6,8 @@
  * Each line is `SHA-256 length sum weighted-sum path`. The last line has no path and covers all the lines before it.
  */
 
-import { bytesOf, concat, hexOf } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
+import { bytesOf, concat, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 
 /** More than twice 255 times the length of any file here. */
 const MODULUS = 2 ** 40;

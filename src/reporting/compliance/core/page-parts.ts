@@ -1,15 +1,15 @@
 /** Parts of the index page of an export: documents, the configuration of the nodes, and the entries of the register with their steps. */
 
-import { isDrill } from '../../../state-machine/register/drills.js';
-import { MIN_DOCUMENT_BYTES, MAX_KINDS_PER_FILE } from '../../../state-machine/register/implausible-files.js';
-import { entryKinds } from '../../../state-machine/register/kinds.js';
+import { isDrill } from '#state-machine/register/drills.js';
+import { MIN_DOCUMENT_BYTES, MAX_KINDS_PER_FILE } from '#state-machine/register/implausible-files.js';
+import { entryKinds } from '#state-machine/register/kinds.js';
 import { attemptsIn } from './checks/drills.js';
 import type { EntryFacts } from './cluster-facts.js';
 import type { EntryHistory } from './entry-history.js';
 import { basisMessages, dateOf, signedBy, type Basis } from './finding.js';
 import type { Table } from './table.js';
-import type { Language } from '../../../base/language.js';
-import { escapeHtml } from '../../../base/safe-text.js';
+import type { Language } from '#base/language.js';
+import { escapeHtml } from '#base/safe-text.js';
 
 export const DIAGRAM = 'diagram.svg';
 

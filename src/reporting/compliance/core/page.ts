@@ -1,6 +1,6 @@
 /** Renders the index page of a compliance export: no external resources, no scripts, and all text escaped. */
 
-import { posixLabel } from '../../../base/calendar.js';
+import { posixLabel } from '#base/calendar.js';
 import { colours as inks } from '../../reports/rendering/colours.js';
 import { bases, basisMessages, colours, type Colour, type Finding } from './finding.js';
 import {
@@ -12,8 +12,8 @@ import {
   type ExportedEntries,
 } from './page-parts.js';
 import { colourAt, countOf, greenBy, type JudgedRow, type Table } from './table.js';
-import type { Language } from '../../../base/language.js';
-import { escapeHtml } from '../../../base/safe-text.js';
+import type { Language } from '#base/language.js';
+import { escapeHtml } from '#base/safe-text.js';
 
 export const pageNames: Readonly<Record<Language, string>> = { ja: 'index.html', en: 'index.en.html' };
 

@@ -3,14 +3,14 @@
  * answers the noted queries and evaluates the table again.
  */
 
-import type { PosixSeconds } from '../../../base/calendar.js';
-import { CborReader } from '../../../base/cbor-reader.js';
-import type { RecordType } from '../../../state-machine/records.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { CborReader } from '#base/cbor-reader.js';
+import type { RecordType } from '#state-machine/records.js';
 import type { RecordFilter } from '../../history/subject.js';
-import { builtinLeapTable, posixNsFromTai } from '../../../base/time/leap-table.js';
-import { NS_PER_S, taiNs } from '../../../base/time/types.js';
-import { recordOf } from '../../../evidence/log/audit-records.js';
-import { strictFieldsOf, type StrictRecord } from '../../../state-machine/records/index.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { strictFieldsOf, type StrictRecord } from '#state-machine/records/index.js';
 
 export interface PastQuery {
   readonly filter: RecordFilter & { readonly type?: RecordType };

@@ -1,6 +1,6 @@
 /** Remedy commands shared by several findings, and the order in which to run them. Words in capitals are placeholders. */
 
-import { entryKinds, stagesOf, type EntryKind } from '../../../state-machine/register/kinds.js';
+import { entryKinds, stagesOf, type EntryKind } from '#state-machine/register/kinds.js';
 import { shellQuote, type RequiredEntry } from './finding.js';
 
 export const REPORT_NOW = 'sudo systemctl reload taad';

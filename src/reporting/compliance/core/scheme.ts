@@ -1,6 +1,6 @@
 /** Accreditation criteria as data. Each scheme is one file in ./schemes. */
 
-import type { EntryKind } from '../../../state-machine/register/kinds.js';
+import type { EntryKind } from '#state-machine/register/kinds.js';
 import type { CheckName } from './checks/index.js';
 import type { LocalisedText } from './finding.js';
 

@@ -1,6 +1,6 @@
 /** The compliance table as JSON, for `taactl compliance status -o json` and for exports. */
 
-import { posixLabel } from '../../../base/calendar.js';
+import { posixLabel } from '#base/calendar.js';
 import { colourAt, countOf, greenBy, rowsOf, type Table } from './table.js';
 
 export const jsonOf = (table: Table) => ({

@@ -1,8 +1,8 @@
 /** Evaluates a scheme into the compliance table (row × site), as a pure function of the replicated state and the log. */
 
-import type { PosixSeconds } from '../../../base/calendar.js';
-import { kindsByDocument } from '../../../state-machine/register/implausible-files.js';
-import { hasFeature } from '../../../evidence/features.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { kindsByDocument } from '#state-machine/register/implausible-files.js';
+import { hasFeature } from '#evidence/features.js';
 import { checks } from './checks/index.js';
 import { newestReports, type MemberReport } from './checks/node-reports.js';
 import { entryFindings } from './checks/register.js';
@@ -22,7 +22,7 @@ import {
 import type { PastRecords } from './past-records.js';
 import { rankOf } from './remedies.js';
 import type { Row, Scheme } from './scheme.js';
-import { DAY_S } from '../../../base/time/types.js';
+import { DAY_S } from '#base/time/types.js';
 
 export interface Table {
   readonly title: LocalisedText;

@@ -1,15 +1,15 @@
 /** Reads from the log what concerns each subscriber. The monthly report and the subscriber's console both show this list. */
 
-import { concernKinds, concernsOfRecord, type ConcernKind } from '../../../state-machine/concerns/table.js';
-import type { RecordType } from '../../../state-machine/records.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { taiNs, type TaiNs } from '../../../base/time/types.js';
+import { concernKinds, concernsOfRecord, type ConcernKind } from '#state-machine/concerns/table.js';
+import type { RecordType } from '#state-machine/records.js';
+import type { CborMap } from '#base/cbor.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { Concern, ConcernReader, TrackedConcern } from './concern.js';
 import { Stops, SuspendedKeys } from './devices.js';
 import { Doubts, StolenKeys, type DoubtScope } from './evidence.js';
 import { Incidents } from './incidents.js';
 import { Interruptions, LostRecords } from './service.js';
-import { commonOf, strictFieldsOf } from '../../../state-machine/records/index.js';
+import { commonOf, strictFieldsOf } from '#state-machine/records/index.js';
 
 /** `ConcernLog` ignores all other types, so a reader with an index need fetch only these. */
 export const concernRecordTypes: readonly RecordType[] = (

@@ -1,9 +1,9 @@
 /** A restriction, compromise or incident as the log shows it. The kinds are listed in src/state-machine/concerns/table.ts. */
 
-import type { ConcernKind } from '../../../state-machine/concerns/table.js';
-import type { RecordType } from '../../../state-machine/records.js';
-import type { CborMap } from '../../../base/cbor.js';
-import type { TaiNs } from '../../../base/time/types.js';
+import type { ConcernKind } from '#state-machine/concerns/table.js';
+import type { RecordType } from '#state-machine/records.js';
+import type { CborMap } from '#base/cbor.js';
+import type { TaiNs } from '#base/time/types.js';
 
 export interface Concern {
   readonly kind: ConcernKind;

@@ -1,8 +1,8 @@
 /** Restrictions of single devices: stop orders, holds after a recovery, and suspended keys. */
 
-import { hexOf } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { taiNs, type TaiNs } from '../../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import {
   beginConcern,
   endConcern,
@@ -10,7 +10,7 @@ import {
   type LogRecord,
   type TrackedConcern,
 } from './concern.js';
-import { fieldsOf, strictFieldsOf } from '../../../state-machine/records/index.js';
+import { fieldsOf, strictFieldsOf } from '#state-machine/records/index.js';
 
 /** The time from which a delayed stop was certainly in force; null if it was recorded at once or the time is unknown. */
 export function stopEffectiveTime(stop: CborMap): TaiNs | null {

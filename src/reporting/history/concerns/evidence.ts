@@ -1,14 +1,14 @@
 /** Concerns that make evidence unreliable: stolen keys, and the doubts that src/evidence/doubts derives from them and from other causes. */
 
-import { hexOf } from '../../../base/bytes.js';
-import { taiNs } from '../../../base/time/types.js';
-import { causeCodeOf } from '../../../state-machine/concerns/titles.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { listedDoubts } from '../../../evidence/doubts/proposals.js';
-import { endOfPeriod, isWithdrawn, type Doubt } from '../../../evidence/doubts/doubt.js';
-import { DoubtsInLog } from '../../../evidence/doubts/doubts-in-log.js';
+import { hexOf } from '#base/bytes.js';
+import { taiNs } from '#base/time/types.js';
+import { causeCodeOf } from '#state-machine/concerns/titles.js';
+import { hasFeature } from '#evidence/features.js';
+import { listedDoubts } from '#evidence/doubts/proposals.js';
+import { endOfPeriod, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
+import { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
 import { beginConcern, type ConcernReader, type LogRecord, type TrackedConcern } from './concern.js';
-import { recordAs, strictFieldsOf } from '../../../state-machine/records/index.js';
+import { recordAs, strictFieldsOf } from '#state-machine/records/index.js';
 
 /**
  * `recorded`: the doubts that the state machine holds. They follow from the records alone, so a report that uses them can be derived again.

@@ -1,7 +1,7 @@
 /** The incidents of the register. Their texts and the reason for closing them are for the staff, and are not read here. */
 
-import { EVERYBODY } from '../../../state-machine/register/entry.js';
-import { taiNs } from '../../../base/time/types.js';
+import { EVERYBODY } from '#state-machine/register/entry.js';
+import { taiNs } from '#base/time/types.js';
 import {
   beginConcern,
   endConcern,
@@ -9,8 +9,8 @@ import {
   type LogRecord,
   type TrackedConcern,
 } from './concern.js';
-import { strictFieldsOf, type StrictRecord } from '../../../state-machine/records/index.js';
-import type { IncidentCause } from '../../../state-machine/register/kinds.js';
+import { strictFieldsOf, type StrictRecord } from '#state-machine/records/index.js';
+import type { IncidentCause } from '#state-machine/register/kinds.js';
 
 type Extent = Partial<Pick<StrictRecord<'entryChanged'>['change'], 'since' | 'subscribers' | 'sites'>>;
 

@@ -1,6 +1,6 @@
 /** Concerns about the service as a whole: interruptions, termination, and the loss of records. */
 
-import { taiNs } from '../../../base/time/types.js';
+import { taiNs } from '#base/time/types.js';
 import {
   beginConcern,
   endConcern,
@@ -8,7 +8,7 @@ import {
   type LogRecord,
   type TrackedConcern,
 } from './concern.js';
-import { strictFieldsOf } from '../../../state-machine/records/index.js';
+import { strictFieldsOf } from '#state-machine/records/index.js';
 
 type ServiceKind = 'emergency' | 'interruption' | 'termination';
 

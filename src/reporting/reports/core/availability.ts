@@ -5,8 +5,8 @@
  */
 
 import { reasonOf, resultOf, type AuditRow } from '../../history/audit-row.js';
-import { durNs, NS_PER_S, taiNs, type TaiNs } from '../../../base/time/types.js';
-import { MAX_INTERVALS_APART } from '../../../evidence/moment/audits.js';
+import { durNs, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
+import { MAX_INTERVALS_APART } from '#evidence/moment/audits.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
 import {
   unservedCauses,

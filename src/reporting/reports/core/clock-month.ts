@@ -1,7 +1,7 @@
 /** TAA − UTC(NICT) of each node during a month, as it was measured against its references. */
 
 import { mergeClockSums, type ClockSum } from '../../history/clock-sums.js';
-import { durNs, NS_PER_S } from '../../../base/time/types.js';
+import { durNs, NS_PER_S } from '#base/time/types.js';
 import { dayOf } from './device-month.js';
 import type { ClockReport, Extent, Span } from './format.js';
 

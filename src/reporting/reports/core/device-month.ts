@@ -8,8 +8,8 @@ import {
   resultOf,
   type AuditResult,
 } from '../../history/audit-row.js';
-import { durNs, taiNs, type TaiNs, DAY, type DurNs } from '../../../base/time/types.js';
-import { doubtsAbout, type Doubt } from '../../../evidence/doubts/doubt.js';
+import { durNs, taiNs, type TaiNs, DAY, type DurNs } from '#base/time/types.js';
+import { doubtsAbout, type Doubt } from '#evidence/doubts/doubt.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
 import type {
   DeviceDay,

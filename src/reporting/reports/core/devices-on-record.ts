@@ -1,13 +1,13 @@
 /** Tracks each device's subscriber, audit policy, stops and keys from the log. */
 
-import { hexOf } from '../../../base/bytes.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { CborReader, isMap } from '../../../base/cbor-reader.js';
-import type { AuditPolicy } from '../../../state-machine/model.js';
-import { readAuditOverrides } from '../../../state-machine/policy.js';
+import { hexOf } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { CborReader, isMap } from '#base/cbor-reader.js';
+import type { AuditPolicy } from '#state-machine/model.js';
+import { readAuditOverrides } from '#state-machine/policy.js';
 import { stopEffectiveTime } from '../../history/concerns/devices.js';
-import { taiNs, type TaiNs } from '../../../base/time/types.js';
-import { commonOf, strictFieldsOf, type StrictRecord } from '../../../state-machine/records/index.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { commonOf, strictFieldsOf, type StrictRecord } from '#state-machine/records/index.js';
 
 export interface Stop {
   readonly kind: 'stop' | 'hold' | 'interruption';

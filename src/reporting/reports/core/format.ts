@@ -6,14 +6,14 @@
  * The declarations below define the types, the decoder and the encoder.
  */
 
-import { sha256 } from '../../../base/crypto.js';
-import { encode, type CborInput, type CborLimits, type CborObject } from '../../../base/cbor.js';
-import { decodeMap, readMap, type CborReader } from '../../../base/cbor-reader.js';
-import { durNs, taiNs, type DurNs, type TaiNs } from '../../../base/time/types.js';
-import { formatMonth, type Month } from '../../../base/time/month.js';
-import { hasFeature } from '../../../evidence/features.js';
-import { bytes, oneOf, text, uint } from '../../../evidence/order-fields.js';
-import { readMonth } from '../../../state-machine/commands/values.js';
+import { sha256 } from '#base/crypto.js';
+import { encode, type CborInput, type CborLimits, type CborObject } from '#base/cbor.js';
+import { decodeMap, readMap, type CborReader } from '#base/cbor-reader.js';
+import { durNs, taiNs, type DurNs, type TaiNs } from '#base/time/types.js';
+import { formatMonth, type Month } from '#base/time/month.js';
+import { hasFeature } from '#evidence/features.js';
+import { bytes, oneOf, text, uint } from '#evidence/order-fields.js';
+import { readMonth } from '#state-machine/commands/values.js';
 
 /**
  * Version 2 lists the subscriber's concerns, counts certificates in doubt separately, and counts the time of a stop as a gap. Reports made

@@ -1,7 +1,7 @@
-import type { CborMap } from '../../../base/cbor.js';
-import { posixOfMjd } from '../../../base/time/transfer-text.js';
+import type { CborMap } from '#base/cbor.js';
+import { posixOfMjd } from '#base/time/transfer-text.js';
 import type { Correction } from './format.js';
-import { commonOf, strictFieldsOf, type StrictRecord } from '../../../state-machine/records/index.js';
+import { commonOf, strictFieldsOf, type StrictRecord } from '#state-machine/records/index.js';
 
 /** The corrections in a Circular T or common-view record that overlap [from, to), in POSIX seconds. */
 export function correctionsIn(

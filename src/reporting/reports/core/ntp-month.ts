@@ -1,8 +1,8 @@
 /** Adds up one month of the nodes' daily NTP summaries, for each device and node. */
 
-import { strictFieldsOf } from '../../../state-machine/records/index.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { durNs, taiNs } from '../../../base/time/types.js';
+import { strictFieldsOf } from '#state-machine/records/index.js';
+import type { CborMap } from '#base/cbor.js';
+import { durNs, taiNs } from '#base/time/types.js';
 import { dayOf } from './device-month.js';
 import type { NtpReport, Span } from './format.js';
 

@@ -1,8 +1,8 @@
 /** Joins the records about outages of the reference into one entry for each outage of each clock. */
 
-import { strictFieldsOf } from '../../../state-machine/records/index.js';
-import type { CborMap } from '../../../base/cbor.js';
-import { durNs, taiNs, type DurNs, type TaiNs } from '../../../base/time/types.js';
+import { strictFieldsOf } from '#state-machine/records/index.js';
+import type { CborMap } from '#base/cbor.js';
+import { durNs, taiNs, type DurNs, type TaiNs } from '#base/time/types.js';
 import type { ReportedOutage, Span } from './format.js';
 
 /** A clock with a bad line may lose its reference many times a day. */

@@ -2,9 +2,9 @@
 
 import type { AuditRow } from '../../history/audit-row.js';
 import type { Concern } from '../../history/concerns/concern.js';
-import { durNs, taiNs, type DurNs } from '../../../base/time/types.js';
-import { areComplete } from '../../../evidence/doubts/known-doubts.js';
-import { hasFeature } from '../../../evidence/features.js';
+import { durNs, taiNs, type DurNs } from '#base/time/types.js';
+import { areComplete } from '#evidence/doubts/known-doubts.js';
+import { hasFeature } from '#evidence/features.js';
 import type { ReportContext } from './report-context.js';
 import { DeviceAvailability } from './availability.js';
 import { DeviceMonth } from './device-month.js';

@@ -3,13 +3,13 @@
  * earlier reports. They are read from the start of the log, but are few, so this is fast with an index by type.
  */
 
-import type { CborMap } from '../../../base/cbor.js';
-import { CborReader, isMap } from '../../../base/cbor-reader.js';
-import type { ClusterPolicy } from '../../../state-machine/model.js';
-import { DEFAULT_AUDIT_POLICY, readClusterPolicy, tokenPolicyOf } from '../../../state-machine/policy.js';
+import type { CborMap } from '#base/cbor.js';
+import { CborReader, isMap } from '#base/cbor-reader.js';
+import type { ClusterPolicy } from '#state-machine/model.js';
+import { DEFAULT_AUDIT_POLICY, readClusterPolicy, tokenPolicyOf } from '#state-machine/policy.js';
 import { ConcernLog, concernRecordTypes } from '../../history/concerns/concern-log.js';
-import { beginningOf, formatMonth, type Month } from '../../../base/time/month.js';
-import { taiNs, type TaiNs } from '../../../base/time/types.js';
+import { beginningOf, formatMonth, type Month } from '#base/time/month.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { DevicesOnRecord, type DeviceOnRecord } from './devices-on-record.js';
 import {
   reportVersionFor,
@@ -21,7 +21,7 @@ import {
 } from './format.js';
 import { correctionsIn } from './later-corrections.js';
 import { ReferenceOutages } from './reference-outages.js';
-import { commonOf, fieldsOf, strictFieldsOf } from '../../../state-machine/records/index.js';
+import { commonOf, fieldsOf, strictFieldsOf } from '#state-machine/records/index.js';
 
 const ownTypes = [
   'genesis',

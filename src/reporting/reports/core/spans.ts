@@ -1,6 +1,6 @@
 /** Sets of instants: spans in ascending order that neither overlap nor touch. */
 
-import type { TaiNs } from '../../../base/time/types.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { Span } from './format.js';
 
 export type Spans = readonly Span[];

@@ -1,6 +1,6 @@
-import type { CborMap } from '../../../base/cbor.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../../../base/time/types.js';
-import { fieldsOf, type TolerantRecord } from '../../../state-machine/records/index.js';
+import type { CborMap } from '#base/cbor.js';
+import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
+import { fieldsOf, type TolerantRecord } from '#state-machine/records/index.js';
 
 /** Records with the reading of a clock in them. */
 export const clockTypes = ['clockTransition', 'leapCheck'] as const;

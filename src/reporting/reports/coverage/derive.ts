@@ -3,17 +3,17 @@
  * how far the log has grown since, so nodes and auditors get the same bytes at any time.
  */
 
-import { commonOf } from '../../../state-machine/records/index.js';
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { sha256, type SignatureVerifier } from '../../../base/crypto.js';
-import { DAY, NS_PER_MS, taiNs, type TaiInterval, type TaiNs } from '../../../base/time/types.js';
-import { nextMonthPosix } from '../../../base/time/utc-label.js';
-import { monthOf } from '../../../evidence/answer/leap-seconds.js';
-import type { BundleTrust } from '../../../evidence/certificate/bundle.js';
-import type { Evidence } from '../../../evidence/moment/evidence.js';
-import { isRecordingKey, type DeviceStateRecord } from '../../../evidence/moment/device-state.js';
-import { unitCertificatesIn, withoutIssuers } from '../../../evidence/moment/units.js';
-import type { UnitCertificate } from '../../../evidence/time-stamp-token.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import { DAY, NS_PER_MS, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import { nextMonthPosix } from '#base/time/utc-label.js';
+import { monthOf } from '#evidence/answer/leap-seconds.js';
+import type { BundleTrust } from '#evidence/certificate/bundle.js';
+import type { Evidence } from '#evidence/moment/evidence.js';
+import { isRecordingKey, type DeviceStateRecord } from '#evidence/moment/device-state.js';
+import { unitCertificatesIn, withoutIssuers } from '#evidence/moment/units.js';
+import type { UnitCertificate } from '#evidence/time-stamp-token.js';
 import { DeviceHistory, headPicker } from './device-history.js';
 import { coveredPeriods, kindOf, slicesOf } from './periods.js';
 import {
@@ -24,7 +24,7 @@ import {
   type CoverageTask,
   type Registration,
   type UnitCoverage,
-} from '../../../evidence/coverage/statement.js';
+} from '#evidence/coverage/statement.js';
 
 export interface CoverageLog {
   /** The records from the first one of this cluster time to the end of the log. */

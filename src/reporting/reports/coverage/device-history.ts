@@ -3,23 +3,23 @@
  * records is safe, because the verifier's rules give no yes to evidence from which something that matters is missing.
  */
 
-import { commonOf, fieldsOf } from '../../../state-machine/records/index.js';
-import { CborKeyPicker } from '../../../base/cbor-pick.js';
-import type { CborMap } from '../../../base/cbor.js';
-import type { SignatureVerifier } from '../../../base/crypto.js';
-import type { TaiInterval, TaiNs } from '../../../base/time/types.js';
-import type { BundleTrust, VerifiedBundle } from '../../../evidence/certificate/bundle.js';
-import { isBackdated } from '../../../evidence/certificate/dating.js';
-import { verifyExceptSignature } from '../../../evidence/certificate/signed-statement.js';
+import { commonOf, fieldsOf } from '#state-machine/records/index.js';
+import { CborKeyPicker } from '#base/cbor-pick.js';
+import type { CborMap } from '#base/cbor.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import type { TaiInterval, TaiNs } from '#base/time/types.js';
+import type { BundleTrust, VerifiedBundle } from '#evidence/certificate/bundle.js';
+import { isBackdated } from '#evidence/certificate/dating.js';
+import { verifyExceptSignature } from '#evidence/certificate/signed-statement.js';
 import {
   certificateIn,
   measurementIn,
   recordOf,
   type MeasurementRecord,
-} from '../../../evidence/log/audit-records.js';
-import { reachOf } from '../../../evidence/moment/audits.js';
-import { areReadingsSigned, type Evidence, type PassedAudit } from '../../../evidence/moment/evidence.js';
-import { readRestriction, type Restriction } from '../../../evidence/moment/restriction.js';
+} from '#evidence/log/audit-records.js';
+import { reachOf } from '#evidence/moment/audits.js';
+import { areReadingsSigned, type Evidence, type PassedAudit } from '#evidence/moment/evidence.js';
+import { readRestriction, type Restriction } from '#evidence/moment/restriction.js';
 import {
   readLapse,
   readDeviceState,
@@ -27,8 +27,8 @@ import {
   type Lapse,
   type DeviceStateRecord,
   type StopAcknowledgement,
-} from '../../../evidence/moment/device-state.js';
-import { dueAt, windowOf } from '../../../evidence/coverage/statement.js';
+} from '#evidence/moment/device-state.js';
+import { dueAt, windowOf } from '#evidence/coverage/statement.js';
 
 /** How many records before and after the day are read. That is three audits of each of 32 units, with a reserve. */
 const NEIGHBOURS = 256;

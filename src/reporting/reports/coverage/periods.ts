@@ -3,24 +3,24 @@
  * can change. A yes for two neighbouring slices is not yet a yes for a moment that spans both, so those moments are asked about too.
  */
 
-import { taiNs, type TaiInterval } from '../../../base/time/types.js';
-import type { DoubtSources } from '../../../evidence/answer/findings.js';
-import { errorClassOf } from '../../../evidence/coverage/error-class.js';
-import { auditsAround, endOf, reachOf } from '../../../evidence/moment/audits.js';
-import { weakestBasis, type Basis } from '../../../evidence/moment/basis.js';
-import { judgeDevice, reliedAudits, type DeviceCase } from '../../../evidence/moment/device.js';
-import type { Evidence } from '../../../evidence/moment/evidence.js';
-import { devicesLinkedTo, judgeGroup, periodsOf } from '../../../evidence/moment/group.js';
-import type { JudgedMoment } from '../../../evidence/moment/index.js';
-import { deviceStatesDuring, type DeviceStateRecord } from '../../../evidence/moment/device-state.js';
-import type { UnitCertificate } from '../../../evidence/time-stamp-token.js';
+import { taiNs, type TaiInterval } from '#base/time/types.js';
+import type { DoubtSources } from '#evidence/answer/findings.js';
+import { errorClassOf } from '#evidence/coverage/error-class.js';
+import { auditsAround, endOf, reachOf } from '#evidence/moment/audits.js';
+import { weakestBasis, type Basis } from '#evidence/moment/basis.js';
+import { judgeDevice, reliedAudits, type DeviceCase } from '#evidence/moment/device.js';
+import type { Evidence } from '#evidence/moment/evidence.js';
+import { devicesLinkedTo, judgeGroup, periodsOf } from '#evidence/moment/group.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
+import { deviceStatesDuring, type DeviceStateRecord } from '#evidence/moment/device-state.js';
+import type { UnitCertificate } from '#evidence/time-stamp-token.js';
 import type { DeviceHistory } from './device-history.js';
 import {
   MAX_MOMENT,
   type BasisChange,
   type CoveredPeriod,
   type UnitCoverage,
-} from '../../../evidence/coverage/statement.js';
+} from '#evidence/coverage/statement.js';
 
 /** The tokens of one key, asked about in the name of one device. */
 export interface Subject {

@@ -1,8 +1,8 @@
 /** Restrictions, compromises and incidents on the first page of a report. Nothing here names a kind, so a new one appears by itself. */
 
-import { concernKinds } from '../../../state-machine/concerns/table.js';
-import { concernTitle, kindTitle } from '../../../state-machine/concerns/titles.js';
-import { safeText } from '../../../base/safe-text.js';
+import { concernKinds } from '#state-machine/concerns/table.js';
+import { concernTitle, kindTitle } from '#state-machine/concerns/titles.js';
+import { safeText } from '#base/safe-text.js';
 import type { ReportedConcern } from '../core/format.js';
 import { outageAlerts } from './availability-blocks.js';
 import { countText } from './figures.js';

@@ -1,13 +1,13 @@
 /** Renders a report as one CSV table. Each row is self-contained: its subject, period, counts, differences and the report's hash. */
 
-import { hexOf } from '../../../base/bytes.js';
-import { csvOf as csvText } from '../../../base/csv.js';
-import { beginningOf } from '../../../base/time/month.js';
-import { durNs } from '../../../base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import { csvOf as csvText } from '#base/csv.js';
+import { beginningOf } from '#base/time/month.js';
+import { durNs } from '#base/time/types.js';
 import type { CausedSpan, Extent, MonthlyReport, ReportedOutage, Results, Span } from '../core/format.js';
 import { msText, utcLabels } from './figures.js';
 import { nameOf, type ReportNames } from './names.js';
-import type { Language } from '../../../base/language.js';
+import type { Language } from '#base/language.js';
 
 const columns = {
   about: { en: 'about', ja: '区分' },

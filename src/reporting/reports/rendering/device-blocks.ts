@@ -1,9 +1,9 @@
 /** The report section of a single device: a plot of its month, and its failures, gaps and stops. */
 
-import { kindTitle } from '../../../state-machine/concerns/titles.js';
-import { HOLD_REASON } from '../../../state-machine/recovery/hold.js';
-import { safeText } from '../../../base/safe-text.js';
-import { daysOf } from '../../../base/time/month.js';
+import { kindTitle } from '#state-machine/concerns/titles.js';
+import { HOLD_REASON } from '#state-machine/recovery/hold.js';
+import { safeText } from '#base/safe-text.js';
+import { daysOf } from '#base/time/month.js';
 import type { DeviceReport, Standard } from '../core/format.js';
 import { anomaliesText } from './anomalies.js';
 import { availabilityRows, unservedBlocks } from './availability-blocks.js';
@@ -13,7 +13,7 @@ import { monthPlot } from './month-plot.js';
 import { nameOf } from './names.js';
 import { isolated, type Block, type ReportColumn } from './page.js';
 import type { RenderContext } from './report-page.js';
-import { formatNs } from '../../../base/time/duration-text.js';
+import { formatNs } from '#base/time/duration-text.js';
 
 export const hasIncident = ({ failures, gaps, stops, withheldTokens, availability }: DeviceReport): boolean =>
   failures.length + gaps.length + stops.length + withheldTokens > 0 ||

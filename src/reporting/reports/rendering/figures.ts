@@ -1,8 +1,8 @@
 /** Formats numbers and times for report pages. */
 
-import { posixLabel } from '../../../base/calendar.js';
-import { NS_PER_S, type TaiNs } from '../../../base/time/types.js';
-import { beginningOf } from '../../../base/time/month.js';
+import { posixLabel } from '#base/calendar.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { beginningOf } from '#base/time/month.js';
 import type { Extent, MonthlyReport } from '../core/format.js';
 import type { ReportMessages } from './messages.js';
 

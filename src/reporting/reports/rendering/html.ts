@@ -3,7 +3,7 @@
 import { colours } from './colours.js';
 import type { Drawing, Ink, Shape } from './drawing.js';
 import { withoutDirections, type Block, type ReportColumn, type Page } from './page.js';
-import { escapeHtml } from '../../../base/safe-text.js';
+import { escapeHtml } from '#base/safe-text.js';
 
 const style = `
 @page { size: A4; margin: 18mm 12mm; }

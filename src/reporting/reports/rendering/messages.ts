@@ -1,9 +1,9 @@
 /** The report's messages in English and Japanese. Unknown codes are shown unchanged. */
 
-import { tsaFailureTitles } from '../../../evidence/answer/token-audit-messages.js';
+import { tsaFailureTitles } from '#evidence/answer/token-audit-messages.js';
 import type { Results, UnservedCause } from '../core/format.js';
 import { countText } from './figures.js';
-import type { Language } from '../../../base/language.js';
+import type { Language } from '#base/language.js';
 
 const english = {
   title: 'Monthly Time Audit Report',

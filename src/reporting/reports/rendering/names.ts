@@ -1,9 +1,9 @@
 /** What a rendering may show beside the report: names and texts that are kept apart from it, and can be erased. */
 
-import { hexOf } from '../../../base/bytes.js';
-import { safeLines, safeText } from '../../../base/safe-text.js';
+import { hexOf } from '#base/bytes.js';
+import { safeLines, safeText } from '#base/safe-text.js';
 import type { MonthlyReport } from '../core/format.js';
-import { formatMonth } from '../../../base/time/month.js';
+import { formatMonth } from '#base/time/month.js';
 
 export interface DeviceNames {
   readonly name: string;

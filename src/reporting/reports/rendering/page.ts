@@ -1,8 +1,8 @@
 /** The layout model of a report: an ordered list of blocks, which HTML and PDF both render. */
 
-import { safeText } from '../../../base/safe-text.js';
+import { safeText } from '#base/safe-text.js';
 import type { Drawing } from './drawing.js';
-import type { Language } from '../../../base/language.js';
+import type { Language } from '#base/language.js';
 
 export interface ReportColumn {
   readonly title: string;

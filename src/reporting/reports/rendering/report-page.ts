@@ -1,8 +1,8 @@
 /** Lays out a report as blocks, from its content and the separately stored names. */
 
-import { hexOf } from '../../../base/bytes.js';
-import { safeText } from '../../../base/safe-text.js';
-import { formatMonth, daysOf } from '../../../base/time/month.js';
+import { hexOf } from '#base/bytes.js';
+import { safeText } from '#base/safe-text.js';
+import { formatMonth, daysOf } from '#base/time/month.js';
 import type { ClockReport, MonthlyReport, Results } from '../core/format.js';
 import { anomaliesText } from './anomalies.js';
 import { availabilityBlocks, availabilityRows } from './availability-blocks.js';
@@ -24,7 +24,7 @@ import { monthPlot } from './month-plot.js';
 import { documentNumber, nameOf, noteOf, safeNames, type ReportNames } from './names.js';
 import { isolated, type Block, type Page } from './page.js';
 import { reportMessagesIn, type ReportMessages } from './messages.js';
-import type { Language } from '../../../base/language.js';
+import type { Language } from '#base/language.js';
 
 /** The most devices with their own section. If there are more, only those with failures, gaps or stops get one. */
 const MAX_DETAILED = 60;

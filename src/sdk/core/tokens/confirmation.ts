@@ -15,7 +15,7 @@
  * within the limit, by two sites or by each node that objected. It is refuted when no such proof can come any more.
  */
 
-import { NS_PER_S, type MonoNs, type TaiInterval, monoNs } from '../../../base/time/types.js';
+import { NS_PER_S, type MonoNs, type TaiInterval, monoNs } from '#base/time/types.js';
 import { carry, type DatedInterval } from '../time-bound.js';
 import type { TimeCheck } from './token-entry.js';
 

@@ -6,7 +6,7 @@
  * torn.
  */
 
-import { NS_PER_S, type MonoNs } from '../../../base/time/types.js';
+import { NS_PER_S, type MonoNs } from '#base/time/types.js';
 import type { Effects } from '../effects.js';
 import type { TokenEntry } from './token-entry.js';
 

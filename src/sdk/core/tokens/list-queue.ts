@@ -3,10 +3,10 @@
  * flight is sent first.
  */
 
-import { concat } from '../../../base/bytes.js';
-import type { MonoNs } from '../../../base/time/types.js';
-import type { TokenList } from '../../../evidence/device-reports.js';
-import { CONFIRMED_MARK, MAX_LISTS_IN_FLIGHT, MAX_LIST_HASHES } from '../../../evidence/token-lists.js';
+import { concat } from '#base/bytes.js';
+import type { MonoNs } from '#base/time/types.js';
+import type { TokenList } from '#evidence/device-reports.js';
+import { CONFIRMED_MARK, MAX_LISTS_IN_FLIGHT, MAX_LIST_HASHES } from '#evidence/token-lists.js';
 import type { JournalledToken } from './journal-writer.js';
 
 export type ListKind = 'confirmed' | 'plain';

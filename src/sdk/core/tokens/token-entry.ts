@@ -1,11 +1,11 @@
 /** What the token log keeps of a token, and the check that a token must pass to get there. */
 
-import { sha256 } from '../../../base/crypto.js';
-import { DerError } from '../../../base/der.js';
-import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, clamp, taiNs, type DurNs } from '../../../base/time/types.js';
-import { openEnvelope } from '../../../evidence/token/envelope.js';
-import { readTstInfo, type TstInfo } from '../../../evidence/token/tst-info.js';
+import { sha256 } from '#base/crypto.js';
+import { DerError } from '#base/der.js';
+import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '#base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, clamp, taiNs, type DurNs } from '#base/time/types.js';
+import { openEnvelope } from '#evidence/token/envelope.js';
+import { readTstInfo, type TstInfo } from '#evidence/token/tst-info.js';
 import type { ServedTime } from '../disciplined-clock.js';
 import { gapBetween } from '../time-bound.js';
 

@@ -13,26 +13,13 @@
  * decides nothing, because only the cluster knows for how long it was out of service.
  */
 
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { builtinLeapTable } from '../../../base/time/leap-table.js';
-import {
-  MINUTE,
-  NS_PER_S,
-  clamp,
-  taiNs,
-  type DurNs,
-  type MonoNs,
-  type TaiNs,
-} from '../../../base/time/types.js';
-import { formatUtc } from '../../../base/time/utc-label.js';
-import type { DeviceReport } from '../../../evidence/device-reports.js';
-import {
-  countsFor,
-  LIST_LOOKBACK,
-  type TokenListRecord,
-  type TokenQuota,
-} from '../../../evidence/token-lists.js';
-import type { TokenListOutcome, TokenLogTerms } from '../../../platform/wire/messages.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { MINUTE, NS_PER_S, clamp, taiNs, type DurNs, type MonoNs, type TaiNs } from '#base/time/types.js';
+import { formatUtc } from '#base/time/utc-label.js';
+import type { DeviceReport } from '#evidence/device-reports.js';
+import { countsFor, LIST_LOOKBACK, type TokenListRecord, type TokenQuota } from '#evidence/token-lists.js';
+import type { TokenListOutcome, TokenLogTerms } from '#platform/wire/messages.js';
 import type { Effects } from '../effects.js';
 import type { ClientPorts, VerifiedCertificate } from '../events.js';
 import { WaitingTokens, type Comparison, type Decided } from './confirmation.js';

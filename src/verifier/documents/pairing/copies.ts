@@ -1,7 +1,7 @@
 /** A token is for bytes and not for a name, so an identical copy of a stamped document has the stamps of its original. */
 
-import { hexOf } from '../../../base/bytes.js';
-import type { HashName } from '../../../base/crypto.js';
+import { hexOf } from '#base/bytes.js';
+import type { HashName } from '#base/crypto.js';
 import type { ByteSource, DocumentFile } from '../source.js';
 import type { Link } from './detached.js';
 import type { Digests } from './digests.js';

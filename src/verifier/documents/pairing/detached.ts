@@ -1,6 +1,6 @@
 /** Compares a token file or a detached signature with the document that it was paired with. */
 
-import { bilingual, type Bilingual } from '../../../evidence/answer/text.js';
+import { bilingual, type Bilingual } from '#evidence/answer/text.js';
 import { examineSignatures } from '../signatures/cades.js';
 import type { Digests } from './digests.js';
 import { gravest, outcomeOfError, outcomes, unstampedBytes } from '../outcomes.js';

@@ -1,7 +1,7 @@
 /** The digests of the files of one check. Each is computed when it is first needed, and once for each hash function. */
 
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import type { HashName } from '../../../base/crypto.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import type { HashName } from '#base/crypto.js';
 import { isAsked } from '../folder.js';
 import { MAX_NEIGHBOUR_BYTES } from '../limits.js';
 import { addTo, isCadesName, isPdfName } from '../names.js';

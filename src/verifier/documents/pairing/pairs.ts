@@ -11,7 +11,7 @@
  * Pairing proves nothing. Every pair is compared when its document is examined.
  */
 
-import { bilingual, type Bilingual } from '../../../evidence/answer/text.js';
+import { bilingual, type Bilingual } from '#evidence/answer/text.js';
 import { hasStamps } from '../signatures/cades.js';
 import { signedContent, type Link } from './detached.js';
 import type { Digests, FileSearch } from './digests.js';

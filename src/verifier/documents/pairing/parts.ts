@@ -1,10 +1,10 @@
 /** What a token or a signature beside a file may cover instead of the whole file. */
 
-import { equalBytes, hexOf } from '../../../base/bytes.js';
-import { createHasher, type HashName } from '../../../base/crypto.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { createHasher, type HashName } from '#base/crypto.js';
 import { revisionEnds } from '../pdf/revisions.js';
-import { hashNameOf } from '../../../evidence/token/algorithms.js';
-import { unlessMalformed } from '../../../evidence/token/tst-info.js';
+import { hashNameOf } from '#evidence/token/algorithms.js';
+import { unlessMalformed } from '#evidence/token/tst-info.js';
 import { MAX_CADES_BYTES, requireFewSignatures } from '../limits.js';
 import { outcomes, unstampedBytes } from '../outcomes.js';
 import { hasPdfHeader, signedRevisions } from '../pdf/stamps.js';

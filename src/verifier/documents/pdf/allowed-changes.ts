@@ -3,7 +3,7 @@
  * equal. A rule exempts a key of a dictionary, never an object: an object that the pages use is compared whoever else refers to it.
  */
 
-import { bilingual, type Bilingual } from '../../../evidence/answer/text.js';
+import { bilingual, type Bilingual } from '#evidence/answer/text.js';
 import { GraphEquality, idOf, keysOf, type FormFonts } from './equality.js';
 import { ambiguous, requireWithin } from './errors.js';
 import {

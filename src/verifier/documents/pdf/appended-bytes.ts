@@ -3,7 +3,7 @@
  * object. So later revisions may hold neither such a mistake nor anything for that viewer to find.
  */
 
-import { latin1Of } from '../../../base/bytes.js';
+import { latin1Of } from '#base/bytes.js';
 import { CHUNK_BYTES } from '../source.js';
 import { isSameLocation, readStreamSection, type Section, type Span } from './cross-references.js';
 import { idOf, type GraphEquality } from './equality.js';

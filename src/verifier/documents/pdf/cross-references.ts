@@ -1,6 +1,6 @@
 /** Cross-reference tables and streams (ISO 32000-2 §7.5.4 to §7.5.8), which say where each object of a revision stands. */
 
-import { latin1Of } from '../../../base/bytes.js';
+import { latin1Of } from '#base/bytes.js';
 import { ambiguous, malformed, requireWithin } from './errors.js';
 import type { PdfFile } from './file.js';
 import { countOf, isDictionary, isList, isStream, type Dictionary } from './objects.js';

@@ -3,8 +3,8 @@
  * decrypt in different ways, is null, and the caller must then conclude nothing from it.
  */
 
-import { concat } from '../../../base/bytes.js';
-import { aesCbc } from '../../../base/crypto.js';
+import { concat } from '#base/bytes.js';
+import { aesCbc } from '#base/crypto.js';
 import { needsPassword, notDecrypted, type PdfError } from './errors.js';
 import { fileKeyOf, objectKeyOf } from './file-key.js';
 import {

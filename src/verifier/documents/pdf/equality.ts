@@ -1,6 +1,6 @@
 /** Walks the object graphs of two revisions in step, and exempts nothing. */
 
-import { equalBytes } from '../../../base/bytes.js';
+import { equalBytes } from '#base/bytes.js';
 import type { Decryption } from './decryption.js';
 import { ambiguous, requireWithin, sharedFontAdded, type PdfError } from './errors.js';
 import {

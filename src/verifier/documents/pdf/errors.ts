@@ -1,6 +1,6 @@
 /** Why the reader gives up on a PDF, and its limits. No message repeats text from the file. */
 
-import { bilingual, type Bilingual } from '../../../evidence/answer/text.js';
+import { bilingual, type Bilingual } from '#evidence/answer/text.js';
 
 export class PdfError extends Error {
   readonly code: 'malformed' | 'encrypted' | 'limit' | 'ambiguous';

@@ -3,8 +3,8 @@
  * viewer, and its encryption only carries restrictions, such as "no editing".
  */
 
-import { bytesOf, concat, equalBytes, fromHex } from '../../../base/bytes.js';
-import { aesCbc, md5, sha256, tokenDigest } from '../../../base/crypto.js';
+import { bytesOf, concat, equalBytes, fromHex } from '#base/bytes.js';
+import { aesCbc, md5, sha256, tokenDigest } from '#base/crypto.js';
 import { rc4 } from './rc4.js';
 
 /** The entries of the encryption dictionary, with the first half of the trailer's `/ID`. */

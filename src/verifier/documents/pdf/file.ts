@@ -1,6 +1,6 @@
 /** Reads the objects of a PDF at given offsets. All revisions of a file share its caches and its limits. */
 
-import { equalBytes } from '../../../base/bytes.js';
+import { equalBytes } from '#base/bytes.js';
 import { CHUNK_BYTES, readBetween, type ByteSource } from '../source.js';
 import type { Decrypter } from './decryption.js';
 import { limits, malformed, requireWithin } from './errors.js';

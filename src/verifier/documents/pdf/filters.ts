@@ -1,6 +1,6 @@
 /** Decodes cross-reference streams and object streams (ISO 32000-2 §7.4.4). No other stream is ever decoded. */
 
-import { inflate } from '../../../base/inflate.js';
+import { inflate } from '#base/inflate.js';
 import { ambiguous, malformed, requireWithin } from './errors.js';
 import { countOf, isDictionary, isList, type Dictionary, type Entry } from './objects.js';
 

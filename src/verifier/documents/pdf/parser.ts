@@ -1,6 +1,6 @@
 /** The syntax of PDF (ISO 32000-2 §7.2, §7.3). Viewers mend mistakes in different ways, so this parser mends none. */
 
-import { latin1Of, shortAsciiText } from '../../../base/bytes.js';
+import { latin1Of, shortAsciiText } from '#base/bytes.js';
 import { malformed, requireWithin } from './errors.js';
 import type { Dictionary, Reference, Value } from './objects.js';
 

@@ -1,6 +1,6 @@
 /** Decides whether the document that a PDF shows today is the one that it showed at the end of an earlier revision. */
 
-import type { Bilingual } from '../../../evidence/answer/text.js';
+import type { Bilingual } from '#evidence/answer/text.js';
 import { CHUNK_BYTES, readBetween, type ByteSource } from '../source.js';
 import { Comparison, findEncryptionDifference, type Addition } from './allowed-changes.js';
 import { explainAppendedBytes, readRemainingObjects } from './appended-bytes.js';

@@ -3,14 +3,14 @@
  * its range refers to its own place in the file. So no cross-reference table is needed, and a damaged or misleading one hides nothing.
  */
 
-import { bytesOf, equalBytes, hexOf, latin1Of } from '../../../base/bytes.js';
-import { sha256 } from '../../../base/crypto.js';
-import { DerError, Tag } from '../../../base/der.js';
-import { oids } from '../../../base/oids.js';
+import { bytesOf, equalBytes, hexOf, latin1Of } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { DerError, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
 import { findHiddenStamps } from './hidden-stamps.js';
 import { latin1 } from './objects.js';
 import { unescapeName } from './parser.js';
-import { SHA_1 } from '../../../evidence/token/algorithms.js';
+import { SHA_1 } from '#evidence/token/algorithms.js';
 import { examineSignatures } from '../signatures/cades.js';
 import { LimitError, MAX_CONTENTS_DIGITS, requireFewSignatures } from '../limits.js';
 import { outcomeOfError, outcomes } from '../outcomes.js';

@@ -1,10 +1,10 @@
 /** Finds the time-stamps of CMS signatures (ETSI EN 319 122-1, TS 101 733), in a file of their own or in a PDF, and checks what each covers. */
 
-import { concat } from '../../../base/bytes.js';
-import { context, encode, oid, Tag, type DerElement } from '../../../base/der.js';
-import { compareBytes, toDer } from '../../../evidence/renewal/to-der.js';
-import { readToken } from '../../../evidence/time-stamp-token.js';
-import { hashNameOf } from '../../../evidence/token/algorithms.js';
+import { concat } from '#base/bytes.js';
+import { context, encode, oid, Tag, type DerElement } from '#base/der.js';
+import { compareBytes, toDer } from '#evidence/renewal/to-der.js';
+import { readToken } from '#evidence/time-stamp-token.js';
+import { hashNameOf } from '#evidence/token/algorithms.js';
 import { requireFewSignatures } from '../limits.js';
 import { gravest, outcomes, unlessUnreadable, unsupported } from '../outcomes.js';
 import type { Fault, Outcome, StampKind } from '../rows.js';

@@ -3,18 +3,18 @@
  * signature must verify down to the document's bytes. Who signed is not judged.
  */
 
-import { berReader } from '../../../base/ber.js';
-import { concat, equalBytes, hexOf } from '../../../base/bytes.js';
-import { holdsDigestInfo, tokenDigest } from '../../../base/crypto.js';
-import { DerError, DerReader, encode, octetString, oid, sequence, Tag } from '../../../base/der.js';
-import { oids } from '../../../base/oids.js';
-import { toDer } from '../../../evidence/renewal/to-der.js';
+import { berReader } from '#base/ber.js';
+import { concat, equalBytes, hexOf } from '#base/bytes.js';
+import { holdsDigestInfo, tokenDigest } from '#base/crypto.js';
+import { DerError, DerReader, encode, octetString, oid, sequence, Tag } from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { toDer } from '#evidence/renewal/to-der.js';
 import {
   isNamed,
   readSignerId,
   readUnitCertificate,
   type UnitCertificate,
-} from '../../../evidence/time-stamp-token.js';
+} from '#evidence/time-stamp-token.js';
 import {
   hashNameOf,
   isSignedWith,
@@ -23,8 +23,8 @@ import {
   SHA_1,
   unjudgedKey,
   type SignatureScheme,
-} from '../../../evidence/token/algorithms.js';
-import { unlessMalformed } from '../../../evidence/token/tst-info.js';
+} from '#evidence/token/algorithms.js';
+import { unlessMalformed } from '#evidence/token/tst-info.js';
 import { LimitError, MAX_CADES_BYTES } from '../limits.js';
 import { algorithmNotJudged, gravest, outcomes } from '../outcomes.js';
 import type { Outcome } from '../rows.js';

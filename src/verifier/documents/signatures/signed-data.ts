@@ -3,9 +3,9 @@
  * document in them may be large, and archive time-stamps cover their stored encoding.
  */
 
-import { berElementAt, MAX_BER_DEPTH, MAX_BER_ELEMENTS } from '../../../base/ber.js';
-import { context, decodeOid, DerError, Tag, type DerElement } from '../../../base/der.js';
-import { oids } from '../../../base/oids.js';
+import { berElementAt, MAX_BER_DEPTH, MAX_BER_ELEMENTS } from '#base/ber.js';
+import { context, decodeOid, DerError, Tag, type DerElement } from '#base/der.js';
+import { oids } from '#base/oids.js';
 
 export interface Attribute {
   readonly type: string;

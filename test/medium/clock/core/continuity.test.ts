@@ -1,12 +1,12 @@
 /** No clock follows a jump of its reference, and every outage ends with a comparison. */
 
 import test from 'ava';
-import type { Bound } from '../../../../src/clock/core/bound.js';
-import { decodeMemory, encodeMemory, type ClockMemory } from '../../../../src/clock/core/memory.js';
-import { NOTHING_KNOWN } from '../../../../src/clock/core/packets/peer-packet.js';
-import { profiles } from '../../../../src/clock/core/profile.js';
-import { builtinLeapTable, withLeap } from '../../../../src/base/time/leap-table.js';
-import { HOUR, MINUTE, monoNs, NS_PER_MS, NS_PER_S, taiNs } from '../../../../src/base/time/types.js';
+import type { Bound } from '#clock/core/bound.js';
+import { decodeMemory, encodeMemory, type ClockMemory } from '#clock/core/memory.js';
+import { NOTHING_KNOWN } from '#clock/core/packets/peer-packet.js';
+import { profiles } from '#clock/core/profile.js';
+import { builtinLeapTable, withLeap } from '#base/time/leap-table.js';
+import { HOUR, MINUTE, monoNs, NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
 import { distantSite, type Site } from '../../../support/clock/distant-site.js';
 import { SimulatedCluster } from '../../../support/clock/simulated-cluster.js';
 import { withSlowRounds } from '../../../support/clock/slow-rounds.js';

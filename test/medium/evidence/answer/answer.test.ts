@@ -2,16 +2,16 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { bracketFromLog } from '../../../../src/operations/auditor/evidence/bracket.js';
-import { knowsMore, withDoubt } from '../../../../src/operations/auditor/evidence/source.js';
-import { receiptFromLog } from '../../../../src/operations/auditor/evidence/receipt.js';
-import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { readInstant } from '../../../../src/platform/files/written-instant.js';
-import { generateKey } from '../../../../src/platform/pki/signer.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { parseTypedMoment, utcMomentOf } from '../../../../src/evidence/answer/leap-seconds.js';
-import { decodeDoubtsFile, encodeDoubtsFile } from '../../../../src/evidence/doubts/file.js';
+import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
+import { knowsMore, withDoubt } from '#operations/auditor/evidence/source.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { readInstant } from '#platform/files/written-instant.js';
+import { generateKey } from '#platform/pki/signer.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import { parseTypedMoment, utcMomentOf } from '#evidence/answer/leap-seconds.js';
+import { decodeDoubtsFile, encodeDoubtsFile } from '#evidence/doubts/file.js';
 import {
   answerOfRefusal,
   decodeBracket,
@@ -25,8 +25,8 @@ import {
   verifyGenesis,
   type Asked,
   type JudgedMoment,
-} from '../../../../src/verifier/index.js';
-import { hasGap } from '../../../../src/evidence/moment/evidence.js';
+} from '#verifier/index.js';
+import { hasGap } from '#evidence/moment/evidence.js';
 import { clusterId, runOf, S } from '../../../support/state-machine/cluster.js';
 import {
   audited,

@@ -1,8 +1,8 @@
 /** The answers about tokens after their TAA has closed, from a proof file, an evidence file and the log. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { taiNs } from '#base/time/types.js';
 import {
   describeMoment,
   encodeProofFile,
@@ -12,7 +12,7 @@ import {
   verdictOfMoment,
   type JudgedMoment,
   type TokenVerdict,
-} from '../../../../src/verifier/index.js';
+} from '#verifier/index.js';
 import { made } from '../../../support/evidence/answer-stories.js';
 import { AuditedDevice, DAY, LEASE } from '../../../support/evidence/audited-device.js';
 import { CLOSE, close, pass, prepareClosing } from '../../../support/evidence/closing.js';

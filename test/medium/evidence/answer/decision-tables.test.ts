@@ -1,11 +1,11 @@
 /** The two decisions whose rules depend on the order of events: whether a clock was vouched for, and which evidence answers for a token. */
 
 import test from 'ava';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { encodeProofFile, EvidencePool } from '../../../../src/verifier/index.js';
-import { endsInLapse } from '../../../../src/evidence/moment/audits.js';
-import type { Evidence, PassedAudit } from '../../../../src/evidence/moment/evidence.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
+import { encodeProofFile, EvidencePool } from '#verifier/index.js';
+import { endsInLapse } from '#evidence/moment/audits.js';
+import type { Evidence, PassedAudit } from '#evidence/moment/evidence.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { made } from '../../../support/evidence/answer-stories.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';

@@ -1,7 +1,7 @@
 /** An answer says what it rests on and what it leaves open, whether it comes from a bracket or from a coverage statement. */
 
 import test from 'ava';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { taiNs } from '#base/time/types.js';
 import {
   describeMoment,
   encodeProofFile,
@@ -13,10 +13,10 @@ import {
   type Asked,
   type JudgedMoment,
   type TokenVerdict,
-} from '../../../../src/verifier/index.js';
-import { verifyCoverage } from '../../../../src/operations/auditor/coverage/verify.js';
-import { receiptFromLog } from '../../../../src/operations/auditor/evidence/receipt.js';
-import { openMomentFile } from '../../../../src/evidence/moment/files.js';
+} from '#verifier/index.js';
+import { verifyCoverage } from '#operations/auditor/coverage/verify.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { openMomentFile } from '#evidence/moment/files.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { made, thefts, unitKey } from '../../../support/evidence/answer-stories.js';
 import { AuditedDevice, DAY } from '../../../support/evidence/audited-device.js';

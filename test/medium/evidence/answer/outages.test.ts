@@ -1,19 +1,14 @@
 /** The two days for the record of a token do not run while the cluster certifies no device. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { windowStartAfter } from '../../../../src/operations/auditor/evidence/token-lists.js';
-import { encode, type CborValue } from '../../../../src/base/cbor.js';
-import type { LogReader, RecordSearch } from '../../../../src/operations/cluster-client/log-reader.js';
-import { DAY, HOUR, MINUTE } from '../../../../src/base/time/types.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { hourOf, isHourSettled } from '../../../../src/evidence/moment/list-file.js';
-import {
-  certifyingAfter,
-  delayStart,
-  tokenListIn,
-  type Certifying,
-} from '../../../../src/evidence/token-lists.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { windowStartAfter } from '#operations/auditor/evidence/token-lists.js';
+import { encode, type CborValue } from '#base/cbor.js';
+import type { LogReader, RecordSearch } from '#operations/cluster-client/log-reader.js';
+import { DAY, HOUR, MINUTE } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { hourOf, isHourSettled } from '#evidence/moment/list-file.js';
+import { certifyingAfter, delayStart, tokenListIn, type Certifying } from '#evidence/token-lists.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { runs } from '../../../support/runs.js';
 import { Prng } from '../../../support/simulation/prng.js';

@@ -3,14 +3,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { generateKey } from '../../../../src/platform/pki/signer.js';
-import { HOUR, taiNs } from '../../../../src/base/time/types.js';
-import {
-  decodeCoverageStatement,
-  encodeCoverageStatement,
-} from '../../../../src/evidence/coverage/statement.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { generateKey } from '#platform/pki/signer.js';
+import { HOUR, taiNs } from '#base/time/types.js';
+import { decodeCoverageStatement, encodeCoverageStatement } from '#evidence/coverage/statement.js';
 import {
   encodeProofFile,
   EvidencePool,
@@ -19,9 +16,9 @@ import {
   trustOfGenesis,
   verifyGenesis,
   type TimeStampToken,
-} from '../../../../src/verifier/index.js';
-import { decodeTokenListsFile, encodeTokenListsFile } from '../../../../src/evidence/moment/list-file.js';
-import { decodeProofFile } from '../../../../src/evidence/proof/file.js';
+} from '#verifier/index.js';
+import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
+import { decodeProofFile } from '#evidence/proof/file.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';

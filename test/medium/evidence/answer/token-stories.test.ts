@@ -2,10 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { nodeVerifier, type SignatureVerifier } from '../../../../src/base/crypto.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
+import { hexOf } from '#base/bytes.js';
+import { taiNs } from '#base/time/types.js';
 import {
   decodeSupplement,
   describeMoment,
@@ -13,9 +13,9 @@ import {
   trustOfGenesis,
   verifyGenesis,
   type JudgedMoment,
-} from '../../../../src/verifier/index.js';
-import { openMomentFile } from '../../../../src/evidence/moment/files.js';
-import { encodeSupplement } from '../../../../src/evidence/moment/supplement.js';
+} from '#verifier/index.js';
+import { openMomentFile } from '#evidence/moment/files.js';
+import { encodeSupplement } from '#evidence/moment/supplement.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { made, reportClockFault } from '../../../support/evidence/answer-stories.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';

@@ -3,11 +3,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { readSavedCheckpoints } from '../../../../src/operations/auditor/saved-checkpoints.js';
-import { combineAnswers } from '../../../../src/evidence/answer/several-taas.js';
-import { readCheckpoint } from '../../../../src/evidence/log/checkpoint.js';
-import { decodeBracket } from '../../../../src/evidence/moment/bracket.js';
-import { encodeProofFile } from '../../../../src/evidence/proof/file.js';
+import { readSavedCheckpoints } from '#operations/auditor/saved-checkpoints.js';
+import { combineAnswers } from '#evidence/answer/several-taas.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
+import { decodeBracket } from '#evidence/moment/bracket.js';
+import { encodeProofFile } from '#evidence/proof/file.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { proofOf } from '../../../support/evidence/anchoring.js';

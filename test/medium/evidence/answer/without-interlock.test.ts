@@ -1,12 +1,12 @@
 /** The answer about a TSA that is audited by token. */
 
 import test from 'ava';
-import { receiptFromLog } from '../../../../src/operations/auditor/evidence/receipt.js';
-import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
-import { createUnit, type TimeStampingUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { examine, recognise } from '../../../../src/verifier/pages/examination.js';
-import { answerOf } from '../../../../src/verifier/pages/outcome-messages.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit, type TimeStampingUnit } from '#lab/rfc3161/unit.js';
+import { examine, recognise } from '#verifier/pages/examination.js';
+import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { taiNs } from '#base/time/types.js';
 import {
   describeCertificate,
   describeMoment,
@@ -16,9 +16,9 @@ import {
   verifyCertificateBundle,
   type Asked,
   type JudgedMoment,
-} from '../../../../src/verifier/index.js';
-import { decodeBracket, encodeBracket } from '../../../../src/evidence/moment/bracket.js';
-import { encodeTimeStampRequest } from '../../../../src/evidence/token/request.js';
+} from '#verifier/index.js';
+import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { DAY, instant } from '../../../support/evidence/audited-device.js';
 import {

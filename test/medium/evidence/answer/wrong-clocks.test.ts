@@ -1,25 +1,25 @@
 /** The doubts about the times that a wrong clock wrote, and the caps on doubts that need no order. */
 
 import test from 'ava';
-import { restoreStateMachine } from '../../../../src/state-machine/state-machine.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { doubtSentence } from '../../../../src/operations/operator/orders/doubt-changes.js';
-import { earlierWrongTimes } from '../../../../src/operations/procedures/earlier-wrong-times.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { DAY, HOUR, taiNs } from '../../../../src/base/time/types.js';
-import { doubtSentences } from '../../../../src/evidence/answer/findings-messages.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { encode } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { doubtSentence } from '#operations/operator/orders/doubt-changes.js';
+import { earlierWrongTimes } from '#operations/procedures/earlier-wrong-times.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { DAY, HOUR, taiNs } from '#base/time/types.js';
+import { doubtSentences } from '#evidence/answer/findings-messages.js';
 import {
   MAX_CLOCK_DOUBTS_EACH,
   MAX_PROPOSED_EACH,
   MAX_WRONG_TIME_DOUBTS_EACH,
-} from '../../../../src/evidence/doubts/caps.js';
-import { doubtsAfter } from '../../../../src/evidence/doubts/causes.js';
-import { NO_DOUBTS } from '../../../../src/evidence/doubts/known-doubts.js';
-import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { judgeMoment } from '../../../../src/evidence/moment/index.js';
+} from '#evidence/doubts/caps.js';
+import { doubtsAfter } from '#evidence/doubts/causes.js';
+import { NO_DOUBTS } from '#evidence/doubts/known-doubts.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { judgeMoment } from '#evidence/moment/index.js';
 import { runOf, S, START } from '../../../support/state-machine/cluster.js';
 import { audited, bracketOf, made, token } from '../../../support/evidence/answer-stories.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';

@@ -2,12 +2,12 @@
 
 import { writeFileSync } from 'node:fs';
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { finalDoubtWarnings } from '../../../../src/operations/operator/orders/final-doubts.js';
-import { generateKey, spkiOf } from '../../../../src/platform/pki/signer.js';
-import { HOUR, taiNs } from '../../../../src/base/time/types.js';
-import { decodeProofFile, encodeProofFile } from '../../../../src/evidence/proof/file.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { sha256 } from '#base/crypto.js';
+import { finalDoubtWarnings } from '#operations/operator/orders/final-doubts.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { HOUR, taiNs } from '#base/time/types.js';
+import { decodeProofFile, encodeProofFile } from '#evidence/proof/file.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { anchor, first } from '../../../support/evidence/anchoring.js';

@@ -4,12 +4,12 @@
  */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { encode, type CborMap } from '../../../../src/base/cbor.js';
-import { DAY, HOUR } from '../../../../src/base/time/types.js';
-import { MAX_WRONG_TIME_DOUBTS_EACH } from '../../../../src/evidence/doubts/caps.js';
-import type { HostReport } from '../../../../src/evidence/host-report.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { encode, type CborMap } from '#base/cbor.js';
+import { DAY, HOUR } from '#base/time/types.js';
+import { MAX_WRONG_TIME_DOUBTS_EACH } from '#evidence/doubts/caps.js';
+import type { HostReport } from '#evidence/host-report.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { newUnit, unitKeyOf } from '../../../support/state-machine/recording.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';

@@ -1,16 +1,16 @@
 /** A doubt about a wrong clock applies to the tokens of its key, whichever device held the key at the time that they claim. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { encode, type CborValue } from '../../../../src/base/cbor.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { lostReports } from '../../../../src/operations/procedures/recovery/lost-reports.js';
-import { countOf, doubtCapUsage } from '../../../../src/evidence/doubts/caps.js';
-import { lacksClockHistory } from '../../../../src/evidence/doubts/known-doubts.js';
-import { verifyDoubts } from '../../../../src/evidence/doubts/file.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { judgeMoment } from '../../../../src/evidence/moment/index.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { encode, type CborValue } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { lostReports } from '#operations/procedures/recovery/lost-reports.js';
+import { countOf, doubtCapUsage } from '#evidence/doubts/caps.js';
+import { lacksClockHistory } from '#evidence/doubts/known-doubts.js';
+import { verifyDoubts } from '#evidence/doubts/file.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { judgeMoment } from '#evidence/moment/index.js';
 import { isFinalYes, omissions } from '../../../support/answers/evidence.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';

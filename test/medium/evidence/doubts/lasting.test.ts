@@ -1,16 +1,16 @@
 /** A clock that an audit by token has seen wrong stays in doubt until it is shown right. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { bytesOf } from '../../../../src/base/bytes.js';
-import { encode, type CborValue } from '../../../../src/base/cbor.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { wouldPassForFresh } from '../../../../src/node/core/token-audits/late-failure.js';
-import { earlierWrongTimes } from '../../../../src/operations/procedures/earlier-wrong-times.js';
-import { lostReports } from '../../../../src/operations/procedures/recovery/lost-reports.js';
-import { DAY, HOUR, taiNs } from '../../../../src/base/time/types.js';
-import { amendmentKindOf, type Doubt } from '../../../../src/evidence/doubts/doubt.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { bytesOf } from '#base/bytes.js';
+import { encode, type CborValue } from '#base/cbor.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { wouldPassForFresh } from '#node/core/token-audits/late-failure.js';
+import { earlierWrongTimes } from '#operations/procedures/earlier-wrong-times.js';
+import { lostReports } from '#operations/procedures/recovery/lost-reports.js';
+import { DAY, HOUR, taiNs } from '#base/time/types.js';
+import { amendmentKindOf, type Doubt } from '#evidence/doubts/doubt.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { S, typesOf } from '../../../support/state-machine/cluster.js';
 import {
   faultsOfLog,

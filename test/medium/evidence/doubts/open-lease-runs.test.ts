@@ -1,17 +1,14 @@
 /** A wrong clock of a device with a lease stays in doubt until it is shown right, unless its tokens need a record. Times are in seconds. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { encode } from '../../../../src/base/cbor.js';
-import {
-  earlierWrongTimes,
-  type EarlierWrongTimes,
-} from '../../../../src/operations/procedures/earlier-wrong-times.js';
-import { DAY, HOUR, taiNs } from '../../../../src/base/time/types.js';
-import type { WrongClock } from '../../../../src/evidence/device-reports.js';
-import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { LACKS_CLOCK_HISTORY } from '../../../../src/platform/wire/doubts.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { encode } from '#base/cbor.js';
+import { earlierWrongTimes, type EarlierWrongTimes } from '#operations/procedures/earlier-wrong-times.js';
+import { DAY, HOUR, taiNs } from '#base/time/types.js';
+import type { WrongClock } from '#evidence/device-reports.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { LACKS_CLOCK_HISTORY } from '#platform/wire/doubts.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { newUnit, unitKeyOf } from '../../../support/state-machine/recording.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';

@@ -1,18 +1,18 @@
 /** Doubts that await a decision: what proposes them, how far they reach, and what puts them in force. */
 
 import test from 'ava';
-import { confirmDoubt } from '../../../../src/state-machine/orders/confirm-doubt.js';
-import { bytesOf, concat } from '../../../../src/base/bytes.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { ConcernLog } from '../../../../src/reporting/history/concerns/concern-log.js';
-import { DAY, HOUR } from '../../../../src/base/time/types.js';
-import { MAX_UNDECIDED_EACH, MAX_WRONG_TIME_DOUBTS_EACH } from '../../../../src/evidence/doubts/caps.js';
-import { doubtsAfter } from '../../../../src/evidence/doubts/causes.js';
-import { NO_DOUBTS } from '../../../../src/evidence/doubts/known-doubts.js';
-import { doubtsAbout, doubtsAboutList, type Doubt } from '../../../../src/evidence/doubts/doubt.js';
-import { listedDoubts } from '../../../../src/evidence/doubts/proposals.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
+import { confirmDoubt } from '#state-machine/orders/confirm-doubt.js';
+import { bytesOf, concat } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { ConcernLog } from '#reporting/history/concerns/concern-log.js';
+import { DAY, HOUR } from '#base/time/types.js';
+import { MAX_UNDECIDED_EACH, MAX_WRONG_TIME_DOUBTS_EACH } from '#evidence/doubts/caps.js';
+import { doubtsAfter } from '#evidence/doubts/causes.js';
+import { NO_DOUBTS } from '#evidence/doubts/known-doubts.js';
+import { doubtsAbout, doubtsAboutList, type Doubt } from '#evidence/doubts/doubt.js';
+import { listedDoubts } from '#evidence/doubts/proposals.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { S, START } from '../../../support/state-machine/cluster.js';
 import { cggtts } from '../../../support/base/time/transfer-files.js';
 import { AuditedDevice, instant } from '../../../support/evidence/audited-device.js';

@@ -1,12 +1,12 @@
 /** People correct the doubt about a measured wrong clock with true times, and the cluster adds the error. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { correctedPeriod } from '../../../../src/evidence/doubts/decisions.js';
-import { amendmentKindOf, OPEN_END } from '../../../../src/evidence/doubts/doubt.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { LACKS_CLOCK_HISTORY } from '../../../../src/platform/wire/doubts.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { encode } from '#base/cbor.js';
+import { correctedPeriod } from '#evidence/doubts/decisions.js';
+import { amendmentKindOf, OPEN_END } from '#evidence/doubts/doubt.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { LACKS_CLOCK_HISTORY } from '#platform/wire/doubts.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { KeyStory } from '../../../support/evidence/key-story.js';
 import { doubtsBackendOf, faultsOfLog, restart } from '../../../support/evidence/wrong-clock-story.js';

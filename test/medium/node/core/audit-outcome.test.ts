@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { makeGenesis } from '../../../support/simulation/genesis.js';
-import type { Audit } from '../../../../src/state-machine/model.js';
+import type { Audit } from '#state-machine/model.js';
 import { S, SmallCluster, type SmallNode } from '../../../support/node/core/small-cluster.js';
 import { device, tsaOf } from '../../../support/node/core/small-tsa.js';
 

@@ -1,18 +1,18 @@
 /** Throws planted at each boundary of whole nodes: which stay with one client, and which end the node. */
 
 import test, { type ExecutionContext } from 'ava';
-import { bytesOf } from '../../../../src/base/bytes.js';
-import { saltedHash } from '../../../../src/base/salted-hash.js';
-import { ReportAttachments } from '../../../../src/node/runtime/delivery/report-attachments.js';
-import type { LogEvent } from '../../../../src/node/core/environment.js';
-import { ContainedFaults } from '../../../../src/node/core/health/contained-faults.js';
-import type { NodeCore, NodeCoreOptions } from '../../../../src/node/core/node.js';
-import { ADMISSION_LIMITS } from '../../../../src/node/core/sessions/admission-queue.js';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { monoNs } from '../../../../src/base/time/types.js';
-import { encodeUnits } from '../../../../src/evidence/moment/units.js';
-import type { SessionResponse } from '../../../../src/platform/wire/messages.js';
+import { bytesOf } from '#base/bytes.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { ReportAttachments } from '#node/runtime/delivery/report-attachments.js';
+import type { LogEvent } from '#node/core/environment.js';
+import { ContainedFaults } from '#node/core/health/contained-faults.js';
+import type { NodeCore, NodeCoreOptions } from '#node/core/node.js';
+import { ADMISSION_LIMITS } from '#node/core/sessions/admission-queue.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { monoNs } from '#base/time/types.js';
+import { encodeUnits } from '#evidence/moment/units.js';
+import type { SessionResponse } from '#platform/wire/messages.js';
 import { planted } from '../../../support/node/core/contained-faults.js';
 import { S, SmallCluster, type SmallNode } from '../../../support/node/core/small-cluster.js';
 import { device as honestDevice, tsaOf } from '../../../support/node/core/small-tsa.js';
@@ -25,7 +25,7 @@ import {
   registrationOf,
 } from '../../../support/simulation/genesis.js';
 import { newUnit } from '../../../support/state-machine/recording.js';
-import type { SessionPeer } from '../../../../src/platform/wire/node-types.js';
+import type { SessionPeer } from '#platform/wire/node-types.js';
 
 const { device, command: registration } = registrationOf('unlucky', 'other');
 const caller = { identity: `taa://${CLUSTER}/client/unlucky`, spki: clientKey('unlucky'), address: '' };

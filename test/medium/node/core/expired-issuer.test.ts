@@ -1,7 +1,7 @@
 /** Nodes are born the same day with certificates that end the same day: what one does whose issuing certificate runs out. */
 
 import test from 'ava';
-import { equalBytes } from '../../../../src/base/bytes.js';
+import { equalBytes } from '#base/bytes.js';
 import { makeGenesis } from '../../../support/simulation/genesis.js';
 import { simulatedStatements } from '../../../support/simulation/environment/signatures.js';
 import { WORLD_START_TAI } from '../../../support/simulation/units.js';

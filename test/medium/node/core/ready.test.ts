@@ -1,7 +1,7 @@
 /** When a node does all of its work, and what it says when it does not. */
 
 import test from 'ava';
-import { nodeId } from '../../../../src/raft/types.js';
+import { nodeId } from '#raft/types.js';
 import { CLUSTER, clientKey, makeGenesis, registrationOf } from '../../../support/simulation/genesis.js';
 import { MS, S, SmallCluster, type SmallNode } from '../../../support/node/core/small-cluster.js';
 

@@ -3,12 +3,12 @@
  * recorded when somebody can commit again, with the time at which it acted.
  */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';
-import type { CommandResult } from '../../../../src/node/core/proposing/proposals.js';
-import { SPOOL_RECORDS } from '../../../../src/node/core/proposing/spool.js';
-import { decode, type CborMap } from '../../../../src/base/cbor.js';
-import type { SessionResponse } from '../../../../src/platform/wire/messages.js';
+import type { CommandResult } from '#node/core/proposing/proposals.js';
+import { SPOOL_RECORDS } from '#node/core/proposing/spool.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import type { SessionResponse } from '#platform/wire/messages.js';
 import {
   CLUSTER,
   clientKey,

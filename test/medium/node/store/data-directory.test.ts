@@ -19,15 +19,11 @@ import { cp } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import test from 'ava';
-import type { LedgerWrites } from '../../../../src/audit/storage.js';
-import {
-  openDataDirectory,
-  openForInspection,
-  recordedEngine,
-} from '../../../../src/node/store/data-directory.js';
-import { chooseEngine, engineLoads, MOVE_LEDGER_REMEDY } from '../../../../src/node/store/engines/engine.js';
-import { openGuard } from '../../../../src/node/store/raft-log/guard.js';
-import { openWitnessFile } from '../../../../src/node/store/witness-file.js';
+import type { LedgerWrites } from '#audit/storage.js';
+import { openDataDirectory, openForInspection, recordedEngine } from '#node/store/data-directory.js';
+import { chooseEngine, engineLoads, MOVE_LEDGER_REMEDY } from '#node/store/engines/engine.js';
+import { openGuard } from '#node/store/raft-log/guard.js';
+import { openWitnessFile } from '#node/store/witness-file.js';
 import { needs } from '../../../support/needs.js';
 import {
   asked,

@@ -3,28 +3,19 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import type {
-  LedgerSnapshot,
-  LedgerStore,
-  LedgerWrites,
-  WitnessState,
-} from '../../../../src/audit/storage.js';
-import type { DetachedBody } from '../../../../src/audit/types.js';
-import { stateFormatOf } from '../../../../src/node/store/ledger/compression.js';
-import { openKeyValueStore } from '../../../../src/node/store/engines/kv.js';
-import type { LedgerDatabases } from '../../../../src/node/store/ledger/check.js';
-import { openLedgerStore, type LedgerGuard } from '../../../../src/node/store/ledger/store.js';
-import { bundleKey, tileKey } from '../../../../src/node/store/ledger/values.js';
-import { memoryDisk, memoryEngine } from '../../../../src/node/store/engines/memory.js';
-import { WriteNumbers } from '../../../../src/node/store/ledger/write-numbers.js';
-import {
-  createWitnessFile,
-  openWitnessFile,
-  type OpenWitness,
-} from '../../../../src/node/store/witness-file.js';
-import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { checkpointText, readCheckpoint } from '../../../../src/evidence/log/checkpoint.js';
+import type { LedgerSnapshot, LedgerStore, LedgerWrites, WitnessState } from '#audit/storage.js';
+import type { DetachedBody } from '#audit/types.js';
+import { stateFormatOf } from '#node/store/ledger/compression.js';
+import { openKeyValueStore } from '#node/store/engines/kv.js';
+import type { LedgerDatabases } from '#node/store/ledger/check.js';
+import { openLedgerStore, type LedgerGuard } from '#node/store/ledger/store.js';
+import { bundleKey, tileKey } from '#node/store/ledger/values.js';
+import { memoryDisk, memoryEngine } from '#node/store/engines/memory.js';
+import { WriteNumbers } from '#node/store/ledger/write-numbers.js';
+import { createWitnessFile, openWitnessFile, type OpenWitness } from '#node/store/witness-file.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { checkpointText, readCheckpoint } from '#evidence/log/checkpoint.js';
 import { bornAt } from '../../../support/state-machine/cluster.js';
 import {
   asked,

@@ -3,8 +3,8 @@
 import test, { type ExecutionContext } from 'ava';
 import { join } from 'node:path';
 import { MemoryLogStore } from '../../../support/raft/memory-log-store.js';
-import type { LogBatch, RaftLogStore } from '../../../../src/raft/storage.js';
-import { logIndex, type Entry } from '../../../../src/raft/types.js';
+import type { LogBatch, RaftLogStore } from '#raft/storage.js';
+import { logIndex, type Entry } from '#raft/types.js';
 import { SimulatedDisk } from '../../../support/simulation/environment/disk.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { newLife, Scheduler } from '../../../support/simulation/scheduler.js';

@@ -3,8 +3,8 @@
 import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { StorageFailedError } from '../../../../src/node/store/errors.js';
-import { createSlotFile, openSlotFile, SlotFileError } from '../../../../src/node/store/slot-file.js';
+import { StorageFailedError } from '#node/store/errors.js';
+import { createSlotFile, openSlotFile, SlotFileError } from '#node/store/slot-file.js';
 import { temporaryDirectory } from '../../../support/node/store/harness.js';
 
 const PAGE = 4096;

@@ -5,14 +5,14 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import test from 'ava';
 import { followLog } from '../../../../cmd/taactl/cli/follow.js';
-import { signAndSubmit } from '../../../../src/operations/operator/submit-order.js';
-import { Connection } from '../../../../src/operations/cluster-client/connection.js';
-import { LogReader } from '../../../../src/operations/cluster-client/log-reader.js';
-import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
-import { builtinLeapTable, taiFromPosixNs } from '../../../../src/base/time/leap-table.js';
-import { NS_PER_S } from '../../../../src/base/time/types.js';
-import { decode, type CborMap } from '../../../../src/base/cbor.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { signAndSubmit } from '#operations/operator/submit-order.js';
+import { Connection } from '#operations/cluster-client/connection.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { clusterId, testCluster } from '../../../support/platform/pki/material.js';
 
 test('only the first call waits for a lost node; later calls go to the node that answered', async (t) => {

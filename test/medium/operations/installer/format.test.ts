@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
-import { readContents } from '../../../../src/operations/installer/safe/format.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { readContents } from '#operations/installer/safe/format.js';
 import { GOLDEN_CONTENTS, GOLDEN_PASSPHRASE } from '../../../support/operations/installer/golden-maker.js';
 
 test('a safe of the first format opens whole', async (t) => {

@@ -6,29 +6,29 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { reviewText } from '../../../../cmd/taactl/commands/recovery/text.js';
-import { receiptFromLog } from '../../../../src/operations/auditor/evidence/receipt.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { Connection, type ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { NodeDoubtsBackend } from '../../../../src/node/runtime/backends/doubts.js';
-import { recoveryState } from '../../../../src/node/runtime/backends/recovery-state.js';
-import { generateKey, spkiOf } from '../../../../src/platform/pki/signer.js';
-import { prepareEntering } from '../../../../src/operations/procedures/doubts.js';
-import { planReport } from '../../../../src/operations/procedures/key-compromise.js';
-import { collectFindings } from '../../../../src/operations/procedures/recovery/findings.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { Connection, type ClusterAccess } from '#operations/cluster-client/connection.js';
+import { NodeDoubtsBackend } from '#node/runtime/backends/doubts.js';
+import { recoveryState } from '#node/runtime/backends/recovery-state.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { prepareEntering } from '#operations/procedures/doubts.js';
+import { planReport } from '#operations/procedures/key-compromise.js';
+import { collectFindings } from '#operations/procedures/recovery/findings.js';
 import {
   comparing,
   noEvidence,
   readLostRecords,
   UncomparedError,
-} from '../../../../src/operations/procedures/recovery/kept-files.js';
-import { planRelease, type ReleasePlan } from '../../../../src/operations/procedures/recovery/release.js';
-import { LogReader } from '../../../../src/operations/cluster-client/log-reader.js';
-import { StopStore } from '../../../../src/sdk/store/stop-store.js';
-import { HOUR, MINUTE } from '../../../../src/base/time/types.js';
-import { judgeMoment } from '../../../../src/evidence/moment/index.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+} from '#operations/procedures/recovery/kept-files.js';
+import { planRelease, type ReleasePlan } from '#operations/procedures/recovery/release.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { StopStore } from '#sdk/store/stop-store.js';
+import { HOUR, MINUTE } from '#base/time/types.js';
+import { judgeMoment } from '#evidence/moment/index.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { cluster as pki, clusterId, startFake } from '../../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../../support/rpc/two-subscribers.js';

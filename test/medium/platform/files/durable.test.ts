@@ -6,8 +6,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { makeDirectory } from '../../../../src/platform/files/atomic-file.js';
-import { makeDirectorySync, writeNewFile } from '../../../../src/platform/files/new-file.js';
+import { makeDirectory } from '#platform/files/atomic-file.js';
+import { makeDirectorySync, writeNewFile } from '#platform/files/new-file.js';
 
 const root = mkdtempSync(join(tmpdir(), 'taa-files-'));
 test.after.always(() => rmSync(root, { recursive: true, force: true }));

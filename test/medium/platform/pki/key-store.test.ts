@@ -13,28 +13,17 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import {
-  KeyProtectionError,
-  minIterations,
-  openKey,
-  protectKey,
-} from '../../../../src/platform/pki/key-protection.js';
+import { KeyProtectionError, minIterations, openKey, protectKey } from '#platform/pki/key-protection.js';
 import {
   KeyFileError,
   openKeyDirectory,
   readPassphrase,
   readSecretFile,
   writeSecretFile,
-} from '../../../../src/platform/pki/key-store.js';
-import { encodePem } from '../../../../src/platform/pki/pem.js';
-import {
-  generateKey,
-  rawEd25519,
-  softwareSigner,
-  spkiOf,
-  type Signer,
-} from '../../../../src/platform/pki/signer.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
+} from '#platform/pki/key-store.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { generateKey, rawEd25519, softwareSigner, spkiOf, type Signer } from '#platform/pki/signer.js';
+import { nodeVerifier } from '#base/crypto.js';
 import { needs } from '../../../support/needs.js';
 import { hasOpenssl } from '../../../support/openssl.js';
 import { withReplacedFs } from '../../../support/replaced-fs.js';

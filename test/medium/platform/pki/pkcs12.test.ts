@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { readPkcs12 } from '../../../../src/platform/pki/pkcs12.js';
+import { readPkcs12 } from '#platform/pki/pkcs12.js';
 import { needs } from '../../../support/needs.js';
 import { hasOpenssl } from '../../../support/openssl.js';
 

@@ -1,8 +1,8 @@
 /** One key on each kind of token that the README names. test/slow/platform/pki has the rest of their behaviour. */
 
 import test, { type ExecutionContext } from 'ava';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { openSigner } from '../../../../src/platform/pki/signers/index.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { openSigner } from '#platform/pki/signers/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { hasNss, hasTpm, nssToken, SimulatedTpm } from '../../../support/hsm/other-tokens.js';
 import { hasSoftHsm, SoftHsm } from '../../../support/hsm/softhsm.js';

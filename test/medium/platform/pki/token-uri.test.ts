@@ -4,9 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { generateKey, spkiOf } from '../../../../src/platform/pki/signer.js';
-import { keyReference, tokenKeyAt } from '../../../../src/platform/pki/signers/index.js';
-import { formatTokenUri, keyName, parseTokenUri } from '../../../../src/platform/pki/signers/pkcs11/uri.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { keyReference, tokenKeyAt } from '#platform/pki/signers/index.js';
+import { formatTokenUri, keyName, parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
 const library = '?module-path=/lib/p11.so';

@@ -2,9 +2,9 @@
 
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import test from 'ava';
-import { formatLogLine, isJournaldStream } from '../../../../src/platform/program/logger.js';
-import { LeaderMonitor } from '../../../../src/node/runtime/monitors/leader.js';
-import { nodeId, term } from '../../../../src/raft/types.js';
+import { formatLogLine, isJournaldStream } from '#platform/program/logger.js';
+import { LeaderMonitor } from '#node/runtime/monitors/leader.js';
+import { nodeId, term } from '#raft/types.js';
 
 test('a log line keeps its released prefix, and ends with level and node', (t) => {
   t.is(

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { breakingChanges, outlineOf } from '../../../support/platform/wire/proto-outline.js';
 import type { Outline } from '../../../support/platform/wire/proto-outline.js';
 

@@ -1,15 +1,15 @@
 /** Session messages survive protobuf unchanged, and whatever bytes arrive give a message or a field at fault. */
 
 import test from 'ava';
-import { clockStates, durNs, leapStates, taiNs } from '../../../../src/base/time/types.js';
-import { serviceDefinition } from '../../../../src/platform/wire/descriptor.js';
-import { MalformedMessage } from '../../../../src/platform/wire/malformed.js';
+import { clockStates, durNs, leapStates, taiNs } from '#base/time/types.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
 import type {
   InstantMessage,
   SessionRequest,
   SessionResponse,
   TimeMessage,
-} from '../../../../src/platform/wire/messages.js';
+} from '#platform/wire/messages.js';
 import { Random } from '../../../support/evidence/random.js';
 import {
   requestFromProto,
@@ -19,7 +19,7 @@ import {
   timeRequestFromProto,
   timeRequestToProto,
   timeToProto,
-} from '../../../../src/platform/wire/mapping/session.js';
+} from '#platform/wire/mapping/session.js';
 import { timeFromProto } from '../../../support/platform/wire/time-answer.js';
 
 const { Session, GetTime } = serviceDefinition('taa.v1.TimeService');

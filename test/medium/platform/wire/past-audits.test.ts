@@ -1,13 +1,13 @@
 import test from 'ava';
-import type { AuditRow } from '../../../../src/reporting/history/audit-row.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
-import { serviceDefinition } from '../../../../src/platform/wire/descriptor.js';
+import type { AuditRow } from '#reporting/history/audit-row.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
 import {
   encodePastAudits,
   pastAuditsOf,
   type PastAuditMessage,
   type PastAuditsMessage,
-} from '../../../../src/platform/wire/past-audits.js';
+} from '#platform/wire/past-audits.js';
 
 const encoded = ({ audits, next, size }: PastAuditsMessage): Uint8Array =>
   encodePastAudits(size, (found) => {

@@ -5,9 +5,9 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import type { NodeReport } from '../../../../src/state-machine/members/node-report.js';
-import { passphraseProtection } from '../../../../src/node/runtime/monitors/safeguards.js';
-import { openKeyDirectory, readPassphrase } from '../../../../src/platform/pki/key-store.js';
+import type { NodeReport } from '#state-machine/members/node-report.js';
+import { passphraseProtection } from '#node/runtime/monitors/safeguards.js';
+import { openKeyDirectory, readPassphrase } from '#platform/pki/key-store.js';
 import { sound, Story } from '../../../support/reporting/compliance/story.js';
 import { needs } from '../../../support/needs.js';
 

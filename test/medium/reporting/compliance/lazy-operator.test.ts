@@ -2,24 +2,20 @@
 
 import test from 'ava';
 import { overviewOf } from '../../../../cmd/taactl/commands/compliance/text.js';
-import type {
-  NodeReport,
-  ReportedBackup,
-  Safeguards,
-} from '../../../../src/state-machine/members/node-report.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { isPublic } from '../../../../src/reporting/compliance/core/addresses.js';
-import { pageOf } from '../../../../src/reporting/compliance/core/page.js';
-import { isPaper } from '../../../../src/reporting/compliance/core/remedies.js';
-import { rowsOf, tasksOf } from '../../../../src/reporting/compliance/core/table.js';
-import { jsonOf } from '../../../../src/reporting/compliance/core/table-json.js';
-import { PASSED } from '../../../../src/state-machine/register/drills.js';
-import { UNREGISTERED_PERSON } from '../../../../src/state-machine/register/entry.js';
-import { entryKindNames, entryKinds, stagesOf } from '../../../../src/state-machine/register/kinds.js';
-import { entryStatusOf } from '../../../../src/state-machine/register/entry-status.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
-import { CommonViewFiles } from '../../../../src/state-machine/common-view-files.js';
+import type { NodeReport, ReportedBackup, Safeguards } from '#state-machine/members/node-report.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { isPublic } from '#reporting/compliance/core/addresses.js';
+import { pageOf } from '#reporting/compliance/core/page.js';
+import { isPaper } from '#reporting/compliance/core/remedies.js';
+import { rowsOf, tasksOf } from '#reporting/compliance/core/table.js';
+import { jsonOf } from '#reporting/compliance/core/table-json.js';
+import { PASSED } from '#state-machine/register/drills.js';
+import { UNREGISTERED_PERSON } from '#state-machine/register/entry.js';
+import { entryKindNames, entryKinds, stagesOf } from '#state-machine/register/kinds.js';
+import { entryStatusOf } from '#state-machine/register/entry-status.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { CommonViewFiles } from '#state-machine/common-view-files.js';
 import { orderWith } from '../../../support/state-machine/clock-evidence-story.js';
 import { cggtts } from '../../../support/base/time/transfer-files.js';
 import { keyOf, keysOf, MS, runOf, S } from '../../../support/state-machine/cluster.js';

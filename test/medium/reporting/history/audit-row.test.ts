@@ -1,6 +1,6 @@
 import test from 'ava';
-import { instantOf, reasonOf, resultOf, type AuditRow } from '../../../../src/reporting/history/audit-row.js';
-import { CborError, encode } from '../../../../src/base/cbor.js';
+import { instantOf, reasonOf, resultOf, type AuditRow } from '#reporting/history/audit-row.js';
+import { CborError, encode } from '#base/cbor.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import { rowsFrom } from '../../../support/reporting/history/rows.js';

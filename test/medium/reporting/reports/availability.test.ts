@@ -1,20 +1,16 @@
 /** What a monthly report says about the times in which a device was not served, from logs of the real state machine. */
 
 import test from 'ava';
-import { clusterReportSource } from '../../../../src/operations/auditor/reports/log.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import type { Connection } from '../../../../src/operations/cluster-client/connection.js';
-import { deriveReport } from '../../../../src/reporting/reports/derive.js';
-import {
-  decodeReport,
-  type CausedSpan,
-  type MonthlyReport,
-} from '../../../../src/reporting/reports/core/format.js';
-import { csvOf } from '../../../../src/reporting/reports/rendering/csv.js';
-import { textOf } from '../../../../src/reporting/reports/rendering/page.js';
-import { reportPage } from '../../../../src/reporting/reports/rendering/report-page.js';
-import { durNs } from '../../../../src/base/time/types.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { clusterReportSource } from '#operations/auditor/reports/log.js';
+import { hexOf } from '#base/bytes.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { deriveReport } from '#reporting/reports/derive.js';
+import { decodeReport, type CausedSpan, type MonthlyReport } from '#reporting/reports/core/format.js';
+import { csvOf } from '#reporting/reports/rendering/csv.js';
+import { textOf } from '#reporting/reports/rendering/page.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
+import { durNs } from '#base/time/types.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { keyOf, S } from '../../../support/state-machine/cluster.js';
 import {
   putOnRecord,

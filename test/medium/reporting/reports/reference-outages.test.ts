@@ -1,11 +1,11 @@
 /** What a monthly report says about outages of the reference, from logs of the real state machine. */
 
 import test from 'ava';
-import type { Command } from '../../../../src/state-machine/commands/commands.js';
-import { decodeReport, type ReportedOutage } from '../../../../src/reporting/reports/core/format.js';
-import { csvOf } from '../../../../src/reporting/reports/rendering/csv.js';
-import { textOf } from '../../../../src/reporting/reports/rendering/page.js';
-import { reportPage } from '../../../../src/reporting/reports/rendering/report-page.js';
+import type { Command } from '#state-machine/commands/commands.js';
+import { decodeReport, type ReportedOutage } from '#reporting/reports/core/format.js';
+import { csvOf } from '#reporting/reports/rendering/csv.js';
+import { textOf } from '#reporting/reports/rendering/page.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
 import { MS } from '../../../support/state-machine/cluster.js';
 import { holdoverCommand, outageCommand } from '../../../support/state-machine/outage-story.js';
 import { withoutNames } from '../../../support/reporting/reports/example.js';

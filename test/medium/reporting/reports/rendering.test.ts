@@ -2,16 +2,16 @@
 
 import { spawnSync } from 'node:child_process';
 import test from 'ava';
-import { hexOf } from '../../../../src/base/bytes.js';
-import type { ReportContent } from '../../../../src/reporting/reports/core/format.js';
-import { csvOf } from '../../../../src/reporting/reports/rendering/csv.js';
-import { msText } from '../../../../src/reporting/reports/rendering/figures.js';
-import { fontWarning, missingInFont, printable } from '../../../../src/reporting/reports/rendering/font.js';
-import { htmlOf } from '../../../../src/reporting/reports/rendering/html.js';
-import { textOf } from '../../../../src/reporting/reports/rendering/page.js';
-import { pdfOf } from '../../../../src/reporting/reports/rendering/pdf.js';
-import { reportPage } from '../../../../src/reporting/reports/rendering/report-page.js';
-import { durNs } from '../../../../src/base/time/types.js';
+import { hexOf } from '#base/bytes.js';
+import type { ReportContent } from '#reporting/reports/core/format.js';
+import { csvOf } from '#reporting/reports/rendering/csv.js';
+import { msText } from '#reporting/reports/rendering/figures.js';
+import { fontWarning, missingInFont, printable } from '#reporting/reports/rendering/font.js';
+import { htmlOf } from '#reporting/reports/rendering/html.js';
+import { textOf } from '#reporting/reports/rendering/page.js';
+import { pdfOf } from '#reporting/reports/rendering/pdf.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
+import { durNs } from '#base/time/types.js';
 import { needs } from '../../../support/needs.js';
 import {
   withoutNames,
@@ -19,7 +19,7 @@ import {
   exampleReport,
   isSha256,
 } from '../../../support/reporting/reports/example.js';
-import type { Language } from '../../../../src/base/language.js';
+import type { Language } from '#base/language.js';
 
 const example = exampleReport();
 const languages: readonly Language[] = ['ja', 'en'];

@@ -3,8 +3,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
-import { encodePem } from '../../../../src/platform/pki/pem.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { nodeOf } from '../../../support/console/world.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { cluster as pki } from '../../../support/rpc/fake-node.js';

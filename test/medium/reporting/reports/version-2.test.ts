@@ -1,16 +1,16 @@
 /** The second format of the monthly report: when it applies, what it counts, and which reported months it corrects. */
 
 import test from 'ava';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { reportTasks } from '../../../../src/node/core/report-schedule.js';
-import { decodeReport, encodeReport } from '../../../../src/reporting/reports/core/format.js';
-import { csvOf } from '../../../../src/reporting/reports/rendering/csv.js';
-import { htmlOf } from '../../../../src/reporting/reports/rendering/html.js';
-import { reportPage } from '../../../../src/reporting/reports/rendering/report-page.js';
-import { formatMonth } from '../../../../src/base/time/month.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { DoubtsInLog } from '../../../../src/evidence/doubts/doubts-in-log.js';
+import { hexOf } from '#base/bytes.js';
+import { reportTasks } from '#node/core/report-schedule.js';
+import { decodeReport, encodeReport } from '#reporting/reports/core/format.js';
+import { csvOf } from '#reporting/reports/rendering/csv.js';
+import { htmlOf } from '#reporting/reports/rendering/html.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
+import { formatMonth } from '#base/time/month.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
 import { keyOf, S } from '../../../support/state-machine/cluster.js';
 import {
   closing,

@@ -1,8 +1,8 @@
 /** Which list a token goes into, if any, once the nodes have been asked after it. A scripted cluster in virtual time knows the truth. */
 
 import test from 'ava';
-import type { TimeCheck } from '../../../../src/sdk/core/tokens/token-entry.js';
-import { isConfirmedList } from '../../../../src/evidence/token-lists.js';
+import type { TimeCheck } from '#sdk/core/tokens/token-entry.js';
+import { isConfirmedList } from '#evidence/token-lists.js';
 import { runs } from '../../../support/runs.js';
 import { rarelyAudited } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';

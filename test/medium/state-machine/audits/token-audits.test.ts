@@ -1,15 +1,15 @@
 import test from 'ava';
 import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
-import { RecordChecks } from '../../../../src/operations/auditor/checks/record-checks.js';
-import type { MeasurementFacts } from '../../../../src/state-machine/model.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
-import { decode, encode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
-import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { spkiOf } from '../../../../src/platform/pki/signer.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
-import { verifyStatement } from '../../../../src/evidence/certificate/signed-statement.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { spkiOf } from '#platform/pki/signer.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { verifyStatement } from '#evidence/certificate/signed-statement.js';
 import {
   Cluster,
   bornAt,

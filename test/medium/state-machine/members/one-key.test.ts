@@ -1,13 +1,13 @@
 /** What one person, or whoever has stolen one key, gets through where two must sign: nothing that two honest people cannot undo. */
 
 import test, { type ExecutionContext } from 'ava';
-import { canApprove } from '../../../../src/state-machine/approval/approvals.js';
-import type { Approvals } from '../../../../src/state-machine/model.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import type { RefusalReason } from '../../../../src/state-machine/refusals.js';
-import { MAX_ATTACHED_EACH } from '../../../../src/state-machine/approval/waiting-orders.js';
-import { concat } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
+import { canApprove } from '#state-machine/approval/approvals.js';
+import type { Approvals } from '#state-machine/model.js';
+import type { Order } from '#state-machine/orders/index.js';
+import type { RefusalReason } from '#state-machine/refusals.js';
+import { MAX_ATTACHED_EACH } from '#state-machine/approval/waiting-orders.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { Random, hex } from '../../../support/evidence/random.js';
 import {
   Cluster,

@@ -1,10 +1,10 @@
 /** At the edges of what people and nodes can do, the state can still be restored, and an order is either whole or refused. */
 
 import test from 'ava';
-import { InterruptionsInLog } from '../../../../src/operations/auditor/checks/interruptions.js';
-import { MAX_RETIRED_KEYS } from '../../../../src/state-machine/members/retired-keys.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
+import { InterruptionsInLog } from '#operations/auditor/checks/interruptions.js';
+import { MAX_RETIRED_KEYS } from '#state-machine/members/retired-keys.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import {
   Cluster,
   keyOf,

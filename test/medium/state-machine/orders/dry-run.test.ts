@@ -2,12 +2,12 @@
 
 import { readFileSync, readdirSync } from 'node:fs';
 import test from 'ava';
-import { decodeCommand } from '../../../../src/state-machine/commands/commands.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { decodeCommand } from '#state-machine/commands/commands.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { Cluster, S, bornAt } from '../../../support/state-machine/cluster.js';
 import { appoint, personKey } from '../../../support/state-machine/people-story.js';

@@ -1,12 +1,12 @@
 /** Whom the cluster tells what, and how it knows what has arrived. */
 
 import test from 'ava';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { encodeDetails, type SubscriberDetails } from '../../../../src/state-machine/subscribers/details.js';
-import { concat } from '../../../../src/base/bytes.js';
-import { encode, type CborMap } from '../../../../src/base/cbor.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { encodeDetails, type SubscriberDetails } from '#state-machine/subscribers/details.js';
+import { concat } from '#base/bytes.js';
+import { encode, type CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { durNs, taiNs } from '#base/time/types.js';
 import { text } from '../../../support/evidence/random.js';
 import {
   Cluster,
@@ -23,7 +23,7 @@ import {
   typesOf,
   type Step,
 } from '../../../support/state-machine/cluster.js';
-import type { NoticeSent } from '../../../../src/state-machine/subscribers/delivery-results.js';
+import type { NoticeSent } from '#state-machine/subscribers/delivery-results.js';
 
 const HOUR = 3_600n * S;
 

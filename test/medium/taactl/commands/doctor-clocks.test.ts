@@ -1,17 +1,13 @@
 /** What doctor makes of the answer of a production clock. */
 
 import test from 'ava';
-import type { ApprovedLeap } from '../../../../src/state-machine/model.js';
-import { profiles } from '../../../../src/clock/core/profile.js';
-import { clockStatus } from '../../../../src/node/runtime/timekeeping/status.js';
-import {
-  clockFindings,
-  HOLDOVER_DELAY,
-  standardsNotes,
-} from '../../../../src/operations/operator/doctor/clocks.js';
-import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '../../../../src/base/time/types.js';
-import type { GetClockResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { NodeStatus__Output } from '../../../../src/platform/wire/gen/taa/v1/NodeStatus.js';
+import type { ApprovedLeap } from '#state-machine/model.js';
+import { profiles } from '#clock/core/profile.js';
+import { clockStatus } from '#node/runtime/timekeeping/status.js';
+import { clockFindings, HOLDOVER_DELAY, standardsNotes } from '#operations/operator/doctor/clocks.js';
+import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
+import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { NodeStatus__Output } from '#platform/wire/gen/taa/v1/NodeStatus.js';
 import { alertDelay, distantSite } from '../../../support/clock/distant-site.js';
 import { SimulatedWorld, symmetricPath } from '../../../support/clock/simulated-world.js';
 

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
-import { expiryKinds, newExpiry } from '../../../../src/state-machine/expiry/expiry.js';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { areas, type Area } from '../../../../src/reporting/diagnosis/declaration.js';
-import type { Finding } from '../../../../src/operations/operator/doctor/finding.js';
-import { diagnose } from '../../../../src/operations/operator/doctor/findings.js';
-import type { ClockMessage, StatusMessage } from '../../../../src/rpc/backend.js';
-import type { StatusAnswer } from '../../../../src/operations/cluster-client/answers.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { expiryKinds, newExpiry } from '#state-machine/expiry/expiry.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { areas, type Area } from '#reporting/diagnosis/declaration.js';
+import type { Finding } from '#operations/operator/doctor/finding.js';
+import { diagnose } from '#operations/operator/doctor/findings.js';
+import type { ClockMessage, StatusMessage } from '#rpc/backend.js';
+import type { StatusAnswer } from '#operations/cluster-client/answers.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { twoNodes } from '../../../support/taactl/two-nodes.js';
 
 const OK = 'LINK_CHECK_OK';

@@ -1,14 +1,14 @@
 import test from 'ava';
 import { generateKeyPairSync, privateEncrypt } from 'node:crypto';
-import { createHasher, sha256 } from '../../../../src/base/crypto.js';
-import { encode, Tag } from '../../../../src/base/der.js';
-import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
-import * as browser from '../../../../src/verifier/pages/crypto.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { forgedToken } from '../../../../src/evidence/answer/token-verdict.js';
-import { signatureFault } from '../../../../src/verifier/documents/signatures/signature.js';
-import { readSignedData, readSignerInfo } from '../../../../src/verifier/documents/signatures/signed-data.js';
-import { CHUNK_BYTES, Content } from '../../../../src/verifier/documents/source.js';
+import { createHasher, sha256 } from '#base/crypto.js';
+import { encode, Tag } from '#base/der.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
+import * as browser from '#verifier/pages/crypto.js';
+import { taiNs } from '#base/time/types.js';
+import { forgedToken } from '#evidence/answer/token-verdict.js';
+import { signatureFault } from '#verifier/documents/signatures/signature.js';
+import { readSignedData, readSignerInfo } from '#verifier/documents/signatures/signed-data.js';
+import { CHUNK_BYTES, Content } from '#verifier/documents/source.js';
 import {
   blobSource,
   checkDocuments,
@@ -16,8 +16,8 @@ import {
   rowCells,
   type Answer,
   type TokenJudge,
-} from '../../../../src/verifier/index.js';
-import { readTimeStampResponse } from '../../../../src/evidence/token/response.js';
+} from '#verifier/index.js';
+import { readTimeStampResponse } from '#evidence/token/response.js';
 import { runs } from '../../../support/runs.js';
 import {
   askOn,

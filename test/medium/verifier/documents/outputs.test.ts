@@ -6,12 +6,12 @@ import {
   printReport,
   type CheckReport,
 } from '../../../../cmd/taactl/commands/check/output.js';
-import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
-import { reportMarkup, resultHeadline } from '../../../../src/verifier/pages/check-report.js';
-import { htmlOf, tag } from '../../../../src/verifier/pages/markup.js';
-import { reportPage } from '../../../../src/verifier/pages/pages.js';
-import { untranslated } from '../../../../src/evidence/answer/text.js';
-import type { TokenJudge } from '../../../../src/verifier/index.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
+import { reportMarkup, resultHeadline } from '#verifier/pages/check-report.js';
+import { htmlOf, tag } from '#verifier/pages/markup.js';
+import { reportPage } from '#verifier/pages/pages.js';
+import { untranslated } from '#evidence/answer/text.js';
+import type { TokenJudge } from '#verifier/index.js';
 import {
   april,
   askOn,

@@ -3,16 +3,16 @@
 import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import test from 'ava';
-import { csvOfCheck } from '../../../../src/verifier/documents/csv.js';
-import { totalsLine } from '../../../../src/verifier/documents/record.js';
-import { cellText, documentCells } from '../../../../src/verifier/documents/table.js';
-import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
-import { resultHeadline } from '../../../../src/verifier/pages/check-report.js';
-import { examine, recognise } from '../../../../src/verifier/pages/examination.js';
-import { answerOf } from '../../../../src/verifier/pages/outcome-messages.js';
-import { reportPage } from '../../../../src/verifier/pages/pages.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { untranslated } from '../../../../src/evidence/answer/text.js';
+import { csvOfCheck } from '#verifier/documents/csv.js';
+import { totalsLine } from '#verifier/documents/record.js';
+import { cellText, documentCells } from '#verifier/documents/table.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
+import { resultHeadline } from '#verifier/pages/check-report.js';
+import { examine, recognise } from '#verifier/pages/examination.js';
+import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { reportPage } from '#verifier/pages/pages.js';
+import { taiNs } from '#base/time/types.js';
+import { untranslated } from '#evidence/answer/text.js';
 import {
   combineJudges,
   describeMoment,
@@ -22,7 +22,7 @@ import {
   type Answer,
   type Asked,
   type TokenJudge,
-} from '../../../../src/verifier/index.js';
+} from '#verifier/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { april, askOn, recordOf, tokenOver } from '../../../support/verifier/documents/documents.js';
 import { withAmountChanged, withStamp } from '../../../support/verifier/documents/pdf-updates.js';

@@ -3,11 +3,11 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { freeTextIn } from '../../../../src/operations/auditor/evidence/free-text.js';
-import { examine, recognise } from '../../../../src/verifier/pages/examination.js';
-import { answerOf } from '../../../../src/verifier/pages/outcome-messages.js';
-import { DAY, taiNs } from '../../../../src/base/time/types.js';
-import { encodeProofFile } from '../../../../src/evidence/proof/file.js';
+import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
+import { examine, recognise } from '#verifier/pages/examination.js';
+import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { DAY, taiNs } from '#base/time/types.js';
+import { encodeProofFile } from '#evidence/proof/file.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { thefts } from '../../../support/evidence/answer-stories.js';

@@ -2,11 +2,11 @@
 
 import test from 'ava';
 import { exitCodeOfCheck, printReport } from '../../../../cmd/taactl/commands/check/output.js';
-import { CHUNK_BYTES } from '../../../../src/verifier/documents/source.js';
-import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
-import { resultHeadline } from '../../../../src/verifier/pages/check-report.js';
-import { reportPage } from '../../../../src/verifier/pages/pages.js';
-import type { TokenJudge } from '../../../../src/verifier/index.js';
+import { CHUNK_BYTES } from '#verifier/documents/source.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
+import { resultHeadline } from '#verifier/pages/check-report.js';
+import { reportPage } from '#verifier/pages/pages.js';
+import type { TokenJudge } from '#verifier/index.js';
 import {
   april,
   askOn,

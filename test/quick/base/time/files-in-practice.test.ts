@@ -1,11 +1,11 @@
 /** Files of time laboratories as receivers write them and as people save and paste them: the rules since version 6. */
 
 import test from 'ava';
-import { parseCggtts } from '../../../../src/base/time/cggtts.js';
-import { parseCircularT } from '../../../../src/base/time/circular-t.js';
-import { commonView } from '../../../../src/base/time/common-view.js';
-import { builtinLeapTable, LeapTableError, parseLeapTable } from '../../../../src/base/time/leap-table.js';
-import { TimeTransferError } from '../../../../src/base/time/transfer-text.js';
+import { parseCggtts } from '#base/time/cggtts.js';
+import { parseCircularT } from '#base/time/circular-t.js';
+import { commonView } from '#base/time/common-view.js';
+import { builtinLeapTable, LeapTableError, parseLeapTable } from '#base/time/leap-table.js';
+import { TimeTransferError } from '#base/time/transfer-text.js';
 import {
   cggtts,
   circularT,

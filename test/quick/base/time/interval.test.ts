@@ -1,5 +1,5 @@
 import test from 'ava';
-import { insideLimit, outsideLimit } from '../../../../src/base/time/interval.js';
+import { insideLimit, outsideLimit } from '#base/time/interval.js';
 
 test('limits are exclusive: an interval that touches one from within is neither inside nor outside', (t) => {
   const cases: [bigint, bigint, boolean, boolean][] = [

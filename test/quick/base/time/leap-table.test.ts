@@ -13,9 +13,9 @@ import {
   taiMinusUtcAt,
   withLeap,
   NTP_TO_POSIX_S as NTP,
-} from '../../../../src/base/time/leap-table.js';
-import { formatUtc, parseUtc } from '../../../../src/base/time/utc-label.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+} from '#base/time/leap-table.js';
+import { formatUtc, parseUtc } from '#base/time/utc-label.js';
+import { taiNs } from '#base/time/types.js';
 import { needs } from '../../../support/needs.js';
 import { leapSecondsList as print } from '../../../support/base/time/transfer-files.js';
 

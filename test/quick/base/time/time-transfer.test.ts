@@ -1,9 +1,9 @@
 import test from 'ava';
-import { parseCggtts } from '../../../../src/base/time/cggtts.js';
-import { parseCircularT } from '../../../../src/base/time/circular-t.js';
-import { commonView, squareRoot } from '../../../../src/base/time/common-view.js';
-import { LeapTableError, parseLeapTable } from '../../../../src/base/time/leap-table.js';
-import { decimalUnits, posixOfMjd, TimeTransferError } from '../../../../src/base/time/transfer-text.js';
+import { parseCggtts } from '#base/time/cggtts.js';
+import { parseCircularT } from '#base/time/circular-t.js';
+import { commonView, squareRoot } from '#base/time/common-view.js';
+import { LeapTableError, parseLeapTable } from '#base/time/leap-table.js';
+import { decimalUnits, posixOfMjd, TimeTransferError } from '#base/time/transfer-text.js';
 import {
   cggtts,
   circularT,

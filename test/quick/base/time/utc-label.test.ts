@@ -1,5 +1,5 @@
 import test from 'ava';
-import { builtinLeapTable, taiMinusUtcAt, withLeap } from '../../../../src/base/time/leap-table.js';
+import { builtinLeapTable, taiMinusUtcAt, withLeap } from '#base/time/leap-table.js';
 import {
   civilFromDays,
   daysFromCivil,
@@ -8,8 +8,8 @@ import {
   formatUtcOf,
   parseUtc,
   utcParts,
-} from '../../../../src/base/time/utc-label.js';
-import { NS_PER_S, taiNs } from '../../../../src/base/time/types.js';
+} from '#base/time/utc-label.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
 
 // 2027-07-01 00:00:00 UTC, one way and the other.
 const JULY_2027 = 1_814_400_000n;

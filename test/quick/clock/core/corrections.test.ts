@@ -1,11 +1,11 @@
 /** What the served time was corrected by within a day: counted once, without sign, slews and steps alike. */
 
 import test from 'ava';
-import { Corrections } from '../../../../src/clock/core/corrections.js';
-import { overlayAt, seedOverlay, slewedBy, steer } from '../../../../src/clock/core/overlay.js';
-import type { Overlay } from '../../../../src/clock/core/overlay.js';
-import { NS_PER_S, monoNs, taiNs } from '../../../../src/base/time/types.js';
-import type { MonoNs } from '../../../../src/base/time/types.js';
+import { Corrections } from '#clock/core/corrections.js';
+import { overlayAt, seedOverlay, slewedBy, steer } from '#clock/core/overlay.js';
+import type { Overlay } from '#clock/core/overlay.js';
+import { NS_PER_S, monoNs, taiNs } from '#base/time/types.js';
+import type { MonoNs } from '#base/time/types.js';
 import { Random } from '../../../support/clock/random.js';
 import { SimulatedWorld } from '../../../support/clock/simulated-world.js';
 import { runs } from '../../../support/runs.js';

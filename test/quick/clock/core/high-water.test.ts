@@ -1,8 +1,8 @@
 /** The clock never serves an earlier time than before a restart. */
 
 import test from 'ava';
-import { HighWater } from '../../../../src/clock/core/high-water.js';
-import { NS_PER_S } from '../../../../src/base/time/types.js';
+import { HighWater } from '#clock/core/high-water.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { NOVEMBER_2026 } from '../../../support/clock/simulated-world.js';
 
 /** The mark of a new process, which reads what the last one stored just after it had served `NOVEMBER_2026`. */

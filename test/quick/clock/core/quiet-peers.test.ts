@@ -1,9 +1,9 @@
 /** When the clocks' rounds call a peer quiet, which consensus takes as a hint that its site is lost. */
 
 import test from 'ava';
-import type { NodeView, PeerExchange } from '../../../../src/clock/core/peer-relation.js';
-import { PeerMonitor } from '../../../../src/clock/core/peers.js';
-import { monoNs, NS_PER_MS, taiNs } from '../../../../src/base/time/types.js';
+import type { NodeView, PeerExchange } from '#clock/core/peer-relation.js';
+import { PeerMonitor } from '#clock/core/peers.js';
+import { monoNs, NS_PER_MS, taiNs } from '#base/time/types.js';
 
 const EXACT = { lo: 0n, hi: 0n };
 const CLOCK = { epoch: 1, ratePpb: 0n, rhoPpb: 15_000n };

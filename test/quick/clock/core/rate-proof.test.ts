@@ -1,8 +1,8 @@
 /** What two samples allow the oscillator to have done, whatever their paths did. */
 import test from 'ava';
-import { RateProof } from '../../../../src/clock/core/rate-proof.js';
-import type { Sample } from '../../../../src/clock/core/sample.js';
-import { monoNs, NS_PER_MS, NS_PER_S } from '../../../../src/base/time/types.js';
+import { RateProof } from '#clock/core/rate-proof.js';
+import type { Sample } from '#clock/core/sample.js';
+import { monoNs, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { Random } from '../../../support/clock/random.js';
 
 const MINUTE = 60n * NS_PER_S;

@@ -1,9 +1,9 @@
 /** Samples prove a past rate, but the bound needs the rate until the next fit. */
 
 import test from 'ava';
-import { tuning } from '../../../../src/clock/core/profile.js';
-import { RateProof } from '../../../../src/clock/core/rate-proof.js';
-import { HOUR, MINUTE } from '../../../../src/base/time/types.js';
+import { tuning } from '#clock/core/profile.js';
+import { RateProof } from '#clock/core/rate-proof.js';
+import { HOUR, MINUTE } from '#base/time/types.js';
 import { exactSample } from '../../../support/clock/exact-sample.js';
 import { NOVEMBER_2026 } from '../../../support/clock/simulated-world.js';
 

@@ -1,7 +1,7 @@
 /** The interval of a sample includes the error that its server states. */
 
 import test from 'ava';
-import { NS_PER_S, NS_PER_US } from '../../../../src/base/time/types.js';
+import { NS_PER_S, NS_PER_US } from '#base/time/types.js';
 import { exactSample } from '../../../support/clock/exact-sample.js';
 import { NOVEMBER_2026 } from '../../../support/clock/simulated-world.js';
 

@@ -1,8 +1,8 @@
 /** Whatever happens to the host's clock, the instants of an exchange enclose the packet's true way. */
 
 import test from 'ava';
-import { narrowed } from '../../../../src/clock/kernel-stamps/narrowing.js';
-import { monoNs } from '../../../../src/base/time/types.js';
+import { narrowed } from '#clock/kernel-stamps/narrowing.js';
+import { monoNs } from '#base/time/types.js';
 import { Random } from '../../../support/clock/random.js';
 
 const WALL_NS = 1_800_000_000_000_000_000n;

@@ -3,13 +3,13 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import test, { type ExecutionContext } from 'ava';
-import type { Exchange } from '../../../../src/clock/core/packet-tests.js';
-import { sendNtpRequest } from '../../../../src/clock/exchange.js';
-import { openKernel, type Kernel } from '../../../../src/clock/kernel-stamps/linux.js';
-import { StampedRequests } from '../../../../src/clock/kernel-stamps/stamped-requests.js';
-import { readMono } from '../../../../src/clock/monotonic.js';
-import { unprotected } from '../../../../src/clock/protection.js';
-import { NS_PER_S } from '../../../../src/base/time/types.js';
+import type { Exchange } from '#clock/core/packet-tests.js';
+import { sendNtpRequest } from '#clock/exchange.js';
+import { openKernel, type Kernel } from '#clock/kernel-stamps/linux.js';
+import { StampedRequests } from '#clock/kernel-stamps/stamped-requests.js';
+import { readMono } from '#clock/monotonic.js';
+import { unprotected } from '#clock/protection.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { echoOf } from '../../../support/clock/kernel-stamps/echo.js';
 import { stampsTest } from '../../../support/clock/kernel-stamps/stamps-test.js';
 

@@ -10,11 +10,11 @@ import {
   nsFromShort,
   posixNsFromNtp,
   type DecodedNtp,
-} from '../../../../src/clock/core/packets/ntp-packet.js';
-import { macIsGood, makeMac, type NtpKey } from '../../../../src/clock/mac.js';
-import { servedTimeOf, type ServedTime } from '../../../../src/clock/ntp-server/served-time.js';
-import { answerNtp, startNtpServer, type NtpResponder } from '../../../../src/clock/ntp-server/server.js';
-import { NS_PER_S, taiNs, type LeapState } from '../../../../src/base/time/types.js';
+} from '#clock/core/packets/ntp-packet.js';
+import { macIsGood, makeMac, type NtpKey } from '#clock/mac.js';
+import { servedTimeOf, type ServedTime } from '#clock/ntp-server/served-time.js';
+import { answerNtp, startNtpServer, type NtpResponder } from '#clock/ntp-server/server.js';
+import { NS_PER_S, taiNs, type LeapState } from '#base/time/types.js';
 
 const TIME: ServedTime = { posixNs: 1_800_000_000_250_000_000n, boundNs: 3_000_001n, leap: 0 };
 const KEY: NtpKey = { id: 7, secret: new Uint8Array(16).fill(1) };

@@ -2,15 +2,10 @@
 
 import test from 'ava';
 import { groundsJson } from '../../../../cmd/taactl/commands/cert/moment-text.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { HOUR, taiNs } from '../../../../src/base/time/types.js';
-import {
-  describeMoment,
-  encodeProofFile,
-  EvidencePool,
-  type JudgedMoment,
-} from '../../../../src/verifier/index.js';
-import type { InterlockReport } from '../../../../src/evidence/interlock-report.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { HOUR, taiNs } from '#base/time/types.js';
+import { describeMoment, encodeProofFile, EvidencePool, type JudgedMoment } from '#verifier/index.js';
+import type { InterlockReport } from '#evidence/interlock-report.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { made } from '../../../support/evidence/answer-stories.js';
 import type { AuditedDevice } from '../../../support/evidence/audited-device.js';

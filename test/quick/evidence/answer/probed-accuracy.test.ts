@@ -1,9 +1,9 @@
 /** Only the TSA is ahead, so the audits of its host find nothing. The agent's probes disprove the accuracy of its tokens. */
 
 import test from 'ava';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { describeMoment, EvidencePool, type JudgedMoment } from '../../../../src/verifier/index.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
+import { describeMoment, EvidencePool, type JudgedMoment } from '#verifier/index.js';
 import { MS } from '../../../support/state-machine/cluster.js';
 import { made, unitKey } from '../../../support/evidence/answer-stories.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';

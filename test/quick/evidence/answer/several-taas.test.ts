@@ -1,11 +1,11 @@
 /** The rule that makes one answer of those of two TAAs, as a table. test/quick/verifier/documents/several-taas.test.ts has real evidence. */
 
 import test from 'ava';
-import { DAY, taiNs } from '../../../../src/base/time/types.js';
-import type { Answer } from '../../../../src/evidence/answer/answer.js';
-import { combineAnswers, type TaaAnswer } from '../../../../src/evidence/answer/several-taas.js';
-import { untranslated } from '../../../../src/evidence/answer/text.js';
-import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
+import { DAY, taiNs } from '#base/time/types.js';
+import type { Answer } from '#evidence/answer/answer.js';
+import { combineAnswers, type TaaAnswer } from '#evidence/answer/several-taas.js';
+import { untranslated } from '#evidence/answer/text.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
 
 const [key, time] = [new Uint8Array(32), taiNs(1_800_000_000n * 10n ** 9n)];
 const doubt: Doubt = {

@@ -1,20 +1,17 @@
 /** What the stolen key of a time-stamping unit puts in doubt, and how its report survives a recovery. */
 
 import test from 'ava';
-import { newestCertificatesInDoubt } from '../../../../src/operations/auditor/evidence/certificates-in-doubt.js';
-import {
-  pastAudits,
-  type PastAuditQuery,
-} from '../../../../src/operations/auditor/evidence/history-queries.js';
-import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
-import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { generateKey, spkiOf } from '../../../../src/platform/pki/signer.js';
-import { noEvidence, readLostRecords } from '../../../../src/operations/procedures/recovery/kept-files.js';
-import { lostReports } from '../../../../src/operations/procedures/recovery/lost-reports.js';
-import { DAY, HOUR, taiNs } from '../../../../src/base/time/types.js';
-import { doubtLines, missingLines } from '../../../../src/evidence/answer/findings-messages.js';
-import { judgeMoment, type Asked } from '../../../../src/evidence/moment/index.js';
+import { newestCertificatesInDoubt } from '#operations/auditor/evidence/certificates-in-doubt.js';
+import { pastAudits, type PastAuditQuery } from '#operations/auditor/evidence/history-queries.js';
+import { activeStaff } from '#state-machine/orders/release-held.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { noEvidence, readLostRecords } from '#operations/procedures/recovery/kept-files.js';
+import { lostReports } from '#operations/procedures/recovery/lost-reports.js';
+import { DAY, HOUR, taiNs } from '#base/time/types.js';
+import { doubtLines, missingLines } from '#evidence/answer/findings-messages.js';
+import { judgeMoment, type Asked } from '#evidence/moment/index.js';
 import {
   audited,
   bracketOf,

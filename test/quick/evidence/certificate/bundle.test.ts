@@ -1,18 +1,18 @@
 /** A certificate with its receipt, as an auditor has them: accepted as issued, refused if any part does not match. */
 
 import test, { type ExecutionContext } from 'ava';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { readCertificateRecord, readMeasurementRecord } from '../../../../src/evidence/log/audit-records.js';
-import { encode } from '../../../../src/base/cbor.js';
+import { taiNs } from '#base/time/types.js';
+import { readCertificateRecord, readMeasurementRecord } from '#evidence/log/audit-records.js';
+import { encode } from '#base/cbor.js';
 import {
   trustOfGenesis,
   verifyCertificateBundle,
   type BundleRefusalCode,
-} from '../../../../src/evidence/certificate/bundle.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import { nodeVerifier, type SignatureVerifier } from '../../../../src/base/crypto.js';
-import { encodeReceipt } from '../../../../src/evidence/log/receipt.js';
-import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
+} from '#evidence/certificate/bundle.js';
+import { equalBytes } from '#base/bytes.js';
+import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
+import { encodeReceipt } from '#evidence/log/receipt.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
 import { Cluster, factsOf, keyOf, sign } from '../../../support/state-machine/cluster.js';
 import {

@@ -3,13 +3,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { encodePem } from '../../../../src/platform/pki/pem.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { clockConfirmation } from '../../../../src/evidence/certificate/confirmation.js';
-import { DerReader, Tag, encode, integer, octetString, oid, sequence } from '../../../../src/base/der.js';
-import { taaOids } from '../../../../src/base/oids.js';
-import { readSignedData, signedAttributes } from '../../../../src/evidence/certificate/cms.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { clockConfirmation } from '#evidence/certificate/confirmation.js';
+import { DerReader, Tag, encode, integer, octetString, oid, sequence } from '#base/der.js';
+import { taaOids } from '#base/oids.js';
+import { readSignedData, signedAttributes } from '#evidence/certificate/cms.js';
 import {
   assembleStatement,
   covers,
@@ -18,15 +18,15 @@ import {
   verifyStatement,
   type StatementRefusalCode,
   type StatementTrust,
-} from '../../../../src/evidence/certificate/signed-statement.js';
+} from '#evidence/certificate/signed-statement.js';
 import {
   StatementError,
   decodeStatement,
   differenceOf,
   encodeStatement,
   type TimeAuditStatement,
-} from '../../../../src/evidence/certificate/statement.js';
-import { parseCertificate } from '../../../../src/base/x509.js';
+} from '#evidence/certificate/statement.js';
+import { parseCertificate } from '#base/x509.js';
 import { needs } from '../../../support/needs.js';
 import { born, clusterId, genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 import { Random } from '../../../support/evidence/random.js';

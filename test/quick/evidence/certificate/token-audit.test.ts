@@ -1,9 +1,9 @@
 /** The statement extension of an audit by token. */
 
 import test from 'ava';
-import { taaOids } from '../../../../src/base/oids.js';
-import { decodeStatement, encodeStatement } from '../../../../src/evidence/certificate/statement.js';
-import { nodeVerifier, verifyCertificateBundle } from '../../../../src/verifier/index.js';
+import { taaOids } from '#base/oids.js';
+import { decodeStatement, encodeStatement } from '#evidence/certificate/statement.js';
+import { nodeVerifier, verifyCertificateBundle } from '#verifier/index.js';
 import { byToken, make, trust } from '../../../support/evidence/certificate-stories.js';
 import { ms, statement, tokenStatement } from '../../../support/evidence/statement-fixture.js';
 

@@ -2,29 +2,25 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { verifyCoverage } from '../../../../src/operations/auditor/coverage/verify.js';
-import { restoreStateMachine } from '../../../../src/state-machine/state-machine.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { generateKey } from '../../../../src/platform/pki/signer.js';
-import { DAY, MINUTE, NS_PER_S as S, taiNs } from '../../../../src/base/time/types.js';
-import { trustOfGenesis } from '../../../../src/evidence/certificate/bundle.js';
-import { encodeWithinLimit } from '../../../../src/reporting/reports/coverage/derive.js';
-import {
-  decodeEvidenceFile,
-  encodeEvidenceFile,
-  type EvidenceFile,
-} from '../../../../src/evidence/coverage/file.js';
-import { evidenceJudge } from '../../../../src/evidence/coverage/judge.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { verifyCoverage } from '#operations/auditor/coverage/verify.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { generateKey } from '#platform/pki/signer.js';
+import { DAY, MINUTE, NS_PER_S as S, taiNs } from '#base/time/types.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { encodeWithinLimit } from '#reporting/reports/coverage/derive.js';
+import { decodeEvidenceFile, encodeEvidenceFile, type EvidenceFile } from '#evidence/coverage/file.js';
+import { evidenceJudge } from '#evidence/coverage/judge.js';
 import {
   dayOf,
   decodeCoverageStatement,
   encodeCoverageStatement,
   MAX_STATEMENT_BYTES,
   windowOf,
-} from '../../../../src/evidence/coverage/statement.js';
-import { verifyGenesis } from '../../../../src/evidence/genesis.js';
-import { readTimeStampToken, type TimeStampToken } from '../../../../src/evidence/time-stamp-token.js';
+} from '#evidence/coverage/statement.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import {
   dueStatements,

@@ -1,10 +1,10 @@
 /** The lists mark each doubt that audits or a device raised about a wrong clock, because such a doubt spares confirmed tokens. */
 
 import test from 'ava';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { DAY, taiNs } from '../../../../src/base/time/types.js';
-import { doubtsAbout, liftedDoubtsAbout, type Doubt } from '../../../../src/evidence/doubts/doubt.js';
-import { verifyDoubts } from '../../../../src/evidence/doubts/file.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { DAY, taiNs } from '#base/time/types.js';
+import { doubtsAbout, liftedDoubtsAbout, type Doubt } from '#evidence/doubts/doubt.js';
+import { verifyDoubts } from '#evidence/doubts/file.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice, instant } from '../../../support/evidence/audited-device.js';
 import { measure } from '../../../support/evidence/leased-device.js';

@@ -1,9 +1,9 @@
 /** Since when a device has not had a key decides whether it inherits a doubt about that key. */
 
 import test from 'ava';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { holdersAfter, type KeyHolder } from '../../../../src/evidence/doubts/key-holders.js';
+import { hexOf } from '#base/bytes.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { holdersAfter, type KeyHolder } from '#evidence/doubts/key-holders.js';
 
 const keyOf = (number: number): Uint8Array => new Uint8Array(32).fill(number);
 

@@ -1,9 +1,9 @@
 /** When a common view proves the reference of a site wrong. */
 
 import test from 'ava';
-import { parseCggtts, type CggttsFile } from '../../../../src/base/time/cggtts.js';
-import { NS_PER_MS } from '../../../../src/base/time/types.js';
-import { wrongPeriods } from '../../../../src/evidence/doubts/wrong-reference.js';
+import { parseCggtts, type CggttsFile } from '#base/time/cggtts.js';
+import { NS_PER_MS } from '#base/time/types.js';
+import { wrongPeriods } from '#evidence/doubts/wrong-reference.js';
 import { cggtts } from '../../../support/base/time/transfer-files.js';
 
 const TRACK_UNITS_PER_MS = 10_000_000;

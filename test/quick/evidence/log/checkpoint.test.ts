@@ -1,26 +1,16 @@
 import test from 'ava';
-import {
-  CheckpointPolicyError,
-  checkpointPolicy,
-  verifierKeys,
-} from '../../../../src/evidence/log/checkpoint-policy.js';
+import { CheckpointPolicyError, checkpointPolicy, verifierKeys } from '#evidence/log/checkpoint-policy.js';
 import {
   checkpointText,
   parseCheckpointText,
   verifyCheckpoint,
   type Checkpoint,
   type CheckpointReason,
-} from '../../../../src/evidence/log/checkpoint.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import {
-  NoteError,
-  formatNote,
-  formatVerifierKey,
-  parseNote,
-  parseVerifierKey,
-} from '../../../../src/evidence/log/note.js';
-import { formatTlogProof, parseTlogProof } from '../../../../src/evidence/log/tlog-proof.js';
+} from '#evidence/log/checkpoint.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { sha256 } from '#base/crypto.js';
+import { NoteError, formatNote, formatVerifierKey, parseNote, parseVerifierKey } from '#evidence/log/note.js';
+import { formatTlogProof, parseTlogProof } from '#evidence/log/tlog-proof.js';
 import {
   ORIGIN,
   SECONDS,

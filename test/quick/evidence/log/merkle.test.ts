@@ -6,7 +6,7 @@ import {
   nodeHash,
   verifyConsistency,
   verifyInclusion,
-} from '../../../../src/evidence/log/merkle.js';
+} from '#evidence/log/merkle.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
 import { Random, hex, unhex } from '../../../support/evidence/random.js';
 import { runs } from '../../../support/runs.js';

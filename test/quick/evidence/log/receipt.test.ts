@@ -1,13 +1,13 @@
 import test from 'ava';
-import { CborError, encode } from '../../../../src/base/cbor.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { CborError, encode } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
 import {
   decodeReceipt,
   encodeReceipt,
   verifyReceipt,
   type ReceiptBundle,
   type ReceiptReason,
-} from '../../../../src/evidence/log/receipt.js';
+} from '#evidence/log/receipt.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
 import { ORIGIN, signedNote, testPolicy } from '../../../support/evidence/log-keys.js';
 import { Random, text } from '../../../support/evidence/random.js';

@@ -2,27 +2,23 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
-import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../../../src/evidence/certificate/bundle.js';
-import { CborError, encode } from '../../../../src/base/cbor.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { verifyGenesis } from '../../../../src/evidence/genesis.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/bundle.js';
+import { CborError, encode } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
 import {
   decodeMembershipSteps,
   encodeMembershipSteps,
   followMembership,
   membershipTrust,
   type MembershipStep,
-} from '../../../../src/evidence/members/membership-chain.js';
-import {
-  criticalSites,
-  policyOfMembership,
-  type Member,
-} from '../../../../src/evidence/members/membership.js';
-import { decodeReceipt, encodeReceipt } from '../../../../src/evidence/log/receipt.js';
-import { encodeRecoveryOrder, recoveryToBeSigned } from '../../../../src/evidence/members/recovery.js';
+} from '#evidence/members/membership-chain.js';
+import { criticalSites, policyOfMembership, type Member } from '#evidence/members/membership.js';
+import { decodeReceipt, encodeReceipt } from '#evidence/log/receipt.js';
+import { encodeRecoveryOrder, recoveryToBeSigned } from '#evidence/members/recovery.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { clusterId } from '../../../support/evidence/genesis-fixture.js';
 import { MembersFixture, changed } from '../../../support/evidence/membership-fixture.js';

@@ -1,7 +1,7 @@
 /** What the audits can disprove about a token that states no accuracy. */
 
 import test from 'ava';
-import type { JudgedMoment } from '../../../../src/evidence/moment/index.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import { MS } from '../../../support/state-machine/cluster.js';
 import { unitKey } from '../../../support/evidence/answer-stories.js';
 import { Scene } from '../../../support/evidence/token-stories.js';

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { taiNs } from '../../../../src/base/time/types.js';
-import type { Evidence } from '../../../../src/evidence/moment/evidence.js';
-import { gateOpeningDuring } from '../../../../src/evidence/moment/gate-opening.js';
+import { taiNs } from '#base/time/types.js';
+import type { Evidence } from '#evidence/moment/evidence.js';
+import { gateOpeningDuring } from '#evidence/moment/gate-opening.js';
 
 test('a first certificate shows when the gate opened, unless a recovery may have lost an earlier lease', (t) => {
   const openingAfter = (recoveries: number) => {

@@ -1,8 +1,8 @@
 /** The name of the device in a list file is signed by nobody, so the records in the file must bear it out. */
 
 import test from 'ava';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { decodeTokenListsFile, verifyTokenLists } from '../../../../src/evidence/moment/list-file.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { decodeTokenListsFile, verifyTokenLists } from '#evidence/moment/list-file.js';
 import { RecordingScene } from '../../../support/evidence/recording-stories.js';
 
 test('a list file is refused if it holds the token list of another device', async (t) => {

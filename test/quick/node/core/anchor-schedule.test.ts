@@ -1,12 +1,8 @@
 /** The rounds of the outside services, minute by minute over many days. */
 
 import test from 'ava';
-import {
-  overdueWarning,
-  servicesToAsk,
-  type NamedService,
-} from '../../../../src/node/core/anchor-schedule.js';
-import { DAY, HOUR, MINUTE } from '../../../../src/base/time/types.js';
+import { overdueWarning, servicesToAsk, type NamedService } from '#node/core/anchor-schedule.js';
+import { DAY, HOUR, MINUTE } from '#base/time/types.js';
 
 const START = 1_000n * DAY;
 

@@ -1,7 +1,7 @@
 /** After an error that ends its process, a node has some seconds left until its databases are closed: it must not use them. */
 
 import test from 'ava';
-import { durNs } from '../../../../src/base/time/types.js';
+import { durNs } from '#base/time/types.js';
 import { diskFiles } from '../../../support/simulation/environment/disk.js';
 import { S, SmallCluster, type SmallNode } from '../../../support/node/core/small-cluster.js';
 

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { Publication } from '../../../../src/node/core/publication.js';
+import { Publication } from '#node/core/publication.js';
 import { relativeCost } from '../../../support/relative-cost.js';
 
 test('thousands of callers that stop waiting for a checkpoint together do not stall the node', (t) => {

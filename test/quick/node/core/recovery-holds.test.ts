@@ -1,10 +1,10 @@
 /** Before version 7 a node derives from the log which devices a recovery holds. */
 
 import test from 'ava';
-import { LedgerError } from '../../../../src/audit/errors.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { Holds } from '../../../../src/node/core/recovery/holds.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { LedgerError } from '#audit/errors.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { Holds } from '#node/core/recovery/holds.js';
+import { taiNs } from '#base/time/types.js';
 import { bornAt, factsOf, S } from '../../../support/state-machine/cluster.js';
 import { recoveryFile } from '../../../support/state-machine/people-story.js';
 

@@ -1,13 +1,13 @@
 /** What a node applies reaches its disk, at a pace that the disk can bear for years. */
 
 import test from 'ava';
-import { Ledger } from '../../../../src/audit/ledger.js';
-import type { StateMachine } from '../../../../src/state-machine/api.js';
-import { lastCommitted } from '../../../../src/node/core/replay.js';
-import { MAX_REPLAY, Replica } from '../../../../src/node/core/replica.js';
-import { DEFAULT_LIMITS } from '../../../../src/raft/timing.js';
-import { logIndex, term } from '../../../../src/raft/types.js';
-import { durNs, monoNs } from '../../../../src/base/time/types.js';
+import { Ledger } from '#audit/ledger.js';
+import type { StateMachine } from '#state-machine/api.js';
+import { lastCommitted } from '#node/core/replay.js';
+import { MAX_REPLAY, Replica } from '#node/core/replica.js';
+import { DEFAULT_LIMITS } from '#raft/timing.js';
+import { logIndex, term } from '#raft/types.js';
+import { durNs, monoNs } from '#base/time/types.js';
 import { MemoryLedgerStore } from '../../../support/audit/memory-ledger-store.js';
 import { S, SmallCluster } from '../../../support/node/core/small-cluster.js';
 

@@ -1,13 +1,13 @@
 /** Reports are made without anybody asking: by one node, also if some are down, and never twice. */
 
 import test from 'ava';
-import { isScheduledFor, reportTasks, type ReportTask } from '../../../../src/node/core/report-schedule.js';
-import { hashOfDerived, isToBeMade } from '../../../../src/node/runtime/reporting/monthly-reports.js';
-import { reportKey } from '../../../../src/state-machine/subscribers/reports.js';
-import { parseMonth } from '../../../../src/base/time/month.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { concat } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
+import { isScheduledFor, reportTasks, type ReportTask } from '#node/core/report-schedule.js';
+import { hashOfDerived, isToBeMade } from '#node/runtime/reporting/monthly-reports.js';
+import { reportKey } from '#state-machine/subscribers/reports.js';
+import { parseMonth } from '#base/time/month.js';
+import { taiNs } from '#base/time/types.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { MonthLog, at } from '../../../support/reporting/reports/month-log.js';
 import { text } from '../../../support/evidence/random.js';

@@ -1,22 +1,19 @@
 /** Over a line on which an answer takes longer than anybody would wait elsewhere, a node still gets all that it lacks. */
 
 import test from 'ava';
-import { Ledger } from '../../../../src/audit/ledger.js';
+import { Ledger } from '#audit/ledger.js';
 import { MemoryLedgerStore } from '../../../support/audit/memory-ledger-store.js';
-import { BulkRequest, type BulkPeers } from '../../../../src/node/core/catch-up/bulk-request.js';
-import { LedgerFill } from '../../../../src/node/core/catch-up/ledger-fill.js';
-import { LogRepair } from '../../../../src/node/core/catch-up/log-repair.js';
-import {
-  decodeSnapshotMessage,
-  type SnapshotMessage,
-} from '../../../../src/node/core/catch-up/snapshot-messages.js';
-import { SnapshotPull } from '../../../../src/node/core/catch-up/snapshot-pull.js';
+import { BulkRequest, type BulkPeers } from '#node/core/catch-up/bulk-request.js';
+import { LedgerFill } from '#node/core/catch-up/ledger-fill.js';
+import { LogRepair } from '#node/core/catch-up/log-repair.js';
+import { decodeSnapshotMessage, type SnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import { SnapshotPull } from '#node/core/catch-up/snapshot-pull.js';
 import { MemoryLogStore } from '../../../support/raft/memory-log-store.js';
-import { logIndex, term, type Entry } from '../../../../src/raft/types.js';
-import { durNs, monoNs, NS_PER_MS } from '../../../../src/base/time/types.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { EMPTY_ROOT } from '../../../../src/evidence/log/merkle.js';
-import { sha256 } from '../../../../src/base/crypto.js';
+import { logIndex, term, type Entry } from '#raft/types.js';
+import { durNs, monoNs, NS_PER_MS } from '#base/time/types.js';
+import { encode } from '#base/cbor.js';
+import { EMPTY_ROOT } from '#evidence/log/merkle.js';
+import { sha256 } from '#base/crypto.js';
 import { newLife, Scheduler } from '../../../support/simulation/scheduler.js';
 import { simulatedVerifier } from '../../../support/simulation/environment/signatures.js';
 import { S } from '../../../support/simulation/units.js';

@@ -1,13 +1,13 @@
 /** What whoever has a node's keys can do to a device that is connected to another one. */
 
 import test from 'ava';
-import { encodeCommand } from '../../../../src/state-machine/commands/commands.js';
-import type { CommandResult } from '../../../../src/node/core/proposing/proposals.js';
-import { durNs } from '../../../../src/base/time/types.js';
+import { encodeCommand } from '#state-machine/commands/commands.js';
+import type { CommandResult } from '#node/core/proposing/proposals.js';
+import { durNs } from '#base/time/types.js';
 import { S, SmallCluster, type SmallNode } from '../../../support/node/core/small-cluster.js';
 import { device, tsaOf } from '../../../support/node/core/small-tsa.js';
-import { isWhole } from '../../../../src/state-machine/audits/summary.js';
-import type { MeasurementFacts } from '../../../../src/state-machine/model.js';
+import { isWhole } from '#state-machine/audits/summary.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
 
 /** The state keeps the whole facts of an audit only until the audit has its outcome. */
 function firstFactsAt(node: SmallNode, cluster: SmallCluster): MeasurementFacts {

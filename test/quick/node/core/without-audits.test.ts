@@ -1,7 +1,7 @@
 /** Whole nodes: one that measures nothing says so to its clients, who stay for good with a node that only has their audits refused. */
 
 import test from 'ava';
-import type { SessionResponse } from '../../../../src/platform/wire/messages.js';
+import type { SessionResponse } from '#platform/wire/messages.js';
 import { CLUSTER, clientKey, makeGenesis, registrationOf } from '../../../support/simulation/genesis.js';
 import { S, SmallCluster, type SmallNode } from '../../../support/node/core/small-cluster.js';
 import { tsaOf } from '../../../support/node/core/small-tsa.js';

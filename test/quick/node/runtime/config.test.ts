@@ -1,7 +1,7 @@
 /** The configuration file of a node as a whole; its section `clock` has tests of its own. */
 
 import test from 'ava';
-import { parseConfig } from '../../../../src/node/runtime/config/index.js';
+import { parseConfig } from '#node/runtime/config/index.js';
 
 const withListeners = (listen: string) => () =>
   parseConfig(

@@ -1,8 +1,8 @@
 /** The monitors that the first configuration of a node offers. The file is only parsed. */
 
 import test from 'ava';
-import { parseConfig } from '../../../../src/node/runtime/config/index.js';
-import { firstNodeConfiguration } from '../../../../src/operations/operator/enrolment/node-configuration.js';
+import { parseConfig } from '#node/runtime/config/index.js';
+import { firstNodeConfiguration } from '#operations/operator/enrolment/node-configuration.js';
 
 test('the offered monitors are off at first, and are of three operators once their lines are enabled', (t) => {
   const node = {

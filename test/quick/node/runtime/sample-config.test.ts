@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
-import { readConfig, type NodeConfig } from '../../../../src/node/runtime/config/index.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { readConfig, type NodeConfig } from '#node/runtime/config/index.js';
 
 const root = findPackageRoot();
 const sample = readFileSync(join(root, 'deploy/taad.yaml'), 'utf8');

@@ -12,14 +12,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import {
-  promisifyCall,
-  DocumentFiles,
-  MAX_DOCUMENT,
-  type DocumentPiece,
-} from '../../../../src/node/store/index.js';
-import { concat, equalBytes } from '../../../../src/base/bytes.js';
-import type { Document } from '../../../../src/node/core/environment.js';
+import { promisifyCall, DocumentFiles, MAX_DOCUMENT, type DocumentPiece } from '#node/store/index.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import type { Document } from '#node/core/environment.js';
 import { documentOf } from '../../../support/node/core/memory-documents.js';
 import { hex } from '../../../support/evidence/random.js';
 

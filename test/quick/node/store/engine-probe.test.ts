@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { probeModule } from '../../../../src/node/store/engines/engine.js';
+import { probeModule } from '#node/store/engines/engine.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
 for (const [module, source, loads] of [

@@ -2,18 +2,18 @@
 
 import { join } from 'node:path';
 import test from 'ava';
-import { diagnose } from '../../../../src/node/store/damage/diagnosis.js';
-import { StorageFailedError, StoreError } from '../../../../src/node/store/errors.js';
-import { journalEngine } from '../../../../src/node/store/journal/journal.js';
+import { diagnose } from '#node/store/damage/diagnosis.js';
+import { StorageFailedError, StoreError } from '#node/store/errors.js';
+import { journalEngine } from '#node/store/journal/journal.js';
 import {
   openKeyValueStore,
   type Engine,
   type KeyValueStore,
   type Operation,
-} from '../../../../src/node/store/engines/kv.js';
-import { levelEngine } from '../../../../src/node/store/engines/level.js';
-import { memoryDisk, memoryEngine } from '../../../../src/node/store/engines/memory.js';
-import { rocksdbEngine } from '../../../../src/node/store/engines/rocksdb.js';
+} from '#node/store/engines/kv.js';
+import { levelEngine } from '#node/store/engines/level.js';
+import { memoryDisk, memoryEngine } from '#node/store/engines/memory.js';
+import { rocksdbEngine } from '#node/store/engines/rocksdb.js';
 import { diskEngines, seeded, temporaryDirectory } from '../../../support/node/store/harness.js';
 
 /** Each call of a factory's result opens the same disk again. */

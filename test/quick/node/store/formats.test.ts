@@ -4,19 +4,19 @@ import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import type { WitnessState } from '../../../../src/audit/storage.js';
-import { layoutOf, readIdentity } from '../../../../src/node/store/directory-files.js';
-import { openGuard } from '../../../../src/node/store/raft-log/guard.js';
-import { journalEngine } from '../../../../src/node/store/journal/journal.js';
-import { openKeyValueStore } from '../../../../src/node/store/engines/kv.js';
+import type { WitnessState } from '#audit/storage.js';
+import { layoutOf, readIdentity } from '#node/store/directory-files.js';
+import { openGuard } from '#node/store/raft-log/guard.js';
+import { journalEngine } from '#node/store/journal/journal.js';
+import { openKeyValueStore } from '#node/store/engines/kv.js';
 import {
   decodeImage,
   decodeOrigin,
   ORIGIN_KEY,
   IMAGE_KEY,
   decodeSealedValue,
-} from '../../../../src/node/store/ledger/values.js';
-import { decodeBlock, encodeBlock, NO_HASH, type Block } from '../../../../src/node/store/raft-log/block.js';
+} from '#node/store/ledger/values.js';
+import { decodeBlock, encodeBlock, NO_HASH, type Block } from '#node/store/raft-log/block.js';
 import {
   blockKey,
   BLOCKS_END,
@@ -25,11 +25,11 @@ import {
   OUTLINE_KEY,
   readHardState,
   readOutline,
-} from '../../../../src/node/store/raft-log/outline.js';
-import { MARKER_KEY, readMarker } from '../../../../src/node/store/raft-log/trim.js';
-import { memoryEngine } from '../../../../src/node/store/engines/memory.js';
-import { seal, unseal } from '../../../../src/node/store/sealed-value.js';
-import { openWitnessFile } from '../../../../src/node/store/witness-file.js';
+} from '#node/store/raft-log/outline.js';
+import { MARKER_KEY, readMarker } from '#node/store/raft-log/trim.js';
+import { memoryEngine } from '#node/store/engines/memory.js';
+import { seal, unseal } from '#node/store/sealed-value.js';
+import { openWitnessFile } from '#node/store/witness-file.js';
 import {
   golden,
   goldenEntries,

@@ -1,17 +1,13 @@
 /** What happens before what in one persist, which part of the log a start walks, and failures of the guard file. */
 
 import test from 'ava';
-import { logIndex, type Entry } from '../../../../src/raft/types.js';
-import { Guard, INITIAL_GUARD, type GuardState } from '../../../../src/node/store/raft-log/guard.js';
-import { openKeyValueStore, type Engine, type KeyValueStore } from '../../../../src/node/store/engines/kv.js';
-import { blockKey, WALKED_BYTES } from '../../../../src/node/store/raft-log/outline.js';
-import { memoryDisk, memoryEngine, type MemoryDisk } from '../../../../src/node/store/engines/memory.js';
-import {
-  initialLogContent,
-  openRaftLog,
-  type OpenRaftLog,
-} from '../../../../src/node/store/raft-log/raft-log.js';
-import type { SlotFile } from '../../../../src/node/store/slot-file.js';
+import { logIndex, type Entry } from '#raft/types.js';
+import { Guard, INITIAL_GUARD, type GuardState } from '#node/store/raft-log/guard.js';
+import { openKeyValueStore, type Engine, type KeyValueStore } from '#node/store/engines/kv.js';
+import { blockKey, WALKED_BYTES } from '#node/store/raft-log/outline.js';
+import { memoryDisk, memoryEngine, type MemoryDisk } from '#node/store/engines/memory.js';
+import { initialLogContent, openRaftLog, type OpenRaftLog } from '#node/store/raft-log/raft-log.js';
+import type { SlotFile } from '#node/store/slot-file.js';
 import {
   entries,
   entry,

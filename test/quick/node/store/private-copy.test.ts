@@ -15,8 +15,8 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
-import { openKeyValueStore } from '../../../../src/node/store/engines/kv.js';
-import { levelEngine } from '../../../../src/node/store/engines/level.js';
+import { openKeyValueStore } from '#node/store/engines/kv.js';
+import { levelEngine } from '#node/store/engines/level.js';
 import { needs } from '../../../support/needs.js';
 import { temporaryDirectory } from '../../../support/node/store/harness.js';
 

@@ -6,25 +6,22 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import {
-  clockDiagram,
-  type ClockDiagramInput,
-} from '../../../../src/operations/auditor/clock-charts/diagram.js';
+import { clockDiagram, type ClockDiagramInput } from '#operations/auditor/clock-charts/diagram.js';
 import {
   clockFactsOf,
   newestTime,
   readClockHistory,
   type ClockHistoryFact,
-} from '../../../../src/operations/auditor/clock-charts/history.js';
-import type { LogReader } from '../../../../src/operations/cluster-client/log-reader.js';
-import { clockPlot, type ClockPlotInput } from '../../../../src/operations/auditor/clock-charts/plot.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { encode, type CborInput } from '../../../../src/base/cbor.js';
+} from '#operations/auditor/clock-charts/history.js';
+import type { LogReader } from '#operations/cluster-client/log-reader.js';
+import { clockPlot, type ClockPlotInput } from '#operations/auditor/clock-charts/plot.js';
+import { taiNs } from '#base/time/types.js';
+import { encode, type CborInput } from '#base/cbor.js';
 import { clockEvidenceStory } from '../../../support/state-machine/clock-evidence-story.js';
 import { decodeStory } from '../../../support/state-machine/recorded-story.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { configuration, plotted } from '../../../support/operations/auditor/drawings.js';
-import { escapeHtml } from '../../../../src/base/safe-text.js';
+import { escapeHtml } from '#base/safe-text.js';
 
 const golden = (name: string): string => readFileSync(fixture(`drawings/${name}`), 'utf8');
 

@@ -1,10 +1,10 @@
 /** Where the search for a token starts if earlier searches have shown the device's records. */
 
 import test from 'ava';
-import type { CachedLog } from '../../../../src/operations/auditor/evidence/cached-log.js';
-import { deviceLog } from '../../../../src/operations/auditor/evidence/device-log.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { MINUTE } from '../../../../src/base/time/types.js';
+import type { CachedLog } from '#operations/auditor/evidence/cached-log.js';
+import { deviceLog } from '#operations/auditor/evidence/device-log.js';
+import { encode } from '#base/cbor.js';
+import { MINUTE } from '#base/time/types.js';
 
 /** Two records a minute. The device has every fifth, except during three hours. */
 const SIZE = 600;

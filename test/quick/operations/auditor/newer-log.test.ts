@@ -1,12 +1,12 @@
 /** A program that is older than a log neither accuses it nor vouches for it. */
 
 import test from 'ava';
-import { Ledger } from '../../../../src/audit/ledger.js';
-import { RecordChecks } from '../../../../src/operations/auditor/checks/record-checks.js';
-import { auditDirectory } from '../../../../src/operations/auditor/offline/audit.js';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { openDataDirectory } from '../../../../src/node/store/data-directory.js';
+import { Ledger } from '#audit/ledger.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { auditDirectory } from '#operations/auditor/offline/audit.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { encode } from '#base/cbor.js';
+import { openDataDirectory } from '#node/store/data-directory.js';
 import { ArchivedLog, verified } from '../../../support/archive/archived-log.js';
 import { addStrangeRecord, newerLog } from '../../../support/archive/newer-log.js';
 import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';

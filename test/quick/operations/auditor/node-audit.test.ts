@@ -1,12 +1,12 @@
 /** What an auditor concludes from the logs that nodes show. */
 
 import test from 'ava';
-import { auditNode, type RemoteLog } from '../../../../src/operations/auditor/node-audit.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
-import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { decode, encode } from '../../../../src/base/cbor.js';
-import { isMap } from '../../../../src/base/cbor-reader.js';
+import { auditNode, type RemoteLog } from '#operations/auditor/node-audit.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { hexOf } from '#base/bytes.js';
+import { decode, encode } from '#base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
 import { clusterId } from '../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';

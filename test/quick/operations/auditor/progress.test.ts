@@ -1,5 +1,5 @@
 import test from 'ava';
-import { progressText, throttleProgress } from '../../../../src/operations/auditor/progress.js';
+import { progressText, throttleProgress } from '#operations/auditor/progress.js';
 
 test('a long verification reports its progress every ten seconds, and a short one does not', (t) => {
   const told: number[] = [];

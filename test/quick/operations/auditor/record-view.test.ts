@@ -1,5 +1,5 @@
 import test from 'ava';
-import { headlineOf, viewRecord } from '../../../../src/operations/auditor/record-view.js';
+import { headlineOf, viewRecord } from '#operations/auditor/record-view.js';
 import { Cluster, factsOf, S } from '../../../support/state-machine/cluster.js';
 
 test('the line about a measurement begins with the name of the TSA and the verdict', (t) => {

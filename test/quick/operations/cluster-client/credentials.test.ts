@@ -9,13 +9,9 @@ import {
   certificatesIn,
   readCertificateFile,
   readCredentials,
-} from '../../../../src/operations/cluster-client/credentials.js';
-import {
-  initAuthority,
-  issueHolder,
-  openAuthorityDirectory,
-} from '../../../../src/operations/operator/issuing.js';
-import { importPkcs12 } from '../../../../src/operations/operator/pkcs12-import.js';
+} from '#operations/cluster-client/credentials.js';
+import { initAuthority, issueHolder, openAuthorityDirectory } from '#operations/operator/issuing.js';
+import { importPkcs12 } from '#operations/operator/pkcs12-import.js';
 import { needs } from '../../../support/needs.js';
 import { hasOpenssl } from '../../../support/openssl.js';
 

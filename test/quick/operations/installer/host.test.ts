@@ -1,15 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import test from 'ava';
-import {
-  prepareHost,
-  requireChronyAccepts,
-  requirePackages,
-} from '../../../../src/operations/installer/host-setup.js';
-import type { Machine } from '../../../../src/operations/installer/machine.js';
-import type { NodeAccount } from '../../../../src/operations/installer/node-account/tasks.js';
-import { suppliedChrony } from '../../../../src/operations/installer/settings.js';
-import { awaitBackupSource, awaitNode, startNode } from '../../../../src/operations/installer/start.js';
+import { prepareHost, requireChronyAccepts, requirePackages } from '#operations/installer/host-setup.js';
+import type { Machine } from '#operations/installer/machine.js';
+import type { NodeAccount } from '#operations/installer/node-account/tasks.js';
+import { suppliedChrony } from '#operations/installer/settings.js';
+import { awaitBackupSource, awaitNode, startNode } from '#operations/installer/start.js';
 import { needs } from '../../../support/needs.js';
 import { FakeMachine, put, textAt } from '../../../support/operations/installer/machine.js';
 

@@ -3,11 +3,7 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import {
-  checkOffsite,
-  readOffsiteAccess,
-  variablesOf,
-} from '../../../../src/operations/installer/offsite-setup.js';
+import { checkOffsite, readOffsiteAccess, variablesOf } from '#operations/installer/offsite-setup.js';
 import { ENVIRONMENT_LINES } from '../../../support/operations/installer/environment-lines.js';
 import { FakeMachine, put } from '../../../support/operations/installer/machine.js';
 

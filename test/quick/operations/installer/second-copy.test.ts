@@ -1,7 +1,7 @@
 import test from 'ava';
 import { secondCopyOf } from '../../../../cmd/taad/backup.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { parseUtc } from '../../../../src/base/time/utc-label.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { parseUtc } from '#base/time/utc-label.js';
 
 test('the date of a second copy counts from the earliest moment that it can mean', (t) => {
   const meanings = {

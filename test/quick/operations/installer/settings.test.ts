@@ -1,17 +1,13 @@
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { parse } from 'yaml';
-import { Section } from '../../../../src/platform/program/config-section.js';
-import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
-import { parseConfig } from '../../../../src/node/runtime/config/index.js';
-import { firstNodeConfiguration } from '../../../../src/operations/operator/enrolment/node-configuration.js';
-import { namedFiles } from '../../../../src/operations/installer/configuration.js';
-import { readOffsiteAccess } from '../../../../src/operations/installer/offsite-setup.js';
-import {
-  inheritSettings,
-  readSettings,
-  type Settings,
-} from '../../../../src/operations/installer/settings.js';
+import { Section } from '#platform/program/config-section.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { parseConfig } from '#node/runtime/config/index.js';
+import { firstNodeConfiguration } from '#operations/operator/enrolment/node-configuration.js';
+import { namedFiles } from '#operations/installer/configuration.js';
+import { readOffsiteAccess } from '#operations/installer/offsite-setup.js';
+import { inheritSettings, readSettings, type Settings } from '#operations/installer/settings.js';
 import { block } from '../../../sites/support/guides.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { put, textAt } from '../../../support/operations/installer/machine.js';

@@ -1,10 +1,10 @@
 import test from 'ava';
-import type { CborObject } from '../../../../src/base/cbor.js';
-import { parseCertificate } from '../../../../src/base/x509.js';
-import { draftGenesis } from '../../../../src/operations/operator/genesis-making.js';
-import { policyOfGenesis } from '../../../../src/state-machine/policy.js';
-import { NS_PER_MS } from '../../../../src/base/time/types.js';
-import { decodeGenesis } from '../../../../src/evidence/genesis.js';
+import type { CborObject } from '#base/cbor.js';
+import { parseCertificate } from '#base/x509.js';
+import { draftGenesis } from '#operations/operator/genesis-making.js';
+import { policyOfGenesis } from '#state-machine/policy.js';
+import { NS_PER_MS } from '#base/time/types.js';
+import { decodeGenesis } from '#evidence/genesis.js';
 import { clusterId, genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 
 const { genesis, rootDer } = genesisFixture();

@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import test from 'ava';
-import { readKeptFiles } from '../../../../src/operations/procedures/recovery/kept-files.js';
+import { readKeptFiles } from '#operations/procedures/recovery/kept-files.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { genesisOf } from '../../../support/state-machine/cluster.js';
 

@@ -1,9 +1,9 @@
 /** Which orders would take out the last member that has all old records. */
 
 import test from 'ava';
-import type { Connection } from '../../../../src/operations/cluster-client/connection.js';
-import { requireHistoryKept } from '../../../../src/operations/operator/orders/membership-checks.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { requireHistoryKept } from '#operations/operator/orders/membership-checks.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** What a member says, or with `unasked` what only the leader says. An old program knows no `history`. */
 type Member =

@@ -2,12 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { readMemberFile } from '../../../../src/operations/operator/genesis-making.js';
-import {
-  initAuthority,
-  issueNode,
-  openAuthorityDirectory,
-} from '../../../../src/operations/operator/issuing.js';
+import { readMemberFile } from '#operations/operator/genesis-making.js';
+import { initAuthority, issueNode, openAuthorityDirectory } from '#operations/operator/issuing.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-member-'));
 test.after.always(() => rmSync(directory, { recursive: true }));

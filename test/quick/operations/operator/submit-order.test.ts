@@ -1,5 +1,5 @@
 import test from 'ava';
-import { expiryOf } from '../../../../src/operations/operator/submit-order.js';
+import { expiryOf } from '#operations/operator/submit-order.js';
 
 const [MINUTE, HOUR] = [60n * 10n ** 9n, 3600n * 10n ** 9n];
 

@@ -1,7 +1,7 @@
 /** Lists of devices as people, Windows and Japanese Excel write them. */
 
 import test from 'ava';
-import { readDeviceList } from '../../../../src/platform/files/device-list.js';
+import { readDeviceList } from '#platform/files/device-list.js';
 
 const devices = ['tsa-1', 'tsa-2', 'tsa-10', 'name', 'd-00ff'];
 const read = (list: string | Uint8Array): string[] =>

@@ -4,7 +4,7 @@ import fs, { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { documentFiles } from '../../../../cmd/taactl/commands/check/document-files.js';
-import { expandWildcards } from '../../../../src/platform/files/wildcards.js';
+import { expandWildcards } from '#platform/files/wildcards.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { withReplacedFs } from '../../../support/replaced-fs.js';
 

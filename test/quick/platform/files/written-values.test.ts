@@ -2,12 +2,12 @@
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import test from 'ava';
-import { readInstant } from '../../../../src/platform/files/written-instant.js';
-import { readDuration } from '../../../../src/platform/files/written-duration.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { formatNs } from '../../../../src/base/time/duration-text.js';
-import { formatSpan, utc } from '../../../../src/operations/operator/time-text.js';
+import { readInstant } from '#platform/files/written-instant.js';
+import { readDuration } from '#platform/files/written-duration.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import { formatNs } from '#base/time/duration-text.js';
+import { formatSpan, utc } from '#operations/operator/time-text.js';
 import { needs } from '../../../support/needs.js';
 
 const lengths: Readonly<Record<string, bigint>> = {

@@ -1,7 +1,7 @@
 /** YAML as people and templates write it: what would exhaust the process is refused, and faults name their line. */
 
 import test from 'ava';
-import { readYaml, YamlError } from '../../../../src/platform/files/yaml-text.js';
+import { readYaml, YamlError } from '#platform/files/yaml-text.js';
 import { relativeCost } from '../../../support/relative-cost.js';
 
 const fault = (text: string): string => {

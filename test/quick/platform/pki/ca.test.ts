@@ -6,16 +6,11 @@ import {
   openAuthority,
   IssueRefusedError,
   type IssueRequest,
-} from '../../../../src/platform/pki/ca.js';
-import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { taaOids, oids } from '../../../../src/base/oids.js';
-import {
-  CertificateError,
-  checkChain,
-  parseCertificate,
-  type ChainRequest,
-} from '../../../../src/base/x509.js';
+} from '#platform/pki/ca.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { taaOids, oids } from '#base/oids.js';
+import { CertificateError, checkChain, parseCertificate, type ChainRequest } from '#base/x509.js';
 
 const now = 1_795_000_000;
 const year = 365 * 86_400;

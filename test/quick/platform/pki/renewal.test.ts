@@ -4,29 +4,17 @@ import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { statementOf } from '../../../../src/state-machine/orders/index.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { parseCertificate, type Certificate } from '../../../../src/base/x509.js';
-import { storeRenewal, withRenewal } from '../../../../src/platform/files/renewed-certificate.js';
-import { requireUnexpiredIssuer } from '../../../../src/node/runtime/backends/expiry.js';
-import {
-  describeCertificate,
-  readHolderCertificates,
-} from '../../../../src/operations/operator/renewal/certificates.js';
-import {
-  planRenewals,
-  signRenewals,
-  type RenewalRequest,
-} from '../../../../src/operations/operator/renewal/sign.js';
-import {
-  createRoot,
-  openAuthority,
-  type CertificateAuthority,
-  type IssueRequest,
-} from '../../../../src/platform/pki/ca.js';
-import { generateKey, softwareSigner, spkiOf } from '../../../../src/platform/pki/signer.js';
-import { DAY_S, taiNs } from '../../../../src/base/time/types.js';
-import { isRenewalOf } from '../../../../src/evidence/certificate-expiry.js';
+import { statementOf } from '#state-machine/orders/index.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { parseCertificate, type Certificate } from '#base/x509.js';
+import { storeRenewal, withRenewal } from '#platform/files/renewed-certificate.js';
+import { requireUnexpiredIssuer } from '#node/runtime/backends/expiry.js';
+import { describeCertificate, readHolderCertificates } from '#operations/operator/renewal/certificates.js';
+import { planRenewals, signRenewals, type RenewalRequest } from '#operations/operator/renewal/sign.js';
+import { createRoot, openAuthority, type CertificateAuthority, type IssueRequest } from '#platform/pki/ca.js';
+import { generateKey, softwareSigner, spkiOf } from '#platform/pki/signer.js';
+import { DAY_S, taiNs } from '#base/time/types.js';
+import { isRenewalOf } from '#evidence/certificate-expiry.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
 const now = Math.floor(Date.now() / 1000);

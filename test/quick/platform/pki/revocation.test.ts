@@ -3,8 +3,8 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { proofOfKey, revocationText } from '../../../../src/operations/operator/revocation.js';
-import { generateKey, spkiOf } from '../../../../src/platform/pki/signer.js';
+import { proofOfKey, revocationText } from '#operations/operator/revocation.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { genesisFixture, clusterId } from '../../../support/evidence/genesis-fixture.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { opensslTest } from '../../../support/openssl.js';

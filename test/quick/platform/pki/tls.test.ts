@@ -20,10 +20,10 @@ import {
   identityCheck,
   secureContextOptions,
   type TlsMaterial,
-} from '../../../../src/platform/pki/tls.js';
-import { pemContents } from '../../../../src/platform/pki/pem.js';
-import { credentialsFor, openCredential, pemOf } from '../../../../src/sdk/tls.js';
-import { peerOf, PeerRefusedError } from '../../../../src/evidence/peer.js';
+} from '#platform/pki/tls.js';
+import { pemContents } from '#platform/pki/pem.js';
+import { credentialsFor, openCredential, pemOf } from '#sdk/tls.js';
+import { peerOf, PeerRefusedError } from '#evidence/peer.js';
 import { clusterId, nowSeconds, testCluster } from '../../../support/platform/pki/material.js';
 
 const cluster = testCluster();

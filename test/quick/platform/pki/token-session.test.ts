@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import test from 'ava';
-import { CKA, CKF, CKK, type Cryptoki } from '../../../../src/platform/pki/signers/pkcs11/cryptoki.js';
-import type { TokenRequest } from '../../../../src/platform/pki/signers/pkcs11/protocol.js';
-import { TokenSession } from '../../../../src/platform/pki/signers/pkcs11/token-session.js';
-import { parseTokenUri } from '../../../../src/platform/pki/signers/pkcs11/uri.js';
+import { CKA, CKF, CKK, type Cryptoki } from '#platform/pki/signers/pkcs11/cryptoki.js';
+import type { TokenRequest } from '#platform/pki/signers/pkcs11/protocol.js';
+import { TokenSession } from '#platform/pki/signers/pkcs11/token-session.js';
+import { parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
 const uri = parseTokenUri('pkcs11:token=safe;object=log?module-path=/usr/lib/token.so');

@@ -3,8 +3,8 @@ import type { AddressInfo, Server } from 'node:net';
 import { credentials } from '@grpc/grpc-js';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { freePorts } from '../../../../src/lab/ports.js';
-import { openClient } from '../../../../src/platform/wire/clients.js';
+import { freePorts } from '#lab/ports.js';
+import { openClient } from '#platform/wire/clients.js';
 
 /** A listener that says nothing; it counts who comes. */
 async function listen(

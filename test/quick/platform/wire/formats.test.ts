@@ -3,19 +3,19 @@
 import { chmodSync, copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { decodeClockGossip } from '../../../../src/node/core/cluster-time/cluster-time.js';
-import { readMemberFile } from '../../../../src/operations/operator/genesis-making.js';
-import { readOutline } from '../../../../src/operations/operator/recovery-file.js';
-import { openKeyDirectory } from '../../../../src/platform/pki/key-store.js';
-import { decodeMessage } from '../../../../src/raft/codec.js';
-import { StopStore } from '../../../../src/sdk/store/stop-store.js';
-import { builtinLeapTable, taiFromPosixNs } from '../../../../src/base/time/leap-table.js';
-import { NS_PER_S, taiNs } from '../../../../src/base/time/types.js';
-import { parseUtc } from '../../../../src/base/time/utc-label.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { readingsOf } from '../../../../src/evidence/device-statements.js';
-import { instantFromProto, instantToProto } from '../../../../src/platform/wire/mapping/common.js';
-import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
+import { decodeClockGossip } from '#node/core/cluster-time/cluster-time.js';
+import { readMemberFile } from '#operations/operator/genesis-making.js';
+import { readOutline } from '#operations/operator/recovery-file.js';
+import { openKeyDirectory } from '#platform/pki/key-store.js';
+import { decodeMessage } from '#raft/codec.js';
+import { StopStore } from '#sdk/store/stop-store.js';
+import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
+import { parseUtc } from '#base/time/utc-label.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { readingsOf } from '#evidence/device-statements.js';
+import { instantFromProto, instantToProto } from '#platform/wire/mapping/common.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { messages, sender, tag } from '../../../support/raft/every-message.js';
 import {
   clockWord,

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { addressText, hostPortFault, parseHostPort } from '../../../../src/platform/wire/host-port.js';
+import { addressText, hostPortFault, parseHostPort } from '#platform/wire/host-port.js';
 
 test('addresses and host names with a port are parsed', (t) => {
   for (const [text, host, port] of [

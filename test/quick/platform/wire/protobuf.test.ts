@@ -2,17 +2,17 @@
 
 import test from 'ava';
 import type { MessageTypeDefinition } from '@grpc/proto-loader';
-import { packageDefinition } from '../../../../src/platform/wire/descriptor.js';
+import { packageDefinition } from '#platform/wire/descriptor.js';
 import {
   decodeLabAcknowledgement,
   decodeLabAppend,
   encodeLabAcknowledgement,
   encodeLabAppend,
-} from '../../../../src/platform/wire/lab-messages.js';
-import { MalformedMessage } from '../../../../src/platform/wire/malformed.js';
-import { decodePeerMessage, encodePeerMessage } from '../../../../src/platform/wire/peer-message.js';
-import { ProtobufReader, ProtobufWriter } from '../../../../src/platform/wire/protobuf.js';
-import { decodeStatusDetails, encodeStatusDetails } from '../../../../src/platform/wire/status-details.js';
+} from '#platform/wire/lab-messages.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
+import { decodePeerMessage, encodePeerMessage } from '#platform/wire/peer-message.js';
+import { ProtobufReader, ProtobufWriter } from '#platform/wire/protobuf.js';
+import { decodeStatusDetails, encodeStatusDetails } from '#platform/wire/status-details.js';
 import { Random } from '../../../support/evidence/random.js';
 import { runs } from '../../../support/runs.js';
 

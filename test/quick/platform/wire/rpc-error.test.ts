@@ -2,10 +2,10 @@
 
 import { Metadata, status } from '@grpc/grpc-js';
 import test from 'ava';
-import { statusOf } from '../../../../src/rpc/errors.js';
-import { MalformedMessage } from '../../../../src/platform/wire/malformed.js';
-import { reasonInfo, reasons, statusCodes, type ErrorReason } from '../../../../src/platform/wire/reasons.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { statusOf } from '#rpc/errors.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
+import { reasonInfo, reasons, statusCodes, type ErrorReason } from '#platform/wire/reasons.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** What a client of grpc-js catches. */
 const received = (error: unknown): RpcError =>

@@ -1,14 +1,14 @@
 /** Trimming by a floor that the leader tells: what a majority of ledgers holds, and never what this node may replay. */
 
 import test from 'ava';
-import { Compaction } from '../../../../src/raft/core/compaction.js';
-import { checkConfig } from '../../../../src/raft/core/config.js';
-import { RaftLog } from '../../../../src/raft/core/log.js';
-import type { Message } from '../../../../src/raft/core/messages.js';
-import { createCore } from '../../../../src/raft/core/state.js';
-import { step } from '../../../../src/raft/core/step.js';
-import { DEFAULT_LIMITS } from '../../../../src/raft/timing.js';
-import { logIndex, nodeId, term, type Entry } from '../../../../src/raft/types.js';
+import { Compaction } from '#raft/core/compaction.js';
+import { checkConfig } from '#raft/core/config.js';
+import { RaftLog } from '#raft/core/log.js';
+import type { Message } from '#raft/core/messages.js';
+import { createCore } from '#raft/core/state.js';
+import { step } from '#raft/core/step.js';
+import { DEFAULT_LIMITS } from '#raft/timing.js';
+import { logIndex, nodeId, term, type Entry } from '#raft/types.js';
 import { incarnationNamed, votersNamed } from '../../../support/raft/members.js';
 import { payload, World, type SimNode } from '../../../support/raft/world.js';
 

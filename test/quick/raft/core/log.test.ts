@@ -1,13 +1,13 @@
 /** The log's outline and tail against a plain array, and the cursors of durability. */
 
 import test from 'ava';
-import { InvariantError } from '../../../../src/raft/core/assert.js';
-import { Durability } from '../../../../src/raft/core/durability.js';
-import { RaftLog } from '../../../../src/raft/core/log.js';
-import { Prng } from '../../../../src/raft/core/prng.js';
-import { PersistGather } from '../../../../src/raft/gather.js';
-import type { LogBatch } from '../../../../src/raft/storage.js';
-import { logIndex, term, type Entry } from '../../../../src/raft/types.js';
+import { InvariantError } from '#raft/core/assert.js';
+import { Durability } from '#raft/core/durability.js';
+import { RaftLog } from '#raft/core/log.js';
+import { Prng } from '#raft/core/prng.js';
+import { PersistGather } from '#raft/gather.js';
+import type { LogBatch } from '#raft/storage.js';
+import { logIndex, term, type Entry } from '#raft/types.js';
 import { runs } from '../../../support/runs.js';
 
 const entry = (index: number, of: number, time = 0n): Entry => ({

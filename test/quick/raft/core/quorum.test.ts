@@ -1,9 +1,9 @@
 /** Majorities against a naive model, and by hand. */
 
 import test from 'ava';
-import { Prng } from '../../../../src/raft/core/prng.js';
-import { majority, quorumValue, unanimousResult, voteResult } from '../../../../src/raft/core/quorum.js';
-import { nodeId, type NodeId } from '../../../../src/raft/types.js';
+import { Prng } from '#raft/core/prng.js';
+import { majority, quorumValue, unanimousResult, voteResult } from '#raft/core/quorum.js';
+import { nodeId, type NodeId } from '#raft/types.js';
 import { runs } from '../../../support/runs.js';
 
 const ids = (count: number, from = 1): NodeId[] =>

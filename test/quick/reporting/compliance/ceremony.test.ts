@@ -12,21 +12,21 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { MembersInLog } from '../../../../src/operations/auditor/checks/members.js';
-import type { KeyInUse } from '../../../../src/state-machine/members/node-report.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { rowsOf } from '../../../../src/reporting/compliance/core/table.js';
-import { passphraseProtection } from '../../../../src/node/runtime/monitors/safeguards.js';
-import { deviceNumberOf, volumeEncryption } from '../../../../src/node/runtime/monitors/volume.js';
-import { saveProgress } from '../../../../src/operations/procedures/ceremony/progress.js';
+import { MembersInLog } from '#operations/auditor/checks/members.js';
+import type { KeyInUse } from '#state-machine/members/node-report.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { rowsOf } from '#reporting/compliance/core/table.js';
+import { passphraseProtection } from '#node/runtime/monitors/safeguards.js';
+import { deviceNumberOf, volumeEncryption } from '#node/runtime/monitors/volume.js';
+import { saveProgress } from '#operations/procedures/ceremony/progress.js';
 import {
   encodeMinutes,
   encodeSignedMinutes,
   minutesToBeSigned,
   type CeremonyAct,
   type CeremonyKey,
-} from '../../../../src/state-machine/register/ceremony.js';
+} from '#state-machine/register/ceremony.js';
 import { keyOf, sign } from '../../../support/state-machine/cluster.js';
 import { sound, Story } from '../../../support/reporting/compliance/story.js';
 import { directoryFor } from '../../../support/directory-for.js';

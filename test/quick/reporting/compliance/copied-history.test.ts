@@ -4,12 +4,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { CopiedHistory } from '../../../../src/operations/auditor/offline/copied-history.js';
-import { jsonOf } from '../../../../src/reporting/compliance/core/table-json.js';
-import { gatherTable } from '../../../../src/reporting/compliance/gather.js';
-import { schemes } from '../../../../src/reporting/compliance/core/schemes/index.js';
-import { SegmentBuilder } from '../../../../src/reporting/history/segment.js';
-import { historyDirectoryOf, SegmentFiles } from '../../../../src/node/store/index.js';
+import { CopiedHistory } from '#operations/auditor/offline/copied-history.js';
+import { jsonOf } from '#reporting/compliance/core/table-json.js';
+import { gatherTable } from '#reporting/compliance/gather.js';
+import { schemes } from '#reporting/compliance/core/schemes/index.js';
+import { SegmentBuilder } from '#reporting/history/segment.js';
+import { historyDirectoryOf, SegmentFiles } from '#node/store/index.js';
 import { Story } from '../../../support/reporting/compliance/story.js';
 
 const LENGTH = 16;

@@ -1,14 +1,14 @@
 /** A green that nothing can turn says nothing. A new row or check fails here until a story turns it. */
 
 import test from 'ava';
-import { newExpiry } from '../../../../src/state-machine/expiry/expiry.js';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { checks, type CheckName } from '../../../../src/reporting/compliance/core/checks/index.js';
-import type { ClusterFacts } from '../../../../src/reporting/compliance/core/cluster-facts.js';
-import type { Scheme } from '../../../../src/reporting/compliance/core/scheme.js';
-import { schemeNames, schemes } from '../../../../src/reporting/compliance/core/schemes/index.js';
-import { rowsOf } from '../../../../src/reporting/compliance/core/table.js';
-import { gatherTable } from '../../../../src/reporting/compliance/gather.js';
+import { newExpiry } from '#state-machine/expiry/expiry.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { checks, type CheckName } from '#reporting/compliance/core/checks/index.js';
+import type { ClusterFacts } from '#reporting/compliance/core/cluster-facts.js';
+import type { Scheme } from '#reporting/compliance/core/scheme.js';
+import { schemeNames, schemes } from '#reporting/compliance/core/schemes/index.js';
+import { rowsOf } from '#reporting/compliance/core/table.js';
+import { gatherTable } from '#reporting/compliance/gather.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { personKey } from '../../../support/state-machine/people-story.js';
 import { Story } from '../../../support/reporting/compliance/story.js';

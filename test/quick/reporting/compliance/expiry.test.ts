@@ -1,11 +1,11 @@
 /** The rows of the criteria that read the list of what ends or fills up. */
 
 import test from 'ava';
-import { newExpiry } from '../../../../src/state-machine/expiry/expiry.js';
-import { schemes } from '../../../../src/reporting/compliance/core/schemes/index.js';
-import { rowsOf } from '../../../../src/reporting/compliance/core/table.js';
-import { gatherTable } from '../../../../src/reporting/compliance/gather.js';
-import { DAY_S } from '../../../../src/base/time/types.js';
+import { newExpiry } from '#state-machine/expiry/expiry.js';
+import { schemes } from '#reporting/compliance/core/schemes/index.js';
+import { rowsOf } from '#reporting/compliance/core/table.js';
+import { gatherTable } from '#reporting/compliance/gather.js';
+import { DAY_S } from '#base/time/types.js';
 import { Story } from '../../../support/reporting/compliance/story.js';
 
 test('the criteria show an expired certificate, the age of its key, and a cap that fills up', async (t) => {

@@ -1,7 +1,7 @@
 /** What the criteria say about outages of the reference and about frequency standards. */
 
 import test from 'ava';
-import { HOUR, MINUTE } from '../../../../src/base/time/types.js';
+import { HOUR, MINUTE } from '#base/time/types.js';
 import { MS } from '../../../support/state-machine/cluster.js';
 import { clockChange } from '../../../support/state-machine/doubt-stories.js';
 import {

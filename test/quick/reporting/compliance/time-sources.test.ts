@@ -1,8 +1,8 @@
 /** Rows T2 and T5: monitors count when they are heard, and a leased line when its contract is in the register. */
 
 import test from 'ava';
-import type { NodeReport } from '../../../../src/state-machine/members/node-report.js';
-import { firstVersionWith } from '../../../../src/evidence/features.js';
+import type { NodeReport } from '#state-machine/members/node-report.js';
+import { firstVersionWith } from '#evidence/features.js';
 import { Story } from '../../../support/reporting/compliance/story.js';
 
 type Source = NodeReport['sources'][number];

@@ -1,8 +1,8 @@
 /** What the criteria and the metrics make of a TSA that is audited by token. */
 
 import test from 'ava';
-import { countDevices } from '../../../../src/node/runtime/metrics/device-counts.js';
-import { durNs } from '../../../../src/base/time/types.js';
+import { countDevices } from '#node/runtime/metrics/device-counts.js';
+import { durNs } from '#base/time/types.js';
 import { factsOf, S } from '../../../support/state-machine/cluster.js';
 import { TokenAuditedDevice } from '../../../support/state-machine/token-device.js';
 import { Story } from '../../../support/reporting/compliance/story.js';

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { parse } from 'yaml';
-import { catalogue, declarationOf, wordingOf } from '../../../../src/reporting/diagnosis/catalogue.js';
-import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
+import { catalogue, declarationOf, wordingOf } from '#reporting/diagnosis/catalogue.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 
 const read = (path: string): string => readFileSync(join(findPackageRoot(), path), 'utf8');
 

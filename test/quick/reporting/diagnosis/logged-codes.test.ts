@@ -3,8 +3,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
-import { declarationOf } from '../../../../src/reporting/diagnosis/catalogue.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { declarationOf } from '#reporting/diagnosis/catalogue.js';
 
 const root = findPackageRoot();
 const sources = new Map(

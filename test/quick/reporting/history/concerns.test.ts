@@ -1,22 +1,22 @@
 /** Every kind of concern reaches the subscriber's notices, its console and the first page of its monthly report, and nobody else's. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { concernKinds, type ConcernKind } from '../../../../src/state-machine/concerns/table.js';
-import { concernTitle, kindTitle } from '../../../../src/state-machine/concerns/titles.js';
-import { noticeKinds } from '../../../../src/state-machine/subscribers/notice-kinds.js';
-import { languages } from '../../../../src/state-machine/subscribers/details.js';
-import type { CborMap } from '../../../../src/base/cbor.js';
-import type { Concern } from '../../../../src/reporting/history/concerns/concern.js';
-import { ConcernLog, concernRecordTypes } from '../../../../src/reporting/history/concerns/concern-log.js';
-import { SubscriberIndex } from '../../../../src/node/runtime/backends/subscriber-index.js';
-import { messageOf } from '../../../../src/reporting/notices/index.js';
-import { readNoticeRecord, valuesOf } from '../../../../src/reporting/notices/values.js';
-import { reportPage } from '../../../../src/reporting/reports/rendering/report-page.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { doubtRecordTypes } from '../../../../src/evidence/doubts/doubts-in-log.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { concernKinds, type ConcernKind } from '#state-machine/concerns/table.js';
+import { concernTitle, kindTitle } from '#state-machine/concerns/titles.js';
+import { noticeKinds } from '#state-machine/subscribers/notice-kinds.js';
+import { languages } from '#state-machine/subscribers/details.js';
+import type { CborMap } from '#base/cbor.js';
+import type { Concern } from '#reporting/history/concerns/concern.js';
+import { ConcernLog, concernRecordTypes } from '#reporting/history/concerns/concern-log.js';
+import { SubscriberIndex } from '#node/runtime/backends/subscriber-index.js';
+import { messageOf } from '#reporting/notices/index.js';
+import { readNoticeRecord, valuesOf } from '#reporting/notices/values.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { doubtRecordTypes } from '#evidence/doubts/doubts-in-log.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { keyOf, type Step } from '../../../support/state-machine/cluster.js';
 import {
   closing,

@@ -1,26 +1,26 @@
 /** Searches of an index with many files, as callers make them: complete, bounded in each turn, and ended with their caller. */
 
 import test from 'ava';
-import { queryAudits } from '../../../../src/reporting/history/past-audits.js';
-import { SegmentBuilder } from '../../../../src/reporting/history/segment.js';
-import { readSegmentOutline, StoredSegment } from '../../../../src/reporting/history/stored-segment.js';
-import { queryTrend } from '../../../../src/reporting/history/trend.js';
+import { queryAudits } from '#reporting/history/past-audits.js';
+import { SegmentBuilder } from '#reporting/history/segment.js';
+import { readSegmentOutline, StoredSegment } from '#reporting/history/stored-segment.js';
+import { queryTrend } from '#reporting/history/trend.js';
 import {
   searchAudits,
   searchRecords,
   searchTrend,
   type AskIndex,
-} from '../../../../src/node/runtime/backends/history-searches.js';
-import { answerTurn } from '../../../../src/node/runtime/backends/history-turn.js';
-import type { NodeBackend } from '../../../../src/rpc/backend.js';
-import type { CallerScope } from '../../../../src/rpc/services/caller-scope.js';
-import { handleFindEntries, type SearchLimits } from '../../../../src/rpc/services/history.js';
-import { ownEvidence } from '../../../../src/rpc/services/own-evidence.js';
-import { FILES_PER_TURN, History } from '../../../../src/node/store/history-files/history.js';
-import { DAY, MINUTE } from '../../../../src/base/time/types.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { serviceDefinition } from '../../../../src/platform/wire/descriptor.js';
-import type { FindEntriesRequest } from '../../../../src/platform/wire/gen/taa/v1/FindEntriesRequest.js';
+} from '#node/runtime/backends/history-searches.js';
+import { answerTurn } from '#node/runtime/backends/history-turn.js';
+import type { NodeBackend } from '#rpc/backend.js';
+import type { CallerScope } from '#rpc/services/caller-scope.js';
+import { handleFindEntries, type SearchLimits } from '#rpc/services/history.js';
+import { ownEvidence } from '#rpc/services/own-evidence.js';
+import { FILES_PER_TURN, History } from '#node/store/history-files/history.js';
+import { DAY, MINUTE } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
+import type { FindEntriesRequest } from '#platform/wire/gen/taa/v1/FindEntriesRequest.js';
 import { S, START } from '../../../support/state-machine/cluster.js';
 import { GATE, ListingDevice, hashOf } from '../../../support/state-machine/recording.js';
 import { temporaryDirectory } from '../../../support/node/store/harness.js';

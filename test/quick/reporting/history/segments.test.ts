@@ -1,11 +1,11 @@
 import test from 'ava';
-import { instantOf, resultOf, type AuditRow } from '../../../../src/reporting/history/audit-row.js';
-import { queryAudits, type AuditQuery } from '../../../../src/reporting/history/past-audits.js';
-import { readSegmentOutline, StoredSegment } from '../../../../src/reporting/history/stored-segment.js';
-import { SegmentBuilder, type Segment } from '../../../../src/reporting/history/segment.js';
-import { queryTrend } from '../../../../src/reporting/history/trend.js';
-import { durNs } from '../../../../src/base/time/types.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
+import { instantOf, resultOf, type AuditRow } from '#reporting/history/audit-row.js';
+import { queryAudits, type AuditQuery } from '#reporting/history/past-audits.js';
+import { readSegmentOutline, StoredSegment } from '#reporting/history/stored-segment.js';
+import { SegmentBuilder, type Segment } from '#reporting/history/segment.js';
+import { queryTrend } from '#reporting/history/trend.js';
+import { durNs } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { comparison } from '../../../support/state-machine/confirmation-story.js';
 import { recover, releasing } from '../../../support/reporting/reports/concern-stories.js';

@@ -1,15 +1,15 @@
 /** What subscribers read: built-in texts, those of operators, and names that are no part of them. */
 
 import test from 'ava';
-import { noticeKinds, type NoticeKind } from '../../../../src/state-machine/subscribers/notice-kinds.js';
-import { languages } from '../../../../src/state-machine/subscribers/details.js';
-import type { CborMap } from '../../../../src/base/cbor.js';
-import { builtinText, messageOf } from '../../../../src/reporting/notices/index.js';
-import { TemplateError, fill, parseTemplate } from '../../../../src/reporting/notices/template.js';
-import { readNoticeRecord, plainValuesOf, valuesOf } from '../../../../src/reporting/notices/values.js';
-import { variablesOf } from '../../../../src/reporting/notices/variables.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { parseUtc } from '../../../../src/base/time/utc-label.js';
+import { noticeKinds, type NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
+import { languages } from '#state-machine/subscribers/details.js';
+import type { CborMap } from '#base/cbor.js';
+import { builtinText, messageOf } from '#reporting/notices/index.js';
+import { TemplateError, fill, parseTemplate } from '#reporting/notices/template.js';
+import { readNoticeRecord, plainValuesOf, valuesOf } from '#reporting/notices/values.js';
+import { variablesOf } from '#reporting/notices/variables.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { parseUtc } from '#base/time/utc-label.js';
 
 const at = (utc: string): bigint => parseUtc(utc, builtinLeapTable) as bigint;
 

@@ -1,20 +1,15 @@
 /** The TAA policy: what keeps a text from being published, what it becomes, and how versions differ. */
 
 import test from 'ava';
-import { recordCatalogue } from '../../../../src/state-machine/records.js';
-import { differenceOf } from '../../../../src/reporting/practice/difference.js';
-import { englishDraft } from '../../../../src/reporting/practice/draft-en.js';
-import { japaneseDraft } from '../../../../src/reporting/practice/draft-ja.js';
-import { items } from '../../../../src/reporting/practice/items.js';
-import { pageOf } from '../../../../src/reporting/practice/page.js';
-import { faultsOf, readSource, variablesUsedBy } from '../../../../src/reporting/practice/source.js';
-import { findOutdatedVariables, variableNames } from '../../../../src/reporting/practice/terms.js';
-import {
-  decodeVersion,
-  encodeVersion,
-  isComplete,
-  nextVersion,
-} from '../../../../src/reporting/practice/version.js';
+import { recordCatalogue } from '#state-machine/records.js';
+import { differenceOf } from '#reporting/practice/difference.js';
+import { englishDraft } from '#reporting/practice/draft-en.js';
+import { japaneseDraft } from '#reporting/practice/draft-ja.js';
+import { items } from '#reporting/practice/items.js';
+import { pageOf } from '#reporting/practice/page.js';
+import { faultsOf, readSource, variablesUsedBy } from '#reporting/practice/source.js';
+import { findOutdatedVariables, variableNames } from '#reporting/practice/terms.js';
+import { decodeVersion, encodeVersion, isComplete, nextVersion } from '#reporting/practice/version.js';
 import { said, terms, written } from '../../../support/reporting/practice/samples.js';
 
 const [{ source: japanese }, { source: english }] = written;

@@ -1,15 +1,15 @@
 /** The history of a node gives the same report as reading the whole log, wherever its stretches end. */
 
 import test from 'ava';
-import { queryAudits } from '../../../../src/reporting/history/past-audits.js';
-import { queryClocks } from '../../../../src/reporting/history/past-clocks.js';
-import { queryRecords } from '../../../../src/reporting/history/past-records.js';
-import { readSegmentOutline, StoredSegment } from '../../../../src/reporting/history/stored-segment.js';
-import { SegmentBuilder } from '../../../../src/reporting/history/segment.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import { deriveReport } from '../../../../src/reporting/reports/derive.js';
-import { indexedLog } from '../../../../src/reporting/reports/indexed.js';
-import { parseMonth } from '../../../../src/base/time/month.js';
+import { queryAudits } from '#reporting/history/past-audits.js';
+import { queryClocks } from '#reporting/history/past-clocks.js';
+import { queryRecords } from '#reporting/history/past-records.js';
+import { readSegmentOutline, StoredSegment } from '#reporting/history/stored-segment.js';
+import { SegmentBuilder } from '#reporting/history/segment.js';
+import { equalBytes } from '#base/bytes.js';
+import { deriveReport } from '#reporting/reports/derive.js';
+import { indexedLog } from '#reporting/reports/indexed.js';
+import { parseMonth } from '#base/time/month.js';
 import { MonthLog } from '../../../support/reporting/reports/month-log.js';
 
 for (const version of [6, 10])

@@ -1,14 +1,14 @@
 /** The daily NTP summaries: what apply accepts, and what a monthly report makes of them. */
 
 import test from 'ava';
-import type { NtpSummary } from '../../../../src/state-machine/ntp.js';
-import { decodeReport } from '../../../../src/reporting/reports/core/format.js';
-import { ReportDeriver } from '../../../../src/reporting/reports/derive.js';
-import { csvOf } from '../../../../src/reporting/reports/rendering/csv.js';
-import { htmlOf } from '../../../../src/reporting/reports/rendering/html.js';
-import { reportPage } from '../../../../src/reporting/reports/rendering/report-page.js';
-import { parseMonth } from '../../../../src/base/time/month.js';
-import { durNs } from '../../../../src/base/time/types.js';
+import type { NtpSummary } from '#state-machine/ntp.js';
+import { decodeReport } from '#reporting/reports/core/format.js';
+import { ReportDeriver } from '#reporting/reports/derive.js';
+import { csvOf } from '#reporting/reports/rendering/csv.js';
+import { htmlOf } from '#reporting/reports/rendering/html.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
+import { parseMonth } from '#base/time/month.js';
+import { durNs } from '#base/time/types.js';
 import { MS, typesOf, type Step } from '../../../support/state-machine/cluster.js';
 import { at, MonthLog } from '../../../support/reporting/reports/month-log.js';
 import { withoutNames } from '../../../support/reporting/reports/example.js';

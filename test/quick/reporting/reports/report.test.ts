@@ -1,11 +1,11 @@
 /** What the report of a month says, derived from real records of the log. */
 
 import test from 'ava';
-import { decodeReport, encodeReport } from '../../../../src/reporting/reports/core/format.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import type { CborValue } from '../../../../src/base/cbor.js';
-import { DevicesOnRecord } from '../../../../src/reporting/reports/core/devices-on-record.js';
-import { UtcBoundary } from '../../../../src/reporting/reports/core/utc-boundary.js';
+import { decodeReport, encodeReport } from '#reporting/reports/core/format.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborValue } from '#base/cbor.js';
+import { DevicesOnRecord } from '#reporting/reports/core/devices-on-record.js';
+import { UtcBoundary } from '#reporting/reports/core/utc-boundary.js';
 import { MonthLog, at } from '../../../support/reporting/reports/month-log.js';
 
 const HOUR = 3_600_000_000_000n;

@@ -1,11 +1,11 @@
 /** What a monthly report says about a TSA's tokens: those with a wrong time, and those on record. */
 
 import test from 'ava';
-import { withIndexedRecords } from '../../../../src/operations/auditor/reports/found-records.js';
-import { decodeReport } from '../../../../src/reporting/reports/core/format.js';
-import { csvOf } from '../../../../src/reporting/reports/rendering/csv.js';
-import { htmlOf } from '../../../../src/reporting/reports/rendering/html.js';
-import { reportPage } from '../../../../src/reporting/reports/rendering/report-page.js';
+import { withIndexedRecords } from '#operations/auditor/reports/found-records.js';
+import { decodeReport } from '#reporting/reports/core/format.js';
+import { csvOf } from '#reporting/reports/rendering/csv.js';
+import { htmlOf } from '#reporting/reports/rendering/html.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { FULL_LIST, ListingDevice } from '../../../support/state-machine/recording.js';
 import { withoutNames } from '../../../support/reporting/reports/example.js';

@@ -1,11 +1,11 @@
 /** A TSA that is audited by token, in the monthly report. */
 
 import test from 'ava';
-import { durNs } from '../../../../src/base/time/types.js';
-import { decodeReport } from '../../../../src/reporting/reports/core/format.js';
-import { csvOf } from '../../../../src/reporting/reports/rendering/csv.js';
-import { htmlOf } from '../../../../src/reporting/reports/rendering/html.js';
-import { reportPage } from '../../../../src/reporting/reports/rendering/report-page.js';
+import { durNs } from '#base/time/types.js';
+import { decodeReport } from '#reporting/reports/core/format.js';
+import { csvOf } from '#reporting/reports/rendering/csv.js';
+import { htmlOf } from '#reporting/reports/rendering/html.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
 import { MS } from '../../../support/state-machine/cluster.js';
 import { MonthLog } from '../../../support/reporting/reports/month-log.js';
 import { TokenStory } from '../../../support/evidence/token-audit-stories.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
-import { LaneQueue } from '../../../../src/rpc/peers/lane-queue.js';
-import type { LaneQueueLimits } from '../../../../src/rpc/peers/lane-queue.js';
+import { LaneQueue } from '#rpc/peers/lane-queue.js';
+import type { LaneQueueLimits } from '#rpc/peers/lane-queue.js';
 import { Random } from '../../../support/evidence/random.js';
 
 /** A stream below that passes on one message when told to. */

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { connect, constants, type IncomingHttpHeaders } from 'node:http2';
 import test, { type ExecutionContext } from 'ava';
-import { secureContextOptions } from '../../../../src/platform/pki/tls.js';
+import { secureContextOptions } from '#platform/pki/tls.js';
 import { cluster, startFake } from '../../../support/rpc/fake-node.js';
 
 const INVALID_ARGUMENT = '3';

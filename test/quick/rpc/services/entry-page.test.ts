@@ -1,9 +1,9 @@
 /** A register whose notes are more than one answer holds. */
 
 import test from 'ava';
-import { entryPage } from '../../../../src/rpc/services/entry-page.js';
-import { MAX_NOTE } from '../../../../src/state-machine/register/texts.js';
-import { fetchEntries } from '../../../../src/operations/operator/register/entries.js';
+import { entryPage } from '#rpc/services/entry-page.js';
+import { MAX_NOTE } from '#state-machine/register/texts.js';
+import { fetchEntries } from '#operations/operator/register/entries.js';
 
 const all = Array.from({ length: 1_000 }, (_, n) => ({
   ...{ number: String(2 * n + 1), kind: 'training', readers: 'team', title: '', people: '' },

@@ -1,7 +1,7 @@
 /** Who may search for token lists, and which node may answer. */
 
 import test from 'ava';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { answerOf, cluster as pki } from '../../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../../support/rpc/two-subscribers.js';
 

@@ -4,12 +4,9 @@
  */
 
 import test from 'ava';
-import type { ListenerName } from '../../../../src/rpc/access.js';
-import {
-  fileDescriptorCodec,
-  type FileDescriptor,
-} from '../../../../src/rpc/services/reflection-descriptors.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import type { ListenerName } from '#rpc/access.js';
+import { fileDescriptorCodec, type FileDescriptor } from '#rpc/services/reflection-descriptors.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { cluster, serverIdentity, startFake, type TestServers } from '../../../support/rpc/fake-node.js';
 import { reflect, versions, type Question, type Reflect } from '../../../support/rpc/reflection-client.js';
 

@@ -1,8 +1,8 @@
 /** Audits with whatever outcome, and outcomes that were lost with their node. */
 
 import test from 'ava';
-import { SdkError } from '../../../../src/sdk/errors.js';
-import { durNs } from '../../../../src/base/time/types.js';
+import { SdkError } from '#sdk/errors.js';
+import { durNs } from '#base/time/types.js';
 import { gaps, rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, policy, run } from '../../../support/sdk/virtual-cluster.js';
 

@@ -1,8 +1,8 @@
 /** How long an outcome is waited for before the audit is taken to another node. */
 
 import test from 'ava';
-import { AuditSchedule } from '../../../../src/sdk/core/audit-schedule.js';
-import { durNs, monoNs } from '../../../../src/base/time/types.js';
+import { AuditSchedule } from '#sdk/core/audit-schedule.js';
+import { durNs, monoNs } from '#base/time/types.js';
 import { S, policy as usual } from '../../../support/sdk/virtual-cluster.js';
 
 const at = (seconds: number) => monoNs(BigInt(seconds) * S);

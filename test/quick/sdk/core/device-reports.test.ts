@@ -1,8 +1,8 @@
 /** What a TSA reports depends on what the cluster's state machine takes. */
 
 import test from 'ava';
-import { HOUR, taiNs } from '../../../../src/base/time/types.js';
-import { interlockOfReadings } from '../../../../src/evidence/device-statements.js';
+import { HOUR, taiNs } from '#base/time/types.js';
+import { interlockOfReadings } from '#evidence/device-statements.js';
 import { scene } from '../../../support/sdk/scene.js';
 import { S, run } from '../../../support/sdk/virtual-cluster.js';
 

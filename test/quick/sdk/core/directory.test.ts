@@ -1,14 +1,14 @@
 /** What a client believes about the members and their addresses. In the fixture, n4 replaces n2. */
 
 import test from 'ava';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { Directory, type DirectoryOptions } from '../../../../src/sdk/core/directory.js';
-import { historyOf } from '../../../../src/evidence/members/member-history.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { leafHash } from '../../../../src/evidence/log/merkle.js';
-import { policyOfMembership } from '../../../../src/evidence/members/membership.js';
-import { encodeRecordProof } from '../../../../src/evidence/log/record-proof.js';
-import { rootKeyHash } from '../../../../src/evidence/roots.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { Directory, type DirectoryOptions } from '#sdk/core/directory.js';
+import { historyOf } from '#evidence/members/member-history.js';
+import { encode } from '#base/cbor.js';
+import { leafHash } from '#evidence/log/merkle.js';
+import { policyOfMembership } from '#evidence/members/membership.js';
+import { encodeRecordProof } from '#evidence/log/record-proof.js';
+import { rootKeyHash } from '#evidence/roots.js';
 import { genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 import { MembersFixture } from '../../../support/evidence/membership-fixture.js';
 

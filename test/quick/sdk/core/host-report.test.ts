@@ -1,7 +1,7 @@
 /** What a TSA says about a wrong clock of its own: the report with its readings, and the fault after a pause of its machine. */
 
 import test from 'ava';
-import { hostReportOfReadings } from '../../../../src/evidence/host-report.js';
+import { hostReportOfReadings } from '#evidence/host-report.js';
 import { rarelyAudited } from '../../../support/sdk/scene.js';
 import {
   MS,

@@ -1,9 +1,9 @@
 /** What a program reports about the tokens that its killed predecessor left in the journal. */
 
 import test from 'ava';
-import { DisciplinedClock } from '../../../../src/sdk/core/disciplined-clock.js';
-import { UnconfirmedTimes } from '../../../../src/sdk/core/unconfirmed-times.js';
-import { durNs, NS_PER_S as S, taiNs } from '../../../../src/base/time/types.js';
+import { DisciplinedClock } from '#sdk/core/disciplined-clock.js';
+import { UnconfirmedTimes } from '#sdk/core/unconfirmed-times.js';
+import { durNs, NS_PER_S as S, taiNs } from '#base/time/types.js';
 
 const NOW = 1_800_000_000n * S;
 const time = { earliest: taiNs(NOW), latest: taiNs(NOW + S / 100n) };

@@ -1,9 +1,9 @@
 /** The interlock, one row for each way in which it must close, and what it takes to open it again. */
 
 import test from 'ava';
-import { Interlock, InterlockClosedError } from '../../../../src/sdk/core/interlock.js';
-import type { ClosedCode, LocalClocks, StoredStop } from '../../../../src/sdk/core/interlock.js';
-import { NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../../../src/base/time/types.js';
+import { Interlock, InterlockClosedError } from '#sdk/core/interlock.js';
+import type { ClosedCode, LocalClocks, StoredStop } from '#sdk/core/interlock.js';
+import { NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { runs } from '../../../support/runs.js';
 

@@ -1,8 +1,8 @@
 /** What a TSA concludes from its receipts and from the nodes' consistency proofs, which a naive Merkle tree makes. */
 
 import test from 'ava';
-import { LogWatch, type LogView } from '../../../../src/sdk/core/log-watch.js';
-import { HOUR, monoNs, taiNs } from '../../../../src/base/time/types.js';
+import { LogWatch, type LogView } from '#sdk/core/log-watch.js';
+import { HOUR, monoNs, taiNs } from '#base/time/types.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
 
 /** Two histories that share their first 15 records. */

@@ -1,8 +1,8 @@
 /** Which node a TSA is connected to, and when it goes on to another. */
 
 import test from 'ava';
-import { Endpoints } from '../../../../src/sdk/core/endpoints.js';
-import { durNs, monoNs } from '../../../../src/base/time/types.js';
+import { Endpoints } from '#sdk/core/endpoints.js';
+import { durNs, monoNs } from '#base/time/types.js';
 import { gaps, rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, policy, run } from '../../../support/sdk/virtual-cluster.js';
 

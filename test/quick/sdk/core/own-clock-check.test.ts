@@ -1,7 +1,7 @@
 /** The TSA's own clock, compared with distributed time between two audits. */
 
 import test from 'ava';
-import { durNs } from '../../../../src/base/time/types.js';
+import { durNs } from '#base/time/types.js';
 import { rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';
 

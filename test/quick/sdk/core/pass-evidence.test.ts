@@ -1,9 +1,9 @@
 /** The receipt of a pass: verified, then stored, and only then does the interlock open. */
 
 import test from 'ava';
-import { CertificateQueue, MAX_QUEUED_CERTIFICATES } from '../../../../src/sdk/core/certificate-queue.js';
-import type { PendingPass } from '../../../../src/sdk/core/certificate-queue.js';
-import { durNs, monoNs } from '../../../../src/base/time/types.js';
+import { CertificateQueue, MAX_QUEUED_CERTIFICATES } from '#sdk/core/certificate-queue.js';
+import type { PendingPass } from '#sdk/core/certificate-queue.js';
+import { durNs, monoNs } from '#base/time/types.js';
 import { rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, policy, run } from '../../../support/sdk/virtual-cluster.js';
 

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { receiptFromLog } from '../../../../src/operations/auditor/evidence/receipt.js';
-import { readReceipt } from '../../../../src/sdk/core/receipts.js';
-import { nodeVerifier } from '../../../../src/verifier/index.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { readReceipt } from '#sdk/core/receipts.js';
+import { nodeVerifier } from '#verifier/index.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 

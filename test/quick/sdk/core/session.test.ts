@@ -1,8 +1,8 @@
 /** The client's life with a scripted cluster, told in virtual time: its start, its end, and any order of faults. */
 
 import test from 'ava';
-import type { ClientEvent } from '../../../../src/sdk/core/events.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
+import type { ClientEvent } from '#sdk/core/events.js';
+import { durNs, taiNs } from '#base/time/types.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { gaps, rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';

@@ -1,7 +1,7 @@
 /** A TSA among nodes of which one tells a false time. The scripted nodes pass every audit, as a lying node would. */
 
 import test from 'ava';
-import { durNs } from '../../../../src/base/time/types.js';
+import { durNs } from '#base/time/types.js';
 import { rarelyAudited } from '../../../support/sdk/scene.js';
 import {
   MS,

@@ -1,7 +1,7 @@
 /** Stop orders: in effect at once, on disk before they are acknowledged, and lifted only by a node that knows. */
 
 import test from 'ava';
-import { NS_PER_MS } from '../../../../src/base/time/types.js';
+import { NS_PER_MS } from '#base/time/types.js';
 import { rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';
 

@@ -1,8 +1,8 @@
 /** The way of a token's hash from the TSA to the log, with a scripted cluster in virtual time. */
 
 import test from 'ava';
-import type { TokenEntry } from '../../../../src/sdk/core/tokens/token-entry.js';
-import { durNs } from '../../../../src/base/time/types.js';
+import type { TokenEntry } from '#sdk/core/tokens/token-entry.js';
+import { durNs } from '#base/time/types.js';
 import { runs } from '../../../support/runs.js';
 import { rarelyAudited } from '../../../support/sdk/scene.js';
 import {

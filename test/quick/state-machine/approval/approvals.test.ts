@@ -1,13 +1,13 @@
 /** Orders that take more than one signature: who may give it, what ends them, and what an order does that had to wait. */
 
 import test from 'ava';
-import type { Approvals } from '../../../../src/state-machine/model.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { MAX_WAITING_EACH } from '../../../../src/state-machine/state.js';
-import { APPROVAL_TIMEOUT } from '../../../../src/state-machine/approval/waiting-orders.js';
-import { concat } from '../../../../src/base/bytes.js';
-import { decode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
-import { sha256 } from '../../../../src/base/crypto.js';
+import type { Approvals } from '#state-machine/model.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { MAX_WAITING_EACH } from '#state-machine/state.js';
+import { APPROVAL_TIMEOUT } from '#state-machine/approval/waiting-orders.js';
+import { concat } from '#base/bytes.js';
+import { decode, type CborMap, type CborValue } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
 import { Random, hex, text } from '../../../support/evidence/random.js';
 import {
   bornAt,

@@ -1,18 +1,18 @@
 /** The whole pipeline with real keys: genesis, measurement, ECDSA signature, CMS, and verification by a stranger. */
 
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { statementOf, type Order } from '../../../../src/state-machine/orders/index.js';
-import { orderToBeSigned } from '../../../../src/evidence/orders.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { orderToBeSigned } from '#evidence/orders.js';
 import test from 'ava';
-import type { Command } from '../../../../src/state-machine/commands/commands.js';
-import { policyOfGenesis } from '../../../../src/state-machine/policy.js';
-import { StateMachineError } from '../../../../src/state-machine/errors.js';
-import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
-import type { Audit, MeasurementFacts } from '../../../../src/state-machine/model.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { taaOids } from '../../../../src/base/oids.js';
-import { verifyStatement } from '../../../../src/evidence/certificate/signed-statement.js';
+import type { Command } from '#state-machine/commands/commands.js';
+import { policyOfGenesis } from '#state-machine/policy.js';
+import { StateMachineError } from '#state-machine/errors.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import type { Audit, MeasurementFacts } from '#state-machine/model.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { taaOids } from '#base/oids.js';
+import { verifyStatement } from '#evidence/certificate/signed-statement.js';
 import { born, genesisFixture, clusterId } from '../../../support/evidence/genesis-fixture.js';
 import { MembersFixture } from '../../../support/evidence/membership-fixture.js';
 import { Cluster, MS, S, factsOf, sessionId, signedFacts } from '../../../support/state-machine/cluster.js';

@@ -1,9 +1,9 @@
 /** The evidence for the clock that measured: stated in certificates, and checked by apply. */
 
 import test from 'ava';
-import type { Audit } from '../../../../src/state-machine/model.js';
-import { durNs } from '../../../../src/base/time/types.js';
-import { decodeStatement } from '../../../../src/evidence/certificate/statement.js';
+import type { Audit } from '#state-machine/model.js';
+import { durNs } from '#base/time/types.js';
+import { decodeStatement } from '#evidence/certificate/statement.js';
 import type { Cluster } from '../../../support/state-machine/cluster.js';
 import { MS, factsOf, keyOf } from '../../../support/state-machine/cluster.js';
 import { comparison, confirmByPeers } from '../../../support/state-machine/confirmation-story.js';

@@ -1,8 +1,8 @@
 /** Whether a node can choose the date of what it measures. */
 
 import test from 'ava';
-import type { MeasurementFacts } from '../../../../src/state-machine/model.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import { taiNs } from '#base/time/types.js';
 import { Cluster, S, factsOf, keyOf, sign, signedFacts } from '../../../support/state-machine/cluster.js';
 import { TokenAuditedDevice } from '../../../support/state-machine/token-device.js';
 

@@ -1,12 +1,12 @@
 /** What a device reports about its tokens and units: what is recorded, and what neither it nor a node can make of it. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { concat } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { encodeDeviceReport, type DeviceReport } from '../../../../src/evidence/device-reports.js';
-import { encodeUnits } from '../../../../src/evidence/moment/units.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { encodeDeviceReport, type DeviceReport } from '#evidence/device-reports.js';
+import { encodeUnits } from '#evidence/moment/units.js';
 import { S, bornAt, clusterId, keyOf, sign, typesOf } from '../../../support/state-machine/cluster.js';
 import { mlDsaUnit } from '../../../support/evidence/ml-dsa.js';
 

@@ -1,14 +1,11 @@
 /** What the audited device itself signs: with the keys of a node alone, nobody can speak for it. */
 
 import test from 'ava';
-import { encodeCommand } from '../../../../src/state-machine/commands/commands.js';
-import type { MeasurementFacts } from '../../../../src/state-machine/model.js';
-import {
-  SIGNATURE_VALID_ENTRIES,
-  encodeSignedCommand,
-} from '../../../../src/state-machine/commands/node-signature.js';
-import { readingsStatement, stopStatement } from '../../../../src/sdk/core/statements.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { encodeCommand } from '#state-machine/commands/commands.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import { SIGNATURE_VALID_ENTRIES, encodeSignedCommand } from '#state-machine/commands/node-signature.js';
+import { readingsStatement, stopStatement } from '#sdk/core/statements.js';
+import { taiNs } from '#base/time/types.js';
 import {
   everyVersion,
   bornAt,

@@ -1,13 +1,13 @@
 /** What each measurement says of its device from version 6 on, and the orders that it counts. */
 
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { concat } from '../../../../src/base/bytes.js';
-import type { CborMap } from '../../../../src/base/cbor.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { decodeUnits, encodeUnits, unitsOf } from '../../../../src/evidence/moment/units.js';
+import { taiNs } from '#base/time/types.js';
+import { concat } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { decodeUnits, encodeUnits, unitsOf } from '#evidence/moment/units.js';
 import { text } from '../../../support/evidence/random.js';
 import {
   MS,

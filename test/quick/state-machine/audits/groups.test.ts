@@ -1,14 +1,14 @@
 /** Devices that share a time-stamping unit, and the records of devices that are not audited. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { DeviceHistoriesInLog } from '../../../../src/operations/auditor/checks/device-histories.js';
-import { commonOf } from '../../../../src/state-machine/records/index.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import type { CborMap, CborValue } from '../../../../src/base/cbor.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { encodeUnits, MAX_GROUP } from '../../../../src/evidence/moment/units.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { DeviceHistoriesInLog } from '#operations/auditor/checks/device-histories.js';
+import { commonOf } from '#state-machine/records/index.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { encodeUnits, MAX_GROUP } from '#evidence/moment/units.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import { Scene, sceneOf, UNIT } from '../../../support/evidence/token-stories.js';
 

@@ -1,7 +1,7 @@
 /** What a device states about its checks, and about tokens that it withheld. */
 
 import test from 'ava';
-import { interlockIn } from '../../../../src/evidence/interlock-report.js';
+import { interlockIn } from '#evidence/interlock-report.js';
 import { S, bornAt, typesOf } from '../../../support/state-machine/cluster.js';
 import { GATE, ListingDevice, recordIn } from '../../../support/state-machine/recording.js';
 

@@ -1,8 +1,8 @@
 /** A person's stop order that a node acted on before anybody could commit it: recorded late, once, and never brought again. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { taiNs } from '#base/time/types.js';
 import { S, type Cluster } from '../../../support/state-machine/cluster.js';
 import { raised } from '../../../support/state-machine/people-story.js';
 

@@ -1,11 +1,11 @@
 /** The life of an audit as the state machine sees it: exactly-once, in order, one outcome each. */
 
 import test from 'ava';
-import type { Happened } from '../../../../src/state-machine/commands/commands.js';
-import { nextSteps, type IssuingClock } from '../../../../src/state-machine/audits/issuance.js';
-import { REMEMBERED_AUDITS } from '../../../../src/state-machine/state.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
-import { leafHash } from '../../../../src/evidence/log/merkle.js';
+import type { Happened } from '#state-machine/commands/commands.js';
+import { nextSteps, type IssuingClock } from '#state-machine/audits/issuance.js';
+import { REMEMBERED_AUDITS } from '#state-machine/state.js';
+import { durNs, taiNs } from '#base/time/types.js';
+import { leafHash } from '#evidence/log/merkle.js';
 import { hex } from '../../../support/evidence/random.js';
 import {
   Cluster,

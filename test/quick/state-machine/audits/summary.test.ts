@@ -1,9 +1,9 @@
 /** From version 8 on, the state keeps only summaries of finished audits, and answers as it did with whole ones. */
 
 import test from 'ava';
-import { isWhole } from '../../../../src/state-machine/audits/summary.js';
-import { REMEMBERED_AUDITS } from '../../../../src/state-machine/state.js';
-import { dueIn } from '../../../../src/node/core/token-audits/schedule.js';
+import { isWhole } from '#state-machine/audits/summary.js';
+import { REMEMBERED_AUDITS } from '#state-machine/state.js';
+import { dueIn } from '#node/core/token-audits/schedule.js';
 import { Cluster, bornAt, factsOf, keyOf, runOf, S } from '../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 import { TokenAuditedDevice } from '../../../support/state-machine/token-device.js';

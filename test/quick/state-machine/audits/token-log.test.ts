@@ -1,16 +1,11 @@
 /** Recording units and their token lists in the state machine. */
 
 import test from 'ava';
-import { concat } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { DAY, MINUTE } from '../../../../src/base/time/types.js';
-import { measurementIn } from '../../../../src/evidence/log/audit-records.js';
-import {
-  includesHash,
-  isConfirmedList,
-  recordingKeysIn,
-  tokenListIn,
-} from '../../../../src/evidence/token-lists.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { DAY, MINUTE } from '#base/time/types.js';
+import { measurementIn } from '#evidence/log/audit-records.js';
+import { includesHash, isConfirmedList, recordingKeysIn, tokenListIn } from '#evidence/token-lists.js';
 import {
   S,
   START,

@@ -1,14 +1,9 @@
 /** The judgement: the rule at its edges as a table, every doubt as a table, and random measurements against a naive model. */
 
 import test from 'ava';
-import type { AuditSample, AuditVerdict, MeasurementFacts } from '../../../../src/state-machine/model.js';
-import {
-  DRIFT_ALLOWANCE,
-  decide,
-  judge,
-  type VerdictCriteria,
-} from '../../../../src/state-machine/audits/verdict.js';
-import { durNs, taiNs } from '../../../../src/base/time/types.js';
+import type { AuditSample, AuditVerdict, MeasurementFacts } from '#state-machine/model.js';
+import { DRIFT_ALLOWANCE, decide, judge, type VerdictCriteria } from '#state-machine/audits/verdict.js';
+import { durNs, taiNs } from '#base/time/types.js';
 import { Random } from '../../../support/evidence/random.js';
 import { MS, S, START, factsOf } from '../../../support/state-machine/cluster.js';
 import { runs } from '../../../support/runs.js';

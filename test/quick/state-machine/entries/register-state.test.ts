@@ -1,13 +1,13 @@
 /** The register in an image: nothing is lost, nothing is done twice, and only what was written is read. */
 
 import test from 'ava';
-import { packEntries, unpackEntries } from '../../../../src/state-machine/entries/entry-rows.js';
-import { StateMachineError } from '../../../../src/state-machine/errors.js';
-import { PackedList } from '../../../../src/state-machine/packed-list.js';
-import { RegisterState } from '../../../../src/state-machine/entries/register-state.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { decodeMap } from '../../../../src/base/cbor-reader.js';
-import type { Entry } from '../../../../src/state-machine/register/entry.js';
+import { packEntries, unpackEntries } from '#state-machine/entries/entry-rows.js';
+import { StateMachineError } from '#state-machine/errors.js';
+import { PackedList } from '#state-machine/packed-list.js';
+import { RegisterState } from '#state-machine/entries/register-state.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap } from '#base/cbor-reader.js';
+import type { Entry } from '#state-machine/register/entry.js';
 import { Random, hex } from '../../../support/evidence/random.js';
 
 const hash = (fill: number): Uint8Array => new Uint8Array(32).fill(fill);

@@ -1,20 +1,16 @@
 /** The register: entries and documents in the replicated state, and the orders about them. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { initialState } from '../../../../src/state-machine/genesis-state.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { MAX_ENTRIES } from '../../../../src/state-machine/entries/entry-rows.js';
-import {
-  registerDocument,
-  openIncident,
-  type NewEntry,
-} from '../../../../src/state-machine/entries/register.js';
-import { decodeState, encodeState } from '../../../../src/state-machine/snapshot.js';
-import { ApplyContext } from '../../../../src/state-machine/apply-context.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import type { Entry } from '../../../../src/state-machine/register/entry.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { taiNs } from '#base/time/types.js';
+import { initialState } from '#state-machine/genesis-state.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { MAX_ENTRIES } from '#state-machine/entries/entry-rows.js';
+import { registerDocument, openIncident, type NewEntry } from '#state-machine/entries/register.js';
+import { decodeState, encodeState } from '#state-machine/snapshot.js';
+import { ApplyContext } from '#state-machine/apply-context.js';
+import { sha256 } from '#base/crypto.js';
+import type { Entry } from '#state-machine/register/entry.js';
 import { hex, text } from '../../../support/evidence/random.js';
 import {
   Cluster,

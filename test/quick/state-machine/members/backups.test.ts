@@ -1,10 +1,10 @@
 /** Backups on record. */
 
 import test from 'ava';
-import { restoreStateMachine } from '../../../../src/state-machine/state-machine.js';
-import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
 import { bornAt } from '../../../support/state-machine/cluster.js';
 import { raised } from '../../../support/state-machine/people-story.js';
 

@@ -1,17 +1,17 @@
 /** The order that distrusts a root, with real certificates under two roots. */
 
 import test from 'ava';
-import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { IssuersInLog } from '../../../../src/operations/auditor/checks/issuers.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import type { CborMap } from '../../../../src/base/cbor.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { parseCertificate } from '../../../../src/base/x509.js';
-import { ConcernLog } from '../../../../src/reporting/history/concerns/concern-log.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { membershipOfGenesis } from '../../../../src/evidence/members/membership.js';
-import { rootKeyHash } from '../../../../src/evidence/roots.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { IssuersInLog } from '#operations/auditor/checks/issuers.js';
+import { hexOf } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { parseCertificate } from '#base/x509.js';
+import { ConcernLog } from '#reporting/history/concerns/concern-log.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { membershipOfGenesis } from '#evidence/members/membership.js';
+import { rootKeyHash } from '#evidence/roots.js';
 import { Cluster, deps, genesisOf, typesOf } from '../../../support/state-machine/cluster.js';
 import { born, clusterId, genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 import { MembersFixture } from '../../../support/evidence/membership-fixture.js';

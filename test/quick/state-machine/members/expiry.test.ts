@@ -1,19 +1,19 @@
 /** Certificates on record, the list of what ends or fills up, and its notices. Certificates and their signatures are real. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
-import { newExpiry, urgencyOf } from '../../../../src/state-machine/expiry/expiry.js';
-import { warningLine, warningsOf } from '../../../../src/state-machine/expiry/texts.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { detailsOf } from '../../../../src/operations/operator/submit-order.js';
-import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { generateKey, spkiOf } from '../../../../src/platform/pki/signer.js';
-import { DAY, DAY_S, durNs, taiNs } from '../../../../src/base/time/types.js';
-import { parseIdentity } from '../../../../src/evidence/identity.js';
-import { encodeUnits } from '../../../../src/evidence/moment/units.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { newExpiry, urgencyOf } from '#state-machine/expiry/expiry.js';
+import { warningLine, warningsOf } from '#state-machine/expiry/texts.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { detailsOf } from '#operations/operator/submit-order.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { DAY, DAY_S, durNs, taiNs } from '#base/time/types.js';
+import { parseIdentity } from '#evidence/identity.js';
+import { encodeUnits } from '#evidence/moment/units.js';
 import {
   Cluster,
   S,

@@ -1,21 +1,17 @@
 /** Members that come and go: what an administrator orders, what consensus makes of it, and what checkpoints attest. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';
 import { raised } from '../../../support/state-machine/people-story.js';
-import { bootstrapStateMachine } from '../../../../src/state-machine/state-machine.js';
-import {
-  possibleMeasurers,
-  readCheckpoint,
-  verifyCheckpoint,
-} from '../../../../src/evidence/log/checkpoint.js';
-import { formatNote } from '../../../../src/evidence/log/note.js';
-import { followMembership, membershipTrust } from '../../../../src/evidence/members/membership-chain.js';
+import { bootstrapStateMachine } from '#state-machine/state-machine.js';
+import { possibleMeasurers, readCheckpoint, verifyCheckpoint } from '#evidence/log/checkpoint.js';
+import { formatNote } from '#evidence/log/note.js';
+import { followMembership, membershipTrust } from '#evidence/members/membership-chain.js';
 import {
   MAX_MEMBERSHIP_VERSION,
   changeMembership,
   membershipOfGenesis,
-} from '../../../../src/evidence/members/membership.js';
+} from '#evidence/members/membership.js';
 import { hex } from '../../../support/evidence/random.js';
 import {
   Cluster,

@@ -1,13 +1,9 @@
 /** What a node says of itself once a day. */
 
 import test from 'ava';
-import {
-  MAX_LISTED,
-  readNodeReport,
-  type NodeReport,
-} from '../../../../src/state-machine/members/node-report.js';
-import { CborReader } from '../../../../src/base/cbor-reader.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { MAX_LISTED, readNodeReport, type NodeReport } from '#state-machine/members/node-report.js';
+import { CborReader } from '#base/cbor-reader.js';
+import { taiNs } from '#base/time/types.js';
 import { bornAt } from '../../../support/state-machine/cluster.js';
 import { raised } from '../../../support/state-machine/people-story.js';
 import { sampleNodeReport } from '../../../support/state-machine/sample-node-report.js';

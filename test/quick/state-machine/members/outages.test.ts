@@ -2,13 +2,13 @@
 
 import test from 'ava';
 import { confirmationFields } from '../../../../cmd/taactl/commands/cert/confirmation-text.js';
-import { clockFactsOf } from '../../../../src/operations/auditor/clock-charts/history.js';
-import type { Command } from '../../../../src/state-machine/commands/commands.js';
-import { decode, type CborMap } from '../../../../src/base/cbor.js';
-import { durNs, HOUR, MINUTE, type ClockState } from '../../../../src/base/time/types.js';
-import { decodeStatement } from '../../../../src/evidence/certificate/statement.js';
-import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
-import { DoubtsInLog } from '../../../../src/evidence/doubts/doubts-in-log.js';
+import { clockFactsOf } from '#operations/auditor/clock-charts/history.js';
+import type { Command } from '#state-machine/commands/commands.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import { durNs, HOUR, MINUTE, type ClockState } from '#base/time/types.js';
+import { decodeStatement } from '#evidence/certificate/statement.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
 import {
   Cluster,
   bornAt,

@@ -1,10 +1,10 @@
 /** People who are appointed, suspended, restored, and get new keys; and whose word a verifier takes afterwards. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';
-import { MAX_APPOINTMENTS } from '../../../../src/state-machine/members/people.js';
-import { followMembership, membershipTrust } from '../../../../src/evidence/members/membership-chain.js';
-import { personNamed } from '../../../../src/evidence/members/people.js';
+import { MAX_APPOINTMENTS } from '#state-machine/members/people.js';
+import { followMembership, membershipTrust } from '#evidence/members/membership-chain.js';
+import { personNamed } from '#evidence/members/people.js';
 import { hex } from '../../../support/evidence/random.js';
 import {
   deps,

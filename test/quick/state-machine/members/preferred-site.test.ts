@@ -1,6 +1,6 @@
 /** The order that says at which site the leader should be. What consensus makes of it: test/medium/node/core/membership/preferred-site.test.ts. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';
 import { detailOf, typesOf, type Cluster } from '../../../support/state-machine/cluster.js';
 import { recoveryCommand, raised } from '../../../support/state-machine/people-story.js';

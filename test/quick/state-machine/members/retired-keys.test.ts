@@ -1,12 +1,12 @@
 /** New issuing keys of nodes, and keys that never come back. */
 
 import test from 'ava';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { concat, hexOf } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
-import { ed25519Spki } from '../../../../src/evidence/log/checkpoint-policy.js';
-import { encodeUnits } from '../../../../src/evidence/moment/units.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { concat, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
+import { encodeUnits } from '#evidence/moment/units.js';
 import { genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 import {
   Cluster,

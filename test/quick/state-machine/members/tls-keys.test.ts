@@ -1,10 +1,10 @@
 /** A person signs with a card, and connects with another key. */
 
 import test from 'ava';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { admissionRefusal } from '../../../../src/node/core/sessions/admission.js';
-import { generateKey, spkiOf } from '../../../../src/platform/pki/signer.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { sha256 } from '#base/crypto.js';
+import { admissionRefusal } from '#node/core/sessions/admission.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { Cluster, bornAt, clusterId, keyOf } from '../../../support/state-machine/cluster.js';
 
 const newKey = (): Uint8Array => spkiOf(generateKey('ecdsa-p256'));

@@ -1,9 +1,9 @@
 /** The state machine version: what raises it, and what a program does that does not know the one in force. */
 
 import test from 'ava';
-import { StateMachineError } from '../../../../src/state-machine/errors.js';
-import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { decode, type CborMap } from '../../../../src/base/cbor.js';
+import { StateMachineError } from '#state-machine/errors.js';
+import { OLDEST_VERSION, SUPPORTED_VERSION } from '#state-machine/state.js';
+import { decode, type CborMap } from '#base/cbor.js';
 import { hex } from '../../../support/evidence/random.js';
 import {
   Cluster,

@@ -1,14 +1,14 @@
 /** A recovery never loosens anything: what apply does at a recovery from version 7 on, and what an auditor demands of it. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { RecoveriesInLog } from '../../../../src/operations/auditor/checks/recoveries.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
-import { firstAuditAt, noticeLeaf, noticeNumber } from '../../../../src/state-machine/recovery/numbers.js';
-import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { readRestriction } from '../../../../src/evidence/moment/restriction.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { RecoveriesInLog } from '#operations/auditor/checks/recoveries.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { activeStaff } from '#state-machine/orders/release-held.js';
+import { firstAuditAt, noticeLeaf, noticeNumber } from '#state-machine/recovery/numbers.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { taiNs } from '#base/time/types.js';
+import { readRestriction } from '#evidence/moment/restriction.js';
 import {
   Cluster,
   bornAt,

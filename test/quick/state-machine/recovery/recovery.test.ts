@@ -1,10 +1,10 @@
 /** The majority is lost for good: what allows one member to go on alone, what it makes of the cluster, and what a verifier sees of it. */
 
 import test from 'ava';
-import { followMembership, membershipTrust } from '../../../../src/evidence/members/membership-chain.js';
-import { recoverySignaturesFault, decodeRecovery } from '../../../../src/evidence/members/recovery.js';
-import { policyOfMembership } from '../../../../src/evidence/members/membership.js';
-import { verifyCheckpoint } from '../../../../src/evidence/log/checkpoint.js';
+import { followMembership, membershipTrust } from '#evidence/members/membership-chain.js';
+import { recoverySignaturesFault, decodeRecovery } from '#evidence/members/recovery.js';
+import { policyOfMembership } from '#evidence/members/membership.js';
+import { verifyCheckpoint } from '#evidence/log/checkpoint.js';
 import { hex } from '../../../support/evidence/random.js';
 import {
   Cluster,

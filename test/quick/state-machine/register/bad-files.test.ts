@@ -3,10 +3,10 @@
 import { appendFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { documentOf } from '../../../../src/operations/cluster-client/documents.js';
-import { MAX_DOCUMENT } from '../../../../src/node/store/documents.js';
+import { documentOf } from '#operations/cluster-client/documents.js';
+import { MAX_DOCUMENT } from '#node/store/documents.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { readDocument } from '../../../../src/operations/operator/register/entry-documents.js';
+import { readDocument } from '#operations/operator/register/entry-documents.js';
 
 const make = (bytes: Uint8Array) => documentOf(new Uint8Array(32), bytes);
 

@@ -1,10 +1,10 @@
 /** The table of kinds, and the lists that people import. */
 
 import test from 'ava';
-import { entryOf } from '../../../../src/state-machine/register/entry-list.js';
-import { entryKindNames, entryKinds, stagesOf } from '../../../../src/state-machine/register/kinds.js';
-import { entryStatusOf } from '../../../../src/state-machine/register/entry-status.js';
-import type { Entry } from '../../../../src/state-machine/register/entry.js';
+import { entryOf } from '#state-machine/register/entry-list.js';
+import { entryKindNames, entryKinds, stagesOf } from '#state-machine/register/kinds.js';
+import { entryStatusOf } from '#state-machine/register/entry-status.js';
+import type { Entry } from '#state-machine/register/entry.js';
 
 /** Rows of the accreditation criteria whose evidence is a document of people and buildings, at least in part. */
 const onPaper =

@@ -5,15 +5,15 @@ import {
   resolveResponsible,
   resolveSites,
   resolveSubscribers,
-} from '../../../../src/operations/operator/register/entry-names.js';
+} from '#operations/operator/register/entry-names.js';
 import { plainFields } from '../../../../cmd/taactl/commands/register/entry-options.js';
-import { parseEntryList } from '../../../../src/operations/operator/register/list-file.js';
-import { documentOf } from '../../../../src/operations/cluster-client/documents.js';
-import { entryOf } from '../../../../src/state-machine/register/entry-list.js';
-import { decodeTexts, MAX_NOTE } from '../../../../src/state-machine/register/texts.js';
+import { parseEntryList } from '#operations/operator/register/list-file.js';
+import { documentOf } from '#operations/cluster-client/documents.js';
+import { entryOf } from '#state-machine/register/entry-list.js';
+import { decodeTexts, MAX_NOTE } from '#state-machine/register/texts.js';
 import { text } from '../../../support/evidence/random.js';
-import { textsDocument } from '../../../../src/operations/operator/register/entry-documents.js';
-import { parseDay } from '../../../../src/operations/operator/register/entries.js';
+import { textsDocument } from '#operations/operator/register/entry-documents.js';
+import { parseDay } from '#operations/operator/register/entries.js';
 
 test('two columns with one meaning are refused', (t) => {
   t.throws(() => parseEntryList('a.csv', text('種類,件名,発行日,開始日\ntraining,研修,2026-04-01,\n')), {

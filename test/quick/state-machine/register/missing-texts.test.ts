@@ -1,10 +1,10 @@
 /** An entry is changed through a node that does not have its texts yet. */
 
 import test from 'ava';
-import { withTexts } from '../../../../src/operations/operator/register/entries.js';
-import { documentOf } from '../../../../src/operations/cluster-client/documents.js';
-import { encodeTexts } from '../../../../src/state-machine/register/texts.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { withTexts } from '#operations/operator/register/entries.js';
+import { documentOf } from '#operations/cluster-client/documents.js';
+import { encodeTexts } from '#state-machine/register/texts.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 const texts = { title: '検査済証', people: 'Facilities', note: 'room 2', files: ['plan.pdf'] };
 const { hash, salt, bytes } = documentOf(new Uint8Array(32), encodeTexts(texts));

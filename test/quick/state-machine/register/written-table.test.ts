@@ -1,9 +1,9 @@
 /** Tables and days as people and spreadsheets write them: the same result, or a message that names the cause. */
 
 import test from 'ava';
-import { dayText, readDay } from '../../../../src/platform/files/written-day.js';
-import { readTable, TableError } from '../../../../src/platform/files/written-table.js';
-import { WrittenValueError } from '../../../../src/platform/files/written-value.js';
+import { dayText, readDay } from '#platform/files/written-day.js';
+import { readTable, TableError } from '#platform/files/written-table.js';
+import { WrittenValueError } from '#platform/files/written-value.js';
 
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
 const sheet = 'kind,title,site\nflood-protection,"Plan, 2nd ""floor""\nand cellar",tokyo\ntraining,訓練,\n';

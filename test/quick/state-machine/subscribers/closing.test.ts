@@ -1,12 +1,12 @@
 /** The closing of a cluster: what must be finished before, what is accepted afterwards, and what an auditor checks. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { RecordChecks } from '../../../../src/operations/auditor/checks/record-checks.js';
-import { encode, type CborValue } from '../../../../src/base/cbor.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { encode, type CborValue } from '#base/cbor.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { taiNs } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { S, detailOf, registration, typesOf } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice, DAY } from '../../../support/evidence/audited-device.js';
 import {

@@ -1,11 +1,11 @@
 /** Interruptions of the service: announced, begun and ended by the time of the log, and no way around the notice but an emergency. */
 
 import test from 'ava';
-import { RecordChecks } from '../../../../src/operations/auditor/checks/record-checks.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { taiNs } from '#base/time/types.js';
 import { Cluster, MS, S, factsOf, registration } from '../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
-import type { ServiceScope } from '../../../../src/state-machine/subscribers/interruption-state.js';
+import type { ServiceScope } from '#state-machine/subscribers/interruption-state.js';
 
 const HOUR = 3_600n * S;
 const DAY = 24n * HOUR;

@@ -1,7 +1,7 @@
 /** The outbox: what subscribers must be told is on record, and is owed until it has reached them or is too old. */
 
 import test from 'ava';
-import { initialState } from '../../../../src/state-machine/genesis-state.js';
+import { initialState } from '#state-machine/genesis-state.js';
 import {
   MAX_ADDRESSED,
   MAX_NOTICES,
@@ -10,11 +10,11 @@ import {
   noticesTo,
   enqueueNotice,
   notify,
-} from '../../../../src/state-machine/subscribers/outbox.js';
-import { decodeState, encodeState } from '../../../../src/state-machine/snapshot.js';
-import { ApplyContext } from '../../../../src/state-machine/apply-context.js';
-import { decode, type CborMap } from '../../../../src/base/cbor.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+} from '#state-machine/subscribers/outbox.js';
+import { decodeState, encodeState } from '#state-machine/snapshot.js';
+import { ApplyContext } from '#state-machine/apply-context.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import { taiNs } from '#base/time/types.js';
 import { hex } from '../../../support/evidence/random.js';
 import { START, bornAt, clusterId, deps, genesisOf } from '../../../support/state-machine/cluster.js';
 

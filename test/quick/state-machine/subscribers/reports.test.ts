@@ -1,12 +1,12 @@
 /** Reports on record: who makes, confirms, disputes and corrects them, and that no month has two of one number. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { beginningOf, parseMonth } from '../../../../src/base/time/month.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { concat } from '../../../../src/base/bytes.js';
-import type { CborMap } from '../../../../src/base/cbor.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { beginningOf, parseMonth } from '#base/time/month.js';
+import { taiNs } from '#base/time/types.js';
+import { sha256 } from '#base/crypto.js';
+import { concat } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
 import { hex, text } from '../../../support/evidence/random.js';
 import {
   Cluster,

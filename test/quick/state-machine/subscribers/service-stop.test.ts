@@ -1,9 +1,9 @@
 /** Subscribers get one notice when no site can audit any more. The voters are n1, n2 and the witness w1. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import type { Command } from '../../../../src/state-machine/commands/commands.js';
-import { MINUTE, type ClockState } from '../../../../src/base/time/types.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { Command } from '#state-machine/commands/commands.js';
+import { MINUTE, type ClockState } from '#base/time/types.js';
 import { bornAt, START, type Cluster } from '../../../support/state-machine/cluster.js';
 import { clockChange } from '../../../support/state-machine/doubt-stories.js';
 import { holdoverCommand, sampleCommand } from '../../../support/state-machine/outage-story.js';

@@ -1,14 +1,9 @@
 /** The people of subscribers: registered like others, and without any say. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import {
-  changePeople,
-  MAX_PEOPLE,
-  personNamed,
-  type Person,
-} from '../../../../src/evidence/members/people.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { changePeople, MAX_PEOPLE, personNamed, type Person } from '#evidence/members/people.js';
 import { bornAt, registration, typesOf } from '../../../support/state-machine/cluster.js';
 import { appoint, personKey } from '../../../support/state-machine/people-story.js';
 

@@ -1,13 +1,13 @@
 /** What the subscriber of a TSA without interlock is told, and when. */
 
 import test from 'ava';
-import { messageOf } from '../../../../src/reporting/notices/index.js';
-import { readNoticeRecord, valuesOf } from '../../../../src/reporting/notices/values.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { DAY } from '../../../../src/base/time/types.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
+import { messageOf } from '#reporting/notices/index.js';
+import { readNoticeRecord, valuesOf } from '#reporting/notices/values.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { DAY } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
 import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
 import { TokenAuditedDevice } from '../../../support/state-machine/token-device.js';
 

@@ -1,20 +1,20 @@
 /** What somebody sees before signing another person's order rests on signatures, not on the word of the node that was asked. */
 
 import test from 'ava';
-import { statementFields } from '../../../../src/operations/operator/orders/text.js';
-import { fetchProposal } from '../../../../src/operations/operator/orders/proposal.js';
-import { APPROVAL_TIMEOUT } from '../../../../src/state-machine/approval/waiting-orders.js';
-import { statementOf, type Order } from '../../../../src/state-machine/orders/index.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import type { Connection } from '../../../../src/operations/cluster-client/connection.js';
-import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { orderToBeSigned } from '../../../../src/evidence/orders.js';
-import type { Person } from '../../../../src/evidence/members/people.js';
-import { hasSpareApprover } from '../../../../src/operations/operator/orders/approvers.js';
-import { waitsUntilText } from '../../../../src/operations/operator/orders/waiting.js';
+import { statementFields } from '#operations/operator/orders/text.js';
+import { fetchProposal } from '#operations/operator/orders/proposal.js';
+import { APPROVAL_TIMEOUT } from '#state-machine/approval/waiting-orders.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { hexOf } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import { orderToBeSigned } from '#evidence/orders.js';
+import type { Person } from '#evidence/members/people.js';
+import { hasSpareApprover } from '#operations/operator/orders/approvers.js';
+import { waitsUntilText } from '#operations/operator/orders/waiting.js';
 
 const cluster = 'taa.example';
 const ada = softwareSigner(generateKey('ecdsa-p256'));

@@ -4,17 +4,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import {
-  assembleStatement,
-  statementToBeSigned,
-} from '../../../../src/evidence/certificate/signed-statement.js';
-import { encodeStatement, type TimeAuditStatement } from '../../../../src/evidence/certificate/statement.js';
-import { encodePem } from '../../../../src/platform/pki/pem.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { verifyGenesis } from '../../../../src/evidence/genesis.js';
-import { policyOfMembership, type Member } from '../../../../src/evidence/members/membership.js';
-import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
+import { assembleStatement, statementToBeSigned } from '#evidence/certificate/signed-statement.js';
+import { encodeStatement, type TimeAuditStatement } from '#evidence/certificate/statement.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { policyOfMembership, type Member } from '#evidence/members/membership.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
 import { genesisFixture, signGenesis } from '../../../support/evidence/genesis-fixture.js';
 import { MembersFixture } from '../../../support/evidence/membership-fixture.js';
 import { confirmedStatement, statement } from '../../../support/evidence/statement-fixture.js';

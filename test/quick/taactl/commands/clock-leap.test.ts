@@ -1,13 +1,13 @@
 /** What an order about leap seconds leads to is said with it. */
 
 import test from 'ava';
-import { CliError } from '../../../../src/operations/cluster-client/errors.js';
-import type { NodeLeap } from '../../../../src/operations/cluster-client/clocks.js';
+import { CliError } from '#operations/cluster-client/errors.js';
+import type { NodeLeap } from '#operations/cluster-client/clocks.js';
 import {
   checkLeapAnnouncement,
   checkLeapEntry,
   checkLeapListApproval,
-} from '../../../../src/operations/operator/orders/leap-checks.js';
+} from '#operations/operator/orders/leap-checks.js';
 
 const posix = (day: string): bigint => BigInt(Date.parse(`${day}T00:00:00Z`)) / 1000n;
 

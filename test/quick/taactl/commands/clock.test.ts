@@ -3,11 +3,11 @@
 import test from 'ava';
 import { factTable } from '../../../../cmd/taactl/commands/clock/history.js';
 import { clockTable, sourceFields } from '../../../../cmd/taactl/commands/clock/index.js';
-import { parseCggtts } from '../../../../src/base/time/cggtts.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import type { GetClockResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetClockResponse.js';
+import { parseCggtts } from '#base/time/cggtts.js';
+import { taiNs } from '#base/time/types.js';
+import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import { cggtts } from '../../../support/base/time/transfer-files.js';
-import { explainNoCommonTrack } from '../../../../src/operations/operator/orders/common-view-checks.js';
+import { explainNoCommonTrack } from '#operations/operator/orders/common-view-checks.js';
 
 const noon = 1_798_632_037n * 1_000_000_000n; // 2026-12-30T12:00:00Z with 37 s
 

@@ -7,12 +7,12 @@ import {
   readImports,
   readByRulesInForce,
   requireBodyFits,
-} from '../../../../src/operations/operator/orders/imported-files.js';
-import { parseCggtts } from '../../../../src/base/time/cggtts.js';
+} from '#operations/operator/orders/imported-files.js';
+import { parseCggtts } from '#base/time/cggtts.js';
 import { cggtts, type Track } from '../../../support/base/time/transfer-files.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
-import { compareFiles, warningsOf } from '../../../../src/operations/operator/orders/common-view-checks.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { compareFiles, warningsOf } from '#operations/operator/orders/common-view-checks.js';
 
 const clusterAt = (stateMachineVersion: number): ClusterAccess =>
   ({

@@ -3,8 +3,8 @@
 import test from 'ava';
 import { stringify } from 'yaml';
 import { memberRows, survivalOf } from '../../../../cmd/taactl/commands/node/list.js';
-import { encodePem } from '../../../../src/platform/pki/pem.js';
-import type { GetStatusResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { encodePem } from '#platform/pki/pem.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { signGenesis } from '../../../support/evidence/genesis-fixture.js';
 import { MembersFixture } from '../../../support/evidence/membership-fixture.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';

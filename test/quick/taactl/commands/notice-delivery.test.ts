@@ -2,15 +2,15 @@
 
 import test from 'ava';
 import { contactText, undeliveredFields } from '../../../../cmd/taactl/commands/notice/deliveries.js';
-import type { Contact } from '../../../../src/state-machine/subscribers/details.js';
-import type { ListNoticesResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/ListNoticesResponse.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import type { Contact } from '#state-machine/subscribers/details.js';
+import type { ListNoticesResponse__Output } from '#platform/wire/gen/taa/v1/ListNoticesResponse.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { taactl } from '../../../support/taactl/run.js';
 import {
   mailTestRows,
   contactStates,
   undeliveredNotices,
-} from '../../../../src/operations/operator/subscribers/deliveries.js';
+} from '#operations/operator/subscribers/deliveries.js';
 
 test('the mail test has a row for every member, and marks only tested ones as tested', (t) => {
   const unconfigured = { server: '', recipient: '', reply: '', problem: 'no mail server', warnings: [] };

@@ -8,11 +8,11 @@ import {
   requireNoGaps,
   requireOffsetsWithin,
   stopLimitWarning,
-} from '../../../../src/operations/operator/orders/policy-gaps.js';
-import { DEFAULT_AUDIT_POLICY } from '../../../../src/state-machine/policy.js';
-import { NS_PER_MS, NS_PER_S, durNs } from '../../../../src/base/time/types.js';
-import { auditPolicyToProto } from '../../../../src/platform/wire/mapping/common.js';
-import type { ClusterAccess } from '../../../../src/operations/cluster-client/connection.js';
+} from '#operations/operator/orders/policy-gaps.js';
+import { DEFAULT_AUDIT_POLICY } from '#state-machine/policy.js';
+import { NS_PER_MS, NS_PER_S, durNs } from '#base/time/types.js';
+import { auditPolicyToProto } from '#platform/wire/mapping/common.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 
 const seconds = (count: number) => durNs(BigInt(count) * NS_PER_S);
 

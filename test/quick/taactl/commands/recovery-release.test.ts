@@ -1,16 +1,13 @@
 /** Which orders `taactl recovery release` makes of what was found out. */
 
 import test from 'ava';
-import type {
-  DeviceFindings,
-  RecoveryFindings,
-} from '../../../../src/operations/procedures/recovery/findings.js';
+import type { DeviceFindings, RecoveryFindings } from '#operations/procedures/recovery/findings.js';
 import { reviewText } from '../../../../cmd/taactl/commands/recovery/text.js';
-import { statementOf } from '../../../../src/state-machine/orders/index.js';
-import { readOutline } from '../../../../src/operations/operator/recovery-file.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { MAX_STATEMENT } from '../../../../src/evidence/orders.js';
-import { planRelease } from '../../../../src/operations/procedures/recovery/release.js';
+import { statementOf } from '#state-machine/orders/index.js';
+import { readOutline } from '#operations/operator/recovery-file.js';
+import { taiNs } from '#base/time/types.js';
+import { MAX_STATEMENT } from '#evidence/orders.js';
+import { planRelease } from '#operations/procedures/recovery/release.js';
 
 const at = taiNs(1_800_000_000_000_000_000n);
 

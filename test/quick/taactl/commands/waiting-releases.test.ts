@@ -1,11 +1,11 @@
 /** Which waiting orders make `taactl recovery release` leave a held TSA out. */
 
 import test from 'ava';
-import { encode } from '../../../../src/base/cbor.js';
-import type { Connection } from '../../../../src/operations/cluster-client/connection.js';
-import { waitingReleases } from '../../../../src/operations/procedures/recovery/findings.js';
-import { statementOf, type Order } from '../../../../src/state-machine/orders/index.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { encode } from '#base/cbor.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { waitingReleases } from '#operations/procedures/recovery/findings.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { taiNs } from '#base/time/types.js';
 
 const at = taiNs(1_800_000_000_000_000_000n);
 const proposed: readonly Order[] = [

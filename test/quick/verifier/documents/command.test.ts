@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { needs } from '../../../support/needs.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 import { coveredTsa } from '../../../support/evidence/covered-tsa.js';

@@ -5,15 +5,10 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
-import { readSignedData, readSignerInfo } from '../../../../src/verifier/documents/signatures/signed-data.js';
-import { CHUNK_BYTES } from '../../../../src/verifier/documents/source.js';
-import {
-  bytesSource,
-  checkDocuments,
-  type DocumentFile,
-  type TokenJudge,
-} from '../../../../src/verifier/index.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
+import { readSignedData, readSignerInfo } from '#verifier/documents/signatures/signed-data.js';
+import { CHUNK_BYTES } from '#verifier/documents/source.js';
+import { bytesSource, checkDocuments, type DocumentFile, type TokenJudge } from '#verifier/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { needs } from '../../../support/needs.js';
 import {

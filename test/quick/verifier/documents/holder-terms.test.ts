@@ -3,16 +3,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
-import { legendOf } from '../../../../src/verifier/pages/check-legend.js';
-import { checkWords, headlines } from '../../../../src/verifier/pages/check-messages.js';
-import { inputProblemMessages } from '../../../../src/verifier/pages/input-messages.js';
-import { bidiIsolate, untranslated } from '../../../../src/evidence/answer/text.js';
-import { inHolderTerms } from '../../../../src/verifier/documents/holder-terms.js';
-import { coveredReason } from '../../../../src/evidence/answer/token-verdict.js';
-import { outcomes } from '../../../../src/verifier/documents/outcomes.js';
-import { headwords } from '../../../../src/verifier/documents/table.js';
-import type { TokenJudge } from '../../../../src/verifier/index.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { legendOf } from '#verifier/pages/check-legend.js';
+import { checkWords, headlines } from '#verifier/pages/check-messages.js';
+import { inputProblemMessages } from '#verifier/pages/input-messages.js';
+import { bidiIsolate, untranslated } from '#evidence/answer/text.js';
+import { inHolderTerms } from '#verifier/documents/holder-terms.js';
+import { coveredReason } from '#evidence/answer/token-verdict.js';
+import { outcomes } from '#verifier/documents/outcomes.js';
+import { headwords } from '#verifier/documents/table.js';
+import type { TokenJudge } from '#verifier/index.js';
 import { april, rowsOf, tokenOver } from '../../../support/verifier/documents/documents.js';
 
 const FOREIGN =

@@ -1,25 +1,25 @@
 /** The one line of a document: whether it is unchanged and since when, and whether the clock was right. */
 
 import test from 'ava';
-import { packageVersion } from '../../../../src/platform/program/version.js';
-import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
-import { reportPage } from '../../../../src/verifier/pages/pages.js';
-import { untranslated } from '../../../../src/evidence/answer/text.js';
-import { csvOfCheck } from '../../../../src/verifier/documents/csv.js';
-import { noteLines, totalsOf } from '../../../../src/verifier/documents/record.js';
-import { examineDocument } from '../../../../src/verifier/documents/examine.js';
-import { algorithmNotJudged } from '../../../../src/verifier/documents/outcomes.js';
-import { Digests } from '../../../../src/verifier/documents/pairing/digests.js';
-import { judgeDocument } from '../../../../src/verifier/documents/result.js';
-import { examineToken } from '../../../../src/verifier/documents/stamp.js';
-import { cellText, documentCells } from '../../../../src/verifier/documents/table.js';
+import { packageVersion } from '#platform/program/version.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
+import { reportPage } from '#verifier/pages/pages.js';
+import { untranslated } from '#evidence/answer/text.js';
+import { csvOfCheck } from '#verifier/documents/csv.js';
+import { noteLines, totalsOf } from '#verifier/documents/record.js';
+import { examineDocument } from '#verifier/documents/examine.js';
+import { algorithmNotJudged } from '#verifier/documents/outcomes.js';
+import { Digests } from '#verifier/documents/pairing/digests.js';
+import { judgeDocument } from '#verifier/documents/result.js';
+import { examineToken } from '#verifier/documents/stamp.js';
+import { cellText, documentCells } from '#verifier/documents/table.js';
 import {
   bytesSource,
   overallResult,
   type Answer,
   type TokenJudge,
   type TokenVerdict,
-} from '../../../../src/verifier/index.js';
+} from '#verifier/index.js';
 import {
   april,
   askOn,

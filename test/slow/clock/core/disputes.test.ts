@@ -1,7 +1,7 @@
 /** Each condition of the rule that ends a dispute without a person, in a story in which only that condition fails. */
 
 import test from 'ava';
-import { MINUTE } from '../../../../src/base/time/types.js';
+import { MINUTE } from '#base/time/types.js';
 import type { Site } from '../../../support/clock/distant-site.js';
 import { setups } from '../../../support/clock/overlaps/scenes.js';
 import { sweep } from '../../../support/clock/overlaps/sweep.js';

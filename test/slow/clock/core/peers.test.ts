@@ -1,14 +1,14 @@
 /** The nodes of a cluster watch each other: who is believed, who stops, who waits for an operator. */
 import test from 'ava';
-import { freshMemory } from '../../../../src/clock/core/memory.js';
-import { PeerMonitor, peerTuning } from '../../../../src/clock/core/peers.js';
-import type { PeersConfig } from '../../../../src/clock/core/peers.js';
-import { THIS_NODE } from '../../../../src/clock/core/own-view.js';
-import { OscillatorTrack, isServing } from '../../../../src/clock/core/peer-relation.js';
-import type { NodeView } from '../../../../src/clock/core/peer-relation.js';
-import { NOTHING_KNOWN } from '../../../../src/clock/core/packets/peer-packet.js';
-import { monoNs, type MonoNs } from '../../../../src/base/time/types.js';
-import type { ClockEvent, TransitionEvent } from '../../../../src/clock/core/events.js';
+import { freshMemory } from '#clock/core/memory.js';
+import { PeerMonitor, peerTuning } from '#clock/core/peers.js';
+import type { PeersConfig } from '#clock/core/peers.js';
+import { THIS_NODE } from '#clock/core/own-view.js';
+import { OscillatorTrack, isServing } from '#clock/core/peer-relation.js';
+import type { NodeView } from '#clock/core/peer-relation.js';
+import { NOTHING_KNOWN } from '#clock/core/packets/peer-packet.js';
+import { monoNs, type MonoNs } from '#base/time/types.js';
+import type { ClockEvent, TransitionEvent } from '#clock/core/events.js';
 import { SimulatedCluster } from '../../../support/clock/simulated-cluster.js';
 import { SimulatedWorld } from '../../../support/clock/simulated-world.js';
 import { runs } from '../../../support/runs.js';

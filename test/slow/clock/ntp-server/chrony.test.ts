@@ -14,14 +14,14 @@ import {
   nsFromShort,
   posixNsFromNtp,
   type NtpPacket,
-} from '../../../../src/clock/core/packets/ntp-packet.js';
-import { makeMac } from '../../../../src/clock/mac.js';
-import { readWall } from '../../../../src/clock/monotonic.js';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { rebootHost } from '../../../../src/lab/skipped-time/rebooted-host.js';
-import { LogReader } from '../../../../src/operations/cluster-client/log-reader.js';
-import { DAY, NS_PER_MS, NS_PER_S } from '../../../../src/base/time/types.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
+} from '#clock/core/packets/ntp-packet.js';
+import { makeMac } from '#clock/mac.js';
+import { readWall } from '#clock/monotonic.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { rebootHost } from '#lab/skipped-time/rebooted-host.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { DAY, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { chronydPath } from '../../../support/clock/chronyd-launcher.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { followReference } from '../../../support/cluster/moved-reference.js';

@@ -4,9 +4,9 @@ import { createSocket } from 'node:dgram';
 import { join } from 'node:path';
 import { setImmediate as pause } from 'node:timers/promises';
 import test from 'ava';
-import { appendMac, encodeRequest } from '../../../../src/clock/core/packets/ntp-packet.js';
-import { makeMac } from '../../../../src/clock/mac.js';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { appendMac, encodeRequest } from '#clock/core/packets/ntp-packet.js';
+import { makeMac } from '#clock/mac.js';
+import { LabCluster } from '#lab/lab-cluster.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 

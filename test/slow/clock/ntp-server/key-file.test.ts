@@ -2,8 +2,8 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readNtpKeys, writeNtpKeys } from '../../../../src/node/runtime/ntp/key-file.js';
-import { generateDeviceKey } from '../../../../src/node/runtime/ntp/keys.js';
+import { readNtpKeys, writeNtpKeys } from '#node/runtime/ntp/key-file.js';
+import { generateDeviceKey } from '#node/runtime/ntp/keys.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { opensslTest } from '../../../support/openssl.js';
 import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';

@@ -4,12 +4,12 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { connect, enrol, enrolledOptions, requestEnrolment } from '../../../../src/sdk/index.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { connect, enrol, enrolledOptions, requestEnrolment } from '#sdk/index.js';
 import { block, commandsOf } from '../../../sites/support/guides.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { TIMEOUT_MS } from '../../../support/cluster/until.js';

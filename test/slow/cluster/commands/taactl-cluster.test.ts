@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { parse } from 'yaml';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { builtinLeapTable, withLeap, type LeapTable } from '../../../../src/base/time/leap-table.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { builtinLeapTable, withLeap, type LeapTable } from '#base/time/leap-table.js';
 import {
   circularT,
   circularTRows,

@@ -4,9 +4,9 @@ import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test from 'ava';
-import { LabCluster, LAB_SITES } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { LinkProxy } from '../../../../src/lab/link-proxy.js';
+import { LabCluster, LAB_SITES } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { LinkProxy } from '#lab/link-proxy.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { TIMEOUT_MS, until } from '../../../support/cluster/until.js';
 

@@ -4,18 +4,14 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { parse, stringify } from 'yaml';
-import { auditDirectory } from '../../../../src/operations/auditor/offline/audit.js';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import {
-  documentOf,
-  fetchDocument,
-  sendDocument,
-} from '../../../../src/operations/cluster-client/documents.js';
-import { LogReader } from '../../../../src/operations/cluster-client/log-reader.js';
-import { signAndSubmit } from '../../../../src/operations/operator/submit-order.js';
-import type { DiskEngine } from '../../../../src/node/store/index.js';
-import { bodyKey, bundleKey, IMAGE_KEY } from '../../../../src/node/store/ledger/values.js';
+import { auditDirectory } from '#operations/auditor/offline/audit.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { documentOf, fetchDocument, sendDocument } from '#operations/cluster-client/documents.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { signAndSubmit } from '#operations/operator/submit-order.js';
+import type { DiskEngine } from '#node/store/index.js';
+import { bodyKey, bundleKey, IMAGE_KEY } from '#node/store/ledger/values.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { recordsOf, statusOf } from '../../../support/cluster/one-node.js';

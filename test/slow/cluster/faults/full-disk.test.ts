@@ -7,9 +7,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import type { LabAcknowledgement } from '../../../../src/platform/wire/lab-messages.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import type { LabAcknowledgement } from '#platform/wire/lab-messages.js';
 import { recordsOf } from '../../../support/cluster/one-node.js';
 
 const NODE = 'tokyo';

@@ -7,24 +7,19 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { auditDirectory } from '../../../../src/operations/auditor/offline/audit.js';
-import type { LedgerOrigin } from '../../../../src/audit/storage.js';
-import { ledgerDatabases } from '../../../../src/node/store/directory-files.js';
-import { engineAt } from '../../../../src/node/store/engines/engine.js';
-import {
-  promisifyCall,
-  openDataDirectory,
-  openForInspection,
-  recordedEngine,
-} from '../../../../src/node/store/index.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { auditDirectory } from '#operations/auditor/offline/audit.js';
+import type { LedgerOrigin } from '#audit/storage.js';
+import { ledgerDatabases } from '#node/store/directory-files.js';
+import { engineAt } from '#node/store/engines/engine.js';
+import { promisifyCall, openDataDirectory, openForInspection, recordedEngine } from '#node/store/index.js';
 
-import { journalEngine } from '../../../../src/node/store/journal/journal.js';
-import { openKeyValueStore } from '../../../../src/node/store/engines/kv.js';
-import { bundleKey } from '../../../../src/node/store/ledger/values.js';
-import { BLOCKS_END, blockKey } from '../../../../src/node/store/raft-log/outline.js';
-import type { GetStatusResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { journalEngine } from '#node/store/journal/journal.js';
+import { openKeyValueStore } from '#node/store/engines/kv.js';
+import { bundleKey } from '#node/store/ledger/values.js';
+import { BLOCKS_END, blockKey } from '#node/store/raft-log/outline.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { append } from '../../../support/cluster/appender.js';
 import { leaderOf } from '../../../support/cluster/one-node.js';
 import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';

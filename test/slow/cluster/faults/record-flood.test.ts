@@ -1,9 +1,9 @@
 /** One TSA asks for ten audits a second, where its policy has one a minute. */
 
 import test from 'ava';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { durNs, NS_PER_MS, NS_PER_S } from '../../../../src/base/time/types.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { durNs, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';

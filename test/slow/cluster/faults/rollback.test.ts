@@ -8,11 +8,11 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { exitCodes } from '../../../../src/operations/cluster-client/errors.js';
-import { LabCluster, type RegisteredClient } from '../../../../src/lab/lab-cluster.js';
-import { freePorts } from '../../../../src/lab/ports.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { durNs, NS_PER_S } from '../../../../src/base/time/types.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
+import { LabCluster, type RegisteredClient } from '#lab/lab-cluster.js';
+import { freePorts } from '#lab/ports.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { durNs, NS_PER_S } from '#base/time/types.js';
 import { AgentProcess, agentProgram, writeAgentFiles } from '../../../support/agent/setup.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { newNode } from '../../../support/cluster/new-node.js';

@@ -6,10 +6,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import type { CborMap } from '../../../../src/base/cbor.js';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { startReferenceServer } from '../../../../src/lab/reference-server.js';
-import { NS_PER_S } from '../../../../src/base/time/types.js';
+import type { CborMap } from '#base/cbor.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { startReferenceServer } from '#lab/reference-server.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { clockOf, recordsOf } from '../../../support/cluster/one-node.js';
 import { TIMEOUT_MS, until } from '../../../support/cluster/until.js';
 

@@ -3,9 +3,9 @@
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { signAndSubmit } from '../../../../src/operations/operator/submit-order.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { signAndSubmit } from '#operations/operator/submit-order.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { recordsOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';

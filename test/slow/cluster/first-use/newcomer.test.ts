@@ -7,10 +7,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import type { TaadProcess } from '../../../../src/lab/taad-process.js';
-import { signAndSubmit } from '../../../../src/operations/operator/submit-order.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import type { TaadProcess } from '#lab/taad-process.js';
+import { signAndSubmit } from '#operations/operator/submit-order.js';
 import { newNode } from '../../../support/cluster/new-node.js';
 import { until } from '../../../support/cluster/until.js';
 

@@ -5,16 +5,13 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import test from 'ava';
 import { parse, stringify } from 'yaml';
-import {
-  readCertificateFile,
-  readPassphrase,
-} from '../../../../src/operations/cluster-client/credentials.js';
-import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
-import { freePorts } from '../../../../src/lab/ports.js';
-import { startReferenceServer } from '../../../../src/lab/reference-server.js';
-import { TaadProcess } from '../../../../src/lab/taad-process.js';
-import { openAuthorityDirectory } from '../../../../src/operations/operator/issuing.js';
-import { encodePem } from '../../../../src/platform/pki/pem.js';
+import { readCertificateFile, readPassphrase } from '#operations/cluster-client/credentials.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { freePorts } from '#lab/ports.js';
+import { startReferenceServer } from '#lab/reference-server.js';
+import { TaadProcess } from '#lab/taad-process.js';
+import { openAuthorityDirectory } from '#operations/operator/issuing.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import '../../../support/platform/pki/decryption-cache.js';

@@ -5,19 +5,14 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { certificatesIn } from '../../../../src/operations/cluster-client/credentials.js';
-import { connect, enrol, enrolledOptions, requestEnrolment } from '../../../../src/sdk/index.js';
-import type { ConnectOptions, Notice, SdkError, TsaClient } from '../../../../src/sdk/index.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../../../src/evidence/certificate/bundle.js';
-import {
-  encodeGenesis,
-  encodeSignedGenesis,
-  genesisToBeSigned,
-  verifyGenesis,
-} from '../../../../src/evidence/genesis.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { certificatesIn } from '#operations/cluster-client/credentials.js';
+import { connect, enrol, enrolledOptions, requestEnrolment } from '#sdk/index.js';
+import type { ConnectOptions, Notice, SdkError, TsaClient } from '#sdk/index.js';
+import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/bundle.js';
+import { encodeGenesis, encodeSignedGenesis, genesisToBeSigned, verifyGenesis } from '#evidence/genesis.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { until } from '../../../support/cluster/until.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';

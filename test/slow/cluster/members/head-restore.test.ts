@@ -2,13 +2,13 @@
 
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { DAY, DAY_S, durNs, MINUTE, NS_PER_MS } from '../../../../src/base/time/types.js';
-import { encodeTimeStampRequest } from '../../../../src/evidence/token/request.js';
+import { sha256 } from '#base/crypto.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { DAY, DAY_S, durNs, MINUTE, NS_PER_MS } from '#base/time/types.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { block } from '../../../sites/support/guides.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';

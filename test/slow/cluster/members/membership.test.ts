@@ -4,21 +4,21 @@
  * refused.
  */
 
-import type { MembershipOrder } from '../../../../src/evidence/members/membership-orders.js';
+import type { MembershipOrder } from '#evidence/members/membership-orders.js';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import type { TaadProcess } from '../../../../src/lab/taad-process.js';
-import { signAndSubmit } from '../../../../src/operations/operator/submit-order.js';
-import { type VerifiedCertificate } from '../../../../src/sdk/index.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../../../src/evidence/certificate/bundle.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { verifyGenesis } from '../../../../src/evidence/genesis.js';
-import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
-import type { GetStatusResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import type { TaadProcess } from '#lab/taad-process.js';
+import { signAndSubmit } from '#operations/operator/submit-order.js';
+import { type VerifiedCertificate } from '#sdk/index.js';
+import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/bundle.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
+import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { newNode, type NewNode } from '../../../support/cluster/new-node.js';
 import { clockOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';

@@ -2,9 +2,9 @@
 
 import { once } from 'node:events';
 import test, { type ExecutionContext } from 'ava';
-import type { CertificateHolder } from '../../../../src/lab/cluster-files.js';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
+import type { CertificateHolder } from '#lab/cluster-files.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { RELEASES, releasedProgram } from '../../../support/cluster/released-program.js';
 import { directoryFor } from '../../../support/directory-for.js';

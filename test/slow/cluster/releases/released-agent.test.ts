@@ -3,11 +3,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { TIME_NOT_AVAILABLE } from '../../../../src/agent/core/tokens.js';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import { freePorts } from '../../../../src/lab/ports.js';
-import { startTimeStampServer } from '../../../../src/lab/rfc3161/server.js';
-import { encodeTimeStampRequest } from '../../../../src/evidence/token/request.js';
+import { TIME_NOT_AVAILABLE } from '#agent/core/tokens.js';
+import { LabCluster } from '#lab/lab-cluster.js';
+import { freePorts } from '#lab/ports.js';
+import { startTimeStampServer } from '#lab/rfc3161/server.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { AgentProcess, post, writeAgentFiles } from '../../../support/agent/setup.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';

@@ -1,7 +1,7 @@
 /** Released verifiers keep their right answers with new evidence. That of 0.3.0 knows no supplements and no groups. */
 
 import test from 'ava';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { taiNs } from '#base/time/types.js';
 import { releasedProgram, RELEASES, type Release } from '../../../support/cluster/released-program.js';
 import { AuditedDevice, DAY } from '../../../support/evidence/audited-device.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';

@@ -3,12 +3,12 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
-import { Ledger } from '../../../../src/audit/ledger.js';
-import type { LedgerSnapshot } from '../../../../src/audit/storage.js';
-import { encode } from '../../../../src/base/cbor.js';
-import type * as StoreModule from '../../../../src/node/store/data-directory.js';
-import { openDataDirectory, type DataDirectory } from '../../../../src/node/store/data-directory.js';
-import { moveLedger } from '../../../../src/node/store/ledger/move.js';
+import { Ledger } from '#audit/ledger.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import { encode } from '#base/cbor.js';
+import type * as StoreModule from '#node/store/data-directory.js';
+import { openDataDirectory, type DataDirectory } from '#node/store/data-directory.js';
+import { moveLedger } from '#node/store/ledger/move.js';
 import { asked, diskEngines, genesis, temporaryDirectory } from '../../../support/node/store/harness.js';
 import { releasedProgram } from '../../../support/cluster/released-program.js';
 

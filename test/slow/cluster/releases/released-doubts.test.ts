@@ -1,8 +1,8 @@
 /** The verifier of the release that brought doubts reads the doubts files of later versions, and says yes to no new kind of doubt. */
 
 import test from 'ava';
-import { DAY, durNs, HOUR, MINUTE, taiNs } from '../../../../src/base/time/types.js';
-import type { Asked } from '../../../../src/verifier/index.js';
+import { DAY, durNs, HOUR, MINUTE, taiNs } from '#base/time/types.js';
+import type { Asked } from '#verifier/index.js';
 import { MS } from '../../../support/state-machine/cluster.js';
 import { clockChange } from '../../../support/state-machine/doubt-stories.js';
 import {

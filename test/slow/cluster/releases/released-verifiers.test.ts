@@ -1,9 +1,9 @@
 /** The verifier of the last release reads new evidence as long as no doubt applies, and refuses a bracket with a doubt. */
 
 import test from 'ava';
-import { withDoubt } from '../../../../src/operations/auditor/evidence/source.js';
-import { receiptFromLog } from '../../../../src/operations/auditor/evidence/receipt.js';
-import { readCertificateRecord } from '../../../../src/evidence/log/audit-records.js';
+import { withDoubt } from '#operations/auditor/evidence/source.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { readCertificateRecord } from '#evidence/log/audit-records.js';
 import { audited, bracketOf, made, thefts, token } from '../../../support/evidence/answer-stories.js';
 import { TokenStory } from '../../../support/evidence/token-audit-stories.js';
 import { AuditedDevice, instant } from '../../../support/evidence/audited-device.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
-import type { Connection } from '../../../../src/operations/cluster-client/connection.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import type { Connection } from '#operations/cluster-client/connection.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { cluster } from '../../../support/cluster/shared-cluster.js';
 
 test.serial(

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import test from 'ava';
-import type { TsaClient } from '../../../../src/sdk/index.js';
+import type { TsaClient } from '#sdk/index.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { cluster, newFolder } from '../../../support/cluster/shared-cluster.js';
 import { TIMEOUT_MS } from '../../../support/cluster/until.js';

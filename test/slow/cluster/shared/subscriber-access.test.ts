@@ -2,7 +2,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'ava';
-import { FailureStore } from '../../../../src/sdk/index.js';
+import { FailureStore } from '#sdk/index.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { TIMEOUT_MS, until } from '../../../support/cluster/until.js';

@@ -3,7 +3,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import test from 'ava';
-import { sha256 } from '../../../../src/base/crypto.js';
+import { sha256 } from '#base/crypto.js';
 import { isOneSentence, taactl, type Ran } from '../../../support/taactl/run.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { cluster, newFolder } from '../../../support/cluster/shared-cluster.js';

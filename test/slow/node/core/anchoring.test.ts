@@ -1,11 +1,11 @@
 /** Three whole nodes have their log time-stamped over several days of virtual time. */
 
 import test from 'ava';
-import { concat } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { decodeSnapshotMessage } from '../../../../src/node/core/catch-up/snapshot-messages.js';
-import { HOUR, MINUTE } from '../../../../src/base/time/types.js';
-import { encodeUnits } from '../../../../src/evidence/moment/units.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { decodeSnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import { HOUR, MINUTE } from '#base/time/types.js';
+import { encodeUnits } from '#evidence/moment/units.js';
 import { AnchoredCluster, GOOD, OTHER, unit } from '../../../support/node/core/anchored-cluster.js';
 import { S, type SmallNode } from '../../../support/node/core/small-cluster.js';
 import { registrationOf } from '../../../support/simulation/genesis.js';

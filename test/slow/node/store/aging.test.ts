@@ -4,12 +4,12 @@ import { statSync, truncateSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import test from 'ava';
-import type { LedgerSnapshot } from '../../../../src/audit/storage.js';
-import { engineAt } from '../../../../src/node/store/engines/engine.js';
-import { openKeyValueStore } from '../../../../src/node/store/engines/kv.js';
-import { memoryEngine } from '../../../../src/node/store/engines/memory.js';
-import { mergeSmallTables } from '../../../../src/node/store/ledger/table-merge.js';
-import { treeOperations } from '../../../../src/node/store/ledger/values.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import { engineAt } from '#node/store/engines/engine.js';
+import { openKeyValueStore } from '#node/store/engines/kv.js';
+import { memoryEngine } from '#node/store/engines/memory.js';
+import { mergeSmallTables } from '#node/store/ledger/table-merge.js';
+import { treeOperations } from '#node/store/ledger/values.js';
 import { PowerCutDisks } from '../../../support/cluster/power-cut.js';
 import { powerTest, reason } from '../../../support/cluster/scene-stage.js';
 import {

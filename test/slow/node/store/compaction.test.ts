@@ -4,20 +4,16 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { MemoryLogStore } from '../../../support/raft/memory-log-store.js';
-import type { LogBase, RaftLogStore } from '../../../../src/raft/storage.js';
-import { logIndex, term, type Entry } from '../../../../src/raft/types.js';
-import { engineAt } from '../../../../src/node/store/engines/engine.js';
-import { createGuard, openGuard } from '../../../../src/node/store/raft-log/guard.js';
-import { FILE_BYTES, journalEngine } from '../../../../src/node/store/journal/journal.js';
-import { openKeyValueStore, type Engine, type Operation } from '../../../../src/node/store/engines/kv.js';
-import { blockKey } from '../../../../src/node/store/raft-log/outline.js';
-import { MARKER_KEY } from '../../../../src/node/store/raft-log/trim.js';
-import { memoryDisk, memoryEngine, type MemoryDisk } from '../../../../src/node/store/engines/memory.js';
-import {
-  initialLogContent,
-  openRaftLog,
-  type OpenRaftLog,
-} from '../../../../src/node/store/raft-log/raft-log.js';
+import type { LogBase, RaftLogStore } from '#raft/storage.js';
+import { logIndex, term, type Entry } from '#raft/types.js';
+import { engineAt } from '#node/store/engines/engine.js';
+import { createGuard, openGuard } from '#node/store/raft-log/guard.js';
+import { FILE_BYTES, journalEngine } from '#node/store/journal/journal.js';
+import { openKeyValueStore, type Engine, type Operation } from '#node/store/engines/kv.js';
+import { blockKey } from '#node/store/raft-log/outline.js';
+import { MARKER_KEY } from '#node/store/raft-log/trim.js';
+import { memoryDisk, memoryEngine, type MemoryDisk } from '#node/store/engines/memory.js';
+import { initialLogContent, openRaftLog, type OpenRaftLog } from '#node/store/raft-log/raft-log.js';
 import {
   asked,
   diskEngines,

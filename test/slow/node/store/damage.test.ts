@@ -4,7 +4,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { inspectDirectory } from '../../../../src/node/store/inspection.js';
+import { inspectDirectory } from '#node/store/inspection.js';
 import {
   diskEngines,
   hasRocksdb,

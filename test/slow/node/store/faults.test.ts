@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'ava';
-import type { DiskEngine } from '../../../../src/node/store/engines/engine.js';
+import type { DiskEngine } from '#node/store/engines/engine.js';
 import {
   diskEngines,
   loaded,

@@ -2,9 +2,9 @@
 
 import { mock } from 'node:test';
 import test from 'ava';
-import { Ledger } from '../../../../src/audit/ledger.js';
-import type { LedgerSnapshot, LedgerStore } from '../../../../src/audit/storage.js';
-import { leafHash, verifyConsistency, verifyInclusion } from '../../../../src/evidence/log/merkle.js';
+import { Ledger } from '#audit/ledger.js';
+import type { LedgerSnapshot, LedgerStore } from '#audit/storage.js';
+import { leafHash, verifyConsistency, verifyInclusion } from '#evidence/log/merkle.js';
 import { Random } from '../../../support/evidence/random.js';
 import { asked, diskEngines, openNode, temporaryDirectory } from '../../../support/node/store/harness.js';
 

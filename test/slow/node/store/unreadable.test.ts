@@ -4,11 +4,11 @@ import fs, { existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import test from 'ava';
-import { logIndex } from '../../../../src/raft/types.js';
-import { inspectDirectory } from '../../../../src/node/store/inspection.js';
-import { journalEngine } from '../../../../src/node/store/journal/journal.js';
-import { ALL_KEYS, openKeyValueStore } from '../../../../src/node/store/engines/kv.js';
-import { blockKey } from '../../../../src/node/store/raft-log/outline.js';
+import { logIndex } from '#raft/types.js';
+import { inspectDirectory } from '#node/store/inspection.js';
+import { journalEngine } from '#node/store/journal/journal.js';
+import { ALL_KEYS, openKeyValueStore } from '#node/store/engines/kv.js';
+import { blockKey } from '#node/store/raft-log/outline.js';
 import {
   diskEngines,
   entries,

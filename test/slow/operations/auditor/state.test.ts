@@ -13,27 +13,19 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { Ledger } from '../../../../src/audit/ledger.js';
-import { decodeBundle, encodeBundle, entriesPath } from '../../../../src/audit/tiles.js';
-import type { AuditReport } from '../../../../src/operations/auditor/audit-report.js';
-import {
-  auditNode,
-  type NodeAuditOptions,
-  type RemoteLog,
-} from '../../../../src/operations/auditor/node-audit.js';
-import { auditDirectory } from '../../../../src/operations/auditor/offline/audit.js';
-import type { DirectoryAuditOptions } from '../../../../src/operations/auditor/offline/checks.js';
-import {
-  readStateFile,
-  writeStateFile,
-  type StateFile,
-} from '../../../../src/operations/auditor/state/file.js';
-import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
-import { SegmentBuilder } from '../../../../src/reporting/history/segment.js';
-import { HistoryCheck } from '../../../../src/operations/auditor/checks/history-check.js';
-import { readGenesisFile } from '../../../../src/operations/operator/trust.js';
-import { Backup, historyDirectoryOf, promisifyCall, SegmentFiles } from '../../../../src/node/store/index.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { Ledger } from '#audit/ledger.js';
+import { decodeBundle, encodeBundle, entriesPath } from '#audit/tiles.js';
+import type { AuditReport } from '#operations/auditor/audit-report.js';
+import { auditNode, type NodeAuditOptions, type RemoteLog } from '#operations/auditor/node-audit.js';
+import { auditDirectory } from '#operations/auditor/offline/audit.js';
+import type { DirectoryAuditOptions } from '#operations/auditor/offline/checks.js';
+import { readStateFile, writeStateFile, type StateFile } from '#operations/auditor/state/file.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { SegmentBuilder } from '#reporting/history/segment.js';
+import { HistoryCheck } from '#operations/auditor/checks/history-check.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
+import { Backup, historyDirectoryOf, promisifyCall, SegmentFiles } from '#node/store/index.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { writeAuditLogs } from '../../../support/operations/auditor/audit-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';

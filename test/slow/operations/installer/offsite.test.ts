@@ -5,7 +5,7 @@ import { existsSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseEnv, promisify } from 'node:util';
 import anyTest from 'ava';
-import { prepareOffsite } from '../../../../src/operations/installer/offsite-setup.js';
+import { prepareOffsite } from '#operations/installer/offsite-setup.js';
 import { hasRestic, resticRepository, WITHOUT_RESTIC } from '../../../support/node/runtime/restic.js';
 import { serveRepository } from '../../../support/node/runtime/restic-server.js';
 import { FakeMachine, put, textAt } from '../../../support/operations/installer/machine.js';

@@ -4,12 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { bytesOf } from '../../../../src/base/bytes.js';
-import type { OffsiteAccess } from '../../../../src/operations/installer/safe/format.js';
-import {
-  installRestoreAccess,
-  READ_ANY_OWNER,
-} from '../../../../src/operations/installer/safe/restore-access.js';
+import { bytesOf } from '#base/bytes.js';
+import type { OffsiteAccess } from '#operations/installer/safe/format.js';
+import { installRestoreAccess, READ_ANY_OWNER } from '#operations/installer/safe/restore-access.js';
 import { block } from '../../../sites/support/guides.js';
 import { hasRestic } from '../../../support/node/runtime/restic.js';
 import { needs } from '../../../support/needs.js';

@@ -5,11 +5,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { publicKeyIn } from '../../../../src/operations/operator/issuing.js';
-import { certificatesIn } from '../../../../src/operations/cluster-client/credentials.js';
-import { explainWrongFile, type ExpectedContent } from '../../../../src/platform/pki/foreign-files.js';
-import { readKeyFile } from '../../../../src/platform/pki/key-store.js';
-import { spkiOf } from '../../../../src/platform/pki/signer.js';
+import { publicKeyIn } from '#operations/operator/issuing.js';
+import { certificatesIn } from '#operations/cluster-client/credentials.js';
+import { explainWrongFile, type ExpectedContent } from '#platform/pki/foreign-files.js';
+import { readKeyFile } from '#platform/pki/key-store.js';
+import { spkiOf } from '#platform/pki/signer.js';
 import { needs } from '../../../support/needs.js';
 
 const has = (program: string): boolean => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;

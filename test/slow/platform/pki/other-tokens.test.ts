@@ -4,17 +4,12 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { sha256 } from '../../../../src/base/crypto.js';
-import {
-  destroySigner,
-  importSigner,
-  moveToToken,
-  openSigner,
-} from '../../../../src/platform/pki/signers/index.js';
-import { TokenConnection } from '../../../../src/platform/pki/signers/pkcs11/connection.js';
-import { TokenError } from '../../../../src/platform/pki/signers/pkcs11/errors.js';
-import { proveKey } from '../../../../src/platform/pki/signers/pkcs11/index.js';
-import { parseTokenUri } from '../../../../src/platform/pki/signers/pkcs11/uri.js';
+import { sha256 } from '#base/crypto.js';
+import { destroySigner, importSigner, moveToToken, openSigner } from '#platform/pki/signers/index.js';
+import { TokenConnection } from '#platform/pki/signers/pkcs11/connection.js';
+import { TokenError } from '#platform/pki/signers/pkcs11/errors.js';
+import { proveKey } from '#platform/pki/signers/pkcs11/index.js';
+import { parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { hasCompiler, quirkyLibrary } from '../../../support/hsm/libraries.js';
 import { hasNss, hasTpm, nssToken, SimulatedTpm } from '../../../support/hsm/other-tokens.js';

@@ -5,19 +5,19 @@ import { once } from 'node:events';
 import { existsSync, linkSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
-import { readKeyFile } from '../../../../src/platform/pki/key-store.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { readKeyFile } from '#platform/pki/key-store.js';
 import {
   destroySigner,
   importSigner,
   moveToToken,
   openSigner,
   type StoredKey,
-} from '../../../../src/platform/pki/signers/index.js';
-import { TokenConnection } from '../../../../src/platform/pki/signers/pkcs11/connection.js';
-import { TokenError } from '../../../../src/platform/pki/signers/pkcs11/errors.js';
-import { openTokenKey } from '../../../../src/platform/pki/signers/pkcs11/index.js';
-import { parseTokenUri } from '../../../../src/platform/pki/signers/pkcs11/uri.js';
+} from '#platform/pki/signers/index.js';
+import { TokenConnection } from '#platform/pki/signers/pkcs11/connection.js';
+import { TokenError } from '#platform/pki/signers/pkcs11/errors.js';
+import { openTokenKey } from '#platform/pki/signers/pkcs11/index.js';
+import { parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { hasSoftHsm, SoftHsm, SOFTHSM_LIBRARY } from '../../../support/hsm/softhsm.js';
 import { needs } from '../../../support/needs.js';

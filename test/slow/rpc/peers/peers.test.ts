@@ -1,15 +1,15 @@
 import { promises as dns } from 'node:dns';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { DEFAULT_LIMITS } from '../../../../src/raft/timing.js';
-import { freePorts } from '../../../../src/lab/ports.js';
-import { createPeerNetwork } from '../../../../src/rpc/peers/peers.js';
-import type { PeerEvent, PeerTransport, SubscriptionTiming } from '../../../../src/rpc/peers/peers.js';
-import { startServers } from '../../../../src/rpc/server.js';
-import type { RunningServers } from '../../../../src/rpc/server.js';
-import type { TlsMaterial } from '../../../../src/platform/pki/tls.js';
-import { openClient } from '../../../../src/platform/wire/clients.js';
-import { channelOptions, clientCredentials } from '../../../../src/platform/pki/tls.js';
+import { DEFAULT_LIMITS } from '#raft/timing.js';
+import { freePorts } from '#lab/ports.js';
+import { createPeerNetwork } from '#rpc/peers/peers.js';
+import type { PeerEvent, PeerTransport, SubscriptionTiming } from '#rpc/peers/peers.js';
+import { startServers } from '#rpc/server.js';
+import type { RunningServers } from '#rpc/server.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import { openClient } from '#platform/wire/clients.js';
+import { channelOptions, clientCredentials } from '#platform/pki/tls.js';
 import { testCluster } from '../../../support/platform/pki/material.js';
 import { cluster, clusterId, endOf, fakeNode, unobserved, until } from '../../../support/rpc/fake-node.js';
 

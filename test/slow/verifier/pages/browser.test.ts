@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
-import { statusPage } from '../../../../src/verifier/pages/pages.js';
+import { statusPage } from '#verifier/pages/pages.js';
 import { barriersOf, startBrowser } from '../../../support/browser.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';

@@ -4,9 +4,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { LabControls } from '../../../../src/lab/controls.js';
-import { Laboratory } from '../../../../src/lab/laboratory.js';
-import { SAMPLE_PDF } from '../../../../src/lab/rfc3161/sample-pdf.js';
+import { LabControls } from '#lab/controls.js';
+import { Laboratory } from '#lab/laboratory.js';
+import { SAMPLE_PDF } from '#lab/rfc3161/sample-pdf.js';
 import { startBrowser } from '../../../support/browser.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { until } from '../../../support/cluster/until.js';

@@ -3,19 +3,19 @@
  * to exactly those whose records a recovery has lost, and the files of the final export give each recorded token the cluster's answer.
  */
 
-import { evidenceAssembler } from '../../../../src/operations/auditor/coverage/evidence-files.js';
-import { makeGapProofs } from '../../../../src/operations/auditor/coverage/gap-proofs.js';
-import { doubtsFileFromLog } from '../../../../src/operations/auditor/evidence/doubts-from-log.js';
-import { directorySource } from '../../../../src/operations/auditor/evidence/source.js';
-import { auditNode } from '../../../../src/operations/auditor/node-audit.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import { isCovered } from '../../../../src/verifier/documents/rows.js';
-import { newestDoubts } from '../../../../src/evidence/answer/findings.js';
-import { verifyEvidenceFile } from '../../../../src/evidence/coverage/file.js';
-import { kindOfEvidence } from '../../../../src/evidence/file-kinds.js';
-import { checkpointsIn } from '../../../../src/evidence/proof/checkpoints.js';
-import { EvidencePool } from '../../../../src/evidence/proof/pool.js';
-import { readTimeStampToken } from '../../../../src/evidence/time-stamp-token.js';
+import { evidenceAssembler } from '#operations/auditor/coverage/evidence-files.js';
+import { makeGapProofs } from '#operations/auditor/coverage/gap-proofs.js';
+import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
+import { directorySource } from '#operations/auditor/evidence/source.js';
+import { auditNode } from '#operations/auditor/node-audit.js';
+import { equalBytes } from '#base/bytes.js';
+import { isCovered } from '#verifier/documents/rows.js';
+import { newestDoubts } from '#evidence/answer/findings.js';
+import { verifyEvidenceFile } from '#evidence/coverage/file.js';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
+import { checkpointsIn } from '#evidence/proof/checkpoints.js';
+import { EvidencePool } from '#evidence/proof/pool.js';
+import { readTimeStampToken } from '#evidence/time-stamp-token.js';
 import { runUntilCovered } from '../coverage.js';
 import { describeSeed, type Traits } from '../description.js';
 import { fetchFiles, judge, summarise } from '../evidence.js';

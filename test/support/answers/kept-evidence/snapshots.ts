@@ -1,7 +1,7 @@
 /** Keeps what each node of a world would serve while the world runs, also a node that lags, and records that a recovery will lose. */
 
-import type { DetachedBody } from '../../../../src/audit/types.js';
-import { doubtsFileFromLog } from '../../../../src/operations/auditor/evidence/doubts-from-log.js';
+import type { DetachedBody } from '#audit/types.js';
+import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
 import { S } from '../../simulation/units.js';
 import type { Node } from '../cluster.js';
 import { copyOfLog, type LogCopy } from '../log-copy.js';

@@ -1,6 +1,6 @@
 /** What truly happened in a world. Nothing in this folder runs code of the product. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
+import type { Order } from '#state-machine/orders/index.js';
 import { S } from '../../simulation/units.js';
 import type { Timeline } from '../timeline.js';
 import type { Unit } from '../tokens.js';

@@ -1,7 +1,7 @@
 /** Clocks that go wrong: those of a TSA, of a node, and the reference. */
 
-import { CommonViewFiles } from '../../../../src/state-machine/common-view-files.js';
-import { bytesOf } from '../../../../src/base/bytes.js';
+import { CommonViewFiles } from '#state-machine/common-view-files.js';
+import { bytesOf } from '#base/bytes.js';
 import { MS, S } from '../../simulation/units.js';
 import { cggtts } from '../../base/time/transfer-files.js';
 import { reason } from '../cluster.js';

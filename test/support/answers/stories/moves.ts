@@ -1,6 +1,6 @@
 /** Hosts that join or replace another with the same key, and what people state about a wrong clock. */
 
-import { taiNs } from '../../../../src/base/time/types.js';
+import { taiNs } from '#base/time/types.js';
 import { S } from '../../simulation/units.js';
 import { reason } from '../cluster.js';
 import type { Move } from '../description.js';

@@ -1,6 +1,6 @@
 /** What keeps a TSA from being audited: its network, its hosts, the nodes, and the orders of people. */
 
-import { bytesOf } from '../../../../src/base/bytes.js';
+import { bytesOf } from '#base/bytes.js';
 import { MS, S } from '../../simulation/units.js';
 import { reason } from '../cluster.js';
 import { Host } from '../host.js';

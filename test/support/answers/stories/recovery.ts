@@ -1,12 +1,12 @@
 /** The loss of every site, and the recovery from a backup. */
 
-import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { lostReports } from '../../../../src/operations/procedures/recovery/lost-reports.js';
-import type { Doubt } from '../../../../src/evidence/doubts/doubt.js';
-import { listedDoubts } from '../../../../src/evidence/doubts/proposals.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import { activeStaff } from '#state-machine/orders/release-held.js';
+import { equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { lostReports } from '#operations/procedures/recovery/lost-reports.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { listedDoubts } from '#evidence/doubts/proposals.js';
+import { taiNs } from '#base/time/types.js';
 import { MS, S } from '../../simulation/units.js';
 import { reason } from '../cluster.js';
 import { ALWAYS } from '../oracle/facts.js';

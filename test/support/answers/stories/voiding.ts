@@ -1,6 +1,6 @@
 /** Attempts of a node or a TSA to void old tokens. */
 
-import { taiNs } from '../../../../src/base/time/types.js';
+import { taiNs } from '#base/time/types.js';
 import { MS, S } from '../../simulation/units.js';
 import { reason } from '../cluster.js';
 import { ALWAYS } from '../oracle/facts.js';

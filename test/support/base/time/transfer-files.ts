@@ -1,6 +1,6 @@
 /** Files of time laboratories in their published layouts, with invented values. */
 
-import type { LeapTable } from '../../../../src/base/time/leap-table.js';
+import type { LeapTable } from '#base/time/leap-table.js';
 
 const NTP = 2_208_988_800n;
 

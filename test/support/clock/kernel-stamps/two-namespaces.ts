@@ -8,10 +8,10 @@ import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sendNtpRequest } from '../../../../src/clock/exchange.js';
-import { StampedRequests, type StampStatus } from '../../../../src/clock/kernel-stamps/stamped-requests.js';
-import { readMono } from '../../../../src/clock/monotonic.js';
-import { unprotected, type Protect } from '../../../../src/clock/protection.js';
+import { sendNtpRequest } from '#clock/exchange.js';
+import { StampedRequests, type StampStatus } from '#clock/kernel-stamps/stamped-requests.js';
+import { readMono } from '#clock/monotonic.js';
+import { unprotected, type Protect } from '#clock/protection.js';
 import type { FarOrder } from './far-server.js';
 
 /** `wrong`: the stamps do not enclose the instant at which the server had the request. `late`: it has waited for ARP, and its stamp shows that. */

@@ -1,6 +1,6 @@
 /** What can go wrong. An event only begins its trouble and returns, so the next event meets that trouble. */
 
-import { HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../../src/base/time/types.js';
+import { HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { NICT_ADDRESSES } from '../distant-site.js';
 import { SITES, type SiteName } from '../three-sites.js';
 import type { OverlapWorld } from './world.js';

@@ -8,8 +8,8 @@
  * - An hour after the healing, each node audits or asks for a person. An hour after the first release, each node audits.
  */
 
-import { profiles } from '../../../../src/clock/core/profile.js';
-import { clamp, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../../src/base/time/types.js';
+import { profiles } from '#clock/core/profile.js';
+import { clamp, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { DRIFT_PPB, isHonest, RATE_JUMP_PPB, type EventName } from './events.js';
 import type { Scene } from './scenes.js';
 import { SWING_PPB, TROUBLE_NS, type FalseLook, type Outcome } from './world.js';

@@ -1,7 +1,7 @@
 /** The scenes of the sweep. A scene's name says all about it: in `public,partition,300,jump1000`, the jump comes after 300 s. */
 
 import { createHash } from 'node:crypto';
-import { profiles } from '../../../../src/clock/core/profile.js';
+import { profiles } from '#clock/core/profile.js';
 import type { Site } from '../distant-site.js';
 import { Random } from '../random.js';
 import { eventNames, pairedEventNames, type EventName } from './events.js';

@@ -1,6 +1,6 @@
 /** Plays many scenes, and sums up what was a fault, and what was excused. */
 
-import { HOUR, NS_PER_MS } from '../../../../src/base/time/types.js';
+import { HOUR, NS_PER_MS } from '#base/time/types.js';
 import { SITES } from '../three-sites.js';
 import { isHonest } from './events.js';
 import { falseFor, faultsOf, minutesOf, msOf } from './oracle.js';

@@ -4,7 +4,7 @@
  *   warm-up ─ event ─ gap ─ event ─ 110 minutes ─ everything heals ─ an hour ─ people release whoever asks ─ all audit
  */
 
-import { HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../../src/base/time/types.js';
+import { HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { NOVEMBER_2026 } from '../simulated-world.js';
 import { withSlowRounds } from '../slow-rounds.js';
 import { SurroundedSites } from '../surrounded-sites.js';

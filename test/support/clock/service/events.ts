@@ -3,15 +3,7 @@
  * follow each other. A seed draws one event alone, or several together.
  */
 
-import {
-  DAY,
-  HOUR,
-  MINUTE,
-  NS_PER_MS,
-  NS_PER_S,
-  taiNs,
-  type TaiNs,
-} from '../../../../src/base/time/types.js';
+import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { Random } from '../random.js';
 import { NOVEMBER_2026 } from '../simulated-world.js';
 import { ROUND_TRIPS_MS, SITES, type SiteName } from '../three-sites.js';

@@ -4,10 +4,10 @@
  * what a node publishes.
  */
 
-import type { ClockEvent } from '../../../../src/clock/core/events.js';
-import { isServing } from '../../../../src/clock/core/peer-relation.js';
-import { isClockFault } from '../../../../src/evidence/doubts/clock-faults.js';
-import { MINUTE, type ClockReading } from '../../../../src/base/time/types.js';
+import type { ClockEvent } from '#clock/core/events.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { isClockFault } from '#evidence/doubts/clock-faults.js';
+import { MINUTE, type ClockReading } from '#base/time/types.js';
 import type { SimulatedSite } from '../three-sites.js';
 
 /**

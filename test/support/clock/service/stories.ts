@@ -1,7 +1,7 @@
 /** For tests that tell one story in a world of ./world.ts, whose oracle fails them for whatever the story has not excused. */
 
-import type { AnomalyCode } from '../../../../src/clock/core/events.js';
-import { HOUR, NS_PER_MS } from '../../../../src/base/time/types.js';
+import type { AnomalyCode } from '#clock/core/events.js';
+import { HOUR, NS_PER_MS } from '#base/time/types.js';
 import { NOVEMBER_2026 } from '../simulated-world.js';
 import type { SimulatedSite } from '../three-sites.js';
 import { ServiceWorld } from './world.js';

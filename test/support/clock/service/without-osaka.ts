@@ -1,7 +1,7 @@
 /** For stories of a dispute: Osaka is down, and the other two sites go on. A story fails if a clock that audits misses the true time. */
 
-import type { DisciplineStatus } from '../../../../src/clock/core/discipline.js';
-import { MINUTE, NS_PER_S } from '../../../../src/base/time/types.js';
+import type { DisciplineStatus } from '#clock/core/discipline.js';
+import { MINUTE, NS_PER_S } from '#base/time/types.js';
 import type { Site } from '../distant-site.js';
 import { setups } from '../overlaps/scenes.js';
 import { NOVEMBER_2026, type SimulatedServer } from '../simulated-world.js';

@@ -3,7 +3,7 @@
  * judges each site. The first fault ends the world.
  */
 
-import { MINUTE, NS_PER_S, type TaiNs } from '../../../../src/base/time/types.js';
+import { MINUTE, NS_PER_S, type TaiNs } from '#base/time/types.js';
 import { withSlowRounds } from '../slow-rounds.js';
 import { SurroundedSites } from '../surrounded-sites.js';
 import { SITES, type SiteName } from '../three-sites.js';

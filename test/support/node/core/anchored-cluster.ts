@@ -1,9 +1,9 @@
 /** Three whole nodes and two outside time-stamping services, on virtual time. */
 
-import type { CborMap } from '../../../../src/base/cbor.js';
-import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import type { TsaTransport } from '../../../../src/node/core/token-audits/transport.js';
+import type { CborMap } from '#base/cbor.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import type { TsaTransport } from '#node/core/token-audits/transport.js';
 import { S, SmallCluster, type SmallNode } from './small-cluster.js';
 
 export const unit = createUnit('Outside', { notBefore: 1_600_000_000, notAfter: 2_100_000_000 });

@@ -1,18 +1,18 @@
 /** A node that lacks something, on virtual time, and peers that answer as a test wants them to. */
 
-import { Ledger } from '../../../../src/audit/ledger.js';
+import { Ledger } from '#audit/ledger.js';
 import { MemoryLedgerStore } from '../../audit/memory-ledger-store.js';
-import type { LedgerSnapshot, LedgerOrigin } from '../../../../src/audit/storage.js';
-import { CatchUp } from '../../../../src/node/core/catch-up/catch-up.js';
-import type { LogRepairDeps } from '../../../../src/node/core/catch-up/log-repair.js';
+import type { LedgerSnapshot, LedgerOrigin } from '#audit/storage.js';
+import { CatchUp } from '#node/core/catch-up/catch-up.js';
+import type { LogRepairDeps } from '#node/core/catch-up/log-repair.js';
 import {
   decodeSnapshotMessage,
   encodeSnapshotMessage,
   type SnapshotMessage,
-} from '../../../../src/node/core/catch-up/snapshot-messages.js';
-import type { ProvenSnapshot } from '../../../../src/node/core/catch-up/snapshot-pull.js';
-import { durNs, monoNs, NS_PER_MS } from '../../../../src/base/time/types.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
+} from '#node/core/catch-up/snapshot-messages.js';
+import type { ProvenSnapshot } from '#node/core/catch-up/snapshot-pull.js';
+import { durNs, monoNs, NS_PER_MS } from '#base/time/types.js';
+import { nodeVerifier } from '#base/crypto.js';
 import { newLife, Scheduler } from '../../simulation/scheduler.js';
 import { S } from '../../simulation/units.js';
 import { testPolicy } from '../../evidence/log-keys.js';

@@ -1,5 +1,5 @@
-import { ContainedFaults } from '../../../../src/node/core/health/contained-faults.js';
-import { monoNs } from '../../../../src/base/time/types.js';
+import { ContainedFaults } from '#node/core/health/contained-faults.js';
+import { monoNs } from '#base/time/types.js';
 
 /** Collects the message of each job's first failure. */
 export const faultsInto = (messages: string[]): ContainedFaults =>

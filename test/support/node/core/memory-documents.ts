@@ -1,10 +1,10 @@
 /** Documents in memory, with the answers of the real store (test/quick/node/store/documents.test.ts), and disks that are full or damage them. */
 
-import type { Document, DocumentStore } from '../../../../src/node/core/environment.js';
-import { concat } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
+import type { Document, DocumentStore } from '#node/core/environment.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { hex, text } from '../../evidence/random.js';
-import type { DocumentPiece } from '../../../../src/platform/wire/node-types.js';
+import type { DocumentPiece } from '#platform/wire/node-types.js';
 
 export class MemoryDocuments implements DocumentStore {
   readonly whole = new Map<string, Document>();

@@ -3,10 +3,10 @@
 import { createPrivateKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterFiles } from '../../../../src/lab/cluster-files.js';
-import { openAuthority } from '../../../../src/platform/pki/ca.js';
-import { encodePem, pemContents } from '../../../../src/platform/pki/pem.js';
-import { softwareSigner, spkiOf } from '../../../../src/platform/pki/signer.js';
+import type { ClusterFiles } from '#lab/cluster-files.js';
+import { openAuthority } from '#platform/pki/ca.js';
+import { encodePem, pemContents } from '#platform/pki/pem.js';
+import { softwareSigner, spkiOf } from '#platform/pki/signer.js';
 
 export interface NodeFiles {
   readonly certificate: string;

@@ -1,18 +1,15 @@
 /** The ledger of a node that has everything: a state that a published checkpoint proves, and what it answers to those left behind. */
 
-import type { RecordedState } from '../../../../src/audit/kept-snapshot.js';
-import { Ledger } from '../../../../src/audit/ledger.js';
+import type { RecordedState } from '#audit/kept-snapshot.js';
+import { Ledger } from '#audit/ledger.js';
 import { MemoryLedgerStore } from '../../audit/memory-ledger-store.js';
-import type { LedgerSnapshot } from '../../../../src/audit/storage.js';
-import type { DetachedBody } from '../../../../src/audit/types.js';
-import {
-  decodeSnapshotMessage,
-  type SnapshotMessage,
-} from '../../../../src/node/core/catch-up/snapshot-messages.js';
-import { SnapshotServer } from '../../../../src/node/core/catch-up/snapshot-server.js';
-import { monoNs } from '../../../../src/base/time/types.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { sha256 } from '../../../../src/base/crypto.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import type { DetachedBody } from '#audit/types.js';
+import { decodeSnapshotMessage, type SnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import { SnapshotServer } from '#node/core/catch-up/snapshot-server.js';
+import { monoNs } from '#base/time/types.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
 import { ORIGIN, signedNote } from '../../evidence/log-keys.js';
 import { text } from '../../evidence/random.js';
 

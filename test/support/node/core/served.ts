@@ -1,12 +1,12 @@
 /** A node of a small cluster as the gRPC services see it; without a clock's worker, certificates or a disk to warn of. */
 
-import type { ClockService } from '../../../../src/clock/index.js';
-import type { NodeCore } from '../../../../src/node/core/node.js';
-import { DiskMonitor } from '../../../../src/node/runtime/monitors/disk-space.js';
-import { NodeBackendAdapter } from '../../../../src/node/runtime/backends/node.js';
-import { FindingBoard } from '../../../../src/node/runtime/findings/board.js';
+import type { ClockService } from '#clock/index.js';
+import type { NodeCore } from '#node/core/node.js';
+import { DiskMonitor } from '#node/runtime/monitors/disk-space.js';
+import { NodeBackendAdapter } from '#node/runtime/backends/node.js';
+import { FindingBoard } from '#node/runtime/findings/board.js';
 import { noExpiries } from '../../rpc/no-expiries.js';
-import type { NodeBackend } from '../../../../src/rpc/backend.js';
+import type { NodeBackend } from '#rpc/backend.js';
 import { fakeHistory } from '../../reporting/history/fake-history.js';
 import type { SmallNode } from './small-cluster.js';
 

@@ -1,17 +1,17 @@
 /** Three whole nodes on virtual time and disks that forget what was not synced, driven by hand: for stories, not seeds. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { NodeCore } from '../../../../src/node/core/node.js';
-import type { NodeCoreHooks, NodeCoreOptions } from '../../../../src/node/core/node.js';
-import type { NodeSigner, SuspectLog } from '../../../../src/node/core/environment.js';
-import type { PeerMessageKind } from '../../../../src/platform/wire/peer-network.js';
-import { LAN_TIMING } from '../../../../src/raft/timing.js';
-import type { FormerLedger } from '../../../../src/audit/storage.js';
-import type { TreeHead } from '../../../../src/audit/types.js';
-import { durNs } from '../../../../src/base/time/types.js';
-import { decode, type CborMap } from '../../../../src/base/cbor.js';
-import { checkpointPolicy, logOrigin } from '../../../../src/evidence/log/checkpoint-policy.js';
-import type { Genesis } from '../../../../src/evidence/genesis.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { NodeCore } from '#node/core/node.js';
+import type { NodeCoreHooks, NodeCoreOptions } from '#node/core/node.js';
+import type { NodeSigner, SuspectLog } from '#node/core/environment.js';
+import type { PeerMessageKind } from '#platform/wire/peer-network.js';
+import { LAN_TIMING } from '#raft/timing.js';
+import type { FormerLedger } from '#audit/storage.js';
+import type { TreeHead } from '#audit/types.js';
+import { durNs } from '#base/time/types.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import { checkpointPolicy, logOrigin } from '#evidence/log/checkpoint-policy.js';
+import type { Genesis } from '#evidence/genesis.js';
 import { Host, Reference, SimulatedClock } from '../../simulation/environment/clock.js';
 import { SimulatedDisk } from '../../simulation/environment/disk.js';
 import { CLUSTER, makeGenesis, orderCommand } from '../../simulation/genesis.js';
@@ -23,7 +23,7 @@ import {
   simulatedStatements,
   simulatedVerifier,
 } from '../../simulation/environment/signatures.js';
-import type { TsaTransport } from '../../../../src/node/core/token-audits/transport.js';
+import type { TsaTransport } from '#node/core/token-audits/transport.js';
 
 export const MS = 1_000_000n;
 export const S = 1000n * MS;

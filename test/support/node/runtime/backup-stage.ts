@@ -5,36 +5,36 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { parse, stringify } from 'yaml';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { encodeKeptSnapshot } from '../../../../src/audit/kept-snapshot.js';
-import { Ledger } from '../../../../src/audit/ledger.js';
-import { auditDirectory } from '../../../../src/operations/auditor/offline/audit.js';
-import type { DirectoryReport } from '../../../../src/operations/auditor/offline/report.js';
-import { statementOf, type Order } from '../../../../src/state-machine/orders/index.js';
-import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
-import { concat, hexOf } from '../../../../src/base/bytes.js';
-import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
-import { backUp, type BackupOptions, type BackupOutput } from '../../../../src/node/runtime/backup/index.js';
-import { restore } from '../../../../src/node/runtime/backup/restore.js';
-import { clusterFiles } from '../../../../src/lab/cluster-files.js';
-import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { readKeyFile } from '../../../../src/platform/pki/key-store.js';
-import { softwareSigner } from '../../../../src/platform/pki/signer.js';
-import { logIndex, term } from '../../../../src/raft/types.js';
-import { promisifyCall, openDataDirectory, type DiskEngine } from '../../../../src/node/store/index.js';
-import { taiFromDate } from '../../../../src/base/time/leap-table.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { nodesOf } from '../../../../src/evidence/log/checkpoint-policy.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { encodeKeptSnapshot } from '#audit/kept-snapshot.js';
+import { Ledger } from '#audit/ledger.js';
+import { auditDirectory } from '#operations/auditor/offline/audit.js';
+import type { DirectoryReport } from '#operations/auditor/offline/report.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { concat, hexOf } from '#base/bytes.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { backUp, type BackupOptions, type BackupOutput } from '#node/runtime/backup/index.js';
+import { restore } from '#node/runtime/backup/restore.js';
+import { clusterFiles } from '#lab/cluster-files.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { readKeyFile } from '#platform/pki/key-store.js';
+import { softwareSigner } from '#platform/pki/signer.js';
+import { logIndex, term } from '#raft/types.js';
+import { promisifyCall, openDataDirectory, type DiskEngine } from '#node/store/index.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
+import { nodesOf } from '#evidence/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../../../src/evidence/log/checkpoint.js';
-import { verifyGenesis } from '../../../../src/evidence/genesis.js';
-import { formatNote } from '../../../../src/evidence/log/note.js';
-import { orderToBeSigned } from '../../../../src/evidence/orders.js';
+} from '#evidence/log/checkpoint.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { formatNote } from '#evidence/log/note.js';
+import { orderToBeSigned } from '#evidence/orders.js';
 import { Cluster, S, TERM } from '../../state-machine/cluster.js';
 import { directoryFor } from '../../directory-for.js';
 

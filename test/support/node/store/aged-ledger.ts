@@ -3,12 +3,12 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LedgerSnapshot, LedgerStore, LedgerWrites } from '../../../../src/audit/storage.js';
-import { TILE_WIDTH } from '../../../../src/audit/tiles.js';
-import { ledgerDatabases } from '../../../../src/node/store/directory-files.js';
-import { engineAt } from '../../../../src/node/store/engines/engine.js';
-import { NO_KEYS, withStore } from '../../../../src/node/store/engines/kv.js';
-import { markerKey, putSealed, treeOperations } from '../../../../src/node/store/ledger/values.js';
+import type { LedgerSnapshot, LedgerStore, LedgerWrites } from '#audit/storage.js';
+import { TILE_WIDTH } from '#audit/tiles.js';
+import { ledgerDatabases } from '#node/store/directory-files.js';
+import { engineAt } from '#node/store/engines/engine.js';
+import { NO_KEYS, withStore } from '#node/store/engines/kv.js';
+import { markerKey, putSealed, treeOperations } from '#node/store/ledger/values.js';
 import { asked, openNode } from './harness.js';
 
 const SYNC_SECONDS = 10;

@@ -2,8 +2,8 @@
 
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { engineAt, type DiskEngine } from '../../../../src/node/store/engines/engine.js';
-import { ALL_KEYS, withStore } from '../../../../src/node/store/engines/kv.js';
+import { engineAt, type DiskEngine } from '#node/store/engines/engine.js';
+import { ALL_KEYS, withStore } from '#node/store/engines/kv.js';
 
 export type TablePart = 'value' | 'key' | 'index' | 'footer';
 

@@ -3,21 +3,12 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LedgerSnapshot, LedgerOrigin } from '../../../../src/audit/storage.js';
-import { encodeIdentity, type DirectoryIdentity } from '../../../../src/node/store/directory-files.js';
-import { createGuard, openGuard, type GuardState } from '../../../../src/node/store/raft-log/guard.js';
-import {
-  encodeImage,
-  encodeOrigin,
-  IMAGE_KEY,
-  ORIGIN_KEY,
-} from '../../../../src/node/store/ledger/values.js';
-import {
-  encodeFileHead,
-  encodeFrame,
-  type JournalOperation,
-} from '../../../../src/node/store/journal/format.js';
-import { encodeBlock, NO_HASH } from '../../../../src/node/store/raft-log/block.js';
+import type { LedgerSnapshot, LedgerOrigin } from '#audit/storage.js';
+import { encodeIdentity, type DirectoryIdentity } from '#node/store/directory-files.js';
+import { createGuard, openGuard, type GuardState } from '#node/store/raft-log/guard.js';
+import { encodeImage, encodeOrigin, IMAGE_KEY, ORIGIN_KEY } from '#node/store/ledger/values.js';
+import { encodeFileHead, encodeFrame, type JournalOperation } from '#node/store/journal/format.js';
+import { encodeBlock, NO_HASH } from '#node/store/raft-log/block.js';
 import {
   blockKey,
   BLOCKS_END,
@@ -25,12 +16,12 @@ import {
   encodeOutline,
   HARD_STATE_KEY,
   type Outline,
-} from '../../../../src/node/store/raft-log/outline.js';
-import { encodeMarker, type LogMarker } from '../../../../src/node/store/raft-log/trim.js';
-import { seal } from '../../../../src/node/store/sealed-value.js';
-import { createWitnessFile, openWitnessFile } from '../../../../src/node/store/witness-file.js';
-import { logIndex, nodeId, term } from '../../../../src/raft/types.js';
-import { sha256 } from '../../../../src/base/crypto.js';
+} from '#node/store/raft-log/outline.js';
+import { encodeMarker, type LogMarker } from '#node/store/raft-log/trim.js';
+import { seal } from '#node/store/sealed-value.js';
+import { createWitnessFile, openWitnessFile } from '#node/store/witness-file.js';
+import { logIndex, nodeId, term } from '#raft/types.js';
+import { sha256 } from '#base/crypto.js';
 import { asked, entry, hardState } from './harness.js';
 
 export const incarnation = Uint8Array.from({ length: 16 }, (_, i) => i + 1);

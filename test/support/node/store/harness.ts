@@ -4,11 +4,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LogBatch, StoredLog, RaftLogStore } from '../../../../src/raft/storage.js';
-import { logIndex, term, type Entry, type EntryKind, type HardState } from '../../../../src/raft/types.js';
-import { openDataDirectory, type DataDirectory } from '../../../../src/node/store/data-directory.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import type { DiskEngine } from '../../../../src/node/store/engines/engine.js';
+import type { LogBatch, StoredLog, RaftLogStore } from '#raft/storage.js';
+import { logIndex, term, type Entry, type EntryKind, type HardState } from '#raft/types.js';
+import { openDataDirectory, type DataDirectory } from '#node/store/data-directory.js';
+import { sha256 } from '#base/crypto.js';
+import type { DiskEngine } from '#node/store/engines/engine.js';
 
 const made: string[] = [];
 process.on('exit', () => {

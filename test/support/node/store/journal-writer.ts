@@ -4,8 +4,8 @@
  */
 
 import { writeSync } from 'node:fs';
-import { journalEngine } from '../../../../src/node/store/journal/journal.js';
-import { ALL_KEYS, openKeyValueStore, type KeyValueStore } from '../../../../src/node/store/engines/kv.js';
+import { journalEngine } from '#node/store/journal/journal.js';
+import { ALL_KEYS, openKeyValueStore, type KeyValueStore } from '#node/store/engines/kv.js';
 
 const VALUE = new Uint8Array(1 << 20);
 /** Blocks that stay when the front goes. */

@@ -1,12 +1,12 @@
 /** A data directory whose content is known, and whether it is still so. Also a program that answers, because an engine may end it. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { LedgerSnapshot, WitnessState } from '../../../../src/audit/storage.js';
-import type { DetachedBody } from '../../../../src/audit/types.js';
-import { openForInspection, type DataDirectory } from '../../../../src/node/store/data-directory.js';
-import type { DiskEngine } from '../../../../src/node/store/engines/engine.js';
-import { StoreError } from '../../../../src/node/store/errors.js';
-import { sha256 } from '../../../../src/base/crypto.js';
+import type { LedgerSnapshot, WitnessState } from '#audit/storage.js';
+import type { DetachedBody } from '#audit/types.js';
+import { openForInspection, type DataDirectory } from '#node/store/data-directory.js';
+import type { DiskEngine } from '#node/store/engines/engine.js';
+import { StoreError } from '#node/store/errors.js';
+import { sha256 } from '#base/crypto.js';
 import { asked, entry, hardState, loaded, openNode, persist, plain, readEntries, seeded } from './harness.js';
 
 const LOG_ENTRIES = 240;

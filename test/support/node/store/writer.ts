@@ -5,11 +5,11 @@
  */
 
 import { existsSync, writeFileSync, writeSync } from 'node:fs';
-import { logIndex, type Entry } from '../../../../src/raft/types.js';
-import type { LogBatch, RaftLogStore } from '../../../../src/raft/storage.js';
-import type { DiskEngine } from '../../../../src/node/store/engines/engine.js';
-import { StoreError } from '../../../../src/node/store/errors.js';
-import { endProcess } from '../../../../src/node/store/process-end.js';
+import { logIndex, type Entry } from '#raft/types.js';
+import type { LogBatch, RaftLogStore } from '#raft/storage.js';
+import type { DiskEngine } from '#node/store/engines/engine.js';
+import { StoreError } from '#node/store/errors.js';
+import { endProcess } from '#node/store/process-end.js';
 import { entry, hardState, openNode, persist, seeded } from './harness.js';
 
 export interface Story {

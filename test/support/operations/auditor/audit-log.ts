@@ -7,24 +7,20 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { encodeKeptSnapshot } from '../../../../src/audit/kept-snapshot.js';
-import { Ledger } from '../../../../src/audit/ledger.js';
-import { encodeBundle, entriesPath, tilePath } from '../../../../src/audit/tiles.js';
-import type { Applied, StateMachine } from '../../../../src/state-machine/api.js';
-import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
-import { bootstrapStateMachine } from '../../../../src/state-machine/state-machine.js';
-import { encodeCommand, type Command } from '../../../../src/state-machine/commands/commands.js';
-import {
-  batchToBeSigned,
-  encodeSignedBatch,
-  joinPayloads,
-} from '../../../../src/state-machine/commands/node-signature.js';
-import type { MeasurementFacts } from '../../../../src/state-machine/model.js';
-import { statementOf } from '../../../../src/state-machine/orders/index.js';
-import { bytesOf } from '../../../../src/base/bytes.js';
-import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
-import { logIndex, term, type Entry } from '../../../../src/raft/types.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { encodeKeptSnapshot } from '#audit/kept-snapshot.js';
+import { Ledger } from '#audit/ledger.js';
+import { encodeBundle, entriesPath, tilePath } from '#audit/tiles.js';
+import type { Applied, StateMachine } from '#state-machine/api.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { bootstrapStateMachine } from '#state-machine/state-machine.js';
+import { encodeCommand, type Command } from '#state-machine/commands/commands.js';
+import { batchToBeSigned, encodeSignedBatch, joinPayloads } from '#state-machine/commands/node-signature.js';
+import type { MeasurementFacts } from '#state-machine/model.js';
+import { statementOf } from '#state-machine/orders/index.js';
+import { bytesOf } from '#base/bytes.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { logIndex, term, type Entry } from '#raft/types.js';
 import {
   encodePack,
   FORMAT,
@@ -32,14 +28,14 @@ import {
   packPath,
   saltedPath,
   type SizedNote,
-} from '../../../../src/node/store/backup/files.js';
-import { encodeHead, type SaltedName } from '../../../../src/node/store/backup/head.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { orderToBeSigned } from '../../../../src/evidence/orders.js';
+} from '#node/store/backup/files.js';
+import { encodeHead, type SaltedName } from '#node/store/backup/head.js';
+import { taiNs } from '#base/time/types.js';
+import { orderToBeSigned } from '#evidence/orders.js';
 import { clusterId, factsOf, MS, S, signedFacts, START } from '../../state-machine/cluster.js';
 import { signGenesis } from '../../evidence/genesis-fixture.js';
 import { MembersFixture } from '../../evidence/membership-fixture.js';
-import { isWhole } from '../../../../src/state-machine/audits/summary.js';
+import { isWhole } from '#state-machine/audits/summary.js';
 
 const TSAS = 100;
 const AUDIT_INTERVAL = 60n * S;

@@ -2,14 +2,14 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { clockDiagram } from '../../../../src/operations/auditor/clock-charts/diagram.js';
-import type { ClockDiagramInput } from '../../../../src/operations/auditor/clock-charts/diagram.js';
-import type { ClockHistoryFact } from '../../../../src/operations/auditor/clock-charts/history.js';
-import { clockPlot } from '../../../../src/operations/auditor/clock-charts/plot.js';
-import type { ClockPlotInput } from '../../../../src/operations/auditor/clock-charts/plot.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { taiNs, type TaiNs } from '../../../../src/base/time/types.js';
-import { parseUtc } from '../../../../src/base/time/utc-label.js';
+import { clockDiagram } from '#operations/auditor/clock-charts/diagram.js';
+import type { ClockDiagramInput } from '#operations/auditor/clock-charts/diagram.js';
+import type { ClockHistoryFact } from '#operations/auditor/clock-charts/history.js';
+import { clockPlot } from '#operations/auditor/clock-charts/plot.js';
+import type { ClockPlotInput } from '#operations/auditor/clock-charts/plot.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { parseUtc } from '#base/time/utc-label.js';
 
 const at = (label: string): TaiNs => parseUtc(label, builtinLeapTable) ?? taiNs(0n);
 const MINUTE = 60_000_000_000n;

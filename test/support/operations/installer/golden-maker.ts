@@ -1,6 +1,6 @@
 /** The contents of test/fixtures/formats/safe/site.enc, which `encryptContents` wrote once. */
 
-import type { SafeContents } from '../../../../src/operations/installer/safe/format.js';
+import type { SafeContents } from '#operations/installer/safe/format.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 

@@ -5,12 +5,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseEnv } from 'node:util';
 import type { ExecutionContext } from 'ava';
-import {
-  SITE_PATHS,
-  type Machine,
-  type ProgramResult,
-} from '../../../../src/operations/installer/machine.js';
-import { nodeAccountIn, type NodeAccount } from '../../../../src/operations/installer/node-account/tasks.js';
+import { SITE_PATHS, type Machine, type ProgramResult } from '#operations/installer/machine.js';
+import { nodeAccountIn, type NodeAccount } from '#operations/installer/node-account/tasks.js';
 import { directoryFor } from '../../directory-for.js';
 
 export function put(file: string, contents: string | Uint8Array): string {

@@ -1,11 +1,11 @@
 /** New keys for tests, in a file or on a token. */
 
-import { protectKey } from '../../../../src/platform/pki/key-protection.js';
-import { writeSecretFile } from '../../../../src/platform/pki/key-store.js';
-import { generateKey, type KeyKind } from '../../../../src/platform/pki/signer.js';
-import { isTokenUri, openSigner, type StoredKey } from '../../../../src/platform/pki/signers/index.js';
-import { generateTokenKey } from '../../../../src/platform/pki/signers/pkcs11/index.js';
-import { parseTokenUri } from '../../../../src/platform/pki/signers/pkcs11/uri.js';
+import { protectKey } from '#platform/pki/key-protection.js';
+import { writeSecretFile } from '#platform/pki/key-store.js';
+import { generateKey, type KeyKind } from '#platform/pki/signer.js';
+import { isTokenUri, openSigner, type StoredKey } from '#platform/pki/signers/index.js';
+import { generateTokenKey } from '#platform/pki/signers/pkcs11/index.js';
+import { parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 
 /** @param location a PKCS#11 URI, or the path of a file, which is not encrypted */
 export function generateSigner(location: string, kind: KeyKind): StoredKey {

@@ -1,15 +1,10 @@
 /** TLS material of a throw-away cluster, for tests on real sockets. */
 
-import {
-  createRoot,
-  openAuthority,
-  type CertificateAuthority,
-  type IssueRequest,
-} from '../../../../src/platform/pki/ca.js';
-import { encodePem } from '../../../../src/platform/pki/pem.js';
-import { generateKey, softwareSigner, spkiOf } from '../../../../src/platform/pki/signer.js';
-import type { TlsMaterial } from '../../../../src/platform/pki/tls.js';
-import type { Role } from '../../../../src/evidence/identity.js';
+import { createRoot, openAuthority, type CertificateAuthority, type IssueRequest } from '#platform/pki/ca.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { generateKey, softwareSigner, spkiOf } from '#platform/pki/signer.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import type { Role } from '#evidence/identity.js';
 
 export const clusterId = 'taa.test';
 export const nowSeconds = (): number => Math.floor(Date.now() / 1000);

@@ -6,9 +6,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { issueNode } from '../../../../src/operations/operator/issuing.js';
-import { protectKey } from '../../../../src/platform/pki/key-protection.js';
-import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
+import { issueNode } from '#operations/operator/issuing.js';
+import { protectKey } from '#platform/pki/key-protection.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
 import { testCluster } from '../pki/material.js';
 import { golden, passphrase, readings } from './golden.js';
 

@@ -4,7 +4,7 @@
  * what breaks it.
  */
 
-import { packageDefinition } from '../../../../src/platform/wire/descriptor.js';
+import { packageDefinition } from '#platform/wire/descriptor.js';
 
 /** `message taa.v1.Hello.session` → `1 TYPE_BYTES LABEL_OPTIONAL`, and so on. */
 export type Outline = Readonly<Record<string, string>>;

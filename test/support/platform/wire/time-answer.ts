@@ -1,8 +1,8 @@
 /** Reads the answer to GetTime. No program of ours needs it: the SDK takes its time over its session. */
 
-import type { GetTimeResponse__Output } from '../../../../src/platform/wire/gen/taa/v1/GetTimeResponse.js';
-import type { TimeMessage } from '../../../../src/platform/wire/messages.js';
-import { timeAnswer } from '../../../../src/platform/wire/mapping/session.js';
+import type { GetTimeResponse__Output } from '#platform/wire/gen/taa/v1/GetTimeResponse.js';
+import type { TimeMessage } from '#platform/wire/messages.js';
+import { timeAnswer } from '#platform/wire/mapping/session.js';
 
 /** @throws MalformedMessage */
 export const timeFromProto = (proto: GetTimeResponse__Output): TimeMessage => ({

@@ -1,13 +1,13 @@
 /** The history of a fake node: everything at once, as its thread would find it. */
 
-import { forEachAudit } from '../../../../src/reporting/history/past-audits.js';
-import { queryRecords } from '../../../../src/reporting/history/past-records.js';
-import { SegmentBuilder } from '../../../../src/reporting/history/segment.js';
-import { queryTrend } from '../../../../src/reporting/history/trend.js';
-import type { HistoryBackend } from '../../../../src/rpc/backend.js';
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { encodePastAudits } from '../../../../src/platform/wire/past-audits.js';
+import { forEachAudit } from '#reporting/history/past-audits.js';
+import { queryRecords } from '#reporting/history/past-records.js';
+import { SegmentBuilder } from '#reporting/history/segment.js';
+import { queryTrend } from '#reporting/history/trend.js';
+import type { HistoryBackend } from '#rpc/backend.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { encode } from '#base/cbor.js';
+import { encodePastAudits } from '#platform/wire/past-audits.js';
 
 export function fakeHistory(leaves: readonly Uint8Array[]): HistoryBackend {
   const all = (): SegmentBuilder => {

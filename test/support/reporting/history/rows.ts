@@ -1,12 +1,7 @@
 /** Audit rows straight from leaves, without the history index. */
 
-import { recordOf } from '../../../../src/evidence/log/audit-records.js';
-import {
-  rowsOf,
-  factIn,
-  type AuditFact,
-  type AuditRow,
-} from '../../../../src/reporting/history/audit-row.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { rowsOf, factIn, type AuditFact, type AuditRow } from '#reporting/history/audit-row.js';
 
 /**
  * The audits measured in these leaves, in log order, each with its outcome if the leaves contain it.

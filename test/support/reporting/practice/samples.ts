@@ -1,8 +1,8 @@
 /** A TAA policy that somebody has filled in, and the values of a cluster. */
 
-import { englishDraft } from '../../../../src/reporting/practice/draft-en.js';
-import { japaneseDraft } from '../../../../src/reporting/practice/draft-ja.js';
-import type { PracticeTerms } from '../../../../src/reporting/practice/terms.js';
+import { englishDraft } from '#reporting/practice/draft-en.js';
+import { japaneseDraft } from '#reporting/practice/draft-ja.js';
+import type { PracticeTerms } from '#reporting/practice/terms.js';
 
 export const filledIn = (draft: string): string =>
   draft.replace(/\[FILL IN: [^\]]*\]|【記入: [^】]*】/g, 'Example');

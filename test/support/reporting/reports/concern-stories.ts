@@ -1,10 +1,10 @@
 /** Things that can concern a subscriber, as steps in the log of a month. */
 
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import type { EntryFields } from '../../../../src/state-machine/register/entry.js';
-import { taiNs } from '../../../../src/base/time/types.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { activeStaff } from '#state-machine/orders/release-held.js';
+import { sha256 } from '#base/crypto.js';
+import type { EntryFields } from '#state-machine/register/entry.js';
+import { taiNs } from '#base/time/types.js';
 import { keyOf } from '../../state-machine/cluster.js';
 import { recoveryFile } from '../../state-machine/people-story.js';
 import { at, type MonthLog } from './month-log.js';

@@ -1,7 +1,7 @@
 /** What each kind of notice announces. The compiler requires a line for every kind. */
 
-import type { NoticeKind } from '../../../../src/state-machine/subscribers/notice-kinds.js';
-import type { ConcernKind } from '../../../../src/state-machine/concerns/table.js';
+import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
+import type { ConcernKind } from '#state-machine/concerns/table.js';
 
 /**
  * The concerns whose beginning, change or end each kind of notice announces. An automatically opened incident is announced by the notice

@@ -1,12 +1,12 @@
 /** A month in which something of every kind happened, for two devices of one subscriber with awkward names. */
 
 import { createHash } from 'node:crypto';
-import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
-import type { DerivedReport } from '../../../../src/reporting/reports/derive.js';
-import type { ReportNames } from '../../../../src/reporting/reports/rendering/names.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import type { DerivedReport } from '#reporting/reports/derive.js';
+import type { ReportNames } from '#reporting/reports/rendering/names.js';
 import { Random } from '../../evidence/random.js';
 import { MonthLog } from './month-log.js';
-import type { MonthlyReport } from '../../../../src/reporting/reports/core/format.js';
+import type { MonthlyReport } from '#reporting/reports/core/format.js';
 
 const two = (value: number): string => value.toString().padStart(2, '0');
 

@@ -1,6 +1,6 @@
 /** The last hours of November with the default policy: an audit every minute gives a lease of three minutes. */
 
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { MonthLog } from './month-log.js';
 
 /** The label of so many minutes after 20:00 UTC on 30 November. The month ends at minute 240. */

@@ -1,18 +1,14 @@
 /** A log of real records, made by the state machine in virtual time. Instants are UTC labels. */
 
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import { durNs, taiNs, type ClockState, type TaiNs } from '../../../../src/base/time/types.js';
-import { parseUtc } from '../../../../src/base/time/utc-label.js';
-import {
-  deriveReport,
-  type DerivedReport,
-  type ReportLog,
-} from '../../../../src/reporting/reports/derive.js';
-import { scannedLog } from '../../../../src/reporting/reports/scan.js';
-import type { NoReport } from '../../../../src/reporting/reports/core/report-builder.js';
-import { parseMonth } from '../../../../src/base/time/month.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { durNs, taiNs, type ClockState, type TaiNs } from '#base/time/types.js';
+import { parseUtc } from '#base/time/utc-label.js';
+import { deriveReport, type DerivedReport, type ReportLog } from '#reporting/reports/derive.js';
+import { scannedLog } from '#reporting/reports/scan.js';
+import type { NoReport } from '#reporting/reports/core/report-builder.js';
+import { parseMonth } from '#base/time/month.js';
 import {
   Cluster,
   MS,

@@ -3,8 +3,8 @@
  * the directories that the nodes have given to the network. A node that wants to hear a peer dials it
  * again and again and shows it how the members changed; that is how it learns that it is refused.
  */
-import type { PeerNetwork } from '../../../../src/platform/wire/peer-network.js';
-import { PeerAdmission } from '../../../../src/rpc/peers/admission.js';
+import type { PeerNetwork } from '#platform/wire/peer-network.js';
+import { PeerAdmission } from '#rpc/peers/admission.js';
 import { memberNamed } from '../genesis.js';
 import type { Life, Scheduler } from '../scheduler.js';
 import { MS } from '../units.js';

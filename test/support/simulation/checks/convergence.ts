@@ -1,5 +1,5 @@
 /** What must hold once a world has healed: one leader, every order in force, equal nodes, and no acknowledged record lost. */
-import { equalBytes } from '../../../../src/base/bytes.js';
+import { equalBytes } from '#base/bytes.js';
 import type { WorldDescription } from '../description.js';
 import type { Operator } from '../operator.js';
 import type { SimulatedNode } from '../simulated-node.js';

@@ -2,14 +2,14 @@
  * Released ⇒ committed and published: what a TSA was given is checked like an auditor would, against the genesis alone,
  * and against every disk of the world.
  */
-import { checkpointPolicy, logOrigin } from '../../../../src/evidence/log/checkpoint-policy.js';
-import type { Genesis } from '../../../../src/evidence/genesis.js';
-import { clientStatementOf } from '../../../../src/evidence/log/audit-records.js';
-import { CborError } from '../../../../src/base/cbor.js';
-import { membershipTrust, type MembershipTrust } from '../../../../src/evidence/members/membership-chain.js';
-import { decodeReceipt, verifyReceipt } from '../../../../src/evidence/log/receipt.js';
-import { decodeStatement } from '../../../../src/evidence/certificate/statement.js';
-import type { OutcomeMessage } from '../../../../src/platform/wire/messages.js';
+import { checkpointPolicy, logOrigin } from '#evidence/log/checkpoint-policy.js';
+import type { Genesis } from '#evidence/genesis.js';
+import { clientStatementOf } from '#evidence/log/audit-records.js';
+import { CborError } from '#base/cbor.js';
+import { membershipTrust, type MembershipTrust } from '#evidence/members/membership-chain.js';
+import { decodeReceipt, verifyReceipt } from '#evidence/log/receipt.js';
+import { decodeStatement } from '#evidence/certificate/statement.js';
+import type { OutcomeMessage } from '#platform/wire/messages.js';
 import { Violation } from '../violation.js';
 import { readStatement, simulatedVerifier } from '../environment/signatures.js';
 

@@ -5,13 +5,13 @@
  * checks are incremental: their cost does not grow with the length of the world.
  */
 import { createHash } from 'node:crypto';
-import type { LedgerSnapshot, LedgerOrigin, WitnessState } from '../../../../src/audit/storage.js';
-import type { TreeHead } from '../../../../src/audit/types.js';
-import type { StateMachineEvent } from '../../../../src/state-machine/api.js';
-import type { LogBatch } from '../../../../src/raft/storage.js';
-import type { Entry, HardState } from '../../../../src/raft/types.js';
-import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
-import type { OutcomeMessage } from '../../../../src/platform/wire/messages.js';
+import type { LedgerSnapshot, LedgerOrigin, WitnessState } from '#audit/storage.js';
+import type { TreeHead } from '#audit/types.js';
+import type { StateMachineEvent } from '#state-machine/api.js';
+import type { LogBatch } from '#raft/storage.js';
+import type { Entry, HardState } from '#raft/types.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import type { OutcomeMessage } from '#platform/wire/messages.js';
 import { LogOracle } from './log-oracle.js';
 import { demand } from '../violation.js';
 

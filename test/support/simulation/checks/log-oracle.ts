@@ -4,8 +4,8 @@
  * Every (index, term) that any disk ever held has one content and one predecessor. If that is so of each entry when it is
  * stored, then two logs that agree at an entry agree on everything before it (Raft thesis 3.5).
  */
-import type { Entry } from '../../../../src/raft/types.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
+import type { Entry } from '#raft/types.js';
+import { equalBytes } from '#base/bytes.js';
 import { demand } from '../violation.js';
 
 interface Known {

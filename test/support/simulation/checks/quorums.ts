@@ -3,8 +3,8 @@
  * or by one that was appended after it and is in effect on some node. What a fault
  * has taken from a disk counts as held, because it was held when it was counted on.
  */
-import { decodeMembership, incarnationOf, type Membership } from '../../../../src/raft/membership.js';
-import type { Entry } from '../../../../src/raft/types.js';
+import { decodeMembership, incarnationOf, type Membership } from '#raft/membership.js';
+import type { Entry } from '#raft/types.js';
 import { isQuorum, quorumsIntersect } from '../../raft/naive-members.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { demand } from '../violation.js';

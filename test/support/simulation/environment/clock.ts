@@ -5,23 +5,23 @@
  * Checked here at every reading: what the clock promises contains the truth (promise.ts says under which assumptions), and
  * the served time does not go back.
  */
-import { boundAt } from '../../../../src/clock/core/bound.js';
-import type { Bound } from '../../../../src/clock/core/bound.js';
-import { Discipline } from '../../../../src/clock/core/discipline.js';
-import type { ClockEvent, TransitionEvent } from '../../../../src/clock/core/events.js';
-import type { ClockEffect, ClockInput, InputTime } from '../../../../src/clock/core/inputs.js';
-import type { MachineLimits, PolicyLimits } from '../../../../src/clock/core/machine.js';
-import type { ClockMemory } from '../../../../src/clock/core/memory.js';
-import { freshMemory } from '../../../../src/clock/core/memory.js';
-import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../../../src/clock/core/packets/ntp-packet.js';
-import type { PeerExchange } from '../../../../src/clock/core/peer-relation.js';
-import type { PeersConfig, PeerStatus } from '../../../../src/clock/core/peers.js';
-import { profiles, standardProfile } from '../../../../src/clock/core/profile.js';
-import type { ClockProfile } from '../../../../src/clock/core/profile.js';
-import { readingAt, type PublishedClockState } from '../../../../src/clock/core/reading.js';
-import { builtinLeapTable, posixNsFromTai } from '../../../../src/base/time/leap-table.js';
-import type { ClockReading, ClockState, MonoNs, TaiNs } from '../../../../src/base/time/types.js';
-import { monoNs, taiNs } from '../../../../src/base/time/types.js';
+import { boundAt } from '#clock/core/bound.js';
+import type { Bound } from '#clock/core/bound.js';
+import { Discipline } from '#clock/core/discipline.js';
+import type { ClockEvent, TransitionEvent } from '#clock/core/events.js';
+import type { ClockEffect, ClockInput, InputTime } from '#clock/core/inputs.js';
+import type { MachineLimits, PolicyLimits } from '#clock/core/machine.js';
+import type { ClockMemory } from '#clock/core/memory.js';
+import { freshMemory } from '#clock/core/memory.js';
+import { encodeNtp, ntpFromPosixNs, refidFromText } from '#clock/core/packets/ntp-packet.js';
+import type { PeerExchange } from '#clock/core/peer-relation.js';
+import type { PeersConfig, PeerStatus } from '#clock/core/peers.js';
+import { profiles, standardProfile } from '#clock/core/profile.js';
+import type { ClockProfile } from '#clock/core/profile.js';
+import { readingAt, type PublishedClockState } from '#clock/core/reading.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import type { ClockReading, ClockState, MonoNs, TaiNs } from '#base/time/types.js';
+import { monoNs, taiNs } from '#base/time/types.js';
 import type { Prng } from '../prng.js';
 import { PromiseOracle } from '../promise.js';
 import type { Life, Scheduler } from '../scheduler.js';

@@ -11,7 +11,7 @@ import type {
   LedgerWrites,
   WitnessState,
   WitnessStore,
-} from '../../../../src/audit/storage.js';
+} from '#audit/storage.js';
 import {
   applyWrites,
   bodiesAbove,
@@ -20,8 +20,8 @@ import {
   type LedgerContents,
 } from '../../audit/memory-ledger-store.js';
 import { simulatedCompression } from '../../audit/compression.js';
-import { fullTiles, MAX_TILE_LEVEL } from '../../../../src/audit/tiles.js';
-import type { SpoolStore } from '../../../../src/node/core/environment.js';
+import { fullTiles, MAX_TILE_LEVEL } from '#audit/tiles.js';
+import type { SpoolStore } from '#node/core/environment.js';
 import {
   NO_BASE,
   requireBelowLast,
@@ -30,10 +30,10 @@ import {
   type LogBatch,
   type StoredLog,
   type RaftLogStore,
-} from '../../../../src/raft/storage.js';
-import type { Entry, HardState, Term } from '../../../../src/raft/types.js';
-import { logIndex, term } from '../../../../src/raft/types.js';
-import { hexOf } from '../../../../src/base/bytes.js';
+} from '#raft/storage.js';
+import type { Entry, HardState, Term } from '#raft/types.js';
+import { logIndex, term } from '#raft/types.js';
+import { hexOf } from '#base/bytes.js';
 import type { Prng } from '../prng.js';
 import type { Life, Scheduler } from '../scheduler.js';
 import { MS, US } from '../units.js';

@@ -1,5 +1,5 @@
 /** A simulated HSM that holds both signing keys of a node, and answers late, out of order, wrongly, with an error or never. */
-import type { NodeSigner } from '../../../../src/node/core/environment.js';
+import type { NodeSigner } from '#node/core/environment.js';
 import type { Prng } from '../prng.js';
 import type { Life, Scheduler } from '../scheduler.js';
 import { MS } from '../units.js';

@@ -2,12 +2,8 @@
  * A simulated network between nodes: latency, loss, duplication, reordering, cut and clogged links. A link is directed,
  * "from>to". A clogged link loses nothing: what was sent waits and arrives in a burst.
  */
-import type { Lane } from '../../../../src/raft/transport.js';
-import type {
-  PeerDirectory,
-  PeerMessageKind,
-  PeerNetwork,
-} from '../../../../src/platform/wire/peer-network.js';
+import type { Lane } from '#raft/transport.js';
+import type { PeerDirectory, PeerMessageKind, PeerNetwork } from '#platform/wire/peer-network.js';
 import { Admission } from '../checks/admission.js';
 import type { Prng } from '../prng.js';
 import type { Life, Scheduler } from '../scheduler.js';

@@ -2,8 +2,8 @@
  * The datagrams by which the clocks of a world ask each other (in production: src/clock/peer-socket.ts). The network treats
  * them like every message; a process that stands still reads and answers when it goes on.
  */
-import type { PeerExchange } from '../../../../src/clock/core/peer-relation.js';
-import type { MonoNs } from '../../../../src/base/time/types.js';
+import type { PeerExchange } from '#clock/core/peer-relation.js';
+import type { MonoNs } from '#base/time/types.js';
 import type { SimulatedNetwork } from './network.js';
 import type { Life, Scheduler } from '../scheduler.js';
 

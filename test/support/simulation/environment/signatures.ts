@@ -2,12 +2,12 @@
  * Signatures for simulated worlds: a keyed hash, a thousand times cheaper than ECDSA. The "public key" is the secret, so that
  * whoever verifies can recompute; nobody in a world forges.
  */
-import type { StatementCodec } from '../../../../src/state-machine/audits/statements.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { decodeMap } from '../../../../src/base/cbor-reader.js';
-import type { SignatureVerifier } from '../../../../src/base/crypto.js';
-import { encodeStatement } from '../../../../src/evidence/certificate/statement.js';
+import type { StatementCodec } from '#state-machine/audits/statements.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { decodeMap } from '#base/cbor-reader.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { encodeStatement } from '#evidence/certificate/statement.js';
 
 const WORDS = 16;
 

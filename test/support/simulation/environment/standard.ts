@@ -1,5 +1,5 @@
 /** A site's frequency standard: a free-running clock whose own time is hours off. */
-import { taiNs, type TaiNs } from '../../../../src/base/time/types.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { Scheduler } from '../scheduler.js';
 import { S, WORLD_START_TAI } from '../units.js';
 

@@ -1,11 +1,11 @@
 /** Three simulated sites. Each has an honest TSA that asks only there, and whose certificates are the truth about that node's service. */
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { initialMembership } from '../../../../src/node/core/membership/initial.js';
-import { LAN_TIMING } from '../../../../src/raft/timing.js';
-import { NodeReach } from '../../../../src/sdk/core/node-reach.js';
-import { durNs } from '../../../../src/base/time/types.js';
-import { ed25519Spki } from '../../../../src/evidence/log/checkpoint-policy.js';
-import type { SessionRequest } from '../../../../src/platform/wire/messages.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { initialMembership } from '#node/core/membership/initial.js';
+import { LAN_TIMING } from '#raft/timing.js';
+import { NodeReach } from '#sdk/core/node-reach.js';
+import { durNs } from '#base/time/types.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
+import type { SessionRequest } from '#platform/wire/messages.js';
 import { Invariants } from '../checks/invariants.js';
 import { Quorums } from '../checks/quorums.js';
 import { Host, Reference } from '../environment/clock.js';

@@ -1,14 +1,14 @@
 /** A simulated node with the health monitors that its host runs in production, and with faults that last until they are healed. */
-import { currentCriticalSites } from '../../../../src/node/runtime/backends/node-status.js';
-import { AlarmAges } from '../../../../src/node/runtime/metrics/alarm-ages.js';
-import { FindingBoard } from '../../../../src/node/runtime/findings/board.js';
-import { LinkMonitor } from '../../../../src/node/runtime/monitors/links.js';
-import { ProgressMonitor } from '../../../../src/node/runtime/monitors/progress.js';
-import { ReplicationMonitor } from '../../../../src/node/runtime/monitors/replication.js';
-import { ServiceMonitor, type ServiceFigures } from '../../../../src/node/runtime/monitors/service.js';
-import type { Environment, NodeSigner, SigningKey } from '../../../../src/node/core/environment.js';
-import type { PeerNetwork } from '../../../../src/platform/wire/peer-network.js';
-import { nodeId } from '../../../../src/raft/types.js';
+import { currentCriticalSites } from '#node/runtime/backends/node-status.js';
+import { AlarmAges } from '#node/runtime/metrics/alarm-ages.js';
+import { FindingBoard } from '#node/runtime/findings/board.js';
+import { LinkMonitor } from '#node/runtime/monitors/links.js';
+import { ProgressMonitor } from '#node/runtime/monitors/progress.js';
+import { ReplicationMonitor } from '#node/runtime/monitors/replication.js';
+import { ServiceMonitor, type ServiceFigures } from '#node/runtime/monitors/service.js';
+import type { Environment, NodeSigner, SigningKey } from '#node/core/environment.js';
+import type { PeerNetwork } from '#platform/wire/peer-network.js';
+import { nodeId } from '#raft/types.js';
 import type { Host } from '../environment/clock.js';
 import { diskFiles, type DiskFile } from '../environment/disk.js';
 import type { Prng } from '../prng.js';

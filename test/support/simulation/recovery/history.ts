@@ -2,22 +2,22 @@
  * One history of a cluster: from its birth or from a restore until every site is lost. Each has machines and a network of its own, and the
  * invariants of consensus hold within it.
  */
-import { decodeSnapshotMessage } from '../../../../src/node/core/catch-up/snapshot-messages.js';
-import { bootstrapStateMachine } from '../../../../src/state-machine/state-machine.js';
-import { initialMembership } from '../../../../src/node/core/membership/initial.js';
-import { recoveryEntries } from '../../../../src/node/core/membership/recovery-entries.js';
-import { toApplicableEntry } from '../../../../src/raft/configuration.js';
-import { decodeMembership, incarnationOf } from '../../../../src/raft/membership.js';
-import { logIndex, nodeId, term, type Entry, type HardState } from '../../../../src/raft/types.js';
-import { durNs, NS_PER_MS, taiNs } from '../../../../src/base/time/types.js';
-import { ed25519Spki, nodesOf } from '../../../../src/evidence/log/checkpoint-policy.js';
-import type { Genesis } from '../../../../src/evidence/genesis.js';
+import { decodeSnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import { bootstrapStateMachine } from '#state-machine/state-machine.js';
+import { initialMembership } from '#node/core/membership/initial.js';
+import { recoveryEntries } from '#node/core/membership/recovery-entries.js';
+import { toApplicableEntry } from '#raft/configuration.js';
+import { decodeMembership, incarnationOf } from '#raft/membership.js';
+import { logIndex, nodeId, term, type Entry, type HardState } from '#raft/types.js';
+import { durNs, NS_PER_MS, taiNs } from '#base/time/types.js';
+import { ed25519Spki, nodesOf } from '#evidence/log/checkpoint-policy.js';
+import type { Genesis } from '#evidence/genesis.js';
 import {
   encodeRecovery,
   encodeRecoveryOrder,
   RECOVERY_VALID_FOR,
   recoveryToBeSigned,
-} from '../../../../src/evidence/members/recovery.js';
+} from '#evidence/members/recovery.js';
 import { Host, type Reference } from '../environment/clock.js';
 import type { WorldDescription } from '../description.js';
 import { Faults } from '../faults.js';

@@ -2,15 +2,15 @@
  * A recovery never loosens anything: the rules, as somebody checks them who remembers every history of a cluster, also those that were
  * lost. They are fed with what people sign and with what nodes tell TSAs.
  */
-import { hexOf } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { decodeReceipt } from '../../../../src/evidence/log/receipt.js';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
 import type {
   NoticeMessage,
   OutcomeMessage,
   SessionResponse,
   StopOrderMessage,
-} from '../../../../src/platform/wire/messages.js';
+} from '#platform/wire/messages.js';
 import { demand } from '../violation.js';
 
 /** `released` drops its stop when Welcome names none. `reporting` reports its stop, and waits until its release is named. */

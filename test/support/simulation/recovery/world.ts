@@ -3,16 +3,16 @@
  * notices follow the backup and are lost. Then people bring the service back, while processes crash and the network fails. In
  * some worlds they also add and replace members before the old records have reached any new member.
  */
-import type { StateMachine } from '../../../../src/state-machine/api.js';
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { activeStaff } from '../../../../src/state-machine/orders/release-held.js';
-import { HOLD_REASON, isOrderedStop } from '../../../../src/state-machine/recovery/hold.js';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import { encode } from '../../../../src/base/cbor.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import type { CommandResult } from '../../../../src/node/core/proposing/proposals.js';
-import type { SessionResponse } from '../../../../src/platform/wire/messages.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { activeStaff } from '#state-machine/orders/release-held.js';
+import { HOLD_REASON, isOrderedStop } from '#state-machine/recovery/hold.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { equalBytes } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import type { CommandResult } from '#node/core/proposing/proposals.js';
+import type { SessionResponse } from '#platform/wire/messages.js';
 import { Reference } from '../environment/clock.js';
 import type { FaultKind, WorldDescription } from '../description.js';
 import { EvidenceCheck } from '../checks/evidence.js';
@@ -27,7 +27,7 @@ import { demand, Violation } from '../violation.js';
 import type { WorldResult, WorldSetup } from '../world.js';
 import { History, type Backup, type Surroundings } from './history.js';
 import { TsaRules, type Sdk } from './rules.js';
-import type { SignedCommandSubmission, SessionPeer } from '../../../../src/platform/wire/node-types.js';
+import type { SignedCommandSubmission, SessionPeer } from '#platform/wire/node-types.js';
 
 /** The faults that two members get over by themselves. */
 const PASSING_FAULTS: readonly FaultKind[] = [

@@ -1,17 +1,17 @@
 /** What must hold for every audit by token in a world, checked against what the simulated TSA truly did. */
-import type { StateMachineEvent } from '../../../../src/state-machine/api.js';
-import type { Audit, Judgement, MeasurementFacts } from '../../../../src/state-machine/model.js';
-import { isRestricting } from '../../../../src/state-machine/token-audits/evidence.js';
-import { readMeasurementRecord } from '../../../../src/evidence/log/audit-records.js';
-import { mayLieBetween } from '../../../../src/evidence/moment/audits.js';
-import { readRestrictionNumber } from '../../../../src/evidence/moment/restriction.js';
-import type { TsaFailure } from '../../../../src/evidence/token/audit.js';
-import { readStamp } from '../../../../src/evidence/token/response.js';
+import type { StateMachineEvent } from '#state-machine/api.js';
+import type { Audit, Judgement, MeasurementFacts } from '#state-machine/model.js';
+import { isRestricting } from '#state-machine/token-audits/evidence.js';
+import { readMeasurementRecord } from '#evidence/log/audit-records.js';
+import { mayLieBetween } from '#evidence/moment/audits.js';
+import { readRestrictionNumber } from '#evidence/moment/restriction.js';
+import type { TsaFailure } from '#evidence/token/audit.js';
+import { readStamp } from '#evidence/token/response.js';
 import type { Scheduler } from '../scheduler.js';
 import { MS } from '../units.js';
 import { demand } from '../violation.js';
 import type { IssuedToken, SimulatedTokenTsa, TsaFault } from './tsa.js';
-import { tokenPolicyOf } from '../../../../src/state-machine/policy.js';
+import { tokenPolicyOf } from '#state-machine/policy.js';
 
 /** The faults that justify each outcome. */
 export const causes: Readonly<Partial<Record<TsaFailure, readonly TsaFault[]>>> = {

@@ -1,8 +1,8 @@
 /** Audits by token without a cluster: the production measurement and verdict against a simulated TSA, on a clock that errs within its bound. */
-import type { Judgement, MeasurementFacts } from '../../../../src/state-machine/model.js';
-import { judgeTokens } from '../../../../src/state-machine/token-audits/verdict.js';
-import { TokenAuditRun, type TokenAuditResult } from '../../../../src/node/core/token-audits/measurement.js';
-import { durNs, monoNs, taiNs, type ClockReading } from '../../../../src/base/time/types.js';
+import type { Judgement, MeasurementFacts } from '#state-machine/model.js';
+import { judgeTokens } from '#state-machine/token-audits/verdict.js';
+import { TokenAuditRun, type TokenAuditResult } from '#node/core/token-audits/measurement.js';
+import { durNs, monoNs, taiNs, type ClockReading } from '#base/time/types.js';
 import { simulatedVerifier } from '../environment/signatures.js';
 import { Prng } from '../prng.js';
 import { newLife, Scheduler } from '../scheduler.js';

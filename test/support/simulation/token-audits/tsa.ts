@@ -2,27 +2,23 @@
  * A simulated TSA that runs nothing of ours. It answers RFC 3161 requests with real DER and cheap signatures, misbehaves when it is told
  * to, and remembers for each token how wrong its clock truly was.
  */
-import type { Order } from '../../../../src/state-machine/orders/index.js';
-import { deviceIdOf } from '../../../../src/state-machine/orders/register-client.js';
-import { bytesOf, concat } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { DerReader, encode, integer, oid, sequence, Tag, utf8String } from '../../../../src/base/der.js';
-import { oids } from '../../../../src/base/oids.js';
-import { rejection } from '../../../../src/lab/rfc3161/responder.js';
-import { encodeGenTime, signToken } from '../../../../src/lab/rfc3161/token.js';
-import type {
-  RequestProfile,
-  TsaProblem,
-  TsaTransport,
-} from '../../../../src/node/core/token-audits/transport.js';
-import { NS_PER_S } from '../../../../src/base/time/types.js';
-import { encodeUnits } from '../../../../src/evidence/moment/units.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { deviceIdOf } from '#state-machine/orders/register-client.js';
+import { bytesOf, concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { DerReader, encode, integer, oid, sequence, Tag, utf8String } from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { rejection } from '#lab/rfc3161/responder.js';
+import { encodeGenTime, signToken } from '#lab/rfc3161/token.js';
+import type { RequestProfile, TsaProblem, TsaTransport } from '#node/core/token-audits/transport.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { encodeUnits } from '#evidence/moment/units.js';
 import { simulatedSign } from '../environment/signatures.js';
 import { CLUSTER, orderCommand } from '../genesis.js';
 import type { Prng } from '../prng.js';
 import type { Life, Scheduler } from '../scheduler.js';
 import { MS, WORLD_START_TAI } from '../units.js';
-import type { SignedCommandSubmission } from '../../../../src/platform/wire/node-types.js';
+import type { SignedCommandSubmission } from '#platform/wire/node-types.js';
 
 export const tsaFaults = [
   'slow',

@@ -1,24 +1,20 @@
 /** Turns one command into many with extreme values, also inside what people and devices have signed. The signatures are left as they are. */
 
-import { CborReader, isMap } from '../../../../src/base/cbor-reader.js';
-import { CborError, decode, encode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
-import { saltedHash } from '../../../../src/base/salted-hash.js';
-import {
-  COMMAND_LIMITS,
-  readHappened,
-  type Command,
-} from '../../../../src/state-machine/commands/commands.js';
-import { readNodeCommand } from '../../../../src/state-machine/commands/node-commands.js';
+import { CborReader, isMap } from '#base/cbor-reader.js';
+import { CborError, decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { COMMAND_LIMITS, readHappened, type Command } from '#state-machine/commands/commands.js';
+import { readNodeCommand } from '#state-machine/commands/node-commands.js';
 import {
   decodeSignedCommand,
   encodeSignedCommand,
   needsNodeSignature,
-} from '../../../../src/state-machine/commands/node-signature.js';
-import { readOrder, type OrderName } from '../../../../src/state-machine/orders/index.js';
-import { readDetails } from '../../../../src/state-machine/subscribers/details.js';
-import { readReport } from '../../../../src/evidence/device-reports.js';
-import { readHostReport } from '../../../../src/evidence/host-report.js';
-import { readInterlockReport } from '../../../../src/evidence/interlock-report.js';
+} from '#state-machine/commands/node-signature.js';
+import { readOrder, type OrderName } from '#state-machine/orders/index.js';
+import { readDetails } from '#state-machine/subscribers/details.js';
+import { readReport } from '#evidence/device-reports.js';
+import { readHostReport } from '#evidence/host-report.js';
+import { readInterlockReport } from '#evidence/interlock-report.js';
 import { text, type Random } from '../../evidence/random.js';
 import { AWKWARD_TEXT, edited, extremeEdits, valueAt, type Edit } from './field-values.js';
 

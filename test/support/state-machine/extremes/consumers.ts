@@ -1,26 +1,26 @@
 /** What a node does with the state and the records of a history. Each step throws if it cannot, or if it loses something. */
 
 import { deepStrictEqual, ok } from 'node:assert';
-import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
-import { ConcernLog } from '../../../../src/reporting/history/concerns/concern-log.js';
-import { forEachAudit, queryAudits } from '../../../../src/reporting/history/past-audits.js';
-import { queryClocks } from '../../../../src/reporting/history/past-clocks.js';
-import { queryRecords } from '../../../../src/reporting/history/past-records.js';
-import { SegmentBuilder, type Segment } from '../../../../src/reporting/history/segment.js';
-import { readSegmentOutline, StoredSegment } from '../../../../src/reporting/history/stored-segment.js';
-import { NoticeRenderer } from '../../../../src/node/core/sessions/notice-renderer.js';
-import { decodeReport } from '../../../../src/reporting/reports/core/format.js';
-import { ReportDeriver } from '../../../../src/reporting/reports/derive.js';
-import { indexedLog } from '../../../../src/reporting/reports/indexed.js';
-import { csvOf } from '../../../../src/reporting/reports/rendering/csv.js';
-import { htmlOf } from '../../../../src/reporting/reports/rendering/html.js';
-import { reportPage } from '../../../../src/reporting/reports/rendering/report-page.js';
-import { restoreStateMachine } from '../../../../src/state-machine/state-machine.js';
-import { warningsOf } from '../../../../src/state-machine/expiry/texts.js';
-import { languages } from '../../../../src/state-machine/subscribers/details.js';
-import { builtinLeapTable } from '../../../../src/base/time/leap-table.js';
-import type { Month } from '../../../../src/base/time/month.js';
-import { encodePastAudits } from '../../../../src/platform/wire/past-audits.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { ConcernLog } from '#reporting/history/concerns/concern-log.js';
+import { forEachAudit, queryAudits } from '#reporting/history/past-audits.js';
+import { queryClocks } from '#reporting/history/past-clocks.js';
+import { queryRecords } from '#reporting/history/past-records.js';
+import { SegmentBuilder, type Segment } from '#reporting/history/segment.js';
+import { readSegmentOutline, StoredSegment } from '#reporting/history/stored-segment.js';
+import { NoticeRenderer } from '#node/core/sessions/notice-renderer.js';
+import { decodeReport } from '#reporting/reports/core/format.js';
+import { ReportDeriver } from '#reporting/reports/derive.js';
+import { indexedLog } from '#reporting/reports/indexed.js';
+import { csvOf } from '#reporting/reports/rendering/csv.js';
+import { htmlOf } from '#reporting/reports/rendering/html.js';
+import { reportPage } from '#reporting/reports/rendering/report-page.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { warningsOf } from '#state-machine/expiry/texts.js';
+import { languages } from '#state-machine/subscribers/details.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import type { Month } from '#base/time/month.js';
+import { encodePastAudits } from '#platform/wire/past-audits.js';
 import { faultsInto } from '../../node/core/contained-faults.js';
 import { S, type Cluster } from '../cluster.js';
 

@@ -3,19 +3,19 @@
  * at their own version and at the newest. Every signature passes here, so that a changed command needs no key.
  */
 
-import { sha256 } from '../../../../src/base/crypto.js';
-import { generateKey, spkiOf } from '../../../../src/platform/pki/signer.js';
-import type { StateMachineDeps } from '../../../../src/state-machine/state-machine.js';
-import { statementCodec } from '../../../../src/state-machine/audits/statements.js';
-import type { Command } from '../../../../src/state-machine/commands/commands.js';
-import { nodeCommands } from '../../../../src/state-machine/commands/node-commands.js';
-import { decodeSignedBatch } from '../../../../src/state-machine/commands/node-signature.js';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
-import { encodeDetails } from '../../../../src/state-machine/subscribers/details.js';
-import { taiNs } from '../../../../src/base/time/types.js';
-import { encodeMinutes, encodeSignedMinutes } from '../../../../src/state-machine/register/ceremony.js';
-import { periodToConfirm } from '../../../../src/evidence/doubts/proposals.js';
-import { rootKeyHash } from '../../../../src/evidence/roots.js';
+import { sha256 } from '#base/crypto.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import type { StateMachineDeps } from '#state-machine/state-machine.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import type { Command } from '#state-machine/commands/commands.js';
+import { nodeCommands } from '#state-machine/commands/node-commands.js';
+import { decodeSignedBatch } from '#state-machine/commands/node-signature.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { encodeDetails } from '#state-machine/subscribers/details.js';
+import { taiNs } from '#base/time/types.js';
+import { encodeMinutes, encodeSignedMinutes } from '#state-machine/register/ceremony.js';
+import { periodToConfirm } from '#evidence/doubts/proposals.js';
+import { rootKeyHash } from '#evidence/roots.js';
 import { releasedVersions } from '../../cluster/released-program.js';
 import { born, genesisFixture } from '../../evidence/genesis-fixture.js';
 import { orderWith } from '../clock-evidence-story.js';

@@ -3,8 +3,8 @@
  * refuse. A new field or a changed limit therefore needs no change here.
  */
 
-import { isMap, parse } from '../../../../src/base/cbor-reader.js';
-import type { CborError, CborMap, CborValue } from '../../../../src/base/cbor.js';
+import { isMap, parse } from '#base/cbor-reader.js';
+import type { CborError, CborMap, CborValue } from '#base/cbor.js';
 
 /** @throws CborError */
 export type Reader = (map: CborMap) => void;

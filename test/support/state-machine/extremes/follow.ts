@@ -1,9 +1,9 @@
 /** Puts each variant of an example in its place in the history, and follows it through snapshot, notices, index and report. */
 
-import { asError } from '../../../../src/base/thrown.js';
-import { restoreStateMachine } from '../../../../src/state-machine/state-machine.js';
-import { monthOfTai } from '../../../../src/state-machine/subscribers/reports.js';
-import { DAY, taiNs } from '../../../../src/base/time/types.js';
+import { asError } from '#base/thrown.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { monthOfTai } from '#state-machine/subscribers/reports.js';
+import { DAY, taiNs } from '#base/time/types.js';
 import { Random } from '../../evidence/random.js';
 import { Cluster, MS, registration, type Step } from '../cluster.js';
 import { replay } from '../recorded-story.js';

@@ -1,14 +1,14 @@
 /** What the state machine declares, as lines of text that a golden file can freeze. */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import { nodeCommands } from '../../../../src/state-machine/commands/node-commands.js';
-import { orderRules } from '../../../../src/state-machine/orders/index.js';
-import { policyKeys, type KeyGroup, type PlainKey } from '../../../../src/state-machine/policy-keys.js';
-import { headFields } from '../../../../src/state-machine/records/declaration.js';
-import type { FieldTable } from '../../../../src/state-machine/records/fields.js';
-import { recordTypes } from '../../../../src/state-machine/records/index.js';
-import { OLDEST_VERSION } from '../../../../src/state-machine/state.js';
-import { firstVersionWith } from '../../../../src/evidence/features.js';
+import { nodeCommands } from '#state-machine/commands/node-commands.js';
+import { orderRules } from '#state-machine/orders/index.js';
+import { policyKeys, type KeyGroup, type PlainKey } from '#state-machine/policy-keys.js';
+import { headFields } from '#state-machine/records/declaration.js';
+import type { FieldTable } from '#state-machine/records/fields.js';
+import { recordTypes } from '#state-machine/records/index.js';
+import { OLDEST_VERSION } from '#state-machine/state.js';
+import { firstVersionWith } from '#evidence/features.js';
 import { fixture } from '../../evidence/fixtures.js';
 
 export interface Declaration {

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { LAST_RELEASED_VERSION } from '../../cluster/released-program.js';
 import { CommandLine } from '../../command-line.js';
 import {

@@ -6,10 +6,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import { isMap } from '../../../../src/base/cbor-reader.js';
-import { decode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
-import { SUPPORTED_VERSION } from '../../../../src/state-machine/state.js';
+import { equalBytes } from '#base/bytes.js';
+import { isMap } from '#base/cbor-reader.js';
+import { decode, type CborMap, type CborValue } from '#base/cbor.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { Cluster } from '../cluster.js';
 import {
   decodeStory,

@@ -2,17 +2,17 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findPackageRoot } from '../../../../src/platform/files/package-root.js';
-import { sha256 } from '../../../../src/base/crypto.js';
-import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { taiFromDate } from '../../../../src/base/time/leap-table.js';
-import { NS_PER_MS, type TaiNs } from '../../../../src/base/time/types.js';
-import { checkFolder } from '../../../../src/verifier/documents/check.js';
-import { openFolder } from '../../../../src/verifier/documents/folder.js';
-import { yesReasons } from '../../../../src/evidence/answer/token-verdict.js';
-import { recordCheck, type CheckRecord } from '../../../../src/verifier/documents/record.js';
-import { encodeTimeStampRequest } from '../../../../src/evidence/token/request.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { sha256 } from '#base/crypto.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { NS_PER_MS, type TaiNs } from '#base/time/types.js';
+import { checkFolder } from '#verifier/documents/check.js';
+import { openFolder } from '#verifier/documents/folder.js';
+import { yesReasons } from '#evidence/answer/token-verdict.js';
+import { recordCheck, type CheckRecord } from '#verifier/documents/record.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import {
   bytesSource,
   checkDocuments,
@@ -20,8 +20,8 @@ import {
   type CheckRow,
   type DocumentFile,
   type TokenJudge,
-} from '../../../../src/verifier/index.js';
-import { checkSignature } from '../../../../src/evidence/time-stamp-token.js';
+} from '#verifier/index.js';
+import { checkSignature } from '#evidence/time-stamp-token.js';
 
 export const documentsFolder = join(findPackageRoot(), 'test/fixtures/documents');
 export const sample = (name: string): Buffer => readFileSync(join(documentsFolder, name));

@@ -1,19 +1,19 @@
 /** A TSA that moves with its key from one TAA to another. The two clusters have their own keys and logs, and the same name. */
 
-import { directorySource, evidenceOfMoment } from '../../../../src/operations/auditor/evidence/source.js';
-import { listFileOfToken } from '../../../../src/operations/auditor/evidence/token-lists.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
-import { parseCertificate } from '../../../../src/base/x509.js';
-import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
-import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { DAY, MINUTE, NS_PER_S } from '../../../../src/base/time/types.js';
-import { verifyGenesis } from '../../../../src/evidence/genesis.js';
-import { queryOfToken } from '../../../../src/evidence/moment/index.js';
-import { encodeProofFile } from '../../../../src/evidence/proof/file.js';
-import { readTimeStampToken, type TimeStampToken } from '../../../../src/evidence/time-stamp-token.js';
-import { encodeTimeStampRequest } from '../../../../src/evidence/token/request.js';
-import { RpcError } from '../../../../src/platform/wire/rpc-error.js';
+import { directorySource, evidenceOfMoment } from '#operations/auditor/evidence/source.js';
+import { listFileOfToken } from '#operations/auditor/evidence/token-lists.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { parseCertificate } from '#base/x509.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { DAY, MINUTE, NS_PER_S } from '#base/time/types.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { queryOfToken } from '#evidence/moment/index.js';
+import { encodeProofFile } from '#evidence/proof/file.js';
+import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { evidenceFileOf, optIn, publishedEvidence } from '../../evidence/coverage.js';
 import { LongLog } from '../../evidence/long-log.js';
 import type { Files } from './documents.js';

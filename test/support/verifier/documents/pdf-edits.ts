@@ -1,7 +1,7 @@
 /** A contract of two pages, and edits that a later revision can make to it, each with the verdict that it deserves. */
 
-import { bytesSource } from '../../../../src/verifier/documents/source.js';
-import { revisionComparer, type LaterRevisions } from '../../../../src/verifier/documents/pdf/revisions.js';
+import { bytesSource } from '#verifier/documents/source.js';
+import { revisionComparer, type LaterRevisions } from '#verifier/documents/pdf/revisions.js';
 import {
   appendRevision,
   emptyStamp,

@@ -2,8 +2,8 @@
 
 import { createHash } from 'node:crypto';
 import { deflateSync } from 'node:zlib';
-import { encodeTimeStampRequest } from '../../../../src/evidence/token/request.js';
-import { readTimeStampResponse } from '../../../../src/evidence/token/response.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import { readTimeStampResponse } from '#evidence/token/response.js';
 
 /** By object number. Null frees the object. */
 export type Objects = Record<number, string | null>;

@@ -1,17 +1,8 @@
 /** CMS signatures without a time-stamp. They use ML-DSA, which ties a signature to its key without further attributes. */
 
 import { createHash } from 'node:crypto';
-import {
-  context,
-  explicit,
-  integer,
-  octetString,
-  oid,
-  retag,
-  sequence,
-  setOf,
-} from '../../../../src/base/der.js';
-import { oids } from '../../../../src/base/oids.js';
+import { context, explicit, integer, octetString, oid, retag, sequence, setOf } from '#base/der.js';
+import { oids } from '#base/oids.js';
 import { mlDsaOid, mlDsaUnit, signWithMlDsa } from '../../evidence/ml-dsa.js';
 
 const DATA = '1.2.840.113549.1.7.1';

@@ -1,11 +1,11 @@
 /** A cluster's genesis, and statuses that its people sign. */
 
-import { hexOf } from '../../../../src/base/bytes.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { generateKey, softwareSigner } from '../../../../src/platform/pki/signer.js';
-import { signStatus, type PublicStatus } from '../../../../src/verifier/pages/status.js';
-import { verifyGenesis } from '../../../../src/evidence/genesis.js';
-import type { Role } from '../../../../src/evidence/identity.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { signStatus, type PublicStatus } from '#verifier/pages/status.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import type { Role } from '#evidence/identity.js';
 import { born, clusterId, genesisFixture, signGenesis } from '../../evidence/genesis-fixture.js';
 
 export function signingCluster() {

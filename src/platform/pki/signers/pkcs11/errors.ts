@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../base/errors.js';
+import { CodedError } from '#base/errors.js';
 
 export type TokenErrorCode =
   | 'PKCS11_URI_INVALID'

@@ -2,8 +2,8 @@
 
 import { spawnSync } from 'node:child_process';
 import type { KeyObject } from 'node:crypto';
-import { nodeVerifier } from '../../../../base/crypto.js';
-import { keyAlgorithm } from '../../../../base/x509.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { keyAlgorithm } from '#base/x509.js';
 import { spkiOf, synchronousSigner, type KeyKind } from '../../signer.js';
 import type { StoredKey, TokenCustody } from '../stored-key.js';
 import { TokenError } from './errors.js';

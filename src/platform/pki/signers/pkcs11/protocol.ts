@@ -5,8 +5,8 @@
 
 import type { JsonWebKey } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
-import { bytesOf } from '../../../../base/bytes.js';
-import type { SignatureAlgorithm } from '../../../../base/crypto.js';
+import { bytesOf } from '#base/bytes.js';
+import type { SignatureAlgorithm } from '#base/crypto.js';
 import type { KeyKind } from '../../signer.js';
 import type { TokenCustody } from '../stored-key.js';
 import { TokenError, type TokenErrorCode } from './errors.js';

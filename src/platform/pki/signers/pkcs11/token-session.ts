@@ -1,11 +1,11 @@
 /** Keys as objects on a token, in the signer process: finding, generating, importing and destroying them, and signing with them. */
 
 import { createHash, createPublicKey, randomBytes, X509Certificate, type JsonWebKey } from 'node:crypto';
-import { equalBytes } from '../../../../base/bytes.js';
-import { MIN_RSA_BITS, nodeVerifier, type SignatureAlgorithm } from '../../../../base/crypto.js';
-import { bitString, integer, octetString, oid, sequence } from '../../../../base/der.js';
-import { oids } from '../../../../base/oids.js';
-import { keyAlgorithm } from '../../../../base/x509.js';
+import { equalBytes } from '#base/bytes.js';
+import { MIN_RSA_BITS, nodeVerifier, type SignatureAlgorithm } from '#base/crypto.js';
+import { bitString, integer, octetString, oid, sequence } from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { keyAlgorithm } from '#base/x509.js';
 import { spkiOf, type KeyKind } from '../../signer.js';
 import type { TokenCustody } from '../stored-key.js';
 import {

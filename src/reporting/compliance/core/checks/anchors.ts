@@ -1,8 +1,8 @@
 /** The compliance check of the outside time-stamps on checkpoints. It has no roots, so it shows only what the cluster has accepted. */
 
-import { isAnchorDatedAhead } from '../../../../state-machine/anchors.js';
-import { DAY_S, NS_PER_S } from '../../../../base/time/types.js';
-import { readStamp } from '../../../../evidence/token/response.js';
+import { isAnchorDatedAhead } from '#state-machine/anchors.js';
+import { DAY_S, NS_PER_S } from '#base/time/types.js';
+import { readStamp } from '#evidence/token/response.js';
 import { amber, dateOf, green, policyChange, policyRecord, type Check } from '../finding.js';
 
 /** Enough for more than two days of the most services that a policy can name. */

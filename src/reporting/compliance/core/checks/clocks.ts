@@ -1,9 +1,9 @@
 /** Compliance checks on the TAA's own clocks and on the audited clocks. */
 
-import { conditionOf, isCertified } from '../../../../state-machine/audits/device-condition.js';
-import { FINAL_LIST_DAYS, taiFromDate } from '../../../../base/time/leap-table.js';
-import { NS_PER_S, HOUR_S, DAY_S } from '../../../../base/time/types.js';
-import { MAX_INTERVALS_APART } from '../../../../evidence/moment/audits.js';
+import { conditionOf, isCertified } from '#state-machine/audits/device-condition.js';
+import { FINAL_LIST_DAYS, taiFromDate } from '#base/time/leap-table.js';
+import { NS_PER_S, HOUR_S, DAY_S } from '#base/time/types.js';
+import { MAX_INTERVALS_APART } from '#evidence/moment/audits.js';
 import type { DeviceFacts } from '../cluster-facts.js';
 import {
   amber,

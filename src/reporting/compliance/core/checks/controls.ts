@@ -1,6 +1,6 @@
 /** Compliance checks on access control, record retention, redundancy and backups. */
 
-import { recordCatalogue, retentionClasses } from '../../../../state-machine/records.js';
+import { recordCatalogue, retentionClasses } from '#state-machine/records.js';
 import { sitesOf } from '../cluster-facts.js';
 import {
   amber,
@@ -21,8 +21,8 @@ import { secondsOf, type PastRecord } from '../past-records.js';
 import { ADD_NODE, BACKUP, REGISTER_ADMIN, REPORT_NOW } from '../remedies.js';
 import { explainedAfter, incidentCommands } from './incidents.js';
 import { newestReports, withoutSafeguards } from './node-reports.js';
-import { criticalSites } from '../../../../evidence/members/membership.js';
-import { DAY_S } from '../../../../base/time/types.js';
+import { criticalSites } from '#evidence/members/membership.js';
+import { DAY_S } from '#base/time/types.js';
 
 const READ_AS_AUDITOR =
   'taactl audit verify --cert AUDITOR_CERTIFICATE --key AUDITOR_KEY --passphrase-file AUDITOR_PASSPHRASE_FILE';

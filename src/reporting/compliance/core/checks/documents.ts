@@ -1,10 +1,7 @@
 /** Checks that a register entry has a plausible document file. */
 
-import { hexOf } from '../../../../base/bytes.js';
-import {
-  MIN_DOCUMENT_BYTES,
-  MAX_KINDS_PER_FILE,
-} from '../../../../state-machine/register/implausible-files.js';
+import { hexOf } from '#base/bytes.js';
+import { MIN_DOCUMENT_BYTES, MAX_KINDS_PER_FILE } from '#state-machine/register/implausible-files.js';
 import type { EntryFacts } from '../cluster-facts.js';
 import { amber, red, type Finding, type CheckContext } from '../finding.js';
 import { entryRemedy } from './entry-evidence.js';

@@ -1,14 +1,9 @@
 /** Compliance checks on drills. Only runs of `taactl drill` count, and the newest outcome decides, even if its entry changed later. */
 
-import { hexOf } from '../../../../base/bytes.js';
-import {
-  DRILL_DAYS,
-  drillDaysOf,
-  PASSED,
-  type DrillKind,
-} from '../../../../state-machine/register/drills.js';
-import { entryKinds } from '../../../../state-machine/register/kinds.js';
-import { DUE_SOON_DAYS } from '../../../../state-machine/register/entry-status.js';
+import { hexOf } from '#base/bytes.js';
+import { DRILL_DAYS, drillDaysOf, PASSED, type DrillKind } from '#state-machine/register/drills.js';
+import { entryKinds } from '#state-machine/register/kinds.js';
+import { DUE_SOON_DAYS } from '#state-machine/register/entry-status.js';
 import { dayOf, lastStepOf, type EntryHistory, type Step } from '../entry-history.js';
 import { amber, dateOf, dayText, green, red, type Finding, type CheckContext } from '../finding.js';
 import { evidenceOf } from './entry-evidence.js';

@@ -1,8 +1,8 @@
 /** Compliance checks that read the list of what ends or fills up. */
 
-import type { Expiry, ExpiryKind } from '../../../../state-machine/expiry/expiry.js';
-import { warningsOf } from '../../../../state-machine/expiry/texts.js';
-import { DAY_S } from '../../../../base/time/types.js';
+import type { Expiry, ExpiryKind } from '#state-machine/expiry/expiry.js';
+import { warningsOf } from '#state-machine/expiry/texts.js';
+import { DAY_S } from '#base/time/types.js';
 import { dateOf, finding, green, MAX_NAMED_ITEMS, type Check, type CheckContext } from '../finding.js';
 
 /** What only one node knows is left out, so that a copied directory gives the same table. TSAs appear by their opaque ids. */

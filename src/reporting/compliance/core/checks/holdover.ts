@@ -1,6 +1,6 @@
 /** Compliance checks on how the clocks get through an outage of the reference. */
 
-import { NS_PER_S } from '../../../../base/time/types.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { amber, dateOf, green, millisecondsOf, perNodeCheck, YEAR } from '../finding.js';
 import type { Check, CheckContext, Finding } from '../finding.js';
 import { secondsOf, type PastRecord } from '../past-records.js';

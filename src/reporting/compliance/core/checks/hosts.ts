@@ -1,9 +1,9 @@
 /** Compliance checks on the hosts, based on the nodes' daily reports. */
 
-import type { ComparedClock, ReportedSource } from '../../../../state-machine/members/node-report.js';
-import { canStopClock, noticedErrors } from '../../../../base/time/monitor-votes.js';
-import { NS_PER_MS, NS_PER_S, DAY_S, HOUR_S } from '../../../../base/time/types.js';
-import { firstVersionWith, hasFeature } from '../../../../evidence/features.js';
+import type { ComparedClock, ReportedSource } from '#state-machine/members/node-report.js';
+import { canStopClock, noticedErrors } from '#base/time/monitor-votes.js';
+import { NS_PER_MS, NS_PER_S, DAY_S, HOUR_S } from '#base/time/types.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
 import { isLoopback, isOfNict } from '../addresses.js';
 import {
   amber,

@@ -1,10 +1,10 @@
 /** Compliance checks that every adverse event was followed up by its own incident, and that people closed it. */
 
-import { equalBytes, hexOf } from '../../../../base/bytes.js';
-import { sha256 } from '../../../../base/crypto.js';
-import { EVERYBODY } from '../../../../state-machine/register/entry.js';
-import { firstVersionWith, hasFeature } from '../../../../evidence/features.js';
-import { keepsReportedKey } from '../../../../evidence/members/people.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { EVERYBODY } from '#state-machine/register/entry.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
+import { keepsReportedKey } from '#evidence/members/people.js';
 import { fieldsOf, lastStepOf, type EntryHistory } from '../entry-history.js';
 import {
   amber,

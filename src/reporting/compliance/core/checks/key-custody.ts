@@ -3,14 +3,10 @@
  * differ, the worse one counts.
  */
 
-import type { KeyInUse } from '../../../../state-machine/members/node-report.js';
-import { equalBytes, hexOf } from '../../../../base/bytes.js';
-import { sha256 } from '../../../../base/crypto.js';
-import {
-  decodeSignedMinutes,
-  type CeremonyKey,
-  type Minutes,
-} from '../../../../state-machine/register/ceremony.js';
+import type { KeyInUse } from '#state-machine/members/node-report.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { decodeSignedMinutes, type CeremonyKey, type Minutes } from '#state-machine/register/ceremony.js';
 import {
   dateOf,
   finding,

@@ -1,7 +1,7 @@
 /** Compliance checks on the generation, storage, renewal and destruction of keys. */
 
-import { hexOf } from '../../../../base/bytes.js';
-import type { PosixSeconds } from '../../../../base/calendar.js';
+import { hexOf } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
 import { dayOf } from '../entry-history.js';
 import {
   amber,
@@ -16,10 +16,10 @@ import {
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
 import { openingCommands, REPORT_NOW, RESTART } from '../remedies.js';
-import { WARNING_DAYS } from '../../../../evidence/certificate-expiry.js';
+import { WARNING_DAYS } from '#evidence/certificate-expiry.js';
 import { dailyReportCheck, newestReports, withoutSafeguards } from './node-reports.js';
 import { workSince } from './register.js';
-import { DAY_S } from '../../../../base/time/types.js';
+import { DAY_S } from '#base/time/types.js';
 
 const ENCRYPT = 'openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter 600000';
 const NEW_PASSPHRASE = "sudo -u taad sh -c 'umask 077; head -c 32 /dev/urandom | base64 > PASSPHRASE_FILE'";

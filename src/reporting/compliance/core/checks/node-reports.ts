@@ -1,7 +1,7 @@
 /** Helpers for checks that read the nodes' daily reports. */
 
-import { readNodeReport, type NodeReport } from '../../../../state-machine/members/node-report.js';
-import { firstVersionWith, hasFeature } from '../../../../evidence/features.js';
+import { readNodeReport, type NodeReport } from '#state-machine/members/node-report.js';
+import { firstVersionWith, hasFeature } from '#evidence/features.js';
 import type { MemberFacts } from '../cluster-facts.js';
 import {
   amber,
@@ -14,7 +14,7 @@ import {
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
 import { REPORT_NOW } from '../remedies.js';
-import { DAY_S } from '../../../../base/time/types.js';
+import { DAY_S } from '#base/time/types.js';
 
 /** Two days, so that one missed daily report is tolerated. */
 export const MAX_REPORT_AGE = 2 * DAY_S;

@@ -4,7 +4,7 @@
  */
 
 import { readDeliveryResult, type DeliveryResult } from '../../../history/deliveries.js';
-import { EVERYBODY } from '../../../../state-machine/register/entry.js';
+import { EVERYBODY } from '#state-machine/register/entry.js';
 import { subscribersOf } from '../cluster-facts.js';
 import { fieldsOf, lastStepOf } from '../entry-history.js';
 import {
@@ -22,7 +22,7 @@ import {
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
 import { explainedAfter, incidentCommands } from './incidents.js';
-import { DAY_S } from '../../../../base/time/types.js';
+import { DAY_S } from '#base/time/types.js';
 
 /** How many notice, delivery and registration records are read. If a year has more, only the newest are judged. */
 const RECORDS = 8_192;

@@ -1,6 +1,6 @@
 /** Compliance checks on the TAA policy (運用規程). Each node examines the registered version and fetches its published page. */
 
-import type { ExaminedPractice } from '../../../../state-machine/members/node-report.js';
+import type { ExaminedPractice } from '#state-machine/members/node-report.js';
 import { isPublic } from '../addresses.js';
 import {
   amber,

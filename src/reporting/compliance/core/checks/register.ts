@@ -1,19 +1,9 @@
 /** Compliance checks on the register: papers are in force, required work was done, and no case is left open. */
 
-import {
-  UNREGISTERED_PERSON,
-  EVERYBODY,
-  readers,
-  type Day,
-} from '../../../../state-machine/register/entry.js';
-import { isDrill } from '../../../../state-machine/register/drills.js';
-import {
-  entryKinds,
-  firstStage,
-  stagesOf,
-  type EntryKind,
-} from '../../../../state-machine/register/kinds.js';
-import { lastDay, DUE_SOON_DAYS } from '../../../../state-machine/register/entry-status.js';
+import { UNREGISTERED_PERSON, EVERYBODY, readers, type Day } from '#state-machine/register/entry.js';
+import { isDrill } from '#state-machine/register/drills.js';
+import { entryKinds, firstStage, stagesOf, type EntryKind } from '#state-machine/register/kinds.js';
+import { lastDay, DUE_SOON_DAYS } from '#state-machine/register/entry-status.js';
 import { sitesOf, subscribersOf, type EntryFacts } from '../cluster-facts.js';
 import { dayOf } from '../entry-history.js';
 import {

@@ -1,7 +1,7 @@
 /** Compliance checks on notice periods, subscribers' access and the delivery of monthly reports. */
 
-import { beginningOf, formatMonth, monthAt } from '../../../../base/time/month.js';
-import { NS_PER_S, DAY_S } from '../../../../base/time/types.js';
+import { beginningOf, formatMonth, monthAt } from '#base/time/month.js';
+import { NS_PER_S, DAY_S } from '#base/time/types.js';
 import { subscribersOf } from '../cluster-facts.js';
 import {
   amber,

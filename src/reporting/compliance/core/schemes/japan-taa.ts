@@ -3,7 +3,7 @@
  * in a heading. The titles are paraphrases; the published text is authoritative. `entryKinds` says which entries a row needs.
  */
 
-import { entryKindNames, entryKinds } from '../../../../state-machine/register/kinds.js';
+import { entryKindNames, entryKinds } from '#state-machine/register/kinds.js';
 import type { CheckName } from '../checks/index.js';
 import { type Row, type Scheme, checkedRow } from '../scheme.js';
 

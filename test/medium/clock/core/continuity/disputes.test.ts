@@ -1,7 +1,7 @@
 /** One site is down, and the machine of a second is paused. test/slow/clock/core/disputes.test.ts has the disputes that must stay. */
 
 import test from 'ava';
-import { HOUR, MINUTE } from '../../../../../src/base/time/types.js';
+import { HOUR, MINUTE } from '#base/time/types.js';
 import { setups } from '../../../../support/clock/overlaps/scenes.js';
 import { ms } from '../../../../support/clock/service/stories.js';
 import { BOTH, STEP_NS, WithoutOsaka } from '../../../../support/clock/service/without-osaka.js';

@@ -1,14 +1,10 @@
 /** After a small jump of the reference, three sites serve the hull of both times, and their wait ends only by proof or by a release. */
 
 import test from 'ava';
-import {
-  decodePeerPacket,
-  encodePeerPacket,
-  PEER_PACKET_BYTES,
-} from '../../../../../src/clock/core/packets/peer-packet.js';
-import { halfWidthOf } from '../../../../../src/clock/core/reading.js';
-import { clockObstacle } from '../../../../../src/node/runtime/timekeeping/restart-safety.js';
-import { DAY, HOUR, MINUTE } from '../../../../../src/base/time/types.js';
+import { decodePeerPacket, encodePeerPacket, PEER_PACKET_BYTES } from '#clock/core/packets/peer-packet.js';
+import { halfWidthOf } from '#clock/core/reading.js';
+import { clockObstacle } from '#node/runtime/timekeeping/restart-safety.js';
+import { DAY, HOUR, MINUTE } from '#base/time/types.js';
 import { anomaliesOf, jumpOf, ms, reasonsOf, warmWorld } from '../../../../support/clock/service/stories.js';
 import type { ServiceWorld } from '../../../../support/clock/service/world.js';
 import { SITES, type SiteName } from '../../../../support/clock/three-sites.js';

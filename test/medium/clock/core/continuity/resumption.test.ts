@@ -1,10 +1,10 @@
 /** A node that restarts on a running host serves again within seconds, but only the time that its serving peers confirm. */
 
 import test from 'ava';
-import type { ClockMemory } from '../../../../../src/clock/core/memory.js';
-import { asWaiting, type PeerClockState } from '../../../../../src/clock/core/own-view.js';
-import { isServing } from '../../../../../src/clock/core/peer-relation.js';
-import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, monoNs, taiNs } from '../../../../../src/base/time/types.js';
+import type { ClockMemory } from '#clock/core/memory.js';
+import { asWaiting, type PeerClockState } from '#clock/core/own-view.js';
+import { isServing } from '#clock/core/peer-relation.js';
+import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, monoNs, taiNs } from '#base/time/types.js';
 import { distantSite } from '../../../../support/clock/distant-site.js';
 import { Random } from '../../../../support/clock/random.js';
 import { NOVEMBER_2026, type SimulatedWorld } from '../../../../support/clock/simulated-world.js';

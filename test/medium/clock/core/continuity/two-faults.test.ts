@@ -1,7 +1,7 @@
 /** Two faults at once give no false time, and every state has an exit. The world's oracle fails a story for any false interval. */
 
 import test from 'ava';
-import { DAY, HOUR, MINUTE } from '../../../../../src/base/time/types.js';
+import { DAY, HOUR, MINUTE } from '#base/time/types.js';
 import { NICT_ADDRESSES } from '../../../../support/clock/distant-site.js';
 import {
   anomaliesOf,

@@ -1,9 +1,9 @@
 /** While the peers vouch for the oscillator, the addresses of the reference vote on a contradiction, and a change of route stops nothing. */
 
 import test from 'ava';
-import { profiles } from '../../../../../src/clock/core/profile.js';
-import { clockRefusal } from '../../../../../src/node/core/sessions/admission.js';
-import { DAY, HOUR, MINUTE, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { profiles } from '#clock/core/profile.js';
+import { clockRefusal } from '#node/core/sessions/admission.js';
+import { DAY, HOUR, MINUTE, NS_PER_S } from '#base/time/types.js';
 import {
   anomaliesOf,
   cutOff,

@@ -1,9 +1,9 @@
 /** What NICT receives from a node, and how soon the node has its time back, whatever happens to its host and its uplink. */
 
 import test from 'ava';
-import { profiles } from '../../../../../src/clock/core/profile.js';
-import { SourcePolling } from '../../../../../src/clock/core/sources/polling.js';
-import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { profiles } from '#clock/core/profile.js';
+import { SourcePolling } from '#clock/core/sources/polling.js';
+import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { AskingNode, type Ipv6 } from '../../../../support/clock/asking-node.js';
 import { Random } from '../../../../support/clock/random.js';
 import { runs } from '../../../../support/runs.js';

@@ -1,8 +1,8 @@
 /** A node that was away longer than logs reach comes back: a small snapshot, then every record, each proven. */
 
 import test, { type ExecutionContext } from 'ava';
-import { decodeSnapshotMessage } from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import { RpcError } from '../../../../../src/platform/wire/rpc-error.js';
+import { decodeSnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { doorsOf } from '../../../../support/node/core/served.js';
 import { MS, S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';
 import { runs } from '../../../../support/runs.js';

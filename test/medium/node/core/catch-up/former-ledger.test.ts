@@ -1,8 +1,8 @@
 /** Nodes that were started with a program that cannot read their ledgers: one after the other, and all at once. */
 
 import test from 'ava';
-import type { FormerLedger } from '../../../../../src/audit/storage.js';
-import type { SuspectLog } from '../../../../../src/node/core/environment.js';
+import type { FormerLedger } from '#audit/storage.js';
+import type { SuspectLog } from '#node/core/environment.js';
 import { S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';
 import { makeGenesis } from '../../../../support/simulation/genesis.js';
 

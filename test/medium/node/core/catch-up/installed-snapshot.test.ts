@@ -1,14 +1,14 @@
 /** A snapshot takes the place of what a node had applied, whatever the node applies while it comes in. */
 
 import test from 'ava';
-import { policyAfter } from '../../../../../src/evidence/members/member-history.js';
+import { policyAfter } from '#evidence/members/member-history.js';
 import {
   decodeSnapshotMessage,
   encodeSnapshotMessage,
   type SnapshotMessage,
-} from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import { SnapshotPull } from '../../../../../src/node/core/catch-up/snapshot-pull.js';
-import { monoNs } from '../../../../../src/base/time/types.js';
+} from '#node/core/catch-up/snapshot-messages.js';
+import { SnapshotPull } from '#node/core/catch-up/snapshot-pull.js';
+import { monoNs } from '#base/time/types.js';
 import { newLife } from '../../../../support/simulation/scheduler.js';
 import { simulatedVerifier } from '../../../../support/simulation/environment/signatures.js';
 import { MS, S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';

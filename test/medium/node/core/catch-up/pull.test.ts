@@ -2,14 +2,14 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import test from 'ava';
-import { fillStart } from '../../../../../src/audit/fill.js';
-import { NO_WRITES } from '../../../../../src/audit/storage.js';
-import { LAST_HASH } from '../../../../../src/node/core/catch-up/former-ledger.js';
-import type { DetachedBody } from '../../../../../src/audit/types.js';
-import type { SnapshotMessage } from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import type { ProvenSnapshot } from '../../../../../src/node/core/catch-up/snapshot-pull.js';
-import { concat, equalBytes } from '../../../../../src/base/bytes.js';
-import { sha256 } from '../../../../../src/base/crypto.js';
+import { fillStart } from '#audit/fill.js';
+import { NO_WRITES } from '#audit/storage.js';
+import { LAST_HASH } from '#node/core/catch-up/former-ledger.js';
+import type { DetachedBody } from '#audit/types.js';
+import type { SnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import type { ProvenSnapshot } from '#node/core/catch-up/snapshot-pull.js';
+import { concat, equalBytes } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { Random, text } from '../../../../support/evidence/random.js';
 import { nodeIn, type World } from '../../../../support/node/core/asking-node.js';
 import { APPLIED, PublishedLedger } from '../../../../support/node/core/published-ledger.js';

@@ -1,16 +1,12 @@
 /** A ledger is fetched with several requests in flight, and with its bundles compressed if the peer can do that. */
 
 import test from 'ava';
-import { fillStart } from '../../../../../src/audit/fill.js';
-import { encodeBundle, TILE_WIDTH } from '../../../../../src/audit/tiles.js';
-import { equalBytes } from '../../../../../src/base/bytes.js';
-import {
-  MAX_IN_FLIGHT,
-  MAX_WAITING_BYTES,
-  ReadAhead,
-} from '../../../../../src/node/core/catch-up/read-ahead.js';
-import type { SnapshotMessage } from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import { monoNs } from '../../../../../src/base/time/types.js';
+import { fillStart } from '#audit/fill.js';
+import { encodeBundle, TILE_WIDTH } from '#audit/tiles.js';
+import { equalBytes } from '#base/bytes.js';
+import { MAX_IN_FLIGHT, MAX_WAITING_BYTES, ReadAhead } from '#node/core/catch-up/read-ahead.js';
+import type { SnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import { monoNs } from '#base/time/types.js';
 import { nodeIn, type World } from '../../../../support/node/core/asking-node.js';
 import { APPLIED, PublishedLedger } from '../../../../support/node/core/published-ledger.js';
 import { text } from '../../../../support/evidence/random.js';

@@ -1,9 +1,9 @@
 /** What a voter does and says while it fetches old records. */
 
 import test from 'ava';
-import { saltedHash } from '../../../../../src/base/salted-hash.js';
-import { readApprovedList } from '../../../../../src/node/runtime/timekeeping/leap-list.js';
-import type { ApprovedLeapTable } from '../../../../../src/state-machine/model.js';
+import { saltedHash } from '#base/salted-hash.js';
+import { readApprovedList } from '#node/runtime/timekeeping/leap-list.js';
+import type { ApprovedLeapTable } from '#state-machine/model.js';
 import { withInsertion } from '../../../../support/state-machine/clock-evidence-story.js';
 import { leapSecondsList } from '../../../../support/base/time/transfer-files.js';
 import {
@@ -11,12 +11,12 @@ import {
   indexRefusal,
   lastCopyWarnings,
   stillFetching,
-} from '../../../../../src/node/runtime/monitors/history-copies.js';
-import { currentSiteSafety } from '../../../../../src/node/runtime/backends/node-status.js';
-import { isWorthRepeating } from '../../../../../src/platform/wire/missing-history.js';
-import { isUpToDate } from '../../../../../src/node/runtime/reporting/monthly-reports.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import { firstVersionWith } from '../../../../../src/evidence/features.js';
+} from '#node/runtime/monitors/history-copies.js';
+import { currentSiteSafety } from '#node/runtime/backends/node-status.js';
+import { isWorthRepeating } from '#platform/wire/missing-history.js';
+import { isUpToDate } from '#node/runtime/reporting/monthly-reports.js';
+import type { NodeCore } from '#node/core/node.js';
+import { firstVersionWith } from '#evidence/features.js';
 import { S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';
 import { makeGenesis } from '../../../../support/simulation/genesis.js';
 

@@ -1,12 +1,12 @@
 /** A node whose leap-seconds.list is not the approved one measures nothing and issues nothing; with the approved one it does. */
 
 import test from 'ava';
-import { concat } from '../../../../../src/base/bytes.js';
-import { sha256 } from '../../../../../src/base/crypto.js';
-import { LeapList, readApprovedList } from '../../../../../src/node/runtime/timekeeping/leap-list.js';
-import type { LeapListHolder } from '../../../../../src/node/core/cluster-time/leap-table-monitor.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import { builtinLeapTable } from '../../../../../src/base/time/leap-table.js';
+import { concat } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { LeapList, readApprovedList } from '#node/runtime/timekeeping/leap-list.js';
+import type { LeapListHolder } from '#node/core/cluster-time/leap-table-monitor.js';
+import type { NodeCore } from '#node/core/node.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { withInsertion } from '../../../../support/state-machine/clock-evidence-story.js';
 import { leapSecondsList } from '../../../../support/base/time/transfer-files.js';

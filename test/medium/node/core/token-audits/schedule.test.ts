@@ -1,9 +1,9 @@
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../../src/state-machine/state.js';
-import { auditorsInOrder, turnsToWait } from '../../../../../src/node/core/token-audits/schedule.js';
-import { durNs } from '../../../../../src/base/time/types.js';
-import { equalBytes } from '../../../../../src/base/bytes.js';
-import type { CborMap } from '../../../../../src/base/cbor.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { auditorsInOrder, turnsToWait } from '#node/core/token-audits/schedule.js';
+import { durNs } from '#base/time/types.js';
+import { equalBytes } from '#base/bytes.js';
+import type { CborMap } from '#base/cbor.js';
 import { S, SmallCluster } from '../../../../support/node/core/small-cluster.js';
 import { makeGenesis } from '../../../../support/simulation/genesis.js';
 import { Prng } from '../../../../support/simulation/prng.js';

@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { copyOffsite } from '../../../../../src/node/runtime/backup/offsite.js';
+import { copyOffsite } from '#node/runtime/backup/offsite.js';
 import { backupStage } from '../../../../support/node/runtime/backup-stage.js';
 import { hasRestic, resticRepository } from '../../../../support/node/runtime/restic.js';
 import { needs } from '../../../../support/needs.js';

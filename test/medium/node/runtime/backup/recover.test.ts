@@ -5,41 +5,36 @@ import { join } from 'node:path';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
 import { parse, stringify } from 'yaml';
-import { NO_WRITES } from '../../../../../src/audit/storage.js';
-import { clusterFiles } from '../../../../../src/lab/cluster-files.js';
-import { LAB_POLICY } from '../../../../../src/lab/laboratory.js';
-import { recoveryEntries } from '../../../../../src/node/core/membership/recovery-entries.js';
+import { NO_WRITES } from '#audit/storage.js';
+import { clusterFiles } from '#lab/cluster-files.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { recoveryEntries } from '#node/core/membership/recovery-entries.js';
 import {
   recover,
   recoveryOutline,
   RecoveryError,
   type RecoveryErrorCode,
-} from '../../../../../src/node/runtime/backup/recover.js';
+} from '#node/runtime/backup/recover.js';
 import {
   signRecovery,
   orderRecovery,
   readOutline,
   removeRecoverySignature,
-} from '../../../../../src/operations/operator/recovery-file.js';
-import { openKeyDirectory } from '../../../../../src/platform/pki/key-store.js';
-import { decodeMembership, incarnationOf } from '../../../../../src/raft/membership.js';
-import { logIndex, term, type Entry } from '../../../../../src/raft/types.js';
-import {
-  chooseEngine,
-  openDataDirectory,
-  promisifyCall,
-  type DataDirectory,
-} from '../../../../../src/node/store/index.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
-import { verifyGenesis } from '../../../../../src/evidence/genesis.js';
-import { orderToBeSigned } from '../../../../../src/evidence/orders.js';
+} from '#operations/operator/recovery-file.js';
+import { openKeyDirectory } from '#platform/pki/key-store.js';
+import { decodeMembership, incarnationOf } from '#raft/membership.js';
+import { logIndex, term, type Entry } from '#raft/types.js';
+import { chooseEngine, openDataDirectory, promisifyCall, type DataDirectory } from '#node/store/index.js';
+import { taiNs } from '#base/time/types.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { orderToBeSigned } from '#evidence/orders.js';
 import {
   decodeRecovery,
   encodeRecovery,
   encodeRecoveryOrder,
   recoveryToBeSigned,
-} from '../../../../../src/evidence/members/recovery.js';
+} from '#evidence/members/recovery.js';
 import { directoryOf } from '../../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
 import { directoryFor } from '../../../../support/directory-for.js';

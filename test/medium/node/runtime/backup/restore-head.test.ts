@@ -2,16 +2,12 @@
 
 import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
-import { SUPPORTED_VERSION } from '../../../../../src/state-machine/state.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { restoreCommand } from '../../../../../cmd/taad/backup.js';
-import { recoveryOutline } from '../../../../../src/node/runtime/backup/recover.js';
-import { tilesAbove, type SecondCopy } from '../../../../../src/node/runtime/backup/restore-head.js';
-import {
-  filesToFetch,
-  restore,
-  type RestoreOptions,
-} from '../../../../../src/node/runtime/backup/restore.js';
-import { HOUR, taiNs } from '../../../../../src/base/time/types.js';
+import { recoveryOutline } from '#node/runtime/backup/recover.js';
+import { tilesAbove, type SecondCopy } from '#node/runtime/backup/restore-head.js';
+import { filesToFetch, restore, type RestoreOptions } from '#node/runtime/backup/restore.js';
+import { HOUR, taiNs } from '#base/time/types.js';
 import { backupStage } from '../../../../support/node/runtime/backup-stage.js';
 
 /** A backup of ten bundles, one of each hour, with a kept snapshot in bundle 8. Its copy has no tiles and no checkpoints yet. */

@@ -6,16 +6,12 @@ import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { sendTestMail } from '../../../../../src/node/runtime/delivery/mail-test.js';
-import type { EnvironmentVariables } from '../../../../../src/node/runtime/delivery/proxy.js';
-import { greetingOf, SmtpClient } from '../../../../../src/node/runtime/delivery/smtp-client.js';
-import { MAX_ATTACHED_BYTES, SmtpTransport } from '../../../../../src/node/runtime/delivery/smtp.js';
-import type {
-  Attachment,
-  DeliveryAttempt,
-  Envelope,
-} from '../../../../../src/node/runtime/delivery/transport.js';
-import type { SmtpConfig } from '../../../../../src/node/runtime/config/notices.js';
+import { sendTestMail } from '#node/runtime/delivery/mail-test.js';
+import type { EnvironmentVariables } from '#node/runtime/delivery/proxy.js';
+import { greetingOf, SmtpClient } from '#node/runtime/delivery/smtp-client.js';
+import { MAX_ATTACHED_BYTES, SmtpTransport } from '#node/runtime/delivery/smtp.js';
+import type { Attachment, DeliveryAttempt, Envelope } from '#node/runtime/delivery/transport.js';
+import type { SmtpConfig } from '#node/runtime/config/notices.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { readMail, type Mail } from '../../../../support/node/runtime/read-mail.js';
 import {

@@ -3,28 +3,20 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
-import {
-  initialiseMemory,
-  loadMemory,
-  readOscillatorIdentity,
-} from '../../../../../src/clock/memory-file.js';
-import { readConfig } from '../../../../../src/node/runtime/config/index.js';
-import {
-  bundlesDue,
-  readScrubState,
-  writeScrubState,
-} from '../../../../../src/node/runtime/integrity/scrub-state.js';
-import { openCredentials, readIssuingFiles } from '../../../../../src/node/runtime/keys/credentials.js';
-import { SpoolFile } from '../../../../../src/node/runtime/spool-file.js';
-import { readLeapListCopy } from '../../../../../src/node/runtime/timekeeping/leap-list.js';
-import { openKey } from '../../../../../src/platform/pki/key-protection.js';
-import { encodePem } from '../../../../../src/platform/pki/pem.js';
-import { generateKey } from '../../../../../src/platform/pki/signer.js';
-import { promisifyCall } from '../../../../../src/node/store/index.js';
-import { builtinLeapTable, leapListOf } from '../../../../../src/base/time/leap-table.js';
-import { DAY_MS } from '../../../../../src/base/time/types.js';
-import { verifyGenesis } from '../../../../../src/evidence/genesis.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { initialiseMemory, loadMemory, readOscillatorIdentity } from '#clock/memory-file.js';
+import { readConfig } from '#node/runtime/config/index.js';
+import { bundlesDue, readScrubState, writeScrubState } from '#node/runtime/integrity/scrub-state.js';
+import { openCredentials, readIssuingFiles } from '#node/runtime/keys/credentials.js';
+import { SpoolFile } from '#node/runtime/spool-file.js';
+import { readLeapListCopy } from '#node/runtime/timekeeping/leap-list.js';
+import { openKey } from '#platform/pki/key-protection.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { generateKey } from '#platform/pki/signer.js';
+import { promisifyCall } from '#node/store/index.js';
+import { builtinLeapTable, leapListOf } from '#base/time/leap-table.js';
+import { DAY_MS } from '#base/time/types.js';
+import { verifyGenesis } from '#evidence/genesis.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { backupStage } from '../../../../support/node/runtime/backup-stage.js';
 import { harms } from '../../../../support/node/store/bit-flips.js';

@@ -3,29 +3,26 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { SUPPORTED_VERSION } from '../../../../../src/state-machine/state.js';
-import { encodeBundle } from '../../../../../src/audit/tiles.js';
-import type { StorageDamage } from '../../../../../src/state-machine/commands/node-commands.js';
-import { hexOf } from '../../../../../src/base/bytes.js';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
-import { IntegrityMonitor } from '../../../../../src/node/runtime/integrity/monitor.js';
-import { bodiesNamedBy } from '../../../../../src/node/runtime/integrity/pieces.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { encodeBundle } from '#audit/tiles.js';
+import type { StorageDamage } from '#state-machine/commands/node-commands.js';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { IntegrityMonitor } from '#node/runtime/integrity/monitor.js';
+import { bodiesNamedBy } from '#node/runtime/integrity/pieces.js';
 import {
   bundlesDue,
   readScrubState,
   writeScrubState,
   type ScrubState,
-} from '../../../../../src/node/runtime/integrity/scrub-state.js';
-import { Suspicions } from '../../../../../src/node/runtime/integrity/suspicions.js';
-import {
-  decodeSnapshotMessage,
-  type SnapshotMessage,
-} from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import type { Logger } from '../../../../../src/node/core/environment.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import { isRebuildRequested, isSalvaged } from '../../../../../src/node/store/damage/rebuild.js';
-import { DocumentFiles } from '../../../../../src/node/store/index.js';
-import { bodyKey, bundleKey, checkpointKey, tileKey } from '../../../../../src/node/store/ledger/values.js';
+} from '#node/runtime/integrity/scrub-state.js';
+import { Suspicions } from '#node/runtime/integrity/suspicions.js';
+import { decodeSnapshotMessage, type SnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import type { Logger } from '#node/core/environment.js';
+import type { NodeCore } from '#node/core/node.js';
+import { isRebuildRequested, isSalvaged } from '#node/store/damage/rebuild.js';
+import { DocumentFiles } from '#node/store/index.js';
+import { bodyKey, bundleKey, checkpointKey, tileKey } from '#node/store/ledger/values.js';
 import { appoint } from '../../../../support/state-machine/people-story.js';
 import { backupStage } from '../../../../support/node/runtime/backup-stage.js';
 import { flipBit } from '../../../../support/node/store/bit-flips.js';

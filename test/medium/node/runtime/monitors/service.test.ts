@@ -1,8 +1,8 @@
 /** What simulated nodes report of the service as their TSAs see it. */
 
 import test from 'ava';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import { SHUT_DOWN } from '../../../../../src/state-machine/audits/sessions.js';
+import type { NodeCore } from '#node/core/node.js';
+import { SHUT_DOWN } from '#state-machine/audits/sessions.js';
 import { orderCommand, registrationOf } from '../../../../support/simulation/genesis.js';
 import { LEASE_S, MonitoredCluster } from '../../../../support/simulation/health/cluster.js';
 import type { Site } from '../../../../support/simulation/health/site.js';

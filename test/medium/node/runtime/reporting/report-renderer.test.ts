@@ -1,7 +1,7 @@
 /** Reports are laid out in a thread of their own: what goes wrong there stays there. */
 
 import test from 'ava';
-import { ReportRenderer } from '../../../../../src/node/runtime/reporting/report-renderer.js';
+import { ReportRenderer } from '#node/runtime/reporting/report-renderer.js';
 import { exampleReport } from '../../../../support/reporting/reports/example.js';
 
 test('a report that cannot be laid out does not hold up the next, and closing ends what is under way', async (t) => {

@@ -1,11 +1,11 @@
 /** What the production clock finds about its sources reaches the operator. */
 
 import test from 'ava';
-import { profiles } from '../../../../../src/clock/core/profile.js';
-import { ClockAlarms } from '../../../../../src/node/runtime/timekeeping/alarms.js';
-import { holdoverLeft } from '../../../../../src/node/runtime/timekeeping/holdover.js';
-import { noticedErrors } from '../../../../../src/base/time/monitor-votes.js';
-import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { profiles } from '#clock/core/profile.js';
+import { ClockAlarms } from '#node/runtime/timekeeping/alarms.js';
+import { holdoverLeft } from '#node/runtime/timekeeping/holdover.js';
+import { noticedErrors } from '#base/time/monitor-votes.js';
+import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import {
   SimulatedWorld,
   symmetricPath,

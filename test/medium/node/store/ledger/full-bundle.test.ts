@@ -4,21 +4,16 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants } from 'node:zlib';
 import test from 'ava';
-import {
-  encodeBundle,
-  MAX_BUNDLE_BYTES,
-  MAX_LEAF_BYTES,
-  TILE_WIDTH,
-} from '../../../../../src/audit/tiles.js';
-import { decode, type CborMap } from '../../../../../src/base/cbor.js';
+import { encodeBundle, MAX_BUNDLE_BYTES, MAX_LEAF_BYTES, TILE_WIDTH } from '#audit/tiles.js';
+import { decode, type CborMap } from '#base/cbor.js';
 import {
   compressedBundleOf,
   decompressBundle,
   sealBundle,
   unsealBundle,
-} from '../../../../../src/node/store/ledger/full-bundle.js';
-import { bundleKey } from '../../../../../src/node/store/ledger/values.js';
-import { seal } from '../../../../../src/node/store/sealed-value.js';
+} from '#node/store/ledger/full-bundle.js';
+import { bundleKey } from '#node/store/ledger/values.js';
+import { seal } from '#node/store/sealed-value.js';
 import { Random } from '../../../../support/evidence/random.js';
 import { GATE, ListingDevice } from '../../../../support/state-machine/recording.js';
 

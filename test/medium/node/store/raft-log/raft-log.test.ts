@@ -4,16 +4,9 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
-import { NO_BASE } from '../../../../../src/raft/storage.js';
-import {
-  logIndex,
-  term,
-  type Entry,
-  type HardState,
-  type LogIndex,
-  type Term,
-} from '../../../../../src/raft/types.js';
-import { GUARD_LAG_MS } from '../../../../../src/node/store/raft-log/guard.js';
+import { NO_BASE } from '#raft/storage.js';
+import { logIndex, term, type Entry, type HardState, type LogIndex, type Term } from '#raft/types.js';
+import { GUARD_LAG_MS } from '#node/store/raft-log/guard.js';
 import {
   diskEngines,
   entries,

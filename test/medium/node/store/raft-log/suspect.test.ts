@@ -3,14 +3,14 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { LogRepair } from '../../../../../src/node/core/catch-up/log-repair.js';
-import { decodeSnapshotMessage } from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import { logIndex, type Entry } from '../../../../../src/raft/types.js';
-import type { DataDirectory } from '../../../../../src/node/store/data-directory.js';
-import { journalEngine } from '../../../../../src/node/store/journal/journal.js';
-import { openKeyValueStore } from '../../../../../src/node/store/engines/kv.js';
-import { HARD_STATE_KEY, blockKey } from '../../../../../src/node/store/raft-log/outline.js';
-import { monoNs } from '../../../../../src/base/time/types.js';
+import { LogRepair } from '#node/core/catch-up/log-repair.js';
+import { decodeSnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import { logIndex, type Entry } from '#raft/types.js';
+import type { DataDirectory } from '#node/store/data-directory.js';
+import { journalEngine } from '#node/store/journal/journal.js';
+import { openKeyValueStore } from '#node/store/engines/kv.js';
+import { HARD_STATE_KEY, blockKey } from '#node/store/raft-log/outline.js';
+import { monoNs } from '#base/time/types.js';
 import {
   diskEngines,
   entries,

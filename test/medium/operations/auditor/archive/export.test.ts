@@ -3,17 +3,17 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { exportArchive, type ExportSource } from '../../../../../src/operations/auditor/archive/export.js';
-import { inspectArchive } from '../../../../../src/operations/auditor/archive/inspect.js';
-import { openArchiveLog } from '../../../../../src/operations/auditor/archive/log.js';
-import { hexOf } from '../../../../../src/base/bytes.js';
-import { decode, encode, type CborMap } from '../../../../../src/base/cbor.js';
-import { sha256 } from '../../../../../src/base/crypto.js';
-import { utc } from '../../../../../src/operations/operator/time-text.js';
-import { checksumOf, encodeChecksumList } from '../../../../../src/node/store/archive/layout.js';
-import { Archive } from '../../../../../src/node/store/archive/reader.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
-import { RpcError } from '../../../../../src/platform/wire/rpc-error.js';
+import { exportArchive, type ExportSource } from '#operations/auditor/archive/export.js';
+import { inspectArchive } from '#operations/auditor/archive/inspect.js';
+import { openArchiveLog } from '#operations/auditor/archive/log.js';
+import { hexOf } from '#base/bytes.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { utc } from '#operations/operator/time-text.js';
+import { checksumOf, encodeChecksumList } from '#node/store/archive/layout.js';
+import { Archive } from '#node/store/archive/reader.js';
+import { taiNs } from '#base/time/types.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   ArchivedLog,
   damages,

@@ -10,25 +10,25 @@ import {
   requireRenewable,
   type ProtectedData,
   type RenewalOptions,
-} from '../../../../../src/operations/auditor/archive/evidence.js';
-import { exportArchive } from '../../../../../src/operations/auditor/archive/export.js';
-import { bytesObject } from '../../../../../src/operations/auditor/archive/inspect.js';
-import { renewArchive } from '../../../../../src/operations/auditor/archive/renew.js';
-import { findPackageRoot } from '../../../../../src/platform/files/package-root.js';
-import { bytesOf, hexOf } from '../../../../../src/base/bytes.js';
-import { answerTimeStampRequest, rejection } from '../../../../../src/lab/rfc3161/responder.js';
-import { startTimeStampServer } from '../../../../../src/lab/rfc3161/server.js';
-import { createUnit, type TimeStampingUnit } from '../../../../../src/lab/rfc3161/unit.js';
-import { withRenewal } from '../../../../../src/operations/operator/register/renewal.js';
-import { encodePem } from '../../../../../src/platform/pki/pem.js';
-import { DAY_S, NS_PER_S } from '../../../../../src/base/time/types.js';
+} from '#operations/auditor/archive/evidence.js';
+import { exportArchive } from '#operations/auditor/archive/export.js';
+import { bytesObject } from '#operations/auditor/archive/inspect.js';
+import { renewArchive } from '#operations/auditor/archive/renew.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { answerTimeStampRequest, rejection } from '#lab/rfc3161/responder.js';
+import { startTimeStampServer } from '#lab/rfc3161/server.js';
+import { createUnit, type TimeStampingUnit } from '#lab/rfc3161/unit.js';
+import { withRenewal } from '#operations/operator/register/renewal.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { DAY_S, NS_PER_S } from '#base/time/types.js';
 import {
   EMPTY_RECORD,
   encodeEvidenceRecord,
   readEvidenceRecord,
   type EvidenceRecord,
-} from '../../../../../src/evidence/renewal/evidence-record.js';
-import { encodeTimeStampRequest } from '../../../../../src/evidence/token/request.js';
+} from '#evidence/renewal/evidence-record.js';
+import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { ArchivedLog, filesIn, verified } from '../../../../support/archive/archived-log.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { isOneSentence, taactl } from '../../../../support/taactl/run.js';

@@ -1,17 +1,13 @@
 /** An auditor who reads the log sees whether each order had the signatures that the policy of that moment asked for. */
 
 import test from 'ava';
-import { RecordChecks } from '../../../../../src/operations/auditor/checks/record-checks.js';
-import { statementOf, type Order } from '../../../../../src/state-machine/orders/index.js';
-import { decode, encode, type CborMap, type CborObject } from '../../../../../src/base/cbor.js';
-import { hexOf } from '../../../../../src/base/bytes.js';
-import {
-  generateKey,
-  softwareSigner,
-  type SynchronousSigner,
-} from '../../../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
-import { orderToBeSigned } from '../../../../../src/evidence/orders.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
+import { decode, encode, type CborMap, type CborObject } from '#base/cbor.js';
+import { hexOf } from '#base/bytes.js';
+import { generateKey, softwareSigner, type SynchronousSigner } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import { orderToBeSigned } from '#evidence/orders.js';
 import { S, clusterId, typesOf } from '../../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
 import { Random } from '../../../../support/evidence/random.js';

@@ -1,21 +1,15 @@
 /** What is asked of every record, and what not where others are missing. */
 
 import test from 'ava';
-import { SUPPORTED_VERSION } from '../../../../../src/state-machine/state.js';
-import { RecordChecks } from '../../../../../src/operations/auditor/checks/record-checks.js';
-import { generateKey, softwareSigner } from '../../../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
-import { decode, encode, type CborMap } from '../../../../../src/base/cbor.js';
-import { sha256 } from '../../../../../src/base/crypto.js';
-import { leafHash } from '../../../../../src/evidence/log/merkle.js';
-import {
-  assembleStatement,
-  statementToBeSigned,
-} from '../../../../../src/evidence/certificate/signed-statement.js';
-import {
-  encodeStatement,
-  type TimeAuditStatement,
-} from '../../../../../src/evidence/certificate/statement.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { leafHash } from '#evidence/log/merkle.js';
+import { assembleStatement, statementToBeSigned } from '#evidence/certificate/signed-statement.js';
+import { encodeStatement, type TimeAuditStatement } from '#evidence/certificate/statement.js';
 import { S, clusterId, factsOf, sessionId, signedFacts } from '../../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
 import { born, genesisFixture } from '../../../../support/evidence/genesis-fixture.js';

@@ -3,10 +3,10 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { HourlyLists } from '../../../../../src/operations/procedures/list-publication.js';
-import { exportServiceFolders } from '../../../../../src/operations/procedures/service-folders.js';
-import { HOUR, MINUTE } from '../../../../../src/base/time/types.js';
-import { hourOf, listFileName } from '../../../../../src/evidence/moment/list-file.js';
+import { HourlyLists } from '#operations/procedures/list-publication.js';
+import { exportServiceFolders } from '#operations/procedures/service-folders.js';
+import { HOUR, MINUTE } from '#base/time/types.js';
+import { hourOf, listFileName } from '#evidence/moment/list-file.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { anchor, first, pagedLog, proofOf, second, urlOf } from '../../../../support/evidence/anchoring.js';
 import { publishedEvidence } from '../../../../support/evidence/coverage.js';

@@ -1,15 +1,15 @@
 /** Restrictions of one device in a long log are found by what its measurements count, and none is missed. */
 
 import test from 'ava';
-import { DeviceSearch } from '../../../../../src/operations/auditor/evidence/device-search.js';
+import { DeviceSearch } from '#operations/auditor/evidence/device-search.js';
 import {
   restrictionsAfter,
   restrictionsBetween,
   type RestrictionCount,
-} from '../../../../../src/operations/auditor/evidence/late-restrictions.js';
-import type { LogSource } from '../../../../../src/operations/auditor/evidence/receipt.js';
-import { readMeasurementRecord } from '../../../../../src/evidence/log/audit-records.js';
-import { readRestriction } from '../../../../../src/evidence/moment/restriction.js';
+} from '#operations/auditor/evidence/late-restrictions.js';
+import type { LogSource } from '#operations/auditor/evidence/receipt.js';
+import { readMeasurementRecord } from '#evidence/log/audit-records.js';
+import { readRestriction } from '#evidence/moment/restriction.js';
 import { Cluster, S, factsOf } from '../../../../support/state-machine/cluster.js';
 
 /** Two devices that are measured in turn, and both stopped and released in some of the rounds. */

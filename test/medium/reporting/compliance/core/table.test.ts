@@ -1,14 +1,14 @@
 /** The table of the criteria, over stories of the state machine. */
 
 import test from 'ava';
-import type { NodeReport } from '../../../../../src/state-machine/members/node-report.js';
-import { sha256 } from '../../../../../src/base/crypto.js';
-import { schemeNames, schemes } from '../../../../../src/reporting/compliance/core/schemes/index.js';
-import { colourAt, rowsOf } from '../../../../../src/reporting/compliance/core/table.js';
-import { ComplianceMonitor } from '../../../../../src/node/runtime/monitors/compliance.js';
-import type { DrillDays } from '../../../../../src/state-machine/register/drills.js';
-import { entryKindNames, entryKinds, stagesOf } from '../../../../../src/state-machine/register/kinds.js';
-import { durNs, taiNs } from '../../../../../src/base/time/types.js';
+import type { NodeReport } from '#state-machine/members/node-report.js';
+import { sha256 } from '#base/crypto.js';
+import { schemeNames, schemes } from '#reporting/compliance/core/schemes/index.js';
+import { colourAt, rowsOf } from '#reporting/compliance/core/table.js';
+import { ComplianceMonitor } from '#node/runtime/monitors/compliance.js';
+import type { DrillDays } from '#state-machine/register/drills.js';
+import { entryKindNames, entryKinds, stagesOf } from '#state-machine/register/kinds.js';
+import { durNs, taiNs } from '#base/time/types.js';
 import { factsOf, MS, S } from '../../../../support/state-machine/cluster.js';
 import { personKey } from '../../../../support/state-machine/people-story.js';
 import { commandsIn, refusalOf } from '../../../../support/taactl/documented-commands.js';

@@ -1,10 +1,10 @@
 /** Later revisions of PDFs that are encrypted, with or without a password. */
 
 import test from 'ava';
-import * as ofNode from '../../../../../src/base/crypto.js';
-import * as ofBrowser from '../../../../../src/verifier/pages/crypto.js';
-import { bytesSource, CHUNK_BYTES } from '../../../../../src/verifier/documents/source.js';
-import { findHiddenStamps } from '../../../../../src/verifier/documents/pdf/hidden-stamps.js';
+import * as ofNode from '#base/crypto.js';
+import * as ofBrowser from '#verifier/pages/crypto.js';
+import { bytesSource, CHUNK_BYTES } from '#verifier/documents/source.js';
+import { findHiddenStamps } from '#verifier/documents/pdf/hidden-stamps.js';
 import { runs } from '../../../../support/runs.js';
 import {
   compared,

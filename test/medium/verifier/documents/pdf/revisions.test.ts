@@ -1,6 +1,6 @@
 import test from 'ava';
-import { bytesSource } from '../../../../../src/verifier/documents/source.js';
-import { revisionComparer, revisionEnds } from '../../../../../src/verifier/documents/pdf/revisions.js';
+import { bytesSource } from '#verifier/documents/source.js';
+import { revisionComparer, revisionEnds } from '#verifier/documents/pdf/revisions.js';
 import {
   compared,
   contract,

@@ -1,10 +1,10 @@
 /** When the bound with which the clock last served may be held against the reference. */
 
 import test from 'ava';
-import { boundFromSample } from '../../../../../src/clock/core/bound.js';
-import { CarriedTime } from '../../../../../src/clock/core/continuity/carried-time.js';
-import { builtinLeapTable, withLeap, type LeapTable } from '../../../../../src/base/time/leap-table.js';
-import { monoNs } from '../../../../../src/base/time/types.js';
+import { boundFromSample } from '#clock/core/bound.js';
+import { CarriedTime } from '#clock/core/continuity/carried-time.js';
+import { builtinLeapTable, withLeap, type LeapTable } from '#base/time/leap-table.js';
+import { monoNs } from '#base/time/types.js';
 import { exactSample } from '../../../../support/clock/exact-sample.js';
 import { NOVEMBER_2026 } from '../../../../support/clock/simulated-world.js';
 

@@ -1,9 +1,9 @@
 /** Only a majority shows that this host's oscillator is not the one that moved. */
 
 import test from 'ava';
-import { OscillatorCheck } from '../../../../../src/clock/core/continuity/oscillator-check.js';
-import type { NodeView } from '../../../../../src/clock/core/peer-relation.js';
-import { monoNs, NS_PER_MS, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { OscillatorCheck } from '#clock/core/continuity/oscillator-check.js';
+import type { NodeView } from '#clock/core/peer-relation.js';
+import { monoNs, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 
 const viewOf = (name: string, movedMs: number): NodeView => ({
   name,

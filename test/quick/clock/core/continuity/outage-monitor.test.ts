@@ -1,12 +1,12 @@
 /** A contradiction puts a whole outage in doubt, so no single packet and no single server may cause one. */
 
 import test from 'ava';
-import { boundFromSample } from '../../../../../src/clock/core/bound.js';
-import { CarriedTime } from '../../../../../src/clock/core/continuity/carried-time.js';
-import { OutageMonitor } from '../../../../../src/clock/core/continuity/outage-monitor.js';
-import { profiles } from '../../../../../src/clock/core/profile.js';
-import { builtinLeapTable } from '../../../../../src/base/time/leap-table.js';
-import { HOUR, MINUTE, monoNs, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { boundFromSample } from '#clock/core/bound.js';
+import { CarriedTime } from '#clock/core/continuity/carried-time.js';
+import { OutageMonitor } from '#clock/core/continuity/outage-monitor.js';
+import { profiles } from '#clock/core/profile.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { HOUR, MINUTE, monoNs, NS_PER_S } from '#base/time/types.js';
 import { exactSample } from '../../../../support/clock/exact-sample.js';
 import { NOVEMBER_2026 } from '../../../../support/clock/simulated-world.js';
 

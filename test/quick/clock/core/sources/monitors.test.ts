@@ -1,15 +1,11 @@
 /** Roles: references alone steer; monitors only make an abnormal reference known. */
 import test from 'ava';
-import { verdictOf } from '../../../../../src/clock/core/sources/monitors.js';
-import type { MonitorView } from '../../../../../src/clock/core/sources/monitors.js';
-import {
-  encodeNtp,
-  ntpFromPosixNs,
-  refidFromText,
-} from '../../../../../src/clock/core/packets/ntp-packet.js';
-import { posixNsFromTai } from '../../../../../src/base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, monoNs } from '../../../../../src/base/time/types.js';
-import type { ReferenceAnomaly } from '../../../../../src/base/time/types.js';
+import { verdictOf } from '#clock/core/sources/monitors.js';
+import type { MonitorView } from '#clock/core/sources/monitors.js';
+import { encodeNtp, ntpFromPosixNs, refidFromText } from '#clock/core/packets/ntp-packet.js';
+import { posixNsFromTai } from '#base/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, monoNs } from '#base/time/types.js';
+import type { ReferenceAnomaly } from '#base/time/types.js';
 import { SimulatedWorld } from '../../../../support/clock/simulated-world.js';
 
 const names = ['ptb', 'nist', 'npl'] as const;

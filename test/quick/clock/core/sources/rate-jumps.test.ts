@@ -1,7 +1,7 @@
 /** Peers cannot see every jump of an oscillator's rate, so the samples must reveal such a jump. */
 
 import test from 'ava';
-import { HOUR, MINUTE } from '../../../../../src/base/time/types.js';
+import { HOUR, MINUTE } from '#base/time/types.js';
 import { anomaliesOf, jumpOf, ms, reasonsOf, warmWorld } from '../../../../support/clock/service/stories.js';
 import { SITES } from '../../../../support/clock/three-sites.js';
 

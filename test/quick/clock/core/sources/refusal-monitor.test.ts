@@ -1,8 +1,8 @@
 /** The reason that is reported for a source without usable time. */
 
 import test from 'ava';
-import { RefusalMonitor } from '../../../../../src/clock/core/sources/refusal-monitor.js';
-import { MINUTE, monoNs } from '../../../../../src/base/time/types.js';
+import { RefusalMonitor } from '#clock/core/sources/refusal-monitor.js';
+import { MINUTE, monoNs } from '#base/time/types.js';
 
 function reportsTimeouts(monitor: RefusalMonitor): boolean {
   const minutes = Array.from({ length: 20 }, (_, i) => monoNs(BigInt(i + 1) * MINUTE));

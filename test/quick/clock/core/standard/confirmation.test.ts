@@ -1,7 +1,7 @@
 /** A standard may have stepped while it was silent. The range that confirms its link proves only that the step was small. */
 
 import test from 'ava';
-import { HOUR, MINUTE, NS_PER_MS } from '../../../../../src/base/time/types.js';
+import { HOUR, MINUTE, NS_PER_MS } from '#base/time/types.js';
 import { distantSite } from '../../../../support/clock/distant-site.js';
 import { SimulatedStandard } from '../../../../support/clock/sites-with-standards.js';
 

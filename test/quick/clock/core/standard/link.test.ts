@@ -7,8 +7,8 @@ import {
   withMeasurement,
   type Link,
   type Measurement,
-} from '../../../../../src/clock/core/standard/link.js';
-import { DAY, HOUR, NS_PER_MS } from '../../../../../src/base/time/types.js';
+} from '#clock/core/standard/link.js';
+import { DAY, HOUR, NS_PER_MS } from '#base/time/types.js';
 
 const DECLARED_PPB = 10n;
 

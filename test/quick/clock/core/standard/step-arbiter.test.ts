@@ -1,10 +1,10 @@
 /** The other voters tell whether the standard or the host's oscillator has jumped, whatever the rates of all the crystals are. */
 
 import test from 'ava';
-import type { Bound } from '../../../../../src/clock/core/bound.js';
-import type { NodeView } from '../../../../../src/clock/core/peer-relation.js';
-import { StepArbiter } from '../../../../../src/clock/core/standard/step-arbiter.js';
-import { monoNs, NS_PER_MS, NS_PER_S } from '../../../../../src/base/time/types.js';
+import type { Bound } from '#clock/core/bound.js';
+import type { NodeView } from '#clock/core/peer-relation.js';
+import { StepArbiter } from '#clock/core/standard/step-arbiter.js';
+import { monoNs, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 
 const STEP_NS = 8n * NS_PER_MS;
 /** At 40 ppm, a rate with the wrong sign adds up to the whole step. */

@@ -1,12 +1,12 @@
 /** A node that lacks something asks its peers until it has it: what it asks for, on virtual time, and peers as a test wants them. */
 
 import test from 'ava';
-import { fillStart } from '../../../../../src/audit/fill.js';
-import type { LogRepairDeps } from '../../../../../src/node/core/catch-up/log-repair.js';
-import type { SnapshotMessage } from '../../../../../src/node/core/catch-up/snapshot-messages.js';
+import { fillStart } from '#audit/fill.js';
+import type { LogRepairDeps } from '#node/core/catch-up/log-repair.js';
+import type { SnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
 import { MemoryLogStore } from '../../../../support/raft/memory-log-store.js';
-import { logIndex, term, type Entry } from '../../../../../src/raft/types.js';
-import { encode } from '../../../../../src/base/cbor.js';
+import { logIndex, term, type Entry } from '#raft/types.js';
+import { encode } from '#base/cbor.js';
 import { nodeIn } from '../../../../support/node/core/asking-node.js';
 
 const entry = (index: number): Entry => ({

@@ -1,8 +1,8 @@
 /** How fast a node pulls what it lacks: serving clients comes first. */
 
 import test from 'ava';
-import { BulkRequest } from '../../../../../src/node/core/catch-up/bulk-request.js';
-import { durNs, monoNs, NS_PER_MS } from '../../../../../src/base/time/types.js';
+import { BulkRequest } from '#node/core/catch-up/bulk-request.js';
+import { durNs, monoNs, NS_PER_MS } from '#base/time/types.js';
 import { newLife, Scheduler } from '../../../../support/simulation/scheduler.js';
 import { S } from '../../../../support/simulation/units.js';
 

@@ -1,18 +1,15 @@
 /** How documents reach every node: three of them on virtual time, each with a store of its own. */
 
 import test from 'ava';
-import { RegisterState } from '../../../../../src/state-machine/entries/register-state.js';
-import { DocumentReplicator, isReplicated } from '../../../../../src/node/core/catch-up/documents.js';
-import {
-  decodeSnapshotMessage,
-  isAboutDocuments,
-} from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import { durNs, monoNs, NS_PER_MS, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { RegisterState } from '#state-machine/entries/register-state.js';
+import { DocumentReplicator, isReplicated } from '#node/core/catch-up/documents.js';
+import { decodeSnapshotMessage, isAboutDocuments } from '#node/core/catch-up/snapshot-messages.js';
+import { durNs, monoNs, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { hex } from '../../../../support/evidence/random.js';
 import { newLife, Scheduler } from '../../../../support/simulation/scheduler.js';
 import { S } from '../../../../support/simulation/units.js';
 import { documentOf, MemoryDocuments } from '../../../../support/node/core/memory-documents.js';
-import type { ReplicationProgress } from '../../../../../src/platform/wire/node-types.js';
+import type { ReplicationProgress } from '#platform/wire/node-types.js';
 
 const names = ['n1', 'n2', 'n3'];
 

@@ -1,8 +1,8 @@
 /** When a node erases names and contacts from its own disks. */
 
 import test from 'ava';
-import { Erasures, type ErasureContext } from '../../../../../src/node/core/catch-up/erasures.js';
-import { initialPersonalData } from '../../../../../src/state-machine/subscribers/personal-data.js';
+import { Erasures, type ErasureContext } from '#node/core/catch-up/erasures.js';
+import { initialPersonalData } from '#state-machine/subscribers/personal-data.js';
 
 /** A node whose state has an erasure at leaf 100. @returns a function that says whether the node erases in the given situation */
 function erasingNode(): (situation: Partial<ErasureContext>) => boolean {

@@ -1,8 +1,8 @@
 /** What the repair of a damaged log may change in the part that is left. */
 
 import test from 'ava';
-import type { StoredLog } from '../../../../../src/raft/storage.js';
-import { logIndex, nodeId, term, type Entry } from '../../../../../src/raft/types.js';
+import type { StoredLog } from '#raft/storage.js';
+import { logIndex, nodeId, term, type Entry } from '#raft/types.js';
 import { nodeIn } from '../../../../support/node/core/asking-node.js';
 import { MemoryLogStore } from '../../../../support/raft/memory-log-store.js';
 

@@ -1,10 +1,10 @@
 /** The memory of a catch-up does not depend on the length of the log. `npm run bench -- catch-up` measures it. */
 
 import test from 'ava';
-import { MAX_IN_FLIGHT } from '../../../../../src/node/core/catch-up/read-ahead.js';
-import { decodeSnapshotMessage } from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import { durNs } from '../../../../../src/base/time/types.js';
+import { MAX_IN_FLIGHT } from '#node/core/catch-up/read-ahead.js';
+import { decodeSnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import type { NodeCore } from '#node/core/node.js';
+import { durNs } from '#base/time/types.js';
 import { MS, S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';
 
 test('however slow the disk of a node that catches up, at most 16 bundles are between the two ledgers', (t) => {

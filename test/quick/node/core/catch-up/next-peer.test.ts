@@ -1,10 +1,10 @@
 /** What a transfer keeps and what it forgets when it turns to the next peer. */
 
 import test from 'ava';
-import { BulkRequest, PULL_RATE } from '../../../../../src/node/core/catch-up/bulk-request.js';
-import { ReadAhead } from '../../../../../src/node/core/catch-up/read-ahead.js';
-import type { SnapshotMessage } from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import { monoNs, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { BulkRequest, PULL_RATE } from '#node/core/catch-up/bulk-request.js';
+import { ReadAhead } from '#node/core/catch-up/read-ahead.js';
+import type { SnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import { monoNs, NS_PER_S } from '#base/time/types.js';
 import { newLife, Scheduler } from '../../../../support/simulation/scheduler.js';
 
 const REQUEST: SnapshotMessage = { kind: 'askCompressedBundle', index: 0 };

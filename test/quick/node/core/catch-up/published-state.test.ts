@@ -1,11 +1,11 @@
 /** A backup or a restore trusts a snapshot only because a published record names its digest. */
 
 import test from 'ava';
-import type { RecordedState } from '../../../../../src/audit/kept-snapshot.js';
-import { Ledger } from '../../../../../src/audit/ledger.js';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
-import { provePublished } from '../../../../../src/node/core/catch-up/published-state.js';
-import { statementCodec } from '../../../../../src/state-machine/audits/statements.js';
+import type { RecordedState } from '#audit/kept-snapshot.js';
+import { Ledger } from '#audit/ledger.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { provePublished } from '#node/core/catch-up/published-state.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
 import { MemoryLedgerStore } from '../../../../support/audit/memory-ledger-store.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 

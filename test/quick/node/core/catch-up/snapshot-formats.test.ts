@@ -2,23 +2,19 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { logIndex, term } from '../../../../../src/raft/types.js';
-import {
-  decodeKeptSnapshot,
-  encodeKeptSnapshot,
-  type RecordedState,
-} from '../../../../../src/audit/kept-snapshot.js';
+import { logIndex, term } from '#raft/types.js';
+import { decodeKeptSnapshot, encodeKeptSnapshot, type RecordedState } from '#audit/kept-snapshot.js';
 import {
   decodeSnapshotMessage,
   encodeSnapshotMessage,
   type SnapshotMessage,
-} from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import { decodeSnapshot, encodeSnapshot, type SnapshotBody } from '../../../../../src/audit/snapshot.js';
-import { verifySnapshot } from '../../../../../src/node/core/catch-up/small-snapshot.js';
-import { asBytes, decodeMap } from '../../../../../src/base/cbor-reader.js';
-import { encode } from '../../../../../src/base/cbor.js';
-import { nodeVerifier, sha256 } from '../../../../../src/base/crypto.js';
-import { leafHash } from '../../../../../src/evidence/log/merkle.js';
+} from '#node/core/catch-up/snapshot-messages.js';
+import { decodeSnapshot, encodeSnapshot, type SnapshotBody } from '#audit/snapshot.js';
+import { verifySnapshot } from '#node/core/catch-up/small-snapshot.js';
+import { asBytes, decodeMap } from '#base/cbor-reader.js';
+import { encode } from '#base/cbor.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { leafHash } from '#evidence/log/merkle.js';
 
 const hash = (n: number): Uint8Array => sha256(Uint8Array.of(n));
 const tail = [1, 2, 3].map((n) => Uint8Array.of(n, n));

@@ -1,15 +1,15 @@
 /** A snapshot is believed for its proof alone: each part of the proof, and what happens when just that part is wrong. */
 
 import test from 'ava';
-import { Ledger } from '../../../../../src/audit/ledger.js';
+import { Ledger } from '#audit/ledger.js';
 import { MemoryLedgerStore } from '../../../../support/audit/memory-ledger-store.js';
-import { encodeSnapshot, type SnapshotBody } from '../../../../../src/audit/snapshot.js';
-import type { TreeHead } from '../../../../../src/audit/types.js';
-import type { SnapshotProof } from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import { verifySnapshot } from '../../../../../src/node/core/catch-up/small-snapshot.js';
-import { encode } from '../../../../../src/base/cbor.js';
-import { nodeVerifier, sha256 } from '../../../../../src/base/crypto.js';
-import { leafHash } from '../../../../../src/evidence/log/merkle.js';
+import { encodeSnapshot, type SnapshotBody } from '#audit/snapshot.js';
+import type { TreeHead } from '#audit/types.js';
+import type { SnapshotProof } from '#node/core/catch-up/snapshot-messages.js';
+import { verifySnapshot } from '#node/core/catch-up/small-snapshot.js';
+import { encode } from '#base/cbor.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { leafHash } from '#evidence/log/merkle.js';
 import { testPolicy } from '../../../../support/evidence/log-keys.js';
 import { text } from '../../../../support/evidence/random.js';
 import { APPLIED, PublishedLedger, type Contents } from '../../../../support/node/core/published-ledger.js';

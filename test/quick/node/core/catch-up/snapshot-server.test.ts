@@ -1,20 +1,17 @@
 /** What a node gives to those whose log or ledger lacks something. */
 
 import test from 'ava';
-import { Ledger } from '../../../../../src/audit/ledger.js';
+import { Ledger } from '#audit/ledger.js';
 import { MemoryLedgerStore } from '../../../../support/audit/memory-ledger-store.js';
-import type { RecordedState } from '../../../../../src/audit/kept-snapshot.js';
-import { encodeSnapshot } from '../../../../../src/audit/snapshot.js';
-import {
-  decodeSnapshotMessage,
-  type SnapshotMessage,
-} from '../../../../../src/node/core/catch-up/snapshot-messages.js';
-import { SnapshotServer } from '../../../../../src/node/core/catch-up/snapshot-server.js';
+import type { RecordedState } from '#audit/kept-snapshot.js';
+import { encodeSnapshot } from '#audit/snapshot.js';
+import { decodeSnapshotMessage, type SnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import { SnapshotServer } from '#node/core/catch-up/snapshot-server.js';
 import { MemoryLogStore } from '../../../../support/raft/memory-log-store.js';
-import { logIndex, term, type Entry } from '../../../../../src/raft/types.js';
-import { tileKey } from '../../../../../src/node/store/ledger/values.js';
-import { monoNs, NS_PER_S } from '../../../../../src/base/time/types.js';
-import { sha256 } from '../../../../../src/base/crypto.js';
+import { logIndex, term, type Entry } from '#raft/types.js';
+import { tileKey } from '#node/store/ledger/values.js';
+import { monoNs, NS_PER_S } from '#base/time/types.js';
+import { sha256 } from '#base/crypto.js';
 
 const entry = (index: number, inTerm: number): Entry => ({
   index: logIndex(index),

@@ -1,12 +1,12 @@
 /** What a node may say of its clock depends on the version of the state machine that is in force. */
 
 import test from 'ava';
-import type { NodeCommand as Statement } from '../../../../../src/state-machine/commands/node-commands.js';
-import { OwnMeasurements } from '../../../../../src/node/core/sessions/own-measurements.js';
-import type { Proposals } from '../../../../../src/node/core/proposing/proposals.js';
-import type { Spool } from '../../../../../src/node/core/proposing/spool.js';
-import { NodeCommands } from '../../../../../src/node/core/proposing/node-commands.js';
-import { monoNs } from '../../../../../src/base/time/types.js';
+import type { NodeCommand as Statement } from '#state-machine/commands/node-commands.js';
+import { OwnMeasurements } from '#node/core/sessions/own-measurements.js';
+import type { Proposals } from '#node/core/proposing/proposals.js';
+import type { Spool } from '#node/core/proposing/spool.js';
+import { NodeCommands } from '#node/core/proposing/node-commands.js';
+import { monoNs } from '#base/time/types.js';
 
 test('anomalies that are new in version 6 are recorded only from that version on, and older ones always', (t) => {
   let version = 5;

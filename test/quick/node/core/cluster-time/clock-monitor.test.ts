@@ -4,19 +4,19 @@
  */
 
 import test from 'ava';
-import { OLDEST_VERSION } from '../../../../../src/state-machine/state.js';
-import type { NodeCommand as Statement } from '../../../../../src/state-machine/commands/node-commands.js';
-import type { ClockService } from '../../../../../src/clock/index.js';
-import { ClockEventCounts } from '../../../../../src/node/runtime/timekeeping/counts.js';
-import { ClockStateMonitor } from '../../../../../src/node/core/cluster-time/clock-monitor.js';
-import type { Logger } from '../../../../../src/node/core/environment.js';
-import type { Proposals } from '../../../../../src/node/core/proposing/proposals.js';
-import type { SignedProposals } from '../../../../../src/node/core/proposing/signed-proposals.js';
-import type { Spool } from '../../../../../src/node/core/proposing/spool.js';
-import { OwnMeasurements } from '../../../../../src/node/core/sessions/own-measurements.js';
-import { NodeCommands } from '../../../../../src/node/core/proposing/node-commands.js';
-import { NS_PER_MS, NS_PER_S, monoNs } from '../../../../../src/base/time/types.js';
-import type { ClockState } from '../../../../../src/base/time/types.js';
+import { OLDEST_VERSION } from '#state-machine/state.js';
+import type { NodeCommand as Statement } from '#state-machine/commands/node-commands.js';
+import type { ClockService } from '#clock/index.js';
+import { ClockEventCounts } from '#node/runtime/timekeeping/counts.js';
+import { ClockStateMonitor } from '#node/core/cluster-time/clock-monitor.js';
+import type { Logger } from '#node/core/environment.js';
+import type { Proposals } from '#node/core/proposing/proposals.js';
+import type { SignedProposals } from '#node/core/proposing/signed-proposals.js';
+import type { Spool } from '#node/core/proposing/spool.js';
+import { OwnMeasurements } from '#node/core/sessions/own-measurements.js';
+import { NodeCommands } from '#node/core/proposing/node-commands.js';
+import { NS_PER_MS, NS_PER_S, monoNs } from '#base/time/types.js';
+import type { ClockState } from '#base/time/types.js';
 import { SimulatedWorld } from '../../../../support/clock/simulated-world.js';
 import type { WorldOptions } from '../../../../support/clock/simulated-world.js';
 import { S, SmallCluster } from '../../../../support/node/core/small-cluster.js';

@@ -1,14 +1,8 @@
 /** What a leader may stamp entries with: deadlines are judged by it, so that one wrong clock must not bring them about. */
 
 import test from 'ava';
-import { ClusterTime } from '../../../../../src/node/core/cluster-time/cluster-time.js';
-import {
-  monoNs,
-  NS_PER_S,
-  taiNs,
-  type ClockReading,
-  type ClockState,
-} from '../../../../../src/base/time/types.js';
+import { ClusterTime } from '#node/core/cluster-time/cluster-time.js';
+import { monoNs, NS_PER_S, taiNs, type ClockReading, type ClockState } from '#base/time/types.js';
 
 const NOON = 1_795_478_437n;
 

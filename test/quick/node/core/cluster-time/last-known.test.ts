@@ -1,9 +1,9 @@
 /** When something happened is told by what the clock knew before it lost its ground. */
 
 import test from 'ava';
-import { LastKnownTime } from '../../../../../src/node/core/cluster-time/last-known.js';
-import { NS_PER_S, monoNs, taiNs } from '../../../../../src/base/time/types.js';
-import type { ClockReading } from '../../../../../src/base/time/types.js';
+import { LastKnownTime } from '#node/core/cluster-time/last-known.js';
+import { NS_PER_S, monoNs, taiNs } from '#base/time/types.js';
+import type { ClockReading } from '#base/time/types.js';
 
 const WIDEST = 1n << 62n;
 

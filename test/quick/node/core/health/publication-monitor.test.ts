@@ -1,7 +1,7 @@
 /** When an operator is told that nothing is published any more, and audits therefore never end. */
 
 import test from 'ava';
-import { whyUnpublished, type VoterStatus } from '../../../../../src/node/core/health/publication-monitor.js';
+import { whyUnpublished, type VoterStatus } from '#node/core/health/publication-monitor.js';
 import { S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';
 
 test('when all have signed but no clock has the time, the clocks are named as the cause', (t) => {

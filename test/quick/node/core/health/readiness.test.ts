@@ -1,7 +1,7 @@
 /** What a learner must be before it votes, and a voter before leadership is handed to it. */
 
 import test from 'ava';
-import { isReady, type ReadinessFacts } from '../../../../../src/node/core/health/readiness.js';
+import { isReady, type ReadinessFacts } from '#node/core/health/readiness.js';
 
 const MEMBER: ReadinessFacts = {
   kind: 'full',

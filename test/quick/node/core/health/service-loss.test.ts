@@ -1,6 +1,6 @@
 import test from 'ava';
-import { countLeased, findServiceLoss } from '../../../../../src/node/core/health/service-loss.js';
-import { NS_PER_S } from '../../../../../src/base/time/types.js';
+import { countLeased, findServiceLoss } from '#node/core/health/service-loss.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { runs } from '../../../../support/runs.js';
 import { Prng } from '../../../../support/simulation/prng.js';
 

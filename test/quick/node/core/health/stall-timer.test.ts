@@ -1,6 +1,6 @@
 import test from 'ava';
-import { StallTimer } from '../../../../../src/node/core/health/stall-timer.js';
-import { monoNs, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { StallTimer } from '#node/core/health/stall-timer.js';
+import { monoNs, NS_PER_S } from '#base/time/types.js';
 
 /** One character for each second. `w`: work waits; `+`: it also advances; `.`: there is none; ` `: the process is paused. */
 const stories: readonly (readonly [title: string, seconds: string, isStalled: boolean])[] = [

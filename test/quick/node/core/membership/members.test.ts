@@ -1,17 +1,14 @@
 /** The keeper of the members: what it makes of what is ordered, and when a node believes that it is none any more. */
 
 import test from 'ava';
-import {
-  MembershipReconciler,
-  type Participants,
-} from '../../../../../src/node/core/membership/reconciler.js';
-import type { PeerDirectory } from '../../../../../src/platform/wire/peer-network.js';
-import { decodeMembership, type MembershipTarget } from '../../../../../src/raft/membership.js';
-import type { ChangeResult } from '../../../../../src/raft/driver-api.js';
-import { logIndex, nodeId } from '../../../../../src/raft/types.js';
-import { monoNs } from '../../../../../src/base/time/types.js';
-import { historyOf } from '../../../../../src/evidence/members/member-history.js';
-import type { MembershipStep } from '../../../../../src/evidence/members/membership-chain.js';
+import { MembershipReconciler, type Participants } from '#node/core/membership/reconciler.js';
+import type { PeerDirectory } from '#platform/wire/peer-network.js';
+import { decodeMembership, type MembershipTarget } from '#raft/membership.js';
+import type { ChangeResult } from '#raft/driver-api.js';
+import { logIndex, nodeId } from '#raft/types.js';
+import { monoNs } from '#base/time/types.js';
+import { historyOf } from '#evidence/members/member-history.js';
+import type { MembershipStep } from '#evidence/members/membership-chain.js';
 import { Cluster, directoryOf, memberOf } from '../../../../support/state-machine/cluster.js';
 import { recoveryCommand, raised } from '../../../../support/state-machine/people-story.js';
 

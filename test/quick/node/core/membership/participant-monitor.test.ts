@@ -1,10 +1,10 @@
 /** What only a leader sees of the other participants reaches the operator: in the journal once, in the status while it lasts. */
 
 import test from 'ava';
-import { ParticipantMonitor } from '../../../../../src/node/core/membership/participant-monitor.js';
-import { logIndex, nodeId } from '../../../../../src/raft/types.js';
-import type { AdminBackend } from '../../../../../src/rpc/backend.js';
-import { durNs } from '../../../../../src/base/time/types.js';
+import { ParticipantMonitor } from '#node/core/membership/participant-monitor.js';
+import { logIndex, nodeId } from '#raft/types.js';
+import type { AdminBackend } from '#rpc/backend.js';
+import { durNs } from '#base/time/types.js';
 import { doorsOf } from '../../../../support/node/core/served.js';
 import { S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';
 

@@ -1,5 +1,5 @@
 /** From ordered members to the next step of consensus: each state that a leader may find has one answer. */
-import type { MembershipOrder } from '../../../../../src/evidence/members/membership-orders.js';
+import type { MembershipOrder } from '#evidence/members/membership-orders.js';
 import test from 'ava';
 import {
   MAX_VOTERS as MOST_IN_CONSENSUS,
@@ -7,16 +7,16 @@ import {
   type Learner,
   type Membership,
   type Voter,
-} from '../../../../../src/raft/membership.js';
-import { problemOfChange } from '../../../../../src/raft/core/membership/membership-rules.js';
-import { nodeId } from '../../../../../src/raft/types.js';
-import { nextRaftStep, type RaftStep } from '../../../../../src/node/core/membership/raft-target.js';
+} from '#raft/membership.js';
+import { problemOfChange } from '#raft/core/membership/membership-rules.js';
+import { nodeId } from '#raft/types.js';
+import { nextRaftStep, type RaftStep } from '#node/core/membership/raft-target.js';
 import {
   MAX_VOTERS,
   changeMembership,
   membershipOfGenesis,
   type Membership as Members,
-} from '../../../../../src/evidence/members/membership.js';
+} from '#evidence/members/membership.js';
 import { makeGenesis, memberNamed } from '../../../../support/simulation/genesis.js';
 
 const directory = (id: string, life = 0): Uint8Array =>

@@ -1,7 +1,7 @@
 /** Whoever comes with a stolen TLS key is no peer, and the node is one again once it has another key. */
 
 import test from 'ava';
-import { PeerAdmission } from '../../../../../src/rpc/peers/admission.js';
+import { PeerAdmission } from '#rpc/peers/admission.js';
 
 test('a replaced TLS key of a member of the genesis is no longer admitted', (t) => {
   const admission = new PeerAdmission(['n2']);

@@ -1,13 +1,9 @@
 import test from 'ava';
-import { encodeSignedCommand } from '../../../../../src/state-machine/commands/node-signature.js';
-import {
-  MAX_WAITING_BYTES,
-  Proposals,
-  type CommandResult,
-} from '../../../../../src/node/core/proposing/proposals.js';
-import type { ProposeResult, ReadResult } from '../../../../../src/raft/driver-api.js';
-import { logIndex, type LogIndex } from '../../../../../src/raft/types.js';
-import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '../../../../../src/base/time/types.js';
+import { encodeSignedCommand } from '#state-machine/commands/node-signature.js';
+import { MAX_WAITING_BYTES, Proposals, type CommandResult } from '#node/core/proposing/proposals.js';
+import type { ProposeResult, ReadResult } from '#raft/driver-api.js';
+import { logIndex, type LogIndex } from '#raft/types.js';
+import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '#base/time/types.js';
 import { newLife, Scheduler } from '../../../../support/simulation/scheduler.js';
 import { S } from '../../../../support/simulation/units.js';
 

@@ -1,18 +1,12 @@
 /** What a node says in its own name: alone and at once, or together with what was said meanwhile. */
 
 import test from 'ava';
-import {
-  decodeSignedCommand,
-  decodeSignedBatch,
-} from '../../../../../src/state-machine/commands/node-signature.js';
-import { Proposals, type CommandResult } from '../../../../../src/node/core/proposing/proposals.js';
-import {
-  SignedProposals,
-  type UnsignedCommand,
-} from '../../../../../src/node/core/proposing/signed-proposals.js';
-import type { SignDone } from '../../../../../src/platform/pki/signer.js';
-import { logIndex } from '../../../../../src/raft/types.js';
-import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '../../../../../src/base/time/types.js';
+import { decodeSignedCommand, decodeSignedBatch } from '#state-machine/commands/node-signature.js';
+import { Proposals, type CommandResult } from '#node/core/proposing/proposals.js';
+import { SignedProposals, type UnsignedCommand } from '#node/core/proposing/signed-proposals.js';
+import type { SignDone } from '#platform/pki/signer.js';
+import { logIndex } from '#raft/types.js';
+import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '#base/time/types.js';
 import { newLife, Scheduler } from '../../../../support/simulation/scheduler.js';
 import { MS } from '../../../../support/simulation/units.js';
 

@@ -1,11 +1,8 @@
 /** Which clients are let in when all come at once, in virtual time. */
 
 import test from 'ava';
-import {
-  AdmissionQueue,
-  type AdmissionLimits,
-} from '../../../../../src/node/core/sessions/admission-queue.js';
-import { durNs, monoNs, NS_PER_MS, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { AdmissionQueue, type AdmissionLimits } from '#node/core/sessions/admission-queue.js';
+import { durNs, monoNs, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { Scheduler } from '../../../../support/simulation/scheduler.js';
 
 const LIMITS: AdmissionLimits = {

@@ -1,7 +1,7 @@
 /** Which people a node lets in: replicated state decides, at the moment of asking. */
 
 import test from 'ava';
-import { admissionRefusal } from '../../../../../src/node/core/sessions/admission.js';
+import { admissionRefusal } from '#node/core/sessions/admission.js';
 import { Cluster, clusterId, keyOf } from '../../../../support/state-machine/cluster.js';
 import { appoint, personKey, raised } from '../../../../support/state-machine/people-story.js';
 

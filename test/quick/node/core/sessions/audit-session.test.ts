@@ -1,14 +1,14 @@
 /** The node's side of a session, alone: what it says when the world changes under a measurement, or under the client. */
 import test from 'ava';
-import type { Audit, Device } from '../../../../../src/state-machine/model.js';
-import { AuditSession } from '../../../../../src/node/core/sessions/audit-session.js';
-import type { SessionNode } from '../../../../../src/node/core/sessions/audit-session.js';
-import { Outcomes } from '../../../../../src/node/core/sessions/outcomes.js';
-import type { ClockReading, MonoNs } from '../../../../../src/base/time/types.js';
-import { monoNs, taiNs } from '../../../../../src/base/time/types.js';
-import { readingsStatement } from '../../../../../src/sdk/core/statements.js';
-import { encode } from '../../../../../src/base/cbor.js';
-import type { MembersMessage, Refusal, SessionResponse } from '../../../../../src/platform/wire/messages.js';
+import type { Audit, Device } from '#state-machine/model.js';
+import { AuditSession } from '#node/core/sessions/audit-session.js';
+import type { SessionNode } from '#node/core/sessions/audit-session.js';
+import { Outcomes } from '#node/core/sessions/outcomes.js';
+import type { ClockReading, MonoNs } from '#base/time/types.js';
+import { monoNs, taiNs } from '#base/time/types.js';
+import { readingsStatement } from '#sdk/core/statements.js';
+import { encode } from '#base/cbor.js';
+import type { MembersMessage, Refusal, SessionResponse } from '#platform/wire/messages.js';
 
 const members: MembersMessage = { kind: 'members', history: new Uint8Array(0), addresses: [] };
 

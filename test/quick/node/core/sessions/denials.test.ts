@@ -1,6 +1,6 @@
 import test from 'ava';
-import { Denials, type Denial } from '../../../../../src/node/core/sessions/denials.js';
-import { monoNs } from '../../../../../src/base/time/types.js';
+import { Denials, type Denial } from '#node/core/sessions/denials.js';
+import { monoNs } from '#base/time/types.js';
 
 const S = 1_000_000_000n;
 

@@ -1,11 +1,11 @@
 /** What the measuring node does while an audit waits for its signature. */
 
 import test from 'ava';
-import { Issuance } from '../../../../../src/node/core/sessions/issuance.js';
-import type { NodeCommands } from '../../../../../src/node/core/proposing/node-commands.js';
-import type { Environment } from '../../../../../src/node/core/environment.js';
-import { equalBytes } from '../../../../../src/base/bytes.js';
-import type { ClockReading } from '../../../../../src/base/time/types.js';
+import { Issuance } from '#node/core/sessions/issuance.js';
+import type { NodeCommands } from '#node/core/proposing/node-commands.js';
+import type { Environment } from '#node/core/environment.js';
+import { equalBytes } from '#base/bytes.js';
+import type { ClockReading } from '#base/time/types.js';
 import {
   Cluster,
   MS,

@@ -1,16 +1,12 @@
 /** What a node that knows of no recovery does about the stop that a device reports. */
 
 import test from 'ava';
-import { LedgerError } from '../../../../../src/audit/errors.js';
-import { encode } from '../../../../../src/base/cbor.js';
-import {
-  RecoveryGate,
-  type GateDeps,
-  type SessionStage,
-} from '../../../../../src/node/core/recovery/gate.js';
-import { ReportedStops } from '../../../../../src/node/core/recovery/reported-stops.js';
-import type { StateMachineEvent } from '../../../../../src/state-machine/api.js';
-import type { Device, Stop } from '../../../../../src/state-machine/model.js';
+import { LedgerError } from '#audit/errors.js';
+import { encode } from '#base/cbor.js';
+import { RecoveryGate, type GateDeps, type SessionStage } from '#node/core/recovery/gate.js';
+import { ReportedStops } from '#node/core/recovery/reported-stops.js';
+import type { StateMachineEvent } from '#state-machine/api.js';
+import type { Device, Stop } from '#state-machine/model.js';
 
 const obeyed = { order: 70, reason: 'contract ended' };
 

@@ -1,9 +1,9 @@
 /** When a client is told of an audit. */
 
 import test from 'ava';
-import type { Audit } from '../../../../../src/state-machine/model.js';
-import { Outcomes } from '../../../../../src/node/core/sessions/outcomes.js';
-import type { OutcomeMessage } from '../../../../../src/platform/wire/messages.js';
+import type { Audit } from '#state-machine/model.js';
+import { Outcomes } from '#node/core/sessions/outcomes.js';
+import type { OutcomeMessage } from '#platform/wire/messages.js';
 
 const certified = {
   device: 'd1',

@@ -1,10 +1,10 @@
 import test from 'ava';
-import { OwnMeasurements } from '../../../../../src/node/core/sessions/own-measurements.js';
-import type { CommandResult, Proposals } from '../../../../../src/node/core/proposing/proposals.js';
-import type { SignedProposals } from '../../../../../src/node/core/proposing/signed-proposals.js';
-import type { Spool } from '../../../../../src/node/core/proposing/spool.js';
-import { NodeCommands } from '../../../../../src/node/core/proposing/node-commands.js';
-import { durNs, monoNs } from '../../../../../src/base/time/types.js';
+import { OwnMeasurements } from '#node/core/sessions/own-measurements.js';
+import type { CommandResult, Proposals } from '#node/core/proposing/proposals.js';
+import type { SignedProposals } from '#node/core/proposing/signed-proposals.js';
+import type { Spool } from '#node/core/proposing/spool.js';
+import { NodeCommands } from '#node/core/proposing/node-commands.js';
+import { durNs, monoNs } from '#base/time/types.js';
 import { factsOf } from '../../../../support/state-machine/cluster.js';
 
 test('a node remembers its measurement until the audit ends, or for a day if it is never applied', (t) => {

@@ -1,22 +1,22 @@
 /** What a node answers when it is asked for the receipt of an audit. */
 
 import test from 'ava';
-import type { Ledger } from '../../../../../src/audit/ledger.js';
-import type { StateMachine } from '../../../../../src/state-machine/api.js';
-import type { Audit, AuditOutcome } from '../../../../../src/state-machine/model.js';
-import { statementCodec } from '../../../../../src/state-machine/audits/statements.js';
-import type { ClockService } from '../../../../../src/clock/index.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import { Receipts } from '../../../../../src/node/core/sessions/receipts.js';
-import { NodeBackendAdapter } from '../../../../../src/node/runtime/backends/node.js';
-import type { NodeBackendOptions } from '../../../../../src/node/runtime/backends/node.js';
-import type { LogBackend } from '../../../../../src/rpc/backend.js';
-import { taaOids } from '../../../../../src/base/oids.js';
-import { parseCertificate } from '../../../../../src/base/x509.js';
-import { assembleSignedData, signedAttributes } from '../../../../../src/evidence/certificate/cms.js';
-import { decodeReceipt } from '../../../../../src/evidence/log/receipt.js';
+import type { Ledger } from '#audit/ledger.js';
+import type { StateMachine } from '#state-machine/api.js';
+import type { Audit, AuditOutcome } from '#state-machine/model.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import type { ClockService } from '#clock/index.js';
+import type { NodeCore } from '#node/core/node.js';
+import { Receipts } from '#node/core/sessions/receipts.js';
+import { NodeBackendAdapter } from '#node/runtime/backends/node.js';
+import type { NodeBackendOptions } from '#node/runtime/backends/node.js';
+import type { LogBackend } from '#rpc/backend.js';
+import { taaOids } from '#base/oids.js';
+import { parseCertificate } from '#base/x509.js';
+import { assembleSignedData, signedAttributes } from '#evidence/certificate/cms.js';
+import { decodeReceipt } from '#evidence/log/receipt.js';
 import { genesisFixture } from '../../../../support/evidence/genesis-fixture.js';
-import { encode } from '../../../../../src/base/cbor.js';
+import { encode } from '#base/cbor.js';
 import { faultsInto } from '../../../../support/node/core/contained-faults.js';
 
 /** @param outcome of the audit that is asked for */

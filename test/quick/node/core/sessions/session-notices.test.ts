@@ -1,12 +1,12 @@
 /** Notices that go with the session of a client. */
 
 import test from 'ava';
-import { SessionNotices } from '../../../../../src/node/core/sessions/session-notices.js';
-import type { NoticesNode } from '../../../../../src/node/core/sessions/session-notices.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
-import type { SignedNotice } from '../../../../../src/evidence/device-statements.js';
-import { encode } from '../../../../../src/base/cbor.js';
-import type { SessionResponse } from '../../../../../src/platform/wire/messages.js';
+import { SessionNotices } from '#node/core/sessions/session-notices.js';
+import type { NoticesNode } from '#node/core/sessions/session-notices.js';
+import { taiNs } from '#base/time/types.js';
+import type { SignedNotice } from '#evidence/device-statements.js';
+import { encode } from '#base/cbor.js';
+import type { SessionResponse } from '#platform/wire/messages.js';
 
 /** A node with these notices; acknowledgements take effect when `commit` is called. */
 function stage(leaves: number[], unfetched = new Set<number>()) {

@@ -1,14 +1,14 @@
 /** What a node tells a device: its units, by which the agent decides whether today's tokens would get a Yes, and the end of its service. */
 
 import test from 'ava';
-import { equalBytes } from '../../../../../src/base/bytes.js';
-import { createUnit } from '../../../../../src/lab/rfc3161/unit.js';
-import { SessionReports, type ReportsNode } from '../../../../../src/node/core/sessions/session-reports.js';
-import { spkiOf } from '../../../../../src/platform/pki/signer.js';
-import type { Order } from '../../../../../src/state-machine/orders/index.js';
-import type { ServiceScope } from '../../../../../src/state-machine/subscribers/interruption-state.js';
-import { DAY, taiNs, type TaiNs } from '../../../../../src/base/time/types.js';
-import { encodeUnits } from '../../../../../src/evidence/moment/units.js';
+import { equalBytes } from '#base/bytes.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { SessionReports, type ReportsNode } from '#node/core/sessions/session-reports.js';
+import { spkiOf } from '#platform/pki/signer.js';
+import type { Order } from '#state-machine/orders/index.js';
+import type { ServiceScope } from '#state-machine/subscribers/interruption-state.js';
+import { DAY, taiNs, type TaiNs } from '#base/time/types.js';
+import { encodeUnits } from '#evidence/moment/units.js';
 import { Cluster } from '../../../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 

@@ -2,12 +2,12 @@
 
 import { generateKeyPairSync, sign } from 'node:crypto';
 import test from 'ava';
-import { concat } from '../../../../../src/base/bytes.js';
-import { encode, type CborValue } from '../../../../../src/base/cbor.js';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
-import { ClientMeasurement } from '../../../../../src/node/core/sessions/client-measurement.js';
-import { faultOfStop } from '../../../../../src/node/core/sessions/statement-faults.js';
-import { durNs, taiNs, type ClockReading } from '../../../../../src/base/time/types.js';
+import { concat } from '#base/bytes.js';
+import { encode, type CborValue } from '#base/cbor.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { ClientMeasurement } from '#node/core/sessions/client-measurement.js';
+import { faultOfStop } from '#node/core/sessions/statement-faults.js';
+import { durNs, taiNs, type ClockReading } from '#base/time/types.js';
 
 const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const session = new Uint8Array(16).fill(7);

@@ -1,9 +1,9 @@
 /** What a session does with the token lists of its device. */
 
 import test from 'ava';
-import { Outcomes } from '../../../../../src/node/core/sessions/outcomes.js';
-import { SessionReports, type ReportsNode } from '../../../../../src/node/core/sessions/session-reports.js';
-import type { TokenListOutcome } from '../../../../../src/platform/wire/messages.js';
+import { Outcomes } from '#node/core/sessions/outcomes.js';
+import { SessionReports, type ReportsNode } from '#node/core/sessions/session-reports.js';
+import type { TokenListOutcome } from '#platform/wire/messages.js';
 import { clusterId, deps } from '../../../../support/state-machine/cluster.js';
 import { FULL_LIST, ListingDevice } from '../../../../support/state-machine/recording.js';
 

@@ -1,9 +1,9 @@
 /** A node's view of a token that the test answers by hand. */
 
 import test from 'ava';
-import { SupervisedSigner } from '../../../../../src/node/core/signing/supervised-signer.js';
-import { monoNs, NS_PER_MS } from '../../../../../src/base/time/types.js';
-import { ed25519Spki } from '../../../../../src/evidence/log/checkpoint-policy.js';
+import { SupervisedSigner } from '#node/core/signing/supervised-signer.js';
+import { monoNs, NS_PER_MS } from '#base/time/types.js';
+import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import { simulatedSign, simulatedVerifier } from '../../../../support/simulation/environment/signatures.js';
 import { memberNamed } from '../../../../support/simulation/genesis.js';
 

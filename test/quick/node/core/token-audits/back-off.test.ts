@@ -1,6 +1,6 @@
 import test from 'ava';
-import { backOff, httpDetail } from '../../../../../src/node/core/token-audits/back-off.js';
-import { MINUTE } from '../../../../../src/base/time/types.js';
+import { backOff, httpDetail } from '#node/core/token-audits/back-off.js';
+import { MINUTE } from '#base/time/types.js';
 
 const times = (count: number, status: number): string[] =>
   Array.from({ length: count }, () => httpDetail(status, null));

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { oid, sequence } from '../../../../../src/base/der.js';
-import { oids } from '../../../../../src/base/oids.js';
-import { durNs } from '../../../../../src/base/time/types.js';
+import { oid, sequence } from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { durNs } from '#base/time/types.js';
 import { MS } from '../../../../support/state-machine/cluster.js';
 import { Prng } from '../../../../support/simulation/prng.js';
 import { causes } from '../../../../support/simulation/token-audits/invariants.js';

@@ -1,12 +1,9 @@
 /** When a node puts the certificates of its callers on record. */
 
 import test, { type ExecutionContext } from 'ava';
-import type { TlsCertificateReport } from '../../../../../src/state-machine/expiry/commands.js';
-import {
-  NodeExpiryBackend,
-  type NodeExpiryOptions,
-} from '../../../../../src/node/runtime/backends/expiry.js';
-import { builtinLeapTable } from '../../../../../src/base/time/leap-table.js';
+import type { TlsCertificateReport } from '#state-machine/expiry/commands.js';
+import { NodeExpiryBackend, type NodeExpiryOptions } from '#node/runtime/backends/expiry.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
 import { clusterId, testCluster } from '../../../../support/platform/pki/material.js';
 
 const cluster = testCluster();

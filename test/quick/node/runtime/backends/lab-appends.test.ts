@@ -1,7 +1,7 @@
 import test from 'ava';
-import { MAX_LAB_ITEMS } from '../../../../../src/state-machine/commands/node-commands.js';
-import type { CommandResult } from '../../../../../src/node/core/proposing/proposals.js';
-import { LabAppendBatcher } from '../../../../../src/node/runtime/backends/lab-appends.js';
+import { MAX_LAB_ITEMS } from '#state-machine/commands/node-commands.js';
+import type { CommandResult } from '#node/core/proposing/proposals.js';
+import { LabAppendBatcher } from '#node/runtime/backends/lab-appends.js';
 
 /** Laboratory appends whose commands and ends of turns the test holds in its hands. */
 class Bench {

@@ -1,8 +1,8 @@
 import test from 'ava';
-import { hexOf } from '../../../../../src/base/bytes.js';
-import { encode, type CborObject } from '../../../../../src/base/cbor.js';
-import { SubscriberIndex } from '../../../../../src/node/runtime/backends/subscriber-index.js';
-import { RpcError } from '../../../../../src/platform/wire/rpc-error.js';
+import { hexOf } from '#base/bytes.js';
+import { encode, type CborObject } from '#base/cbor.js';
+import { SubscriberIndex } from '#node/runtime/backends/subscriber-index.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { fakeHistory } from '../../../../support/reporting/history/fake-history.js';
 
 const hash = (byte: number): Uint8Array => new Uint8Array(32).fill(byte);

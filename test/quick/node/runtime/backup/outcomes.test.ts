@@ -1,12 +1,12 @@
 import { mkdirSync, readdirSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { withOutcome } from '../../../../../src/node/runtime/backup/last-runs.js';
-import { resticCause } from '../../../../../src/node/runtime/backup/offsite.js';
-import { BackupMonitor } from '../../../../../src/node/runtime/monitors/backups.js';
-import { layoutOf } from '../../../../../src/node/store/directory-files.js';
-import { taiFromDate } from '../../../../../src/base/time/leap-table.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
+import { withOutcome } from '#node/runtime/backup/last-runs.js';
+import { resticCause } from '#node/runtime/backup/offsite.js';
+import { BackupMonitor } from '#node/runtime/monitors/backups.js';
+import { layoutOf } from '#node/store/directory-files.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 
 const START_MS = Date.UTC(2026, 2, 1);

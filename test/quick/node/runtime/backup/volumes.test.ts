@@ -1,14 +1,9 @@
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import test from 'ava';
-import { directoryOf } from '../../../../../src/node/runtime/backup/offsite-access.js';
-import {
-  disksBeneath,
-  isOnOwnDisk,
-  rememberMount,
-  requireMounted,
-} from '../../../../../src/node/runtime/backup/volumes.js';
-import { layoutOf } from '../../../../../src/node/store/directory-files.js';
+import { directoryOf } from '#node/runtime/backup/offsite-access.js';
+import { disksBeneath, isOnOwnDisk, rememberMount, requireMounted } from '#node/runtime/backup/volumes.js';
+import { layoutOf } from '#node/store/directory-files.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { mountedAt } from '../../../../support/node/runtime/mounts.js';
 

@@ -13,29 +13,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { parse, stringify } from 'yaml';
-import { clusterFiles } from '../../../../../src/lab/cluster-files.js';
-import { LAB_POLICY } from '../../../../../src/lab/laboratory.js';
-import { checkConfiguration } from '../../../../../src/node/runtime/config/check.js';
-import { readConfig } from '../../../../../src/node/runtime/config/index.js';
-import { requireConfigFitsGenesis } from '../../../../../src/node/runtime/config/genesis-file.js';
-import { recover, recoveryOutline } from '../../../../../src/node/runtime/backup/recover.js';
-import {
-  signRecovery,
-  orderRecovery,
-  readOutline,
-} from '../../../../../src/operations/operator/recovery-file.js';
-import { openKeyDirectory } from '../../../../../src/platform/pki/key-store.js';
-import { chooseEngine, openDataDirectory } from '../../../../../src/node/store/index.js';
-import { promisifyCall } from '../../../../../src/node/store/promisify.js';
-import { NS_PER_S, taiNs } from '../../../../../src/base/time/types.js';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
-import { verifyGenesis } from '../../../../../src/evidence/genesis.js';
-import {
-  membershipOfGenesis,
-  describeSiteLoss,
-  type MemberRole,
-} from '../../../../../src/evidence/members/membership.js';
-import { decodeRecovery } from '../../../../../src/evidence/members/recovery.js';
+import { clusterFiles } from '#lab/cluster-files.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { checkConfiguration } from '#node/runtime/config/check.js';
+import { readConfig } from '#node/runtime/config/index.js';
+import { requireConfigFitsGenesis } from '#node/runtime/config/genesis-file.js';
+import { recover, recoveryOutline } from '#node/runtime/backup/recover.js';
+import { signRecovery, orderRecovery, readOutline } from '#operations/operator/recovery-file.js';
+import { openKeyDirectory } from '#platform/pki/key-store.js';
+import { chooseEngine, openDataDirectory } from '#node/store/index.js';
+import { promisifyCall } from '#node/store/promisify.js';
+import { NS_PER_S, taiNs } from '#base/time/types.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { membershipOfGenesis, describeSiteLoss, type MemberRole } from '#evidence/members/membership.js';
+import { decodeRecovery } from '#evidence/members/recovery.js';
 import { genesisOf } from '../../../../support/state-machine/cluster.js';
 import { backupStage } from '../../../../support/node/runtime/backup-stage.js';
 

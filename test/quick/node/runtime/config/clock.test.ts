@@ -2,10 +2,10 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { findChronyFile } from '../../../../../src/clock/chronyd/configuration.js';
-import { standardAdvice, type ClockConfig } from '../../../../../src/node/runtime/config/clock.js';
-import { ConfigError } from '../../../../../src/platform/program/config-section.js';
-import { parseConfig } from '../../../../../src/node/runtime/config/index.js';
+import { findChronyFile } from '#clock/chronyd/configuration.js';
+import { standardAdvice, type ClockConfig } from '#node/runtime/config/clock.js';
+import { ConfigError } from '#platform/program/config-section.js';
+import { parseConfig } from '#node/runtime/config/index.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 
 function clockOf(folder: string, clock: string, lab = false): ClockConfig {

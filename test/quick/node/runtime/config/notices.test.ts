@@ -3,9 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { ConfigError, rootSection } from '../../../../../src/platform/program/config-section.js';
-import { unusableFiles } from '../../../../../src/node/runtime/delivery/secrets.js';
-import { noticeConfigWarnings, readNotices } from '../../../../../src/node/runtime/config/notices.js';
+import { ConfigError, rootSection } from '#platform/program/config-section.js';
+import { unusableFiles } from '#node/runtime/delivery/secrets.js';
+import { noticeConfigWarnings, readNotices } from '#node/runtime/config/notices.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 
 const read = (text: string) => readNotices(rootSection('/etc/taad.yaml', text));

@@ -1,19 +1,15 @@
 /** The dispatcher in virtual time: contacts that refuse, servers that are away, and leaders that change. */
 
 import test from 'ava';
-import type { SubscriberDetails } from '../../../../../src/state-machine/subscribers/details.js';
-import { Dispatcher } from '../../../../../src/node/runtime/delivery/dispatcher.js';
-import { oldestWaitingAge } from '../../../../../src/node/runtime/delivery/index.js';
-import type {
-  DeliveryAttempt,
-  Envelope,
-  Transport,
-} from '../../../../../src/node/runtime/delivery/transport.js';
-import { NOTICE_LIFETIME } from '../../../../../src/state-machine/subscribers/outbox.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
-import type { NoticeSent } from '../../../../../src/state-machine/subscribers/delivery-results.js';
+import type { SubscriberDetails } from '#state-machine/subscribers/details.js';
+import { Dispatcher } from '#node/runtime/delivery/dispatcher.js';
+import { oldestWaitingAge } from '#node/runtime/delivery/index.js';
+import type { DeliveryAttempt, Envelope, Transport } from '#node/runtime/delivery/transport.js';
+import { NOTICE_LIFETIME } from '#state-machine/subscribers/outbox.js';
+import { taiNs } from '#base/time/types.js';
+import type { NoticeSent } from '#state-machine/subscribers/delivery-results.js';
 import { faultsInto, planted } from '../../../../support/node/core/contained-faults.js';
-import type { RenderedNotice } from '../../../../../src/reporting/notices/index.js';
+import type { RenderedNotice } from '#reporting/notices/index.js';
 
 const HOUR = 3_600_000;
 

@@ -1,13 +1,13 @@
 /** Who is responsible for an entry that is due gets a letter, through an SMTP server on loopback. */
 
 import test from 'ava';
-import { ComplianceMonitor } from '../../../../../src/node/runtime/monitors/compliance.js';
-import { rootSection } from '../../../../../src/platform/program/config-section.js';
-import { readNotices } from '../../../../../src/node/runtime/config/notices.js';
-import { StaffReminders } from '../../../../../src/node/runtime/delivery/staff-mail.js';
-import { newExpiry } from '../../../../../src/state-machine/expiry/expiry.js';
-import { warningsOf } from '../../../../../src/state-machine/expiry/texts.js';
-import { freePorts } from '../../../../../src/lab/ports.js';
+import { ComplianceMonitor } from '#node/runtime/monitors/compliance.js';
+import { rootSection } from '#platform/program/config-section.js';
+import { readNotices } from '#node/runtime/config/notices.js';
+import { StaffReminders } from '#node/runtime/delivery/staff-mail.js';
+import { newExpiry } from '#state-machine/expiry/expiry.js';
+import { warningsOf } from '#state-machine/expiry/texts.js';
+import { freePorts } from '#lab/ports.js';
 import { Story } from '../../../../support/reporting/compliance/story.js';
 import { readMail } from '../../../../support/node/runtime/read-mail.js';
 import { SmtpServer } from '../../../../support/node/runtime/delivery/smtp-server.js';

@@ -2,10 +2,10 @@
 
 import { generateKeyPairSync, sign, verify } from 'node:crypto';
 import test from 'ava';
-import { proxyFor, type EnvironmentVariables } from '../../../../../src/node/runtime/delivery/proxy.js';
-import type { DeliveryAttempt } from '../../../../../src/node/runtime/delivery/transport.js';
-import { WebhookTransport } from '../../../../../src/node/runtime/delivery/webhook.js';
-import { freePorts } from '../../../../../src/lab/ports.js';
+import { proxyFor, type EnvironmentVariables } from '#node/runtime/delivery/proxy.js';
+import type { DeliveryAttempt } from '#node/runtime/delivery/transport.js';
+import { WebhookTransport } from '#node/runtime/delivery/webhook.js';
+import { freePorts } from '#lab/ports.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import {
   httpServer,

@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { FindingBoard } from '../../../../../src/node/runtime/findings/board.js';
-import { FindingFile } from '../../../../../src/node/runtime/findings/file.js';
-import { joinFindings } from '../../../../../src/node/runtime/findings/shown.js';
-import { Metrics } from '../../../../../src/node/runtime/metrics/index.js';
-import { calledOff, CheckAlarm } from '../../../../../src/node/core/health/check-alarm.js';
-import { DAY_MS } from '../../../../../src/base/time/types.js';
+import { FindingBoard } from '#node/runtime/findings/board.js';
+import { FindingFile } from '#node/runtime/findings/file.js';
+import { joinFindings } from '#node/runtime/findings/shown.js';
+import { Metrics } from '#node/runtime/metrics/index.js';
+import { calledOff, CheckAlarm } from '#node/core/health/check-alarm.js';
+import { DAY_MS } from '#base/time/types.js';
 import { snapshot } from '../../../../support/rpc/metrics-snapshot.js';
 
 function newBoard() {

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { mock } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
-import type { ActiveFinding } from '../../../../../src/node/runtime/findings/board.js';
-import { FindingFile } from '../../../../../src/node/runtime/findings/file.js';
-import type { Logger } from '../../../../../src/node/core/environment.js';
+import type { ActiveFinding } from '#node/runtime/findings/board.js';
+import { FindingFile } from '#node/runtime/findings/file.js';
+import type { Logger } from '#node/core/environment.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 
 const silent: Logger = { notify: () => undefined };

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { FindingBoard } from '../../../../../src/node/runtime/findings/board.js';
-import { StateChecks } from '../../../../../src/node/runtime/findings/state-checks.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
+import { FindingBoard } from '#node/runtime/findings/board.js';
+import { StateChecks } from '#node/runtime/findings/state-checks.js';
+import type { NodeCore } from '#node/core/node.js';
 import { doorsOf } from '../../../../support/node/core/served.js';
 import { S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';
 

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { RebuildTurn } from '../../../../../src/node/runtime/integrity/rebuild-turn.js';
+import { RebuildTurn } from '#node/runtime/integrity/rebuild-turn.js';
 import { Prng } from '../../../../support/simulation/prng.js';
 
 function clusterOf(names: readonly string[], latency: () => Promise<void> = () => Promise.resolve()) {

@@ -5,7 +5,7 @@ import {
   certificateExpiries,
   expiryWarnings,
   CertificateExpiryReporter,
-} from '../../../../../src/node/runtime/keys/certificate-expiry.js';
+} from '#node/runtime/keys/certificate-expiry.js';
 import { born, genesisFixture } from '../../../../support/evidence/genesis-fixture.js';
 
 const [member] = genesisFixture().genesis.members;

@@ -3,19 +3,16 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { clusterFiles } from '../../../../../src/lab/cluster-files.js';
-import { LAB_POLICY } from '../../../../../src/lab/laboratory.js';
-import { readConfig, type NodeConfig } from '../../../../../src/node/runtime/config/index.js';
-import { openCredentials } from '../../../../../src/node/runtime/keys/credentials.js';
-import {
-  credentialsFingerprint,
-  CredentialsRenewal,
-} from '../../../../../src/node/runtime/keys/credentials-renewal.js';
-import { operatorMessage } from '../../../../../src/platform/program/failure.js';
-import { readGenesis } from '../../../../../src/node/runtime/config/genesis-file.js';
-import { generateKey, spkiOf } from '../../../../../src/platform/pki/signer.js';
-import type { TlsMaterial } from '../../../../../src/platform/pki/tls.js';
-import { parseCertificate } from '../../../../../src/base/x509.js';
+import { clusterFiles } from '#lab/cluster-files.js';
+import { LAB_POLICY } from '#lab/laboratory.js';
+import { readConfig, type NodeConfig } from '#node/runtime/config/index.js';
+import { openCredentials } from '#node/runtime/keys/credentials.js';
+import { credentialsFingerprint, CredentialsRenewal } from '#node/runtime/keys/credentials-renewal.js';
+import { operatorMessage } from '#platform/program/failure.js';
+import { readGenesis } from '#node/runtime/config/genesis-file.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import type { TlsMaterial } from '#platform/pki/tls.js';
+import { parseCertificate } from '#base/x509.js';
 import { certificateFor, filesOf } from '../../../../support/node/core/node-certificate.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 

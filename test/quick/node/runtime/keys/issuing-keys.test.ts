@@ -3,14 +3,14 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, renameSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { keyDigest } from '../../../../../src/state-machine/members/retired-keys.js';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
-import type { NodeConfig } from '../../../../../src/node/runtime/config/index.js';
-import { readIssuingFiles, openKeys } from '../../../../../src/node/runtime/keys/credentials.js';
-import { IssuingKeys } from '../../../../../src/node/runtime/keys/issuing-keys.js';
-import { SigningKeys } from '../../../../../src/node/runtime/keys/signing-keys.js';
-import { operatorMessage } from '../../../../../src/platform/program/failure.js';
-import { openKeyDirectory, rotateKeyFile } from '../../../../../src/platform/pki/key-store.js';
+import { keyDigest } from '#state-machine/members/retired-keys.js';
+import { nodeVerifier } from '#base/crypto.js';
+import type { NodeConfig } from '#node/runtime/config/index.js';
+import { readIssuingFiles, openKeys } from '#node/runtime/keys/credentials.js';
+import { IssuingKeys } from '#node/runtime/keys/issuing-keys.js';
+import { SigningKeys } from '#node/runtime/keys/signing-keys.js';
+import { operatorMessage } from '#platform/program/failure.js';
+import { openKeyDirectory, rotateKeyFile } from '#platform/pki/key-store.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 
 const message = Uint8Array.of(1, 2, 3);

@@ -1,9 +1,9 @@
 import test from 'ava';
-import { sha256 } from '../../../../../src/base/crypto.js';
-import { parseCertificate } from '../../../../../src/base/x509.js';
-import { TrustedRoots } from '../../../../../src/node/runtime/keys/trusted-roots.js';
-import { createUnit } from '../../../../../src/lab/rfc3161/unit.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
+import { sha256 } from '#base/crypto.js';
+import { parseCertificate } from '#base/x509.js';
+import { TrustedRoots } from '#node/runtime/keys/trusted-roots.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import type { NodeCore } from '#node/core/node.js';
 
 const rootUntil = (notAfter: number): Uint8Array =>
   createUnit('Root', { notBefore: 1_600_000_000, notAfter }).root;

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { AlarmAges } from '../../../../../src/node/runtime/metrics/alarm-ages.js';
+import { AlarmAges } from '#node/runtime/metrics/alarm-ages.js';
 
 test('an alarm has an age until it is called off, and every notice goes on to the journal', (t) => {
   const journal: string[] = [];

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { countDevices } from '../../../../../src/node/runtime/metrics/device-counts.js';
+import { countDevices } from '#node/runtime/metrics/device-counts.js';
 import { Cluster, factsOf, MS, S } from '../../../../support/state-machine/cluster.js';
 import { FULL_LIST, ListingDevice } from '../../../../support/state-machine/recording.js';
 

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { ownBackupGaps } from '../../../../../src/node/runtime/monitors/recoverability.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import type { Membership } from '../../../../../src/evidence/members/membership.js';
+import { ownBackupGaps } from '#node/runtime/monitors/recoverability.js';
+import type { NodeCore } from '#node/core/node.js';
+import type { Membership } from '#evidence/members/membership.js';
 
 /** Osaka has been replaced by osaka-2. */
 const current = {

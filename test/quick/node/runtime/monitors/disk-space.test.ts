@@ -2,14 +2,9 @@
 
 import { tmpdir } from 'node:os';
 import test from 'ava';
-import {
-  DiskMonitor,
-  diskSpace,
-  spaceWarnings,
-  type DiskSpace,
-} from '../../../../../src/node/runtime/monitors/disk-space.js';
-import { RebuildSpaceMonitor } from '../../../../../src/node/runtime/monitors/rebuild-space.js';
-import { StoreError } from '../../../../../src/node/store/errors.js';
+import { DiskMonitor, diskSpace, spaceWarnings, type DiskSpace } from '#node/runtime/monitors/disk-space.js';
+import { RebuildSpaceMonitor } from '#node/runtime/monitors/rebuild-space.js';
+import { StoreError } from '#node/store/errors.js';
 
 const GIB = 2 ** 30;
 

@@ -3,7 +3,7 @@
 import { mock } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
-import { startExpiryLog } from '../../../../../src/node/runtime/monitors/expiry.js';
+import { startExpiryLog } from '#node/runtime/monitors/expiry.js';
 import { faultsInto, planted } from '../../../../support/node/core/contained-faults.js';
 
 test.serial(

@@ -1,10 +1,10 @@
 /** A leader whose large messages are lost on some links can commit only if the other links still give it a majority. */
 
 import test from 'ava';
-import type { LinkMonitor } from '../../../../../src/node/runtime/monitors/links.js';
-import { ReplicationMonitor } from '../../../../../src/node/runtime/monitors/replication.js';
-import type { Raft } from '../../../../../src/raft/driver-api.js';
-import type { BrokenLink } from '../../../../../src/evidence/members/membership.js';
+import type { LinkMonitor } from '#node/runtime/monitors/links.js';
+import { ReplicationMonitor } from '#node/runtime/monitors/replication.js';
+import type { Raft } from '#raft/driver-api.js';
+import type { BrokenLink } from '#evidence/members/membership.js';
 
 for (const [peers, cutOff, isBlocked] of [
   [1, 1, true],

@@ -1,9 +1,9 @@
 /** Three link monitors on a network whose links pass everything, only small messages, or nothing. */
 
 import test, { type ExecutionContext } from 'ava';
-import { LinkMonitor } from '../../../../../src/node/runtime/monitors/links.js';
-import type { PeerMessageKind, PeerNetwork } from '../../../../../src/platform/wire/peer-network.js';
-import { criticalSites } from '../../../../../src/evidence/members/membership.js';
+import { LinkMonitor } from '#node/runtime/monitors/links.js';
+import type { PeerMessageKind, PeerNetwork } from '#platform/wire/peer-network.js';
+import { criticalSites } from '#evidence/members/membership.js';
 
 const names = ['a', 'b', 'c'];
 const placement = {

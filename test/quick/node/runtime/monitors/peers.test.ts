@@ -1,8 +1,8 @@
 /** Two members that do not reach each other are told of while a third still leads both. */
 
 import test from 'ava';
-import { PeerMonitor } from '../../../../../src/node/runtime/monitors/peers.js';
-import { RpcError } from '../../../../../src/platform/wire/rpc-error.js';
+import { PeerMonitor } from '#node/runtime/monitors/peers.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 
 test('a peer from which nothing is heard is reported, and so is its return', (t) => {
   const told: string[] = [];

@@ -5,11 +5,11 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import { bytesOf, hexOf } from '../../../../../src/base/bytes.js';
-import { sha256 } from '../../../../../src/base/crypto.js';
-import { PracticeMonitor } from '../../../../../src/node/runtime/monitors/practice-statement.js';
-import { encodeVersion, nextVersion } from '../../../../../src/reporting/practice/version.js';
-import { durNs } from '../../../../../src/base/time/types.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { PracticeMonitor } from '#node/runtime/monitors/practice-statement.js';
+import { encodeVersion, nextVersion } from '#reporting/practice/version.js';
+import { durNs } from '#base/time/types.js';
 import { Cluster } from '../../../../support/state-machine/cluster.js';
 import { said, terms, written } from '../../../../support/reporting/practice/samples.js';
 

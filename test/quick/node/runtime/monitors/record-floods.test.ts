@@ -1,11 +1,11 @@
 /** Which devices a node names as filling the ledger, on virtual time. The policy has one audit a minute. */
 
 import test, { type ExecutionContext } from 'ava';
-import { encode, type CborObject } from '../../../../../src/base/cbor.js';
-import { FindingBoard } from '../../../../../src/node/runtime/findings/board.js';
-import { RecordFloodMonitor } from '../../../../../src/node/runtime/monitors/record-floods.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import { durNs, HOUR } from '../../../../../src/base/time/types.js';
+import { encode, type CborObject } from '#base/cbor.js';
+import { FindingBoard } from '#node/runtime/findings/board.js';
+import { RecordFloodMonitor } from '#node/runtime/monitors/record-floods.js';
+import type { NodeCore } from '#node/core/node.js';
+import { durNs, HOUR } from '#base/time/types.js';
 import { Cluster, S } from '../../../../support/state-machine/cluster.js';
 
 const PERIOD = 30n * S;

@@ -1,13 +1,10 @@
 /** The warnings about too few copies of log keys name only the copies that can sign a recovery. */
 
 import test from 'ava';
-import { tooFewCopiesWarning } from '../../../../../src/node/runtime/backup/keys.js';
-import {
-  missingKeysProblem,
-  recoverabilityWarnings,
-} from '../../../../../src/node/runtime/monitors/recoverability.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import type { Membership } from '../../../../../src/evidence/members/membership.js';
+import { tooFewCopiesWarning } from '#node/runtime/backup/keys.js';
+import { missingKeysProblem, recoverabilityWarnings } from '#node/runtime/monitors/recoverability.js';
+import type { NodeCore } from '#node/core/node.js';
+import type { Membership } from '#evidence/members/membership.js';
 
 /** Osaka has been replaced by osaka-2. */
 const current = {

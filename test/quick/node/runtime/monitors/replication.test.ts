@@ -1,9 +1,9 @@
 /** A node that hears its leader is not ready for that alone. */
 
 import test from 'ava';
-import { ReplicationMonitor } from '../../../../../src/node/runtime/monitors/replication.js';
-import type { Raft, ReadResult } from '../../../../../src/raft/driver-api.js';
-import { logIndex, nodeId } from '../../../../../src/raft/types.js';
+import { ReplicationMonitor } from '#node/runtime/monitors/replication.js';
+import type { Raft, ReadResult } from '#raft/driver-api.js';
+import { logIndex, nodeId } from '#raft/types.js';
 import { S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';
 
 test('a node that hears its leader but is not heard is not ready', (t) => {

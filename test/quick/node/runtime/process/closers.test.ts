@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
-import { Closers } from '../../../../../src/node/runtime/process/closers.js';
+import { Closers } from '#node/runtime/process/closers.js';
 
 test('resources close in reverse order, one after the other, and only once', async (t) => {
   const closed: string[] = [];

@@ -10,7 +10,7 @@ import {
   threadGcFlags,
   usualGcFlags,
   type GcPhase,
-} from '../../../../../src/node/runtime/process/gc-flags.js';
+} from '#node/runtime/process/gc-flags.js';
 
 test('this version of Node knows every setting of the collector', (t) => {
   const flags = [threadGcFlags, messageGcFlags, usualGcFlags].flatMap((of) => of(process.versions.node));

@@ -5,7 +5,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { LastExitFile } from '../../../../../src/node/runtime/process/last-exit.js';
+import { LastExitFile } from '#node/runtime/process/last-exit.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-last-end-'));
 test.after.always(() => rmSync(directory, { recursive: true, force: true }));

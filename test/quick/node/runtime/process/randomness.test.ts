@@ -1,5 +1,5 @@
 import test from 'ava';
-import { randomness } from '../../../../../src/node/runtime/process/randomness.js';
+import { randomness } from '#node/runtime/process/randomness.js';
 
 test('random byte strings never overlap, whatever their lengths', (t) => {
   const all = Array.from({ length: 2_000 }, (_, i) => randomness(16 + (i % 50 === 0 ? 5_000 : i % 7)));

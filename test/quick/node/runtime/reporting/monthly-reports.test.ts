@@ -2,15 +2,15 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
-import { hashOfDerived, MonthlyReports } from '../../../../../src/node/runtime/reporting/monthly-reports.js';
-import type { LogEvent } from '../../../../../src/node/core/environment.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import type { CommandResult } from '../../../../../src/node/core/proposing/proposals.js';
-import type { ReportLog } from '../../../../../src/reporting/reports/derive.js';
-import { SUPPORTED_VERSION } from '../../../../../src/state-machine/state.js';
-import { reportKey } from '../../../../../src/state-machine/subscribers/reports.js';
-import { beginningOf, monthAt } from '../../../../../src/base/time/month.js';
-import { DAY, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { hashOfDerived, MonthlyReports } from '#node/runtime/reporting/monthly-reports.js';
+import type { LogEvent } from '#node/core/environment.js';
+import type { NodeCore } from '#node/core/node.js';
+import type { CommandResult } from '#node/core/proposing/proposals.js';
+import type { ReportLog } from '#reporting/reports/derive.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { reportKey } from '#state-machine/subscribers/reports.js';
+import { beginningOf, monthAt } from '#base/time/month.js';
+import { DAY, NS_PER_S } from '#base/time/types.js';
 
 const month = monthAt(1_900_000_000n);
 const now = beginningOf(month + 1) * NS_PER_S + DAY;

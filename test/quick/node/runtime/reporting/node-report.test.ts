@@ -5,12 +5,12 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { hexOf } from '../../../../../src/base/bytes.js';
-import { queryServerClock } from '../../../../../src/clock/index.js';
-import { hostFacts } from '../../../../../src/node/runtime/reporting/host-facts.js';
-import { installedFiles } from '../../../../../src/node/runtime/reporting/installed-files.js';
-import { trackedSince } from '../../../../../src/node/runtime/reporting/node-report.js';
-import { startReferenceServer } from '../../../../../src/lab/reference-server.js';
+import { hexOf } from '#base/bytes.js';
+import { queryServerClock } from '#clock/index.js';
+import { hostFacts } from '#node/runtime/reporting/host-facts.js';
+import { installedFiles } from '#node/runtime/reporting/installed-files.js';
+import { trackedSince } from '#node/runtime/reporting/node-report.js';
+import { startReferenceServer } from '#lab/reference-server.js';
 
 function folderWith(t: ExecutionContext, files: Readonly<Record<string, string>>): string {
   const root = mkdtempSync(join(tmpdir(), 'taa-node-report-'));

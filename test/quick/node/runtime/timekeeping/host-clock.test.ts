@@ -2,12 +2,12 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkHostClock } from '../../../../../src/clock/index.js';
-import type { ClockService } from '../../../../../src/clock/index.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import type { ClockConfig } from '../../../../../src/node/runtime/config/clock.js';
-import { HostClockMonitor } from '../../../../../src/node/runtime/timekeeping/host-clock.js';
-import { HOUR_MS } from '../../../../../src/base/time/types.js';
+import { checkHostClock } from '#clock/index.js';
+import type { ClockService } from '#clock/index.js';
+import type { NodeCore } from '#node/core/node.js';
+import type { ClockConfig } from '#node/runtime/config/clock.js';
+import { HostClockMonitor } from '#node/runtime/timekeeping/host-clock.js';
+import { HOUR_MS } from '#base/time/types.js';
 import {
   chronydClient,
   chronydServer,

@@ -2,23 +2,19 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import type { ApprovedLeap } from '../../../../../src/state-machine/model.js';
-import { leapRefusal } from '../../../../../src/node/core/sessions/admission.js';
-import { ConfigError } from '../../../../../src/platform/program/config-section.js';
-import {
-  LeapList,
-  readLeapList,
-  readLeapListCopy,
-} from '../../../../../src/node/runtime/timekeeping/leap-list.js';
-import { monthEndsBetween } from '../../../../../src/base/time/leap-renewal.js';
+import type { ApprovedLeap } from '#state-machine/model.js';
+import { leapRefusal } from '#node/core/sessions/admission.js';
+import { ConfigError } from '#platform/program/config-section.js';
+import { LeapList, readLeapList, readLeapListCopy } from '#node/runtime/timekeeping/leap-list.js';
+import { monthEndsBetween } from '#base/time/leap-renewal.js';
 import {
   builtinLeapTable,
   taiFromDate,
   withExpiry,
   withLeap,
   type LeapTable,
-} from '../../../../../src/base/time/leap-table.js';
-import { monoNs, taiNs, type ClockReading, type LeapState } from '../../../../../src/base/time/types.js';
+} from '#base/time/leap-table.js';
+import { monoNs, taiNs, type ClockReading, type LeapState } from '#base/time/types.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 
 const posix = (day: string): bigint => BigInt(Date.parse(day)) / 1000n;

@@ -1,9 +1,9 @@
 /** Whose clocks a node compares with its own, and where it finds them. */
 
 import test from 'ava';
-import { clockPeersOf, connectClockPeers } from '../../../../../src/node/runtime/timekeeping/peers.js';
-import type { PeersConfig } from '../../../../../src/clock/core/peers.js';
-import type { PeerDirectory, PeerNetwork } from '../../../../../src/platform/wire/peer-network.js';
+import { clockPeersOf, connectClockPeers } from '#node/runtime/timekeeping/peers.js';
+import type { PeersConfig } from '#clock/core/peers.js';
+import type { PeerDirectory, PeerNetwork } from '#platform/wire/peer-network.js';
 
 const member = (node: string, address = '', votes = true) => ({
   node,

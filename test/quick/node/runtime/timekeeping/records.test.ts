@@ -1,11 +1,11 @@
 /** What the clock finds becomes a record; what somebody has to act on is in the journal as well. */
 
 import test from 'ava';
-import type { AnomalyEvent, ClockEvent, ClockService, PolicyLimits } from '../../../../../src/clock/index.js';
-import type { NodeCore } from '../../../../../src/node/core/node.js';
-import type { ClockConfig } from '../../../../../src/node/runtime/config/clock.js';
-import { ClockRecorder } from '../../../../../src/node/runtime/timekeeping/records.js';
-import { monoNs } from '../../../../../src/base/time/types.js';
+import type { AnomalyEvent, ClockEvent, ClockService, PolicyLimits } from '#clock/index.js';
+import type { NodeCore } from '#node/core/node.js';
+import type { ClockConfig } from '#node/runtime/config/clock.js';
+import { ClockRecorder } from '#node/runtime/timekeeping/records.js';
+import { monoNs } from '#base/time/types.js';
 
 const anomaly = (code: AnomalyEvent['code'], source: string | null, detail: string): ClockEvent => ({
   kind: 'anomaly',

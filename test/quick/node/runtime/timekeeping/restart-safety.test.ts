@@ -2,13 +2,10 @@
 
 import test from 'ava';
 import { restartText } from '../../../../../cmd/taactl/commands/node/restart-text.js';
-import { noBackOff } from '../../../../../src/clock/core/budget.js';
-import { LinkMonitor } from '../../../../../src/node/runtime/monitors/links.js';
-import {
-  clockObstacle,
-  restartObstacles,
-} from '../../../../../src/node/runtime/timekeeping/restart-safety.js';
-import { HOUR, MINUTE, NS_PER_S } from '../../../../../src/base/time/types.js';
+import { noBackOff } from '#clock/core/budget.js';
+import { LinkMonitor } from '#node/runtime/monitors/links.js';
+import { clockObstacle, restartObstacles } from '#node/runtime/timekeeping/restart-safety.js';
+import { HOUR, MINUTE, NS_PER_S } from '#base/time/types.js';
 import { AskingNode } from '../../../../support/clock/asking-node.js';
 
 const obstacleOf = ({ world }: AskingNode) => clockObstacle(world.discipline.status(), world.reading());

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { mergeRoundRequests } from '../../../../../src/node/runtime/timekeeping/round-requests.js';
+import { mergeRoundRequests } from '#node/runtime/timekeeping/round-requests.js';
 
 test('a lone request for peer rounds is never delayed, and a burst is followed by one more', (t) => {
   const sent: number[] = [];

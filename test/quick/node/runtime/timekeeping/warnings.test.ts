@@ -1,12 +1,12 @@
 /** What an operator learns of the node's clocks in `taactl status` and the journal, before it costs anything. */
 
 import test from 'ava';
-import type { AnomalyEvent, ClockService, ClockStatus } from '../../../../../src/clock/index.js';
-import { profiles } from '../../../../../src/clock/core/profile.js';
-import { budgetWarning, ClockWarnings } from '../../../../../src/node/runtime/timekeeping/warnings.js';
-import { wrongClockFinding } from '../../../../../src/node/runtime/timekeeping/host-clock.js';
-import type { ClockState } from '../../../../../src/base/time/types.js';
-import { NS_PER_S, monoNs } from '../../../../../src/base/time/types.js';
+import type { AnomalyEvent, ClockService, ClockStatus } from '#clock/index.js';
+import { profiles } from '#clock/core/profile.js';
+import { budgetWarning, ClockWarnings } from '#node/runtime/timekeeping/warnings.js';
+import { wrongClockFinding } from '#node/runtime/timekeeping/host-clock.js';
+import type { ClockState } from '#base/time/types.js';
+import { NS_PER_S, monoNs } from '#base/time/types.js';
 import { SimulatedWorld } from '../../../../support/clock/simulated-world.js';
 
 /** What the clock of a simulated world says of itself, as its worker would. */

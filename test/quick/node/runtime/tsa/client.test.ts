@@ -6,12 +6,12 @@ import { createServer as createHttpsServer, type ServerOptions } from 'node:http
 import type { AddressInfo, Socket } from 'node:net';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { rootSection } from '../../../../../src/platform/program/config-section.js';
-import { readTsaAccess } from '../../../../../src/node/runtime/config/tsa-access.js';
-import { MAX_RESPONSE_BYTES, TsaClient, TsaError } from '../../../../../src/node/runtime/tsa/client.js';
-import { tsaAccessWarnings } from '../../../../../src/node/runtime/tsa/credentials.js';
-import type { TsaConnection, TsaProblem } from '../../../../../src/node/core/token-audits/transport.js';
-import { durNs, MINUTE } from '../../../../../src/base/time/types.js';
+import { rootSection } from '#platform/program/config-section.js';
+import { readTsaAccess } from '#node/runtime/config/tsa-access.js';
+import { MAX_RESPONSE_BYTES, TsaClient, TsaError } from '#node/runtime/tsa/client.js';
+import { tsaAccessWarnings } from '#node/runtime/tsa/credentials.js';
+import type { TsaConnection, TsaProblem } from '#node/core/token-audits/transport.js';
+import { durNs, MINUTE } from '#base/time/types.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { httpServer, proxyServer } from '../../../../support/node/runtime/delivery/http-servers.js';
 import { privateCa } from '../../../../support/node/runtime/delivery/private-ca.js';

@@ -3,12 +3,12 @@
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { encodeLabItems } from '../../../../../src/state-machine/records.js';
-import { resultOf, type AuditRow } from '../../../../../src/reporting/history/audit-row.js';
-import { queryAudits } from '../../../../../src/reporting/history/past-audits.js';
-import { History } from '../../../../../src/node/store/history-files/history.js';
-import { leafHash } from '../../../../../src/evidence/log/merkle.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
+import { encodeLabItems } from '#state-machine/records.js';
+import { resultOf, type AuditRow } from '#reporting/history/audit-row.js';
+import { queryAudits } from '#reporting/history/past-audits.js';
+import { History } from '#node/store/history-files/history.js';
+import { leafHash } from '#evidence/log/merkle.js';
+import { taiNs } from '#base/time/types.js';
 import { S } from '../../../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 import { harms } from '../../../../support/node/store/bit-flips.js';

@@ -7,13 +7,9 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'ava';
-import { decodeFrameHead, encodeFrame, SECTOR } from '../../../../../src/node/store/journal/format.js';
-import { FILE_BYTES, journalEngine } from '../../../../../src/node/store/journal/journal.js';
-import {
-  openKeyValueStore,
-  type KeyValueStore,
-  type Operation,
-} from '../../../../../src/node/store/engines/kv.js';
+import { decodeFrameHead, encodeFrame, SECTOR } from '#node/store/journal/format.js';
+import { FILE_BYTES, journalEngine } from '#node/store/journal/journal.js';
+import { openKeyValueStore, type KeyValueStore, type Operation } from '#node/store/engines/kv.js';
 import { seeded, temporaryDirectory } from '../../../../support/node/store/harness.js';
 import { contentsAfter } from '../../../../support/node/store/journal-writer.js';
 

@@ -1,9 +1,9 @@
 /** Which checkpoints a ledger gives up. */
 
 import test from 'ava';
-import { sha256 } from '../../../../../src/base/crypto.js';
-import { RedundantCheckpoints } from '../../../../../src/node/store/ledger/redundant-checkpoints.js';
-import { checkpointText } from '../../../../../src/evidence/log/checkpoint.js';
+import { sha256 } from '#base/crypto.js';
+import { RedundantCheckpoints } from '#node/store/ledger/redundant-checkpoints.js';
+import { checkpointText } from '#evidence/log/checkpoint.js';
 import { Random } from '../../../../support/evidence/random.js';
 
 function note(size: number, members: number): Uint8Array {

@@ -6,10 +6,10 @@ import {
   judgeEvidenceRecord,
   requireRenewable,
   type ProtectedData,
-} from '../../../../../src/operations/auditor/archive/evidence.js';
-import { bytesObject } from '../../../../../src/operations/auditor/archive/inspect.js';
-import { verdictOf } from '../../../../../src/operations/auditor/audit-report.js';
-import { bytesOf, concat } from '../../../../../src/base/bytes.js';
+} from '#operations/auditor/archive/evidence.js';
+import { bytesObject } from '#operations/auditor/archive/inspect.js';
+import { verdictOf } from '#operations/auditor/audit-report.js';
+import { bytesOf, concat } from '#base/bytes.js';
 import {
   bitString,
   context,
@@ -20,13 +20,13 @@ import {
   oid,
   sequence,
   Tag,
-} from '../../../../../src/base/der.js';
-import { oids } from '../../../../../src/base/oids.js';
-import { encodeGenTime, signToken } from '../../../../../src/lab/rfc3161/token.js';
-import { createUnit } from '../../../../../src/lab/rfc3161/unit.js';
-import { encodeName } from '../../../../../src/platform/pki/certificate-encoding.js';
-import { NS_PER_S } from '../../../../../src/base/time/types.js';
-import { readEvidenceRecord } from '../../../../../src/evidence/renewal/evidence-record.js';
+} from '#base/der.js';
+import { oids } from '#base/oids.js';
+import { encodeGenTime, signToken } from '#lab/rfc3161/token.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { encodeName } from '#platform/pki/certificate-encoding.js';
+import { NS_PER_S } from '#base/time/types.js';
+import { readEvidenceRecord } from '#evidence/renewal/evidence-record.js';
 
 const ids = { ...oids, sha1: '1.3.14.3.2.26', sha224: '2.16.840.1.101.3.4.2.4', md5: '1.2.840.113549.2.5' };
 type Hash = 'md5' | 'sha1' | 'sha224' | 'sha256' | 'sha512';

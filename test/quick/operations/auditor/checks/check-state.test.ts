@@ -1,15 +1,11 @@
 /** Checks that are saved and restored at any record go on as if they had never stopped. */
 
 import test from 'ava';
-import {
-  isCheck,
-  restoreChecks,
-  saveChecks,
-} from '../../../../../src/operations/auditor/checks/check-state.js';
-import { precheck, type Precheck } from '../../../../../src/operations/auditor/checks/precheck.js';
-import { RecordChecks } from '../../../../../src/operations/auditor/checks/record-checks.js';
-import { hexOf } from '../../../../../src/base/bytes.js';
-import { decode, encode, type CborMap } from '../../../../../src/base/cbor.js';
+import { isCheck, restoreChecks, saveChecks } from '#operations/auditor/checks/check-state.js';
+import { precheck, type Precheck } from '#operations/auditor/checks/precheck.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { hexOf } from '#base/bytes.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
 import { S } from '../../../../support/state-machine/cluster.js';
 import { TokenAuditedDevice } from '../../../../support/state-machine/token-device.js';
 import { AuditedDevice, DAY } from '../../../../support/evidence/audited-device.js';

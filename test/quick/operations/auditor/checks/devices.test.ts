@@ -1,11 +1,11 @@
 /** An auditor who reads the log asks the audited devices themselves, by what they signed. */
 
 import test from 'ava';
-import { RecordChecks } from '../../../../../src/operations/auditor/checks/record-checks.js';
-import { decode, encode, type CborMap, type CborObject } from '../../../../../src/base/cbor.js';
-import { generateKey, softwareSigner } from '../../../../../src/platform/pki/signer.js';
-import { stopStatement } from '../../../../../src/sdk/core/statements.js';
-import { encodeDeviceReport } from '../../../../../src/evidence/device-reports.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { decode, encode, type CborMap, type CborObject } from '#base/cbor.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { stopStatement } from '#sdk/core/statements.js';
+import { encodeDeviceReport } from '#evidence/device-reports.js';
 import { clusterId, factsOf, sessionId, signedFacts } from '../../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
 

@@ -1,29 +1,24 @@
 /** Doubts of earlier versions as the log shows them, the order that enters them, and what `taactl audit verify` finds wrong. */
 
 import test from 'ava';
-import { doubtsFromLog } from '../../../../../src/operations/auditor/evidence/doubts-from-log.js';
-import { RecordChecks } from '../../../../../src/operations/auditor/checks/record-checks.js';
-import type { Order } from '../../../../../src/state-machine/orders/index.js';
-import { concat, hexOf } from '../../../../../src/base/bytes.js';
-import { decode, encode, type CborInput, type CborMap } from '../../../../../src/base/cbor.js';
-import { sha256 } from '../../../../../src/base/crypto.js';
-import { generateKey, spkiOf } from '../../../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
-import { recordOf } from '../../../../../src/evidence/log/audit-records.js';
-import type { Doubt } from '../../../../../src/evidence/doubts/doubt.js';
-import { DoubtsInLog } from '../../../../../src/evidence/doubts/doubts-in-log.js';
-import {
-  decodeDoubtLists,
-  DoubtTree,
-  encodeDoubtLists,
-  type DoubtLists,
-} from '../../../../../src/evidence/doubts/lists.js';
+import { doubtsFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { concat, hexOf } from '#base/bytes.js';
+import { decode, encode, type CborInput, type CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
+import { decodeDoubtLists, DoubtTree, encodeDoubtLists, type DoubtLists } from '#evidence/doubts/lists.js';
 import { bornAt, keyOf, runOf, S, START } from '../../../../support/state-machine/cluster.js';
 import { clockChange } from '../../../../support/state-machine/doubt-stories.js';
 import { recoveryFile } from '../../../../support/state-machine/people-story.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 import { unitCertificate } from '../../../../support/evidence/token-maker.js';
-import { orderToEnter } from '../../../../../src/operations/procedures/doubts.js';
+import { orderToEnter } from '#operations/procedures/doubts.js';
 
 const SINCE = taiNs(START - 136n * S);
 

@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { HistoryCheck } from '../../../../../src/operations/auditor/checks/history-check.js';
-import { encode } from '../../../../../src/base/cbor.js';
-import { SegmentBuilder } from '../../../../../src/reporting/history/segment.js';
-import { historyDirectoryOf, SegmentFiles } from '../../../../../src/node/store/index.js';
+import { HistoryCheck } from '#operations/auditor/checks/history-check.js';
+import { encode } from '#base/cbor.js';
+import { SegmentBuilder } from '#reporting/history/segment.js';
+import { historyDirectoryOf, SegmentFiles } from '#node/store/index.js';
 import { temporaryDirectory } from '../../../../support/node/store/harness.js';
 
 const LENGTH = 4;

@@ -2,13 +2,13 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'ava';
-import { JudgementsInLog } from '../../../../../src/operations/auditor/checks/judgements.js';
-import { precheck } from '../../../../../src/operations/auditor/checks/precheck.js';
-import { RecordChecks } from '../../../../../src/operations/auditor/checks/record-checks.js';
-import { readClusterPolicy } from '../../../../../src/state-machine/policy.js';
-import { CborReader } from '../../../../../src/base/cbor-reader.js';
-import { decode, encode, type CborMap, type CborValue } from '../../../../../src/base/cbor.js';
-import { DAY } from '../../../../../src/base/time/types.js';
+import { JudgementsInLog } from '#operations/auditor/checks/judgements.js';
+import { precheck } from '#operations/auditor/checks/precheck.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { readClusterPolicy } from '#state-machine/policy.js';
+import { CborReader } from '#base/cbor-reader.js';
+import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
+import { DAY } from '#base/time/types.js';
 import { ArchivedLog, verified } from '../../../../support/archive/archived-log.js';
 import { fixture } from '../../../../support/evidence/fixtures.js';
 import { releasedVersions } from '../../../../support/cluster/released-program.js';

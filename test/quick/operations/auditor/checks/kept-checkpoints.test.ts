@@ -1,13 +1,10 @@
 /** What a checkpoint proves that an auditor kept, when the log of today tells another story. */
 
 import test from 'ava';
-import { TreeEdge } from '../../../../../src/audit/tree.js';
-import { gap } from '../../../../../src/operations/auditor/audit-report.js';
-import { KeptCheckpoints } from '../../../../../src/operations/auditor/checks/kept-checkpoints.js';
-import {
-  checkpointPolicy,
-  type CheckpointPolicy,
-} from '../../../../../src/evidence/log/checkpoint-policy.js';
+import { TreeEdge } from '#audit/tree.js';
+import { gap } from '#operations/auditor/audit-report.js';
+import { KeptCheckpoints } from '#operations/auditor/checks/kept-checkpoints.js';
+import { checkpointPolicy, type CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
 import { copiedDirectory } from '../../../../support/taactl/copied-directory.js';
 import { logKey, ORIGIN, signedNote, testPolicy } from '../../../../support/evidence/log-keys.js';
 

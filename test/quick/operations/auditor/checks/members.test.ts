@@ -1,8 +1,8 @@
 /** An auditor who reads the log leaf by leaf comes to the same members as the cluster. */
 
 import test from 'ava';
-import { RecordChecks } from '../../../../../src/operations/auditor/checks/record-checks.js';
-import { decode, encode, type CborMap } from '../../../../../src/base/cbor.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
 
 const typeOf = (leaf: Uint8Array): unknown => (decode(leaf) as CborMap).get('type');

@@ -1,14 +1,14 @@
 /** An auditor who reads the log asks the people themselves, by what they signed: nodes alone order nothing. */
 
-import { SUPPORTED_VERSION } from '../../../../../src/state-machine/state.js';
-import type { Order } from '../../../../../src/state-machine/orders/index.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';
-import { RecordChecks } from '../../../../../src/operations/auditor/checks/record-checks.js';
-import { generateKey, softwareSigner } from '../../../../../src/platform/pki/signer.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
-import { bytesOf, hexOf } from '../../../../../src/base/bytes.js';
-import { decode, encode, type CborMap, type CborValue } from '../../../../../src/base/cbor.js';
-import { isMap } from '../../../../../src/base/cbor-reader.js';
+import { RecordChecks } from '#operations/auditor/checks/record-checks.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
+import { taiNs } from '#base/time/types.js';
+import { bytesOf, hexOf } from '#base/bytes.js';
+import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
+import { isMap } from '#base/cbor-reader.js';
 import { S, clusterId, runOf } from '../../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
 

@@ -1,9 +1,9 @@
 /** What an auditor notices of the register: an entry or a step that is missing. */
 
 import test from 'ava';
-import { RegisterInLog } from '../../../../../src/operations/auditor/checks/register.js';
-import { decode, type CborMap } from '../../../../../src/base/cbor.js';
-import type { Order } from '../../../../../src/state-machine/orders/index.js';
+import { RegisterInLog } from '#operations/auditor/checks/register.js';
+import { decode, type CborMap } from '#base/cbor.js';
+import type { Order } from '#state-machine/orders/index.js';
 import { Cluster } from '../../../../support/state-machine/cluster.js';
 
 /** Two entries, of which the first is changed and closed. */

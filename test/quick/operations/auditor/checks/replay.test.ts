@@ -1,12 +1,12 @@
 /** A consensus log and a ledger are compared from where the log begins. */
 
 import test from 'ava';
-import type { RecordedState } from '../../../../../src/audit/kept-snapshot.js';
-import { TreeEdge } from '../../../../../src/audit/tree.js';
-import { replayLog, type ReplayOptions } from '../../../../../src/operations/auditor/checks/replay.js';
-import { logIndex, term } from '../../../../../src/raft/types.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
-import { leafHash } from '../../../../../src/evidence/log/merkle.js';
+import type { RecordedState } from '#audit/kept-snapshot.js';
+import { TreeEdge } from '#audit/tree.js';
+import { replayLog, type ReplayOptions } from '#operations/auditor/checks/replay.js';
+import { logIndex, term } from '#raft/types.js';
+import { taiNs } from '#base/time/types.js';
+import { leafHash } from '#evidence/log/merkle.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
 
 /** A node whose log was trimmed up to the entry before the record of its snapshot, as a copied directory shows it. */

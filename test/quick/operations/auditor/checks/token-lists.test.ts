@@ -1,17 +1,17 @@
 /** What an auditor finds if a quorum lies about token lists, recording units, or the checks of a device. */
 
 import test from 'ava';
-import { DevicesInLog } from '../../../../../src/operations/auditor/checks/devices.js';
-import { JudgementsInLog } from '../../../../../src/operations/auditor/checks/judgements.js';
-import { DeviceHistoriesInLog } from '../../../../../src/operations/auditor/checks/device-histories.js';
-import { concat } from '../../../../../src/base/bytes.js';
-import type { CborMap, CborValue } from '../../../../../src/base/cbor.js';
-import { sha256 } from '../../../../../src/base/crypto.js';
-import { MINUTE } from '../../../../../src/base/time/types.js';
-import { recordOf } from '../../../../../src/evidence/log/audit-records.js';
+import { DevicesInLog } from '#operations/auditor/checks/devices.js';
+import { JudgementsInLog } from '#operations/auditor/checks/judgements.js';
+import { DeviceHistoriesInLog } from '#operations/auditor/checks/device-histories.js';
+import { concat } from '#base/bytes.js';
+import type { CborMap, CborValue } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { MINUTE } from '#base/time/types.js';
+import { recordOf } from '#evidence/log/audit-records.js';
 import { S, START, bornAt } from '../../../../support/state-machine/cluster.js';
 import { GATE, ListingDevice, hashOf, recordIn } from '../../../../support/state-machine/recording.js';
-import { generateKey, softwareSigner } from '../../../../../src/platform/pki/signer.js';
+import { generateKey, softwareSigner } from '#platform/pki/signer.js';
 
 const device = ListingDevice.recording();
 const { cluster } = device;

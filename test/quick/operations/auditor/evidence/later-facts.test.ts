@@ -1,9 +1,9 @@
 /** Which of the later known corrections say something of a certificate. */
 
 import test from 'ava';
-import { correctionAppliesTo } from '../../../../../src/operations/auditor/evidence/later-facts.js';
-import { builtinLeapTable } from '../../../../../src/base/time/leap-table.js';
-import { parseUtc } from '../../../../../src/base/time/utc-label.js';
+import { correctionAppliesTo } from '#operations/auditor/evidence/later-facts.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { parseUtc } from '#base/time/utc-label.js';
 
 const posix = (label: string): bigint => BigInt(Date.parse(label)) / 1000n;
 const measuredAt = parseUtc('2026-11-24T12:00:00Z', builtinLeapTable);

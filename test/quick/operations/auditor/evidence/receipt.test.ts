@@ -1,10 +1,10 @@
 /** Evidence of an audit that no node remembers any more. */
 
 import test from 'ava';
-import { receiptFromLog, receiptOf } from '../../../../../src/operations/auditor/evidence/receipt.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../../../../src/evidence/certificate/bundle.js';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
-import { RpcError } from '../../../../../src/platform/wire/rpc-error.js';
+import { receiptFromLog, receiptOf } from '#operations/auditor/evidence/receipt.js';
+import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/bundle.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { NaiveTree } from '../../../../support/audit/naive-tree.js';
 import { MS, clusterId, factsOf, sessionId, signedFacts } from '../../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';

@@ -1,9 +1,9 @@
 /** A check of many tokens verifies each checkpoint once, and still takes no list on a node's word. */
 
 import test, { type ExecutionContext } from 'ava';
-import { verifiedListsFinder } from '../../../../../src/operations/auditor/evidence/token-lists.js';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
-import { readTimeStampToken, type TimeStampToken } from '../../../../../src/evidence/time-stamp-token.js';
+import { verifiedListsFinder } from '#operations/auditor/evidence/token-lists.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
 

@@ -5,14 +5,11 @@ import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { Ledger } from '../../../../../src/audit/ledger.js';
-import { auditDirectory } from '../../../../../src/operations/auditor/offline/audit.js';
-import { copyInto, requireDataDirectory } from '../../../../../src/operations/auditor/offline/copy.js';
-import type {
-  AuditorResponse,
-  AuditorRequest,
-} from '../../../../../src/operations/auditor/offline/auditor.js';
-import { openDataDirectory } from '../../../../../src/node/store/data-directory.js';
+import { Ledger } from '#audit/ledger.js';
+import { auditDirectory } from '#operations/auditor/offline/audit.js';
+import { copyInto, requireDataDirectory } from '#operations/auditor/offline/copy.js';
+import type { AuditorResponse, AuditorRequest } from '#operations/auditor/offline/auditor.js';
+import { openDataDirectory } from '#node/store/data-directory.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
 import {
   asked,

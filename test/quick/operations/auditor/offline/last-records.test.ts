@@ -1,17 +1,14 @@
 /** A node that was killed has committed more than it has written into its ledger. */
 
 import test from 'ava';
-import { Ledger } from '../../../../../src/audit/ledger.js';
-import type { LedgerReader } from '../../../../../src/audit/tile-reader.js';
-import type { ConsensusLog } from '../../../../../src/operations/auditor/offline/consensus-log.js';
-import {
-  addLastRecords,
-  type LedgerState,
-} from '../../../../../src/operations/auditor/offline/last-records.js';
-import { restoreStateMachine } from '../../../../../src/state-machine/state-machine.js';
-import { statementCodec } from '../../../../../src/state-machine/audits/statements.js';
-import { logIndex, term } from '../../../../../src/raft/types.js';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
+import { Ledger } from '#audit/ledger.js';
+import type { LedgerReader } from '#audit/tile-reader.js';
+import type { ConsensusLog } from '#operations/auditor/offline/consensus-log.js';
+import { addLastRecords, type LedgerState } from '#operations/auditor/offline/last-records.js';
+import { restoreStateMachine } from '#state-machine/state-machine.js';
+import { statementCodec } from '#state-machine/audits/statements.js';
+import { logIndex, term } from '#raft/types.js';
+import { nodeVerifier } from '#base/crypto.js';
 import { hex } from '../../../../support/evidence/random.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
 

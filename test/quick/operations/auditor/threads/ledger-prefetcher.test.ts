@@ -1,9 +1,9 @@
 /** Signatures that are verified ahead are judged as if they were verified in turn. */
 
 import test from 'ava';
-import { LedgerPrefetcher } from '../../../../../src/operations/auditor/threads/ledger-prefetcher.js';
-import { CheckPool, runAhead } from '../../../../../src/operations/auditor/threads/pool.js';
-import { readCheckpoint } from '../../../../../src/evidence/log/checkpoint.js';
+import { LedgerPrefetcher } from '#operations/auditor/threads/ledger-prefetcher.js';
+import { CheckPool, runAhead } from '#operations/auditor/threads/pool.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
 import { ORIGIN, signedNote, testPolicy } from '../../../../support/evidence/log-keys.js';
 
 const policy = testPolicy();

@@ -1,12 +1,7 @@
 /** The manifest of an export says where one byte has changed. */
 
 import test from 'ava';
-import {
-  changeIn,
-  encodeManifest,
-  readManifest,
-  summaryOf,
-} from '../../../../../src/reporting/compliance/core/manifest.js';
+import { changeIn, encodeManifest, readManifest, summaryOf } from '#reporting/compliance/core/manifest.js';
 import { Random, text } from '../../../../support/evidence/random.js';
 
 test('one changed byte is found, wherever it is in a file whose sums overflow', (t) => {

@@ -1,8 +1,8 @@
 /** Questions that are asked in a cheap way first: the answer is that of the plain way, and usually nothing more is asked. */
 
 import test from 'ava';
-import { encode } from '../../../../../src/base/cbor.js';
-import { PastRecords } from '../../../../../src/reporting/compliance/core/past-records.js';
+import { encode } from '#base/cbor.js';
+import { PastRecords } from '#reporting/compliance/core/past-records.js';
 import { Random } from '../../../../support/evidence/random.js';
 
 /** What `ask` returns once nothing is unanswered, and how many records were read for it. @param devices of each record */

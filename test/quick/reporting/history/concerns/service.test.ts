@@ -1,10 +1,10 @@
 /** Past audits and records through the administration listener. */
 
 import test from 'ava';
-import type { FindEntriesResponse__Output } from '../../../../../src/platform/wire/gen/taa/v1/FindEntriesResponse.js';
-import type { ListAuditsResponse__Output } from '../../../../../src/platform/wire/gen/taa/v1/ListAuditsResponse.js';
-import { viewRecord, type RecordJson } from '../../../../../src/operations/auditor/record-view.js';
-import { RpcError } from '../../../../../src/platform/wire/rpc-error.js';
+import type { FindEntriesResponse__Output } from '#platform/wire/gen/taa/v1/FindEntriesResponse.js';
+import type { ListAuditsResponse__Output } from '#platform/wire/gen/taa/v1/ListAuditsResponse.js';
+import { viewRecord, type RecordJson } from '#operations/auditor/record-view.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { MS, S } from '../../../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 import { answerOf, clusterId, startFake } from '../../../../support/rpc/fake-node.js';

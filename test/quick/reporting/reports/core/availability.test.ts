@@ -1,12 +1,12 @@
 /** The periods without service against a naive model, and their number for a device that flaps. */
 
 import test from 'ava';
-import { encode } from '../../../../../src/base/cbor.js';
-import type { AuditRow } from '../../../../../src/reporting/history/audit-row.js';
-import { DeviceAvailability } from '../../../../../src/reporting/reports/core/availability.js';
-import type { DeviceOnRecord, Stop } from '../../../../../src/reporting/reports/core/devices-on-record.js';
-import { silencesIn } from '../../../../../src/reporting/reports/outages.js';
-import { durNs, NS_PER_S, taiNs } from '../../../../../src/base/time/types.js';
+import { encode } from '#base/cbor.js';
+import type { AuditRow } from '#reporting/history/audit-row.js';
+import { DeviceAvailability } from '#reporting/reports/core/availability.js';
+import type { DeviceOnRecord, Stop } from '#reporting/reports/core/devices-on-record.js';
+import { silencesIn } from '#reporting/reports/outages.js';
+import { durNs, NS_PER_S, taiNs } from '#base/time/types.js';
 import { runs } from '../../../../support/runs.js';
 import { Random } from '../../../../support/evidence/random.js';
 

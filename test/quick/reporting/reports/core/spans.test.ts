@@ -1,9 +1,9 @@
 /** Sets of spans behave like sets of whole numbers. */
 
 import test from 'ava';
-import { addSpan, subtractSpans } from '../../../../../src/reporting/reports/core/spans.js';
-import type { Span } from '../../../../../src/reporting/reports/core/format.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
+import { addSpan, subtractSpans } from '#reporting/reports/core/spans.js';
+import type { Span } from '#reporting/reports/core/format.js';
+import { taiNs } from '#base/time/types.js';
 import { Random } from '../../../../support/evidence/random.js';
 
 const membersOf = (spans: readonly Span[]): ReadonlySet<bigint> =>

@@ -1,10 +1,10 @@
 import { deflateSync } from 'node:zlib';
 import test from 'ava';
-import { bytesSource } from '../../../../../src/verifier/documents/source.js';
-import { outcomes } from '../../../../../src/verifier/documents/outcomes.js';
-import { decodeStream } from '../../../../../src/verifier/documents/pdf/filters.js';
-import { findHiddenStamps } from '../../../../../src/verifier/documents/pdf/hidden-stamps.js';
-import type { Value } from '../../../../../src/verifier/documents/pdf/objects.js';
+import { bytesSource } from '#verifier/documents/source.js';
+import { outcomes } from '#verifier/documents/outcomes.js';
+import { decodeStream } from '#verifier/documents/pdf/filters.js';
+import { findHiddenStamps } from '#verifier/documents/pdf/hidden-stamps.js';
+import type { Value } from '#verifier/documents/pdf/objects.js';
 import { contract } from '../../../../support/verifier/documents/pdf-edits.js';
 import { newPdf, withEntries } from '../../../../support/verifier/documents/pdf-updates.js';
 

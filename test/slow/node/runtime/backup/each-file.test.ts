@@ -3,9 +3,9 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { readLastRuns } from '../../../../../src/node/runtime/backup/last-runs.js';
-import type { StoredLog } from '../../../../../src/raft/storage.js';
-import { isSalvaged } from '../../../../../src/node/store/damage/rebuild.js';
+import { readLastRuns } from '#node/runtime/backup/last-runs.js';
+import type { StoredLog } from '#raft/storage.js';
+import { isSalvaged } from '#node/store/damage/rebuild.js';
 import {
   DocumentFiles,
   openDataDirectory,
@@ -13,7 +13,7 @@ import {
   StoreError,
   type DataDirectory,
   type DiskEngine,
-} from '../../../../../src/node/store/index.js';
+} from '#node/store/index.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { harms } from '../../../../support/node/store/bit-flips.js';
 import { diskEngines } from '../../../../support/node/store/harness.js';

@@ -2,10 +2,10 @@
 
 import test from 'ava';
 import { parse } from 'yaml';
-import { hexOf } from '../../../../../src/base/bytes.js';
-import { recoveryOutline } from '../../../../../src/node/runtime/backup/recover.js';
-import { logIndex } from '../../../../../src/raft/types.js';
-import { promisifyCall } from '../../../../../src/node/store/index.js';
+import { hexOf } from '#base/bytes.js';
+import { recoveryOutline } from '#node/runtime/backup/recover.js';
+import { logIndex } from '#raft/types.js';
+import { promisifyCall } from '#node/store/index.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { diskEngines, noRocksdb } from '../../../../support/node/store/harness.js';
 

@@ -3,7 +3,7 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { preparedBundles } from '../../../../../src/node/runtime/backup/restore-threads.js';
+import { preparedBundles } from '#node/runtime/backup/restore-threads.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { flipBit } from '../../../../support/node/store/bit-flips.js';
 

@@ -1,10 +1,10 @@
 /** The SMTP transport against a mail server that somebody else wrote. */
 
 import test from 'ava';
-import { SmtpClient } from '../../../../../src/node/runtime/delivery/smtp-client.js';
-import { SmtpTransport } from '../../../../../src/node/runtime/delivery/smtp.js';
-import type { SmtpConfig } from '../../../../../src/node/runtime/config/notices.js';
-import { freePorts } from '../../../../../src/lab/ports.js';
+import { SmtpClient } from '#node/runtime/delivery/smtp-client.js';
+import { SmtpTransport } from '#node/runtime/delivery/smtp.js';
+import type { SmtpConfig } from '#node/runtime/config/notices.js';
+import { freePorts } from '#lab/ports.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { eximPath, MailServer } from '../../../../support/node/runtime/mail-server.js';
 import { readMail } from '../../../../support/node/runtime/read-mail.js';

@@ -5,8 +5,8 @@ import { linkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { engineAt } from '../../../../../src/node/store/engines/engine.js';
-import { ALL_KEYS, openKeyValueStore } from '../../../../../src/node/store/engines/kv.js';
+import { engineAt } from '#node/store/engines/engine.js';
+import { ALL_KEYS, openKeyValueStore } from '#node/store/engines/kv.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { diskEngines } from '../../../../support/node/store/harness.js';
 

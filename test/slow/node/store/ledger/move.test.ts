@@ -14,16 +14,12 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import type { LedgerSnapshot } from '../../../../../src/audit/storage.js';
-import { logIndex } from '../../../../../src/raft/types.js';
-import {
-  openDataDirectory,
-  recordedEngine,
-  type DataDirectory,
-} from '../../../../../src/node/store/data-directory.js';
-import { encodeIdentity, layoutOf, readIdentity } from '../../../../../src/node/store/directory-files.js';
-import type { DiskEngine } from '../../../../../src/node/store/engines/engine.js';
-import { moveLedger } from '../../../../../src/node/store/ledger/move.js';
+import type { LedgerSnapshot } from '#audit/storage.js';
+import { logIndex } from '#raft/types.js';
+import { openDataDirectory, recordedEngine, type DataDirectory } from '#node/store/data-directory.js';
+import { encodeIdentity, layoutOf, readIdentity } from '#node/store/directory-files.js';
+import type { DiskEngine } from '#node/store/engines/engine.js';
+import { moveLedger } from '#node/store/ledger/move.js';
 import {
   asked,
   hasRocksdb,

@@ -12,17 +12,12 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { unopenableDatabase } from '../../../../../src/node/store/damage/opening.js';
-import { isSalvaged, isTableDamage, requestRebuild } from '../../../../../src/node/store/damage/rebuild.js';
-import { engineAt } from '../../../../../src/node/store/engines/engine.js';
-import { ALL_KEYS, withStore } from '../../../../../src/node/store/engines/kv.js';
-import {
-  openDataDirectory,
-  promisifyCall,
-  type DataDirectory,
-  type DiskEngine,
-} from '../../../../../src/node/store/index.js';
-import { bundleKey, putSealed } from '../../../../../src/node/store/ledger/values.js';
+import { unopenableDatabase } from '#node/store/damage/opening.js';
+import { isSalvaged, isTableDamage, requestRebuild } from '#node/store/damage/rebuild.js';
+import { engineAt } from '#node/store/engines/engine.js';
+import { ALL_KEYS, withStore } from '#node/store/engines/kv.js';
+import { openDataDirectory, promisifyCall, type DataDirectory, type DiskEngine } from '#node/store/index.js';
+import { bundleKey, putSealed } from '#node/store/ledger/values.js';
 import { backupStage } from '../../../../support/node/runtime/backup-stage.js';
 import { flipBit, flipInTable } from '../../../../support/node/store/bit-flips.js';
 import { diskEngines } from '../../../../support/node/store/harness.js';

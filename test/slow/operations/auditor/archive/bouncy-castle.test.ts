@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'ava';
-import { findPackageRoot } from '../../../../../src/platform/files/package-root.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { ArchivedLog, filesIn, genesisBeside, verified } from '../../../../support/archive/archived-log.js';
 import { anchor } from '../../../../support/archive/eventful-log.js';
 import { hasOpenssl } from '../../../../support/openssl.js';

@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
-import { exportArchive } from '../../../../../src/operations/auditor/archive/export.js';
-import { findPackageRoot } from '../../../../../src/platform/files/package-root.js';
-import { startTimeStampServer } from '../../../../../src/lab/rfc3161/server.js';
-import { encodePem } from '../../../../../src/platform/pki/pem.js';
+import { exportArchive } from '#operations/auditor/archive/export.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { startTimeStampServer } from '#lab/rfc3161/server.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { ArchivedLog, filesIn, genesisBeside, verified } from '../../../../support/archive/archived-log.js';
 import { isOneSentence, taactl } from '../../../../support/taactl/run.js';
 

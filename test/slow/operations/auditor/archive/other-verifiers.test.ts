@@ -6,18 +6,18 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSyn
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { exportArchive } from '../../../../../src/operations/auditor/archive/export.js';
-import { orderNames, recordTypeOf } from '../../../../../src/state-machine/orders/index.js';
-import { recordTypes } from '../../../../../src/state-machine/records.js';
-import { hexOf } from '../../../../../src/base/bytes.js';
-import { decode, encode, type CborMap, type CborValue } from '../../../../../src/base/cbor.js';
-import { sha256 } from '../../../../../src/base/crypto.js';
-import { taiNs } from '../../../../../src/base/time/types.js';
-import { findPackageRoot } from '../../../../../src/platform/files/package-root.js';
-import { startTimeStampServer } from '../../../../../src/lab/rfc3161/server.js';
-import { createUnit } from '../../../../../src/lab/rfc3161/unit.js';
-import { encodePem } from '../../../../../src/platform/pki/pem.js';
-import { spkiOf } from '../../../../../src/platform/pki/signer.js';
+import { exportArchive } from '#operations/auditor/archive/export.js';
+import { orderNames, recordTypeOf } from '#state-machine/orders/index.js';
+import { recordTypes } from '#state-machine/records.js';
+import { hexOf } from '#base/bytes.js';
+import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import { startTimeStampServer } from '#lab/rfc3161/server.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { spkiOf } from '#platform/pki/signer.js';
 import {
   ArchivedLog,
   damages,

@@ -1,16 +1,16 @@
 import test from 'ava';
-import { Ledger } from '../../../../../src/audit/ledger.js';
+import { Ledger } from '#audit/ledger.js';
 import { MemoryLedgerStore } from '../../../../support/audit/memory-ledger-store.js';
 import {
   verifyLedger,
   type LedgerExpectations,
   type LedgerFindingCode,
   type LedgerReport,
-} from '../../../../../src/operations/auditor/checks/ledger-verification.js';
-import type { LedgerSnapshot, LedgerStore } from '../../../../../src/audit/storage.js';
-import type { TreeHead } from '../../../../../src/audit/types.js';
-import { EMPTY_ROOT } from '../../../../../src/evidence/log/merkle.js';
-import { nodeVerifier } from '../../../../../src/base/crypto.js';
+} from '#operations/auditor/checks/ledger-verification.js';
+import type { LedgerSnapshot, LedgerStore } from '#audit/storage.js';
+import type { TreeHead } from '#audit/types.js';
+import { EMPTY_ROOT } from '#evidence/log/merkle.js';
+import { nodeVerifier } from '#base/crypto.js';
 import { ORIGIN, signedNote, testPolicy } from '../../../../support/evidence/log-keys.js';
 import { Random } from '../../../../support/evidence/random.js';
 

@@ -2,9 +2,9 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createRoot, openAuthority } from '../../../../../src/platform/pki/ca.js';
-import { encodePem } from '../../../../../src/platform/pki/pem.js';
-import { generateKey, softwareSigner, spkiOf } from '../../../../../src/platform/pki/signer.js';
+import { createRoot, openAuthority } from '#platform/pki/ca.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { generateKey, softwareSigner, spkiOf } from '#platform/pki/signer.js';
 
 const DAY_S = 86_400;
 
