@@ -9,14 +9,13 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import { Ledger } from '#audit/ledger.js';
 import type { LedgerSnapshot } from '#audit/storage.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { type LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { promisifyCall } from '#node/store/promisify.js';
-import type * as StoreModule from '#node/store/data-directory.js';
+import { directoryOpenerOf } from '../test/support/cluster/other-builds.js';
 import { openForInspection } from '#node/store/data-directory.js';
 import { ledgerDatabases } from '#node/store/directory-files.js';
 import { chooseEngine, engineAt, type DiskEngine } from '#node/store/engines/engine.js';
@@ -150,10 +149,12 @@ function cpuSecondsOf(program: string, args: readonly string[]): number {
 async function logIn(path: string): Promise<Log> {
   const directory = await openForInspection(path);
   try {
-    const image = await promisifyCall<LedgerSnapshot | null>((done) => directory.ledger.loadImage(done));
-    const ledger = Ledger.restore(image, directory.ledger);
+    const snapshot = await promisifyCall<LedgerSnapshot | null>((done) =>
+      directory.ledger.loadSnapshot(done),
+    );
+    const ledger = Ledger.restore(snapshot, directory.ledger);
     const leaves = await promisifyCall<readonly Uint8Array[]>((done) => ledger.leaves(0, ledger.size, done));
-    return { leaves, state: image?.state ?? new Uint8Array() };
+    return { leaves, state: snapshot?.state ?? new Uint8Array() };
   } finally {
     await directory.close();
   }
@@ -201,8 +202,7 @@ async function manyRecords(
   records: number,
   path: string,
 ): Promise<() => Promise<number>> {
-  const module = pathToFileURL(join(root, 'dist', 'src', 'node', 'store', 'data-directory.js')).href;
-  const { openDataDirectory } = (await import(module)) as typeof StoreModule;
+  const openDataDirectory = await directoryOpenerOf(root);
   const open = () =>
     openDataDirectory({ path, clusterId: 'bench', nodeId: 'n1', engine, genesisBytes: Buffer.from('bench') });
   const node = await open();
@@ -211,8 +211,10 @@ async function manyRecords(
     const end = Math.min(records, next + RECORDS_A_WRITE);
     for (; next < end; next++) ledger.append(leaves[next % leaves.length] ?? new Uint8Array());
     const parts = ledger.takeWrites();
-    const image = ledger.image(next, 1n, state);
-    await promisifyCall((done) => node.ledger.write({ ...parts, bodies: [], checkpoints: [], image }, done));
+    const snapshot = ledger.snapshot(next, 1n, state);
+    await promisifyCall((done) =>
+      node.ledger.write({ ...parts, bodies: [], checkpoints: [], snapshot }, done),
+    );
     ledger.written(parts);
   }
   await promisifyCall((done) => node.ledger.sync(done));
@@ -220,8 +222,8 @@ async function manyRecords(
   return async () => {
     const begun = performance.now();
     const opened = await open();
-    const image = await promisifyCall<LedgerSnapshot | null>((done) => opened.ledger.loadImage(done));
-    Ledger.restore(image, opened.ledger);
+    const snapshot = await promisifyCall<LedgerSnapshot | null>((done) => opened.ledger.loadSnapshot(done));
+    Ledger.restore(snapshot, opened.ledger);
     const took = performance.now() - begun;
     await opened.close();
     return took;

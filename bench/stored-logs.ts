@@ -97,14 +97,14 @@ async function checkLedger(
   { ledger }: DataDirectory,
   acknowledged: Acknowledged,
 ): Promise<number> {
-  const image = await new Promise<{ size: number; tail: readonly Uint8Array[] }>((resolve, reject) => {
-    ledger.loadImage((error, found) => {
+  const snapshot = await new Promise<{ size: number; tail: readonly Uint8Array[] }>((resolve, reject) => {
+    ledger.loadSnapshot((error, found) => {
       if (error !== null) reject(error);
       else resolve(found ?? { size: 0, tail: [] });
     });
   });
   // For each leaf the number of its record + 1, or 0.
-  const numbers = new Float64Array(image.size);
+  const numbers = new Float64Array(snapshot.size);
   const take = (leaves: readonly Uint8Array[], first: number): void => {
     leaves.forEach((leaf, at) => {
       const record = decode(leaf);
@@ -113,16 +113,16 @@ async function checkLedger(
       if (number !== null) numbers[first + at] = number + 1;
     });
   };
-  const full = Math.floor(image.size / TILE_WIDTH);
+  const full = Math.floor(snapshot.size / TILE_WIDTH);
   for (let index = 0; index < full; index++) take(await readBundle(ledger, index), index * TILE_WIDTH);
-  take(image.tail, full * TILE_WIDTH);
+  take(snapshot.tail, full * TILE_WIDTH);
   for (const [number, leaf] of acknowledged.entries()) {
     if (numbers[leaf] === number + 1) continue;
     throw new BenchError(
       `record ${number} was acknowledged as leaf ${leaf}, which the ledger of ${name} does not hold`,
     );
   }
-  return image.size;
+  return snapshot.size;
 }
 
 function readEntries(log: DataDirectory['log'], from: number, to: number): Promise<readonly Entry[]> {

@@ -86,7 +86,7 @@ function fillState(cluster: AuditedCluster, node: string, devices: number): Prom
   const { genesis } = verifyGenesis(cluster.lab.files.genesis, nodeVerifier);
   const location = join(cluster.lab.dataDirectory(node), 'ledger');
   return withLedger({ location, engine: cluster.engineOf(node), readOnly: false }, async (ledger) => {
-    const snapshot = await promisifyCall<LedgerSnapshot | null>((done) => ledger.loadImage(done));
+    const snapshot = await promisifyCall<LedgerSnapshot | null>((done) => ledger.loadSnapshot(done));
     if (snapshot === null) throw new BenchError(`${node} has no snapshot`);
     const state = decodeState(snapshot.state, genesis);
     const audited = [...state.devices.values()].find(({ recent }) => recent.length === REMEMBERED_AUDITS);
@@ -99,7 +99,7 @@ function fillState(cluster: AuditedCluster, node: string, devices: number): Prom
       });
     }
     const encoded = encodeState(state, genesis.clusterId);
-    await write(ledger, { image: { ...snapshot, state: encoded } });
+    await write(ledger, { snapshot: { ...snapshot, state: encoded } });
     return encoded.length;
   });
 }

@@ -23,9 +23,9 @@ export class MonthDirectory {
   readonly #ledger: Ledger;
   #grown: () => void = () => undefined;
 
-  private constructor(path: string, store: DataDirectory, image: LedgerSnapshot | null) {
+  private constructor(path: string, store: DataDirectory, snapshot: LedgerSnapshot | null) {
     this.#store = store;
-    this.#ledger = Ledger.restore(image, store.ledger);
+    this.#ledger = Ledger.restore(snapshot, store.ledger);
     this.history = new NodeHistory({
       directory: historyDirectoryOf(path),
       ledger: () => this.#ledger,
@@ -43,8 +43,8 @@ export class MonthDirectory {
     const { engine } = await chooseEngine({});
     const names = { clusterId: 'month.example', nodeId: 'n1' };
     const store = await openDataDirectory({ path, engine, ...names, genesisBytes: new Uint8Array(1) });
-    const image = await promisifyCall<LedgerSnapshot | null>((done) => store.ledger.loadImage(done));
-    return new MonthDirectory(path, store, image);
+    const snapshot = await promisifyCall<LedgerSnapshot | null>((done) => store.ledger.loadSnapshot(done));
+    return new MonthDirectory(path, store, snapshot);
   }
 
   get size(): number {
@@ -87,9 +87,9 @@ export class MonthDirectory {
 
   async close(): Promise<void> {
     await this.history.close();
-    const image = this.#ledger.image(1, 0n, new Uint8Array(0));
+    const snapshot = this.#ledger.snapshot(1, 0n, new Uint8Array(0));
     const nothing = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
-    await promisifyCall((done) => this.#store.ledger.write({ ...nothing, image }, done));
+    await promisifyCall((done) => this.#store.ledger.write({ ...nothing, snapshot }, done));
     await promisifyCall((done) => this.#store.ledger.sync(done));
     await this.#store.close();
   }

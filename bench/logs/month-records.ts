@@ -50,7 +50,7 @@ export class MonthRecords {
     const size = leaves.length;
     log.synchronised('n1', '2026-12-02');
     this.#after = leaves.slice(size);
-    this.facts = factsOf(log.cluster.authority, false);
+    this.facts = factsOf(log.cluster.stateMachine, false);
   }
 
   /** The whole log, a round of audits at a time. */

@@ -2,9 +2,9 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import type * as Lab from '#lab/lab-cluster.js';
+import { importFrom } from '../../test/support/cluster/other-builds.js';
 import { hasPackagedRocksdb } from './engine.js';
 import { BenchError } from './errors.js';
 import { whenInterrupted } from './interrupt.js';
@@ -37,8 +37,8 @@ export class Build {
   }
 
   /** @param path below `dist`, such as `src/lab/lab-cluster.js` */
-  async import<Module>(path: string): Promise<Module> {
-    return (await import(pathToFileURL(join(this.root, 'dist', path)).href)) as Module;
+  import<Module>(path: string): Promise<Module> {
+    return importFrom(this.root, path);
   }
 
   /**

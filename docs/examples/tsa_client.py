@@ -29,7 +29,7 @@ from genesis import read_genesis
 from receipt import read_receipt
 
 SECOND = 10**9
-PATIENCE = 10 * SECOND
+TIMEOUT = 10 * SECOND
 RATE_ERROR = 600e-6
 
 
@@ -121,7 +121,7 @@ class Client:
         self.next_query = self.next_audit = float("inf")
         self.served_at = monotonic()
         try:
-            while monotonic() - self.served_at < PATIENCE:
+            while monotonic() - self.served_at < TIMEOUT:
                 try:
                     message = inbox.get(timeout=0.1)
                 except queue.Empty:
@@ -177,7 +177,7 @@ class Client:
             self.send(time_query=wire.TimeQuery(nonce=nonce))
         if now >= self.next_audit and self.time is not None and self.stop is None:
             # Without an outcome, the audit is given up after this time.
-            self.next_audit = now + self.welcome.policy.void_after_ns + PATIENCE
+            self.next_audit = now + self.welcome.policy.void_after_ns + TIMEOUT
             self.audit = Audit(next(self.requests), now)
             self.send(audit_request=wire.AuditRequest(request=self.audit.request))
 

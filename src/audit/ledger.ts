@@ -54,11 +54,11 @@ export class Ledger {
    * Restores the ledger from a snapshot, or makes an empty one. Costs at most 255 hashes per tile level, whatever the size.
    * @throws LedgerError `damaged` if the parts of the snapshot do not match each other
    */
-  static restore(image: LedgerSnapshot | null, store: LedgerReader, cache = DEFAULT_LEDGER_CACHE): Ledger {
-    if (image === null) return new Ledger(new TreeEdge(), [], store, cache);
-    const fault = ledgerSnapshotFault(image);
-    if (fault !== null) throw new LedgerError('damaged', `image of size ${image.size}: ${fault}`);
-    return new Ledger(TreeEdge.restore(image.size, image.edge), image.tail, store, cache);
+  static restore(snapshot: LedgerSnapshot | null, store: LedgerReader, cache = DEFAULT_LEDGER_CACHE): Ledger {
+    if (snapshot === null) return new Ledger(new TreeEdge(), [], store, cache);
+    const fault = ledgerSnapshotFault(snapshot);
+    if (fault !== null) throw new LedgerError('damaged', `image of size ${snapshot.size}: ${fault}`);
+    return new Ledger(TreeEdge.restore(snapshot.size, snapshot.edge), snapshot.tail, store, cache);
   }
 
   get size(): TreeSize {
@@ -103,7 +103,7 @@ export class Ledger {
   }
 
   /** The current ledger snapshot. It must be stored in one write with the tiles and bundles taken so far. */
-  image(appliedIndex: number, appliedTime: bigint, state: Uint8Array): LedgerSnapshot {
+  snapshot(appliedIndex: number, appliedTime: bigint, state: Uint8Array): LedgerSnapshot {
     return {
       appliedIndex,
       appliedTime,
@@ -258,17 +258,19 @@ export class Ledger {
 }
 
 /** Describes what is inconsistent in a ledger snapshot, or returns null. The edge must fit the size, and the tail must hash to it. */
-export function ledgerSnapshotFault(image: LedgerSnapshot): string | null {
-  if (!isCount(image.size)) return 'not a size';
+export function ledgerSnapshotFault(snapshot: LedgerSnapshot): string | null {
+  if (!isCount(snapshot.size)) return 'not a size';
   for (let level = 0; level <= MAX_TILE_LEVEL; level++) {
-    const hashes = image.edge[level] ?? [];
-    if (hashes.length !== partialWidth(image.size, level)) return `edge of level ${level} has a wrong width`;
+    const hashes = snapshot.edge[level] ?? [];
+    if (hashes.length !== partialWidth(snapshot.size, level))
+      return `edge of level ${level} has a wrong width`;
     if (hashes.some((hash) => hash.length !== HASH_BYTES)) return `edge of level ${level} holds a wrong hash`;
-    if (nodesAtLevel(image.size, level) > 0 !== level in image.edge) return 'the edge has a wrong height';
+    if (nodesAtLevel(snapshot.size, level) > 0 !== level in snapshot.edge)
+      return 'the edge has a wrong height';
   }
-  const lowest = image.edge[0] ?? [];
-  if (image.tail.length !== lowest.length) return 'the tail has a wrong length';
-  const wrong = image.tail.findIndex(
+  const lowest = snapshot.edge[0] ?? [];
+  if (snapshot.tail.length !== lowest.length) return 'the tail has a wrong length';
+  const wrong = snapshot.tail.findIndex(
     (leaf, position) => !equalBytes(leafHash(leaf), lowest[position] as Uint8Array),
   );
   return wrong === -1 ? null : `leaf ${wrong} of the tail is not the one in the tree`;

@@ -24,7 +24,7 @@ export interface LedgerSnapshot {
   readonly tail: readonly Uint8Array[];
   /** Snapshot of the replicated state machine, opaque to the ledger. */
   readonly state: Uint8Array;
-  /** Set by `loadImage` if later entries were applied too. It is stored on its own (`LedgerWrites.lastApplied`). */
+  /** Set by `loadSnapshot` if later entries were applied too. It is stored on its own (`LedgerWrites.lastApplied`). */
   readonly lastApplied?: AppliedPosition;
 }
 
@@ -53,7 +53,7 @@ export interface LedgerWrites {
   readonly checkpoints: readonly { readonly size: TreeSize; readonly note: Uint8Array }[];
   /** The checkpoints were published long ago: none of them is redundant, however quickly they are written. */
   readonly oldCheckpoints?: true;
-  readonly image?: LedgerSnapshot;
+  readonly snapshot?: LedgerSnapshot;
   /** How far a start may replay the log without asking a leader. */
   readonly lastApplied?: AppliedPosition;
   readonly origin?: LedgerOrigin;
@@ -123,7 +123,7 @@ export interface LedgerStore {
   readonly former?: FormerLedger | null;
   /** Whether the ledger is a copy of a damaged one. The host then fetches exactly what it lacks, also after a snapshot. */
   isSalvaged?(): boolean;
-  loadImage(done: (error: Error | null, image?: LedgerSnapshot | null) => void): void;
+  loadSnapshot(done: (error: Error | null, snapshot?: LedgerSnapshot | null) => void): void;
   /** Null when the ledger never began with a snapshot. */
   loadOrigin(done: (error: Error | null, origin?: LedgerOrigin | null) => void): void;
   /** Loads the snapshot kept for lagging peers; null if there is none yet. */

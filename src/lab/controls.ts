@@ -62,7 +62,7 @@ const isSimple = (lever: LabControl): lever is SimpleControl => lever in actions
 
 export const isControl = (name: string): name is LabControl => Object.hasOwn(controlSlots, name);
 
-const hindrances = {
+const blockers = {
   starting: { en: 'The laboratory is still starting.', ja: '実験環境を起動しています。' },
   busy: { en: 'Wait until the previous action has finished.', ja: '直前の操作が終わるまでお待ちください。' },
   pulled: { en: 'That is so already.', ja: 'すでにその状態です。' },
@@ -119,40 +119,40 @@ export class LabControls {
       'skip-days',
       ...(heldClocks(observation).length > 0 ? (['release-clocks'] as const) : []),
     ];
-    return levers.map((lever) => ({ lever, hindrance: this.#hindrance(lever, observation) }));
+    return levers.map((lever) => ({ lever, blocker: this.#blocker(lever, observation) }));
   }
 
-  #hindrance(lever: LabControl, observation: LabObservation): LabMessage | null {
-    if (observation.honest.certificates === 0 && this.#narrations.length === 0) return hindrances.starting;
-    if (this.#isBusy || this.#isClosed) return hindrances.busy;
-    if (isClusterStopped(observation)) return lever === 'start-cluster' ? null : hindrances.cluster;
-    return this.#hindranceWhileRunning(lever, observation);
+  #blocker(lever: LabControl, observation: LabObservation): LabMessage | null {
+    if (observation.honest.certificates === 0 && this.#narrations.length === 0) return blockers.starting;
+    if (this.#isBusy || this.#isClosed) return blockers.busy;
+    if (isClusterStopped(observation)) return lever === 'start-cluster' ? null : blockers.cluster;
+    return this.#blockerWhileRunning(lever, observation);
   }
 
-  #hindranceWhileRunning(lever: LabControl, observation: LabObservation): LabMessage | null {
+  #blockerWhileRunning(lever: LabControl, observation: LabObservation): LabMessage | null {
     const place = controlSlots[lever];
     if (place === 'node' || place === 'link' || place === 'release' || lever === 'resume-reference')
       return null;
-    if (observation.honest.isStopped || observation.wrong.isStopped) return hindrances.stopped;
+    if (observation.honest.isStopped || observation.wrong.isStopped) return blockers.stopped;
     if (place === 'tsa') return null;
-    if (observation.positions.isReferenceSilent) return hindrances.silent;
+    if (observation.positions.isReferenceSilent) return blockers.silent;
     // A clock that is seeking the time has not yet decided about the last jump.
     if (place === 'reference')
-      return allRunning(observation, ({ clock }) => clock !== 'searching') ? null : hindrances.clocks;
+      return allRunning(observation, ({ clock }) => clock !== 'searching') ? null : blockers.clocks;
     if (place === 'outage' || place === 'cluster')
-      return allRunning(observation, ({ clock }) => clock === 'serving') ? null : hindrances.clocks;
-    if (place !== 'theft' && !hasRoomForLeap(this.#lab)) return hindrances.year;
+      return allRunning(observation, ({ clock }) => clock === 'serving') ? null : blockers.clocks;
+    if (place !== 'theft' && !hasRoomForLeap(this.#lab)) return blockers.year;
     return !observation.positions.isLinkCut && allRunning(observation, ({ isWell }) => isWell)
       ? null
-      : hindrances.service;
+      : blockers.service;
   }
 
   /** @returns why the control cannot be used, or null once its narration has begun */
   async use(lever: LabControl): Promise<LabMessage | null> {
     const before = await this.#lab.observe();
     const offer = this.offers(before).find((each) => each.lever === lever);
-    if (offer === undefined) return hindrances.pulled;
-    if (offer.hindrance !== null) return offer.hindrance;
+    if (offer === undefined) return blockers.pulled;
+    if (offer.blocker !== null) return offer.blocker;
     this.#isBusy = true;
     await this.#endWatch();
     this.#watch = new AbortController();

@@ -51,7 +51,7 @@ const pageOf = (lab: Laboratory, controls: LabControls): ConsolePage => ({
     jsonHandler(useControl, async (query) => {
       const lever = query.text('lever');
       if (!isControl(lever)) throw new Refusal('MALFORMED_MESSAGE', 'the laboratory has no such lever');
-      return { hindrance: await controls.use(lever) };
+      return { blocker: await controls.use(lever) };
     }),
   ],
 });

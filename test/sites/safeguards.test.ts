@@ -4,7 +4,7 @@
  */
 
 import test from 'ava';
-import { LAST_RELEASE } from '../support/cluster/released-program.js';
+import { RELEASE_0_8 } from '../support/cluster/released-program.js';
 import { ENVIRONMENT_LINES } from '../support/operations/installer/environment-lines.js';
 import { currentPackage, releasedPackage, rootFileSystem } from './support/artifacts.js';
 import {
@@ -118,7 +118,7 @@ test.serial('the variables of the access file are read as systemd reads them', a
 test.serial(
   'taad up refuses a forgotten mount and a hidden file before it changes the machine',
   async (t) => {
-    const [current, released] = [await currentPackage('taad'), await releasedPackage(LAST_RELEASE)];
+    const [current, released] = [await currentPackage('taad'), await releasedPackage(RELEASE_0_8)];
     const others = [authority, secondAuthority, keeper, ...Object.values(administrators)];
     await Promise.all([
       ...others.map((machine) => install(machine, current)),

@@ -11,21 +11,24 @@ import { noteWaiting } from './waiting.js';
 import { requireVersion } from '#operations/cluster-client/answers.js';
 import type { Fields } from '#operations/operator/orders/text.js';
 
-/**
- * @param given the order, or a function that builds it from the present state of the cluster
- * @param details the detached body that the order names; a function is called after the order is built
- * @param extraFields shown once the order has taken effect; a function runs before signing, and may inspect the cluster and refuse the
- * order
- * @param fetchResults reads what the order's record created, once it has taken effect
- */
+export interface SubmitOptions {
+  /** The detached body that the order names. A function is called after the order is built. */
+  readonly details?: Details | null | (() => Details | null);
+  /** Shown once the order has taken effect. A function runs before signing, and may inspect the cluster and refuse the order. */
+  readonly extraFields?: Fields | ((connected: ClusterAccess) => Promise<Fields>);
+  /** Reads what the order's record created, once it has taken effect. */
+  readonly fetchResults?: (
+    connected: ClusterAccess,
+    leaf: number,
+  ) => Promise<Readonly<Record<string, string>>>;
+}
+
+/** @param given the order, or a function that builds it from the present state of the cluster */
 export async function submitOrder(
   flags: GlobalFlags,
   session: Session,
   given: Order | ((connected: ClusterAccess) => Promise<Order>),
-  details: Details | null | (() => Details | null) = null,
-  extraFields: Fields | ((connected: ClusterAccess) => Promise<Fields>) = [],
-  fetchResults: (connected: ClusterAccess, leaf: number) => Promise<Readonly<Record<string, string>>> = () =>
-    Promise.resolve({}),
+  { details = null, extraFields = [], fetchResults }: SubmitOptions = {},
 ): Promise<void> {
   await withConnection(flags, session, async (connected) => {
     const { connection, credentials } = connected;
@@ -41,7 +44,7 @@ export async function submitOrder(
     const { signAndSubmit } = await import('#operations/operator/submit-order.js');
     const committed = await signAndSubmit(connection, credentials.person, order, body);
     const waiting = noteWaiting(committed, session);
-    const results = waiting === null ? await fetchResults(connected, committed.leaf) : {};
+    const results = waiting === null && fetchResults ? await fetchResults(connected, committed.leaf) : {};
     const device = committed.device ?? ('device' in order ? (order.device ?? null) : null);
     const document = {
       command: order.command,

@@ -108,15 +108,15 @@ export class Discipline {
             memory.standard,
             (detail) => this.#onOscillatorChanged('movedAgainstStandard', detail),
           );
-    this.#responses = new ResponseHandler(
-      this.#time,
-      this.#sources,
-      this.#leap,
-      this.#continuity,
-      this.#standard,
+    this.#responses = new ResponseHandler({
+      time: this.#time,
+      sources: this.#sources,
+      leap: this.#leap,
+      continuity: this.#continuity,
+      standard: this.#standard,
       profile,
-      memory.driftPpb,
-    );
+      driftPpb: memory.driftPpb,
+    });
     const { references } = this.#responses;
     this.#poller = new SourcePoller(this.#time, this.#sources, profile, references, this.#continuity);
     this.#peers = config.peers === undefined ? null : new PeerMonitor(config.peers, now.mono);

@@ -1,7 +1,7 @@
 /** Draws plots with uPlot, and keeps each chart alive when the surrounding page is rendered again. */
 
 import { length } from '../view/format.js';
-import type { Ink, Plot } from '../view/plot.js';
+import type { PlotColour, Plot } from '../view/plot.js';
 import UPlot from './uplot.js';
 
 const heightOf = ({ isCompact = false }: Plot): number => (isCompact ? 170 : 280);
@@ -34,8 +34,8 @@ function forget(element: HTMLElement): void {
 }
 
 export function drawPlot(element: HTMLElement, plot: Plot): void {
-  const inks = [...plot.bands, ...plot.lines].map(({ ink }) => ink);
-  const shape = `${inks.join()} ${colour('line')} ${heightOf(plot)}`;
+  const colours = [...plot.bands, ...plot.lines].map(({ colour }) => colour);
+  const shape = `${colours.join()} ${cssColour('line')} ${heightOf(plot)}`;
   const data = [
     plot.times,
     ...plot.bands.flatMap(({ low, high }) => [high, low]),
@@ -54,14 +54,14 @@ export function drawPlot(element: HTMLElement, plot: Plot): void {
 }
 
 /** As #rrggbb. */
-const colour = (name: Ink | 'line'): string =>
+const cssColour = (name: PlotColour | 'line'): string =>
   getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 
 function optionsOf(now: () => Plot, element: HTMLElement): UPlot.Options {
   const axis = {
-    stroke: colour('muted'),
+    stroke: cssColour('muted'),
     font: `12px ${getComputedStyle(element).fontFamily}`,
-    grid: { stroke: colour('line'), width: 1 },
+    grid: { stroke: cssColour('line'), width: 1 },
     ticks: { show: false },
   };
   return {
@@ -107,25 +107,25 @@ const timeLabels = [
 ];
 
 function seriesOf({ bands, lines }: Plot): Pick<UPlot.Options, 'series' | 'bands'> {
-  const edge = (ink: Ink): UPlot.Series => ({
-    stroke: `${colour(ink)}66`,
+  const edge = (colour: PlotColour): UPlot.Series => ({
+    stroke: `${cssColour(colour)}66`,
     width: 1,
     points: { show: false },
   });
-  const line = ({ ink, dots }: Plot['lines'][number]): UPlot.Series => ({
-    stroke: colour(ink),
+  const line = ({ colour, dots }: Plot['lines'][number]): UPlot.Series => ({
+    stroke: cssColour(colour),
     width: dots ? 0 : 1.5,
     points: {
       size: dots ? 7 : 4,
-      fill: colour(ink),
+      fill: cssColour(colour),
       show: (chart) => dots ?? chart.data[0].length <= MOST_DOTS,
       // A value between two gaps has no line, so it gets a dot.
       filter: (chart, index, isShown) => (isShown ? null : isolatedIndexes(chart.data[index] ?? [])),
     },
   });
   return {
-    series: [{}, ...bands.flatMap(({ ink }) => [edge(ink), edge(ink)]), ...lines.map(line)],
-    bands: bands.map(({ ink }, i) => ({ series: [2 * i + 1, 2 * i + 2], fill: `${colour(ink)}26` })),
+    series: [{}, ...bands.flatMap(({ colour }) => [edge(colour), edge(colour)]), ...lines.map(line)],
+    bands: bands.map(({ colour }, i) => ({ series: [2 * i + 1, 2 * i + 2], fill: `${cssColour(colour)}26` })),
   };
 }
 
@@ -140,20 +140,20 @@ function drawRules(chart: UPlot, { limits, marks, shades = [], period: shown }: 
   ctx.save();
   ctx.lineWidth = devicePixelRatio;
   ctx.setLineDash([size, size]);
-  for (const { ink, ns } of limits) {
-    ctx.strokeStyle = colour(ink);
+  for (const { colour, ns } of limits) {
+    ctx.strokeStyle = cssColour(colour);
     for (const y of [ns, -ns].map((value) => chart.valToPos(value, 'y', true)))
       if (y >= bbox.top && y <= bbox.top + bbox.height)
         ctx.stroke(new Path2D(`M${bbox.left} ${y}h${bbox.width}`));
   }
-  for (const { ink, period } of shades) {
+  for (const { colour, period } of shades) {
     const place = (at: number): number =>
       chart.valToPos(Math.min(shown.to, Math.max(shown.from, at)), 'x', true);
-    ctx.fillStyle = `${colour(ink)}26`;
+    ctx.fillStyle = `${cssColour(colour)}26`;
     ctx.fillRect(place(period.from), bbox.top, place(period.to) - place(period.from), bbox.height);
   }
-  for (const { ink, at } of marks) {
-    ctx.fillStyle = colour(ink);
+  for (const { colour, at } of marks) {
+    ctx.fillStyle = cssColour(colour);
     ctx.fill(new Path2D(`M${chart.valToPos(at, 'x', true)} ${bbox.top}l${size} ${-2 * size}h${-2 * size}z`));
   }
   ctx.restore();

@@ -135,7 +135,7 @@ async function fetchCriteria({ connection }: ClusterAccess): Promise<api.Criteri
     tasks: tasksOf(rowsOf(table)).map(({ finding, rows }) => ({
       ...shown(finding),
       rows,
-      isPaper: finding.paper !== undefined,
+      lacksDocument: finding.missingDocument !== undefined,
     })),
   };
 }

@@ -9,7 +9,7 @@ export interface Period {
 }
 
 /** Names of colours in the style sheet. */
-export type Ink = 'accent' | 'good' | 'warn' | 'bad' | 'muted';
+export type PlotColour = 'accent' | 'good' | 'warn' | 'bad' | 'muted';
 
 /** One value for each of the plot's times; null where there is none. Unit: ns. */
 export type Values = readonly (number | null)[];
@@ -18,14 +18,14 @@ export interface Plot {
   readonly period: Period;
   /** Ascending. Unit: POSIX ms. */
   readonly times: readonly number[];
-  readonly bands: readonly { readonly ink: Ink; readonly low: Values; readonly high: Values }[];
-  readonly lines: readonly { readonly ink: Ink; readonly values: Values; readonly dots?: true }[];
+  readonly bands: readonly { readonly colour: PlotColour; readonly low: Values; readonly high: Values }[];
+  readonly lines: readonly { readonly colour: PlotColour; readonly values: Values; readonly dots?: true }[];
   /** Limit lines at ± `ns`. They do not widen the scale, which would flatten a good clock to a straight line. */
-  readonly limits: readonly { readonly ink: Ink; readonly ns: number }[];
+  readonly limits: readonly { readonly colour: PlotColour; readonly ns: number }[];
   /** Markers for events. */
-  readonly marks: readonly { readonly ink: Ink; readonly at: number }[];
+  readonly marks: readonly { readonly colour: PlotColour; readonly at: number }[];
   /** Periods that are tinted over the whole height. */
-  readonly shades?: readonly { readonly ink: Ink; readonly period: Period }[];
+  readonly shades?: readonly { readonly colour: PlotColour; readonly period: Period }[];
   /** Returns the hover text for the time with this index. */
   readonly describe: (index: number) => string;
   /** Reduces the height, for stacked plots. */
@@ -34,7 +34,7 @@ export interface Plot {
 }
 
 export type LegendKey = readonly [
-  ink: Ink,
+  colour: PlotColour,
   shape: 'band' | 'line' | 'dot' | 'rule' | 'dashes' | 'mark',
   text: string,
 ];
@@ -43,5 +43,5 @@ export const legend = (keys: readonly LegendKey[]): Tag =>
   h(
     'p',
     { class: 'legend' },
-    keys.map(([ink, shape, text]) => h('span', {}, h('i', { class: `${ink} ${shape}` }), text)),
+    keys.map(([colour, shape, text]) => h('span', {}, h('i', { class: `${colour} ${shape}` }), text)),
   );

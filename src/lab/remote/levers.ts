@@ -8,8 +8,8 @@ import { readConsoleAddress } from './settings.js';
 const POLL_INTERVAL_MS = 250;
 const ANSWER_TIMEOUT_MS = 30_000;
 const START_TIMEOUT_MS = 180_000;
-/** A hindrance that the previous lever has left, such as a clock that still seeks the time, passes within this time. */
-const HINDRANCE_TIMEOUT_MS = 15_000;
+/** A blocker that the previous lever has left, such as a clock that still seeks the time, passes within this time. */
+const BLOCKER_TIMEOUT_MS = 15_000;
 /** Longer than the laboratory allows its longest scenario. */
 const EFFECT_TIMEOUT_MS = 660_000;
 
@@ -75,9 +75,9 @@ export async function pullLever(directory: string, lever: LabControl): Promise<N
       : view;
   });
   if (!offers.some((offer) => offer.lever === lever)) return null;
-  await poll(HINDRANCE_TIMEOUT_MS, async () => {
-    const { hindrance } = await ask(directory, useControl, { lever });
-    return hindrance && new Error(`${lever} cannot be pulled now. ${hindrance.en}`);
+  await poll(BLOCKER_TIMEOUT_MS, async () => {
+    const { blocker } = await ask(directory, useControl, { lever });
+    return blocker && new Error(`${lever} cannot be pulled now. ${blocker.en}`);
   });
   return poll(EFFECT_TIMEOUT_MS, async () => {
     const { stories } = await ask(directory, labState, {});

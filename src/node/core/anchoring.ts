@@ -94,11 +94,11 @@ export class Anchoring {
   }
 
   #namedServices(): readonly NamedService[] {
-    const { authority } = this.#node.components();
-    return (authority.policy().anchors ?? []).map((url) => ({
+    const { stateMachine } = this.#node.components();
+    return (stateMachine.policy().anchors ?? []).map((url) => ({
       url,
       pace: BigInt(this.#transport.profileFor?.(url)?.anchorHours ?? ANCHOR_PACES_H[0]) * HOUR,
-      last: authority.anchorServices().find((service) => service.url === url),
+      last: stateMachine.anchorServices().find((service) => service.url === url),
     }));
   }
 
@@ -116,12 +116,12 @@ export class Anchoring {
 
   #checkpointIfInTurn({ mono, best, state }: ClockReading): Uint8Array | null {
     const { options, clusterTime, condition, components } = this.#node;
-    const { authority, raft, publication } = components();
+    const { stateMachine, raft, publication } = components();
     const isAble = isServing(state) && raft.status().leader !== null && !condition.has('NOT_PUBLISHED');
     this.#ableSince = isAble ? (this.#ableSince ?? mono) : null;
     if (this.#ableSince === null || mono - this.#ableSince < WAIT_AFTER_OUTAGE) return null;
     const serving = clusterTime.serving(mono);
-    const nodes = authority
+    const nodes = stateMachine
       .membership()
       .current.members.filter(
         ({ id, kind }) => kind === 'full' && (id === options.node || serving.includes(id)),
@@ -129,13 +129,13 @@ export class Anchoring {
       .map(({ id }) => id)
       .sort();
     const isInTurn = nodes[Number(best / TURN) % nodes.length] === options.node;
-    const finalRoot = authority.closing() === null ? -1 : (authority.doubts().lastRoot?.leaf ?? -1);
+    const finalRoot = stateMachine.closing() === null ? -1 : (stateMachine.doubts().lastRoot?.leaf ?? -1);
     return isInTurn && publication.publishedSize > finalRoot ? (publication.newest()?.note ?? null) : null;
   }
 
   #request(service: string, checkpoint: Uint8Array): void {
     this.#pausedUntil.set(service, this.#node.env.mono() + MIN_PAUSE);
-    const version = this.#node.components().authority.stateMachineVersion();
+    const version = this.#node.components().stateMachine.stateMachineVersion();
     const { hash, policy } = requestProfile(this.#transport, service, version);
     this.#transport.connect(service, TIMEOUT, (connection) => {
       if ('failure' in connection) this.#propose(service, checkpoint, connection);
@@ -197,7 +197,7 @@ export class Anchoring {
     const read = readTimeStampResponse(response);
     const stamp = read?.status === 'granted' ? readStamp(read.token) : null;
     const lists = components()
-      .authority.devices()
+      .stateMachine.devices()
       .flatMap(({ standing }) => standing?.units ?? []);
     let [left, isAudited, isDamaged] = [lists.length, false, false];
     if (stamp === null || left === 0) {

@@ -89,7 +89,7 @@ export interface ComponentCallbacks {
 
 /** The initial state of the components, as loaded from disk. */
 export interface LoadedState {
-  readonly image: LedgerSnapshot | null;
+  readonly snapshot: LedgerSnapshot | null;
   readonly origin: LedgerOrigin | null;
   readonly kept: RecordedState | null;
   /** Null unless the log is damaged and can be repaired in place. */
@@ -99,7 +99,7 @@ export interface LoadedState {
 export class Components {
   readonly #node: NodeContext;
   readonly #callbacks: ComponentCallbacks;
-  readonly authority: StateMachine;
+  readonly stateMachine: StateMachine;
   readonly ledger: Ledger;
   readonly raft: Raft;
   readonly caughtUp: CaughtUp;
@@ -124,15 +124,15 @@ export class Components {
     this.#callbacks = callbacks;
     const { env, run, spool, measured, options } = node;
     const { genesis, statements } = options;
-    const { image, origin } = loaded;
-    this.ledger = Ledger.restore(image, env.storage.ledger);
+    const { snapshot, origin } = loaded;
+    this.ledger = Ledger.restore(snapshot, env.storage.ledger);
     const deps = { verifier: env.verifier, statements };
-    const initial = image === null ? bootstrapStateMachine(genesis, deps) : null;
+    const initial = snapshot === null ? bootstrapStateMachine(genesis, deps) : null;
     for (const leaf of initial?.leaves ?? []) this.ledger.append(leaf);
     const stateMachine =
-      initial?.authority ?? restoreStateMachine((image as LedgerSnapshot).state, genesis, deps);
-    this.authority = stateMachine;
-    this.raft = createRaft(this.#raftOptions(image?.appliedIndex ?? 0, origin));
+      initial?.authority ?? restoreStateMachine((snapshot as LedgerSnapshot).state, genesis, deps);
+    this.stateMachine = stateMachine;
+    this.raft = createRaft(this.#raftOptions(snapshot?.appliedIndex ?? 0, origin));
     this.caughtUp = new CaughtUp(this.raft);
     const proposals = new Proposals(this.raft, env.timers, env.mono, (duration) =>
       options.observer?.committed(duration),
@@ -202,7 +202,7 @@ export class Components {
       id: nodeId(node),
       clusterId: genesis.clusterId,
       incarnation: incarnationOf(incarnation),
-      membership: knownMembership(this.authority.membership(), genesis, appliedIndex),
+      membership: knownMembership(this.stateMachine.membership(), genesis, appliedIndex),
       store: env.storage.log,
       transport: raftTransport(env.transport, {
         checkpoint: (from, bytes) => this.publication.receive(from, bytes),
@@ -236,7 +236,7 @@ export class Components {
   }
 
   #hasEarlyVoting(): boolean {
-    return hasFeature(this.authority.stateMachineVersion(), 'earlyVoting');
+    return hasFeature(this.stateMachine.stateMachineVersion(), 'earlyVoting');
   }
 
   #isReady(): boolean {
@@ -244,7 +244,7 @@ export class Components {
     if (!this.#node.signer.isAvailable('log') || env.losesLargeMessages?.() === true) return false;
     const { commitIndex, appliedIndex } = this.raft.status();
     return isReady({
-      kind: memberOf(this.authority.membership().current, options.node)?.kind,
+      kind: memberOf(this.stateMachine.membership().current, options.node)?.kind,
       hasEssentials: this.catchUp.hasEssentials,
       diverged: condition.diverged,
       publishedSize: this.publication.publishedSize,
@@ -265,12 +265,12 @@ export class Components {
   #createPublication(): Publication {
     const { env, options } = this.#node;
     const { node, hooks } = options;
-    const { authority } = this;
+    const { stateMachine } = this;
     const members = {
-      policyAt: (size: number) => authority.checkpointPolicy(size),
-      names: () => knownMembers(authority.membership()).map(({ id }) => id),
+      policyAt: (size: number) => stateMachine.checkpointPolicy(size),
+      names: () => knownMembers(stateMachine.membership()).map(({ id }) => id),
     };
-    return new Publication(env, members, node, this.ledger, () => authority.policy().taaStop, {
+    return new Publication(env, members, node, this.ledger, () => stateMachine.policy().taaStop, {
       published: (size, note) => {
         this.replica.keepCheckpoint(size, note);
         if (this.catchUp.proven !== null) this.replica.keepSnapshot(this.catchUp.proven);
@@ -291,10 +291,10 @@ export class Components {
 
   #createIssuance(): Issuance {
     const { env, options, run, measured, leapMonitor, signer } = this.#node;
-    return new Issuance(env, this.authority, options.node, run, this.nodeCommands, {
+    return new Issuance(env, this.stateMachine, options.node, run, this.nodeCommands, {
       step: (kind, audit) => options.hooks.step?.(kind, audit),
       mayIssue: (reading) =>
-        signer.refusal() === null && reading.leap !== 'doubtful' && !leapMonitor.differs(this.authority),
+        signer.refusal() === null && reading.leap !== 'doubtful' && !leapMonitor.differs(this.stateMachine),
       isOwn: (facts) => measured.has(facts),
     });
   }
@@ -305,7 +305,7 @@ export class Components {
     const shared = new ErrorBoundary((thrown) => hooks.fatal(asError(thrown)));
     return new Outcomes(
       {
-        current: (audit) => this.authority.audit(audit.device, audit.sequence),
+        current: (audit) => this.stateMachine.audit(audit.device, audit.sequence),
         publishedSize: () => this.publication.publishedSize,
         wanted: () => shared.run(() => this.publication.wanted()),
         receipt: (audit, done) => {
@@ -322,16 +322,16 @@ export class Components {
     this.raft.ledgerPosition(logIndex(this.replica.durableIndex), this.catchUp.ledgerComplete);
   }
 
-  #createReplica({ image, kept }: LoadedState): Replica {
+  #createReplica({ snapshot, kept }: LoadedState): Replica {
     const { env, options } = this.#node;
     const { hooks, ledgerSync = LEDGER_SYNC_INTERVAL } = options;
     const from = {
-      appliedIndex: image?.appliedIndex ?? 0,
-      appliedTime: image?.appliedTime ?? 0n,
+      appliedIndex: snapshot?.appliedIndex ?? 0,
+      appliedTime: snapshot?.appliedTime ?? 0n,
       keptIndex: kept?.index ?? 0,
     };
-    const { authority, ledger } = this;
-    return new Replica(authority, ledger, env.storage.ledger, env.mono, env.timers, from, ledgerSync, {
+    const { stateMachine, ledger } = this;
+    return new Replica(stateMachine, ledger, env.storage.ledger, env.mono, env.timers, from, ledgerSync, {
       boundary: (head) => {
         hooks.boundary?.(head);
         this.publication.boundary(head);
@@ -352,7 +352,7 @@ export class Components {
     });
   }
 
-  #createCatchUp({ image, origin, kept, repair }: LoadedState): CatchUp {
+  #createCatchUp({ snapshot, origin, kept, repair }: LoadedState): CatchUp {
     const { env, options, condition } = this.#node;
     const { genesis, hooks } = options;
     const { replica, ledger } = this;
@@ -362,14 +362,14 @@ export class Components {
       ledger,
       origin,
       kept,
-      begun: image !== null,
+      begun: snapshot !== null,
       pace: digestPace(options.limits ?? DEFAULT_LIMITS),
       rate: options.pullRate,
       peers: () => this.members.peers(),
       hasEarlyVoting: () => this.#hasEarlyVoting(),
-      supportedBy: (peer) => this.authority.programOf(peer)?.supports ?? 0,
+      supportedBy: (peer) => this.stateMachine.programOf(peer)?.supports ?? 0,
       policyAfter: (steps) => policyAfter(genesis, steps, env.verifier),
-      members: (size) => this.authority.membershipSteps(size),
+      members: (size) => this.stateMachine.membershipSteps(size),
       newest: () => this.publication.newest(),
       appliedIndex: () => replica.appliedIndex,
       appliedBytes: () => replica.appliedBytes,
@@ -403,7 +403,7 @@ export class Components {
         removed: (detail) => hooks.removed?.(detail),
         emptied: (detail) => hooks.fatal(new MemberEmptiedError(detail)),
       },
-      this.authority,
+      this.stateMachine,
       this.raft,
       this.nodeCommands,
     );

@@ -81,13 +81,13 @@ export class Lifecycle {
     this.#isStarting = true;
     ledger.loadOrigin((noOrigin, origin = null) => {
       ledger.loadKept((noKept, kept = null) => {
-        loadReplayedSnapshot(this.#storage, restore, (noImage, image = null) => {
-          const error = noImage ?? noOrigin ?? noKept;
+        loadReplayedSnapshot(this.#storage, restore, (noSnapshot, snapshot = null) => {
+          const error = noSnapshot ?? noOrigin ?? noKept;
           const repair = this.#repair(origin);
           if (error !== null) this.fail(error);
           else
             this.#startComponents(
-              { image, origin, kept: kept === null ? null : decodeKeptSnapshot(kept), repair },
+              { snapshot, origin, kept: kept === null ? null : decodeKeptSnapshot(kept), repair },
               ready,
             );
         });
@@ -150,12 +150,12 @@ export class Lifecycle {
       install: (snapshot) => this.#install(snapshot),
     });
     this.#components = components;
-    own.restored(components.authority);
-    const { authority, ledger, raft, publication, members } = components;
+    own.restored(components.stateMachine);
+    const { stateMachine, ledger, raft, publication, members } = components;
     const suspect = this.#suspect;
     // A node with a damaged log runs only for inspection: it reports the damage, and does not vote, campaign, acknowledge or sign.
     if (suspect !== null) publication.stop();
-    publication.start(ledger.size - authority.uncovered(), () => {
+    publication.start(ledger.size - stateMachine.uncovered(), () => {
       if (suspect !== null) {
         this.#inspect(components, suspect);
         this.#finishStart(ready);

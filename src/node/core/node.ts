@@ -93,14 +93,14 @@ export class NodeCore {
   #createContext(given: Environment): NodeContext {
     const components = (): Components => this.#running;
     const signer = new SupervisedSigner(given, () =>
-      memberOf(this.authority.membership().current, this.options.node),
+      memberOf(this.stateMachine.membership().current, this.options.node),
     );
     const env = { ...given, signer };
     // Only voters count: a node that has yet to join, or never votes,
     // may not even be running, and its clock is not waited for.
     const clusterTime = new ClusterTime(
       env.clockReading,
-      () => votersOf(components().authority.membership().current).length === 1,
+      () => votersOf(components().stateMachine.membership().current).length === 1,
     );
     const lastKnown = new LastKnownTime();
     return {
@@ -125,7 +125,7 @@ export class NodeCore {
           wouldPassForFresh(
             ...record,
             lastKnown.at(env.clockReading()),
-            components().authority.smallestRecentCheckpoint(),
+            components().stateMachine.smallestRecentCheckpoint(),
           ),
         submit: (...command) => components().signedProposals.submit(...command),
         failed: ({ message }) => env.logger.notify({ severity: 'alarm', code: 'SPOOL_FAILED', message }),
@@ -141,9 +141,9 @@ export class NodeCore {
     return new DocumentReplicator({
       store,
       node: this.options.node,
-      register: () => components().authority.register(),
+      register: () => components().stateMachine.register(),
       peers: () => components().members.peers(),
-      voters: () => votersOf(components().authority.membership().current).map(({ id }) => id),
+      voters: () => votersOf(components().stateMachine.membership().current).map(({ id }) => id),
       send: (to, message) => env.transport.send(to, 'bulk', 'snapshot', message),
       mono: env.mono,
       timers: env.timers,
@@ -172,8 +172,8 @@ export class NodeCore {
     this.#lifecycle.fail(error);
   }
 
-  get authority(): StateMachine {
-    return this.#running.authority;
+  get stateMachine(): StateMachine {
+    return this.#running.stateMachine;
   }
 
   get ledger(): Ledger {
@@ -210,7 +210,7 @@ export class NodeCore {
 
   /** This node's site according to the applied state; empty while it is not a member. */
   get site(): string {
-    return this.authority.member(this.options.node)?.site ?? '';
+    return this.stateMachine.member(this.options.node)?.site ?? '';
   }
 
   /** Null if this node stores no documents. */
@@ -287,7 +287,7 @@ export class NodeCore {
    * so it is sent to another node and not recorded as refused.
    */
   admission(caller: AdmittedCaller, acts = false): Refusal | null {
-    const refused = admissionRefusal(this.authority, caller, acts);
+    const refused = admissionRefusal(this.stateMachine, caller, acts);
     const isOld = caller.role === 'client' && !this.#running.caughtUp.isReached;
     return refused !== null && isOld ? CATCHING_UP : refused;
   }
@@ -338,7 +338,7 @@ export class NodeCore {
 
   /** Commits a person's signed command. `done` runs once: when it is applied here, is refused, or times out. */
   submitSigned(command: SignedCommandSubmission, done: (result: CommandResult) => void): void {
-    if (this.authority.approvesEndedOrder(command.statement)) {
+    if (this.stateMachine.approvesEndedOrder(command.statement)) {
       done(ENDED_BY_RECOVERY);
       return;
     }

@@ -28,7 +28,7 @@ export function loadReplayedSnapshot(
   restore: (state: Uint8Array) => StateMachine,
   done: Done,
 ): void {
-  stores.ledger.loadImage((error, snapshot) => {
+  stores.ledger.loadSnapshot((error, snapshot) => {
     const lastApplied = snapshot?.lastApplied;
     if (snapshot == null || lastApplied === undefined) {
       done(error, snapshot);
@@ -83,9 +83,9 @@ function replay(
         continueAfter(last.index);
         return;
       }
-      const image = ledger.image(last.index, last.time, stateMachine.snapshot());
-      stores.ledger.write({ ...ledger.takeWrites(), bodies, checkpoints: [], image }, (failure) =>
-        done(failure, image),
+      const snapshot = ledger.snapshot(last.index, last.time, stateMachine.snapshot());
+      stores.ledger.write({ ...ledger.takeWrites(), bodies, checkpoints: [], snapshot }, (failure) =>
+        done(failure, snapshot),
       );
     });
   continueAfter(from.appliedIndex);

@@ -219,7 +219,7 @@ export class Replica {
   ): void {
     const leaf = leaves.at(-1);
     if (last.term === null || leaf === undefined || readStateDigestRecord(leaf) === null) return;
-    const { size, edge, tail } = this.#ledger.image(last.index, 0n, state);
+    const { size, edge, tail } = this.#ledger.snapshot(last.index, 0n, state);
     const leafIndex = size + leaves.length - 1;
     this.#listener.recorded({ index: last.index, term: last.term, size, edge, tail, state, leaf, leafIndex });
   }
@@ -282,11 +282,15 @@ export class Replica {
       size: this.#ledger.size,
       version: this.#stateMachine.stateMachineVersion(),
     };
-    const image = this.#ledger.image(this.#appliedIndex, this.#appliedTime, this.#stateMachine.snapshot());
-    this.#submit({ ...writes, ...this.#takeKept(), image }, () => {
+    const snapshot = this.#ledger.snapshot(
+      this.#appliedIndex,
+      this.#appliedTime,
+      this.#stateMachine.snapshot(),
+    );
+    this.#submit({ ...writes, ...this.#takeKept(), snapshot }, () => {
       const now = this.#mono();
       const byCost = (now - begun) * SNAPSHOT_COST_FACTOR;
-      const byBytes = BigInt(image.state.length) * SNAPSHOT_NS_PER_BYTE;
+      const byBytes = BigInt(snapshot.state.length) * SNAPSHOT_NS_PER_BYTE;
       const rest = byCost > byBytes ? byCost : byBytes;
       this.#snapshotDue = now + clamp(rest, MIN_SNAPSHOT_INTERVAL, MAX_SNAPSHOT_INTERVAL);
       done();

@@ -68,7 +68,7 @@ export class PeriodicTasks {
 
   run(): void {
     const { env, condition, clockGossip, leapMonitor, lastKnown, spool } = this.#node;
-    const { replica, publication, catchUp, caughtUp, raft, authority, nodeCommands, members, erasures } =
+    const { replica, publication, catchUp, caughtUp, raft, stateMachine, nodeCommands, members, erasures } =
       this.#node.components();
     const isLeader = raft.status().role === 'leader';
     const reading = env.clockReading();
@@ -77,17 +77,17 @@ export class PeriodicTasks {
     if (!this.#clockMonitor.isAheadOfRecords(reading)) lastKnown.update(reading);
     if (raft.status().leader !== null) caughtUp.check();
     // The approval of the list may be among what is still to be applied.
-    if (caughtUp.isReached) leapMonitor.check(authority, nodeCommands);
+    if (caughtUp.isReached) leapMonitor.check(stateMachine, nodeCommands);
     clockGossip.send(reading, members.peers());
     this.#handOver(isLeader, reading);
     this.#superviseSigner(isLeader);
     this.#checkPublication();
     publication.tick(this.#node.signer.logKeyLatency);
     replica.tick();
-    const { names } = authority.register();
+    const { names } = stateMachine.register();
     // A survivor with a gap can make no backup. Without a newer snapshot, the second member begins with that of the backup and replays all
     // entries since, so that no record exists on one disk only until the history has arrived.
-    const keepsOldSnapshot = !catchUp.ledgerComplete && aloneRefusal(authority) !== null;
+    const keepsOldSnapshot = !catchUp.ledgerComplete && aloneRefusal(stateMachine) !== null;
     catchUp.tick(isLeader && !keepsOldSnapshot, names.erasure?.index);
     erasures.carryOut({
       names,
@@ -97,7 +97,7 @@ export class PeriodicTasks {
       giveUpLog: (index) => raft.discardUpTo(logIndex(index)),
     });
     this.#node.documents?.tick(caughtUp.isReached);
-    if (this.#idleEntry.isDue(authority, isLeader, reading, env.mono())) nodeCommands.checkpoint();
+    if (this.#idleEntry.isDue(stateMachine, isLeader, reading, env.mono())) nodeCommands.checkpoint();
     spool.drain();
     this.#denials.flush();
     this.#logReads.flush();
@@ -118,9 +118,9 @@ export class PeriodicTasks {
 
   #handOver(leads: boolean, reading: ClockReading): void {
     const { clusterTime, components } = this.#node;
-    const { authority, raft } = components();
+    const { stateMachine, raft } = components();
     const successor = this.#clockHandover.successor(leads, reading, () => {
-      const { current } = authority.membership();
+      const { current } = stateMachine.membership();
       return clusterTime.serving(reading.mono).filter((id) => memberOf(current, id)?.kind === 'full');
     });
     if (successor !== null) raft.transferLeadership(nodeId(successor), () => undefined);
@@ -140,17 +140,17 @@ export class PeriodicTasks {
 
   #checkPublication(): void {
     const { env, condition, components } = this.#node;
-    const { publication, ledger, authority, raft } = components();
+    const { publication, ledger, stateMachine, raft } = components();
     const { publishedSize } = publication;
     // Without a leader nothing is due; that is reported as an impairment of its own.
     const hasLeader = raft.status().leader !== null;
-    const isWaiting = hasLeader && ledger.size - authority.uncovered() > publishedSize;
+    const isWaiting = hasLeader && ledger.size - stateMachine.uncovered() > publishedSize;
     if (!this.#publicationTimer.sample({ isWaiting, position: publishedSize }, env.mono()) || !hasLeader) {
       condition.clear('NOT_PUBLISHED');
       return;
     }
     const serving = this.#nodesWithTime();
-    const voters = votersOf(authority.membership().current).map(({ id, kind }) => ({
+    const voters = votersOf(stateMachine.membership().current).map(({ id, kind }) => ({
       name: id,
       signed: publication.cosignedSize(id) > publishedSize,
       serves: kind === 'witness' ? null : serving.includes(id),

@@ -86,7 +86,7 @@ export function trackStorage({ log, ledger, witness, spool }: NodeStorage): Trac
       },
       compression: ledger.compression && trackCompression(ledger.compression),
       isSalvaged: () => ledger.isSalvaged?.() ?? false,
-      loadImage: (done) => track(done, (callback) => ledger.loadImage(callback)),
+      loadSnapshot: (done) => track(done, (callback) => ledger.loadSnapshot(callback)),
       loadOrigin: (done) => track(done, (callback) => ledger.loadOrigin(callback)),
       loadKept: (done) => track(done, (callback) => ledger.loadKept(callback)),
       write: (writes, done) => trackWrite('ledger', done, (callback) => ledger.write(writes, callback)),

@@ -121,7 +121,7 @@ export function openComponents(
       configFile: options.configFile,
       dataDirectory: config.dataDirectory,
       recordedUntil: () => {
-        const last = core.authority.backups().get(config.node);
+        const last = core.stateMachine.backups().get(config.node);
         return last === undefined ? null : Math.max(0, posixOf(last.until));
       },
       logger,
@@ -133,7 +133,7 @@ export function openComponents(
       dataDirectory: config.dataDirectory,
       node: config.node,
       publicKeys: () => publicKeysOf(core, renewal.tls),
-      isClosed: () => core.authority.closing() !== null,
+      isClosed: () => core.stateMachine.closing() !== null,
       logger,
     }),
   );
@@ -196,7 +196,7 @@ export function openComponents(
         listen: config.listen.ntp,
         keys: { path: ntpFile, passphrase: passphraseFile === null ? null : readPassphrase(passphraseFile) },
         usageFile: join(config.dataDirectory, 'ntp-usage'),
-        clientsOnRecord: () => core.authority.expiry().ntpClientsOf(config.node),
+        clientsOnRecord: () => core.stateMachine.expiry().ntpClientsOf(config.node),
         node: core,
         clock: hostEnvironment.clock,
         logger,
@@ -217,7 +217,7 @@ export function openComponents(
     new NodeBackendAdapter(core, hostEnvironment.clock, {
       genesisFile: hostEnvironment.genesisBytes,
       storageEngine: hostEnvironment.store.identity.engine,
-      sourceName: core.authority.policy().sourceName,
+      sourceName: core.stateMachine.policy().sourceName,
       reportIssuer: config.notices.issuer,
       leapList: () => leap.list,
       certificateEnds: expiries,
@@ -311,7 +311,7 @@ export function renderMetrics(
 ): Promise<string> {
   const reading = hostEnvironment.clock.reading();
   const { host } = records;
-  const { taaAlarm: alarm, taaStop: stop } = core.authority.policy();
+  const { taaAlarm: alarm, taaStop: stop } = core.stateMachine.policy();
   // A clock without any time yet reads 0; cluster time then gives a lower bound.
   const now = reading.best > core.clusterTimeNow ? reading.best : core.clusterTimeNow;
   return hostEnvironment.metrics.render({
@@ -329,15 +329,15 @@ export function renderMetrics(
     space: disk.space,
     backups: backups.states,
     integrity: integrity.figures,
-    devices: countDevices(core.authority, now),
-    oldestWaitingNoticeNs: oldestWaitingAge(core.authority, now),
+    devices: countDevices(core.stateMachine, now),
+    oldestWaitingNoticeNs: oldestWaitingAge(core.stateMachine, now),
     clock: {
       reading,
       status: served.clockStatus,
       counts: counts.counts,
       limits: { alarm, stop },
       leapTableDaysLeft: leap.daysLeft(reading.best),
-      leapTableApproved: isLeapListApproved(leap.list, core.authority.leap()),
+      leapTableApproved: isLeapListApproved(leap.list, core.stateMachine.leap()),
       hostOffsetNs: host.offset()?.offsetNs ?? null,
       hostFindings: host.findings.map(({ code }) => code),
     },
@@ -348,8 +348,8 @@ export function renderMetrics(
 }
 
 /** This node as a member in force; undefined while it is none. */
-export const ownMember = ({ authority, options }: NodeCore): Member | undefined =>
-  memberOf(authority.membership().current, options.node);
+export const ownMember = ({ stateMachine, options }: NodeCore): Member | undefined =>
+  memberOf(stateMachine.membership().current, options.node);
 
 function publicKeysOf(core: NodeCore, { chain: [certificate] }: TlsMaterial) {
   const member = ownMember(core);

@@ -61,9 +61,9 @@ export function suspectLog({ error, repair }: NonNullable<DataDirectory['suspect
 export function hasRunBefore({ log, suspect }: DataDirectory): Promise<boolean> {
   if (suspect !== null) return Promise.resolve(true);
   return new Promise((resolve, reject) => {
-    log.load((error, image) => {
-      if (image === undefined) reject(error ?? new Error('the log cannot be read'));
-      else resolve(image.hardState.term > 0 || image.lastIndex > 0);
+    log.load((error, storedLog) => {
+      if (storedLog === undefined) reject(error ?? new Error('the log cannot be read'));
+      else resolve(storedLog.hardState.term > 0 || storedLog.lastIndex > 0);
     });
   });
 }

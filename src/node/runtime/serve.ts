@@ -117,7 +117,7 @@ function startJobs(
   const startCheck = closers.add(new StartCheck(options));
   hostEnvironment.issuingKeys.start({
     inForce: () => ownMember(core)?.issuingKey ?? null,
-    toDestroy: () => core.authority.keysToDestroy(config.node),
+    toDestroy: () => core.stateMachine.keysToDestroy(config.node),
     destroyed: (key, done) => core.nodeCommands.keyDestroyed(key, done),
   });
   closers.add(hostEnvironment.issuingKeys);
@@ -135,7 +135,7 @@ function startJobs(
   for (const phase of gcPhases) closers.add(new GcPhaseWatch(phase, setFlagsFromString));
   const practice = closers.add(
     new PracticeMonitor({
-      authority: () => core.authority,
+      stateMachine: () => core.stateMachine,
       identity: {
         cluster: hostEnvironment.genesis.clusterId,
         genesis: hexOf(sha256(hostEnvironment.genesisBytes)),

@@ -28,7 +28,7 @@ import { openGuard } from './raft-log/guard.js';
 import { withLedger } from './ledger/idle-ledger.js';
 import { journalEngine } from './journal/journal.js';
 import { withStore } from './engines/kv.js';
-import { openLedgerWithoutImage, type OpenLedger } from './ledger/store.js';
+import { openLedgerWithoutSnapshot, type OpenLedger } from './ledger/store.js';
 import { openRaftLog } from './raft-log/raft-log.js';
 
 /** Payload bytes read at once. */
@@ -68,7 +68,7 @@ export class RunningNode {
     return withLock(join(backupWorkDirectoryOf(path), 'lock'), busy, () => work(node));
   }
 
-  /** Runs `work` on a copy of the current ledger, which has no image. @throws StoreError; STORAGE_MOVED_ON is temporary */
+  /** Runs `work` on a copy of the current ledger, which has no snapshot. @throws StoreError; STORAGE_MOVED_ON is temporary */
   async withLedger<T>(work: (ledger: OpenLedger) => Promise<T>): Promise<T> {
     const location = join(backupWorkDirectoryOf(this.directory.path), 'ledger');
     // The asynchronous removal begins with all files at once, which takes gigabytes for a ledger of many small tables.
@@ -82,7 +82,7 @@ export class RunningNode {
       copyConsistently(tree, treeCopy);
       // An error from `work` must not be mistaken for damage of the ledger.
       const { done } = await withLedger(
-        { location, engine: this.identity.engine, readOnly: false, open: openLedgerWithoutImage },
+        { location, engine: this.identity.engine, readOnly: false, open: openLedgerWithoutSnapshot },
         async (ledger) => {
           const working = work(ledger);
           await working.catch(() => undefined);

@@ -144,11 +144,11 @@ export async function withCopiedComplianceSource<T>(
   const { keptSizes } = await import('./offline/copied-documents.js');
   return withDirectoryState(path, async (log) => {
     const history = new CopiedHistory(path, log, Math.max(1, Math.min(await log.size(), log.published)));
-    const named = log.authority.register().documents;
+    const named = log.stateMachine.register().documents;
     try {
       return await work({
-        facts: factsOf(log.authority, log.genesis.lab, keptSizes(path)),
-        deviceNames: new Map(log.authority.devices().map((device) => [device.id, nameOf(device)])),
+        facts: factsOf(log.stateMachine, log.genesis.lab, keptSizes(path)),
+        deviceNames: new Map(log.stateMachine.devices().map((device) => [device.id, nameOf(device)])),
         find: (query) => history.newest(query),
         evidence: async () => ({
           ...log,

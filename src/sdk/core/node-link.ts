@@ -234,13 +234,13 @@ export class NodeLink {
     this.#links += 1;
     this.#state = { kind: 'opening', id: this.#links, node, ticks: 0, inLineFor: null };
     this.#effects.add({ kind: 'dial', link: this.#links, node });
-    const patience = this.#endpoints.hasAlternative(node, now) ? QUEUE_TIMEOUT : MAX_QUEUE_TIMEOUT;
+    const maxWait = this.#endpoints.hasAlternative(node, now) ? QUEUE_TIMEOUT : MAX_QUEUE_TIMEOUT;
     const { run, software, stop } = this.#greeting;
     this.send({
       kind: 'hello',
       session: run,
       software,
-      patience,
+      patience: maxWait,
       stopReport: { stop: stop() },
       follows: true,
       deviceState: true,

@@ -30,7 +30,7 @@ import { KEEPING_LIMITS, KeptLists, type KeepingLimits, type KeptFile } from './
 import { LogQuestions, type CurrentLog, type Nodes } from './log-questions.js';
 
 /** Unless a loss is known, a list counts as unchecked only when no node has given a proof after so many certificates. */
-const PATIENCE = 3;
+const MAX_ROUNDS = 3;
 
 export interface RecordCheckPorts extends Nodes {
   /** Appends to the file for people. */
@@ -40,13 +40,13 @@ export interface RecordCheckPorts extends Nodes {
 
 /** What is known since the last start or loss. A round that a loss overtakes writes its results into the old one. */
 interface Progress {
-  readonly patience: number;
+  readonly maxRounds: number;
   readonly checked: WeakSet<KeptFile | ProvenList>;
   readonly undecidedRounds: WeakMap<KeptFile | ProvenList, number>;
 }
 
-const noProgress = (patience: number): Progress => ({
-  patience,
+const noProgress = (maxRounds: number): Progress => ({
+  maxRounds,
   checked: new WeakSet(),
   undecidedRounds: new WeakMap(),
 });
@@ -65,7 +65,7 @@ export class RecordCheck {
   readonly #ports: RecordCheckPorts;
   readonly #kept: KeptLists;
   readonly #unchecked: UncheckedTokens;
-  #progress = noProgress(PATIENCE);
+  #progress = noProgress(MAX_ROUNDS);
   #newest: { readonly log: CurrentLog; readonly arrival: Arrival } | null = null;
   /** All work on files, in its order. Never rejects. */
   #written: Promise<void> = Promise.resolve();
@@ -185,7 +185,7 @@ export class RecordCheck {
     if (isContained !== null) return isContained;
     const rounds = (progress.undecidedRounds.get(key) ?? 0) + 1;
     progress.undecidedRounds.set(key, rounds);
-    return rounds < progress.patience ? null : false;
+    return rounds < progress.maxRounds ? null : false;
   }
 
   async #checkFile(file: KeptFile, questions: LogQuestions, progress: Progress): Promise<void> {

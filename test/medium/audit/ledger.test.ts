@@ -22,16 +22,19 @@ function now<T>(call: (done: Done<T>) => void): T {
   return outcome.value as T;
 }
 
-function flush(ledger: Ledger, store: MemoryLedgerStore, image?: LedgerSnapshot): void {
+function flush(ledger: Ledger, store: MemoryLedgerStore, snapshot?: LedgerSnapshot): void {
   const parts = ledger.takeWrites();
-  store.write({ ...parts, bodies: [], checkpoints: [], ...(image === undefined ? {} : { image }) }, () => {
-    ledger.written(parts);
-  });
+  store.write(
+    { ...parts, bodies: [], checkpoints: [], ...(snapshot === undefined ? {} : { snapshot }) },
+    () => {
+      ledger.written(parts);
+    },
+  );
 }
 
-function imageOf(store: MemoryLedgerStore): LedgerSnapshot | null {
+function snapshotOf(store: MemoryLedgerStore): LedgerSnapshot | null {
   let found: LedgerSnapshot | null = null;
-  store.loadImage((_error, image) => (found = image ?? null));
+  store.loadSnapshot((_error, snapshot) => (found = snapshot ?? null));
   return found;
 }
 
@@ -139,12 +142,12 @@ test('a restored ledger is the same ledger, at every kind of edge and after ever
       if (random.below(500) === 0) flush(ledger, store);
       continue;
     }
-    const image = ledger.image(ledger.size, 1n, STATE);
-    flush(ledger, store, image);
+    const snapshot = ledger.snapshot(ledger.size, 1n, STATE);
+    flush(ledger, store, snapshot);
     const head = ledger.head();
-    ledger = Ledger.restore(imageOf(store), store, SMALL_CACHE);
+    ledger = Ledger.restore(snapshotOf(store), store, SMALL_CACHE);
     t.deepEqual(ledger.head(), head);
-    t.deepEqual(ledger.image(ledger.size, 1n, STATE), image);
+    t.deepEqual(ledger.snapshot(ledger.size, 1n, STATE), snapshot);
     equal(t, head.root, naive.root(head.size), `root of ${head.size}`);
   }
   for (let i = 0; i < 300; i++) {
@@ -258,8 +261,8 @@ test('altered, missing and unreadable parts get different errors, and never yiel
   const store = new MemoryLedgerStore();
   const first = Ledger.restore(null, store);
   for (const leaf of leavesOf(66_000)) first.append(leaf);
-  const image = first.image(1, 1n, STATE);
-  flush(first, store, image);
+  const snapshot = first.snapshot(1, 1n, STATE);
+  flush(first, store, snapshot);
   const root = first.head().root;
   type Fault = (
     kind: 'tile' | 'bundle',
@@ -267,7 +270,7 @@ test('altered, missing and unreadable parts get different errors, and never yiel
     index: number,
   ) => Uint8Array | null | Error | undefined;
   const faulty = (fault: Fault): Ledger =>
-    Ledger.restore(image, {
+    Ledger.restore(snapshot, {
       readTile: (level, index, done) => {
         const planted = fault('tile', level, index);
         if (planted instanceof Error) done(planted);
@@ -356,20 +359,20 @@ test('an image whose parts do not fit each other is refused', (t) => {
   const store = new MemoryLedgerStore();
   const ledger = Ledger.restore(null, store);
   for (const leaf of leavesOf(600)) ledger.append(leaf);
-  const image = ledger.image(7, 8n, STATE);
-  const edge0 = image.edge[0] as Uint8Array[];
-  const edge1 = image.edge[1] as Uint8Array[];
+  const snapshot = ledger.snapshot(7, 8n, STATE);
+  const edge0 = snapshot.edge[0] as Uint8Array[];
+  const edge1 = snapshot.edge[1] as Uint8Array[];
   const damaged: LedgerSnapshot[] = [
-    { ...image, size: 599 },
-    { ...image, size: 600 + 65_536 },
-    { ...image, size: -1 },
-    { ...image, size: 1.5 },
-    { ...image, edge: [edge0] },
-    { ...image, edge: [edge0, edge1, []] },
-    { ...image, edge: [edge0.slice(1), edge1] },
-    { ...image, edge: [edge0, edge1.map((hash) => hash.subarray(1))] },
-    { ...image, tail: image.tail.slice(1) },
-    { ...image, tail: image.tail.map((leaf, i) => (i === 3 ? Uint8Array.of(0) : leaf)) },
+    { ...snapshot, size: 599 },
+    { ...snapshot, size: 600 + 65_536 },
+    { ...snapshot, size: -1 },
+    { ...snapshot, size: 1.5 },
+    { ...snapshot, edge: [edge0] },
+    { ...snapshot, edge: [edge0, edge1, []] },
+    { ...snapshot, edge: [edge0.slice(1), edge1] },
+    { ...snapshot, edge: [edge0, edge1.map((hash) => hash.subarray(1))] },
+    { ...snapshot, tail: snapshot.tail.slice(1) },
+    { ...snapshot, tail: snapshot.tail.map((leaf, i) => (i === 3 ? Uint8Array.of(0) : leaf)) },
   ];
   damaged.forEach((bad, i) => {
     t.is(
@@ -377,7 +380,7 @@ test('an image whose parts do not fit each other is refused', (t) => {
       'damaged',
     );
   });
-  t.deepEqual(Ledger.restore(image, store).head(), ledger.head());
+  t.deepEqual(Ledger.restore(snapshot, store).head(), ledger.head());
 });
 
 test('a query beyond the tree is refused with its error code', (t) => {
@@ -414,12 +417,12 @@ test('power loss at any write: what survives restores to a prefix, and replay le
     while (ledger.size < 900) {
       const until = Math.min(900, ledger.size + 1 + random.below(200));
       while (ledger.size < until) ledger.append(leaves[ledger.size] as Uint8Array);
-      flush(ledger, store, ledger.image(ledger.size, 1n, STATE));
+      flush(ledger, store, ledger.snapshot(ledger.size, 1n, STATE));
       if (random.below(3) === 0) store.sync(() => undefined);
       if (random.below(3) !== 0) continue;
       const size = ledger.size;
       store.losePower(random.below(store.unsynced + 1));
-      ledger = Ledger.restore(imageOf(store), store, SMALL_CACHE);
+      ledger = Ledger.restore(snapshotOf(store), store, SMALL_CACHE);
       if (ledger.size > size) t.fail('the future was restored');
       equal(t, ledger.head().root, naive.root(ledger.size), `restored ${ledger.size}`);
     }

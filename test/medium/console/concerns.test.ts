@@ -367,10 +367,10 @@ test.serial(
     const world = withStolenUnit(8);
     const node = await nodeOf(t, world);
     const { admin } = node.node.backend;
-    const { authority } = world.cluster;
+    const { stateMachine } = world.cluster;
     const clients = admin
       .clients(null)
-      .map((view) => ({ ...view, evidenceGap: authority.evidenceGap(view.device.id) }));
+      .map((view) => ({ ...view, evidenceGap: stateMachine.evidenceGap(view.device.id) }));
     admin.clients = () => clients;
     t.regex(
       (await commandLine(t, node)('client', 'list')).out,

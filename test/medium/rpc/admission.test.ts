@@ -85,12 +85,12 @@ async function connectAs(t: ExecutionContext, role: Role) {
       const cluster = new Cluster();
       cluster.device('tsa-of-the-subscriber');
       for (const event of events) {
-        const device = cluster.authority.deviceByIdentity(registration(NAME).identity)?.id;
+        const device = cluster.stateMachine.deviceByIdentity(registration(NAME).identity)?.id;
         for (const order of ordersFor(event, role, spki, device))
           t.is(cluster.order('ada', order).reason, '');
       }
-      node.refuse = (caller, acts) => admissionRefusal(cluster.authority, caller, acts);
-      node.backend.admin.people = () => cluster.authority.people();
+      node.refuse = (caller, acts) => admissionRefusal(cluster.stateMachine, caller, acts);
+      node.backend.admin.people = () => cluster.stateMachine.people();
     },
   };
 }

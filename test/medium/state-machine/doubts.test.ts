@@ -30,7 +30,7 @@ const DAY = 86_400n * S;
 const EARLIER = taiNs(START - 136n * S);
 const NO_USES: KeyUses = { units: [], node: null, retired: null };
 
-const doubtsOf = (cluster: Cluster): readonly Doubt[] => cluster.authority.doubts().doubts;
+const doubtsOf = (cluster: Cluster): readonly Doubt[] => cluster.stateMachine.doubts().doubts;
 const rootIn = (step: Step) => step.records.find((record) => record.get('type') === 'doubtRoot');
 const noticesIn = (step: Step) => step.records.filter((record) => record.get('type') === 'notice');
 const askRoot = (cluster: Cluster): Step => cluster.propose('n1', { kind: 'doubtRoot' });
@@ -95,7 +95,7 @@ test('a stolen key that several devices share raises one doubt, which a second r
   t.true(cluster.order('sven', report('tsa1', { since: taiNs(START) })).accepted);
   t.like(doubtsOf(cluster), [{ devices: [first, second].sort(), since: null }]);
   t.is(doubtsOf(cluster).length, 1);
-  t.is(cluster.authority.doubts().unknownUntil, null);
+  t.is(cluster.stateMachine.doubts().unknownUntil, null);
 });
 
 test('a stolen key causes a doubt even if the report dates the theft in the future', (t) => {
@@ -272,7 +272,7 @@ test('raising a doubt takes one signature, correcting or withdrawing it takes tw
       ['doubtWithdrawn', true],
     ],
   );
-  t.true(cluster.authority.isKeyRetired(keyOf('n2')));
+  t.true(cluster.stateMachine.isKeyRetired(keyOf('n2')));
   signedByTwo(correction);
   t.like(
     doubtsOf(cluster),
@@ -318,7 +318,7 @@ test('after the upgrade to version 7, the list of doubts is incomplete until `do
   enter(null);
   enter(size - 1);
   cluster.restart();
-  t.is(cluster.authority.doubts().unknownUntil, size - 1);
+  t.is(cluster.stateMachine.doubts().unknownUntil, size - 1);
   t.is(rootIn(enter(size))?.get('complete'), true);
   t.is(rootIn(askRoot(bornAt(7)))?.get('complete'), true, 'a cluster born at 7 needs no such order');
 });
@@ -328,7 +328,7 @@ test('the dry run of `doubt enter` accepts an order that covers the whole log', 
   const logSize = cluster.leaves.length;
   const { statement, body, signer } = cluster.signed('ada', { command: 'enterDoubts', doubts: [], logSize });
   t.is(
-    cluster.authority.checkOrder({ statement, body, signer, time: taiNs(cluster.now), logSize }).refusal,
+    cluster.stateMachine.checkOrder({ statement, body, signer, time: taiNs(cluster.now), logSize }).refusal,
     null,
   );
 });
@@ -338,7 +338,7 @@ test('`doubt enter` leaves the list incomplete if an unknown key was reported st
   const logSize = cluster.leaves.length;
   cluster.order('sven', report('a unit, perhaps'));
   t.true(cluster.order('ada', { command: 'enterDoubts', doubts: [], logSize }).accepted);
-  t.not(cluster.authority.doubts().unknownUntil, null);
+  t.not(cluster.stateMachine.doubts().unknownUntil, null);
 });
 
 test('a root of the doubts is recorded on request at most once a second, and at once for a new device', (t) => {
@@ -400,7 +400,7 @@ test('the doubts derived from the log equal the doubts in the state, also after 
   cluster.restart();
   const found = new DoubtsInLog();
   cluster.leaves.forEach((leaf, index) => found.inspect(index, recordOf(leaf) ?? new Map()));
-  const { doubts, unknownUntil } = cluster.authority.doubts();
+  const { doubts, unknownUntil } = cluster.stateMachine.doubts();
   t.is(doubts.length, 3);
   t.deepEqual(found.recorded, { doubts, unknownUntil });
 });
@@ -409,7 +409,7 @@ test('subscribers whose devices share a stolen key are each notified about their
   const cluster = new Cluster();
   const first = cluster.device('tsa1');
   cluster.order('ada', { ...registration('other'), subscriber: 's-2', spki: keyOf('tsa1') });
-  const second = cluster.authority.devices().find(({ subscriber }) => subscriber === 's-2')?.id;
+  const second = cluster.stateMachine.devices().find(({ subscriber }) => subscriber === 's-2')?.id;
   const told = noticesIn(cluster.order('sven', revocation(first, 'tsa1')))
     .filter((record) => record.get('kind') === 'keyCompromised')
     .map((record) => [record.get('subscribers'), (record.get('facts') as CborMap).get('device')]);

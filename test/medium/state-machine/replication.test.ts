@@ -46,7 +46,7 @@ for (const version of everyVersion)
   test(`replayed from the beginning or restored anywhere, version ${version} gives the same records and state`, (t) => {
     for (let seed = version; seed < version + runs(8); seed++) {
       const original = story(seed, version);
-      const wanted = hex(original.authority.snapshot());
+      const wanted = hex(original.stateMachine.snapshot());
       const { authority: replayed, leaves } = bootstrapStateMachine(original.genesis, deps);
       const restartAt = new Random(seed).below(original.steps.length);
       let stateMachine = replayed;
@@ -105,11 +105,11 @@ test('audits are always numbered 1…n without a gap, and each has exactly one o
 test('every entry with records ends at a boundary, except bulk appends within a second of the last one', (t) => {
   const cluster = new Cluster();
   const lab = () => cluster.propose('n1', { kind: 'labAppend', items: [new Uint8Array([1])] });
-  t.is(cluster.authority.uncovered(), 1, 'the record of birth');
+  t.is(cluster.stateMachine.uncovered(), 1, 'the record of birth');
   t.true(lab().boundary);
   cluster.now += S - 1n;
   t.false(lab().boundary);
-  t.is(cluster.authority.uncovered(), 1);
+  t.is(cluster.stateMachine.uncovered(), 1);
   cluster.now += 1n;
   t.true(lab().boundary);
   t.false(lab().boundary);
@@ -124,25 +124,28 @@ test('damaged payloads: none throws, and each refused one changes nothing but ad
   const cluster = story(3);
   const random = new Random(99);
   const good = cluster.steps.map(({ payload }) => payload).filter((payload) => payload.length < 2000);
-  const { authority } = cluster;
+  const { stateMachine } = cluster;
   let refused = 0;
   let size = cluster.leaves.length;
   let index = cluster.index;
   // Time stands still, so that nothing but the payload can change anything.
   const apply = (payload: Uint8Array) => {
-    const applied = authority.apply({ index: ++index, term: TERM, time: taiNs(cluster.now), payload }, size);
+    const applied = stateMachine.apply(
+      { index: ++index, term: TERM, time: taiNs(cluster.now), payload },
+      size,
+    );
     size += applied.leaves.length;
     return applied;
   };
   for (let i = 0; i < runs(30_000); i++) {
     const payload = damaged(random, good);
     const check = i % 250 === 0;
-    const before = check ? stateWithoutCount(authority.snapshot()) : '';
+    const before = check ? stateWithoutCount(stateMachine.snapshot()) : '';
     const applied = apply(payload);
     if (!applied.events.some(({ kind }) => kind === 'refused')) continue;
     refused++;
     if (applied.leaves.length !== 1 || applied.events.length !== 1) t.fail('more than a refusal');
-    if (check) t.is(stateWithoutCount(authority.snapshot()), before);
+    if (check) t.is(stateWithoutCount(stateMachine.snapshot()), before);
   }
   t.true(refused > runs(15_000), `${refused} were refused`);
 });
@@ -238,7 +241,7 @@ test('the wording of a refusal goes to the proposer only, and into neither log n
       said,
     );
   }
-  t.false(holds(cluster.authority.snapshot(), first), 'an order that was refused is remembered');
+  t.false(holds(cluster.stateMachine.snapshot(), first), 'an order that was refused is remembered');
   cluster.restart();
   t.is(cluster.propose('n1', misfit).reason, 'MEMBER_NOT_ALLOWED');
 });
@@ -259,7 +262,7 @@ test('free texts from outside are cut and made well-formed instead of being lost
 });
 
 test('a state image of another cluster, a newer program, or with a damaged byte is refused with its remedy', (t) => {
-  const snapshot = story(2).authority.snapshot();
+  const snapshot = story(2).stateMachine.snapshot();
   const restore = (bytes: Uint8Array, genesis = genesisOf()) => restoreStateMachine(bytes, genesis, deps);
   const other = t.throws(() => restore(snapshot, { ...genesisOf(), clusterId: 'other.test' }), {
     instanceOf: StateMachineError,

@@ -35,7 +35,7 @@ const hasFull = existsSync('/dev/full');
   `a full disk leaves no private copy of a ledger behind${hasFull ? '' : ' (this system has no /dev/full)'}`,
   async (t) => {
     const scratch = directoryFor(t, 'taactl-scratch-');
-    const { path } = await copiedDirectory({ hasImage: true });
+    const { path } = await copiedDirectory({ hasSnapshot: true });
     const ran = spawnSync(process.execPath, [program, 'audit', 'tail', '--data-dir', path], {
       stdio: ['ignore', openSync('/dev/full', 'w'), 'pipe'],
       encoding: 'utf8',

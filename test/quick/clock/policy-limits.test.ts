@@ -79,7 +79,7 @@ test('the clock takes a newer policy at once, and an older one only when the nod
   const onGrowth = (listener: () => void) => ((grown = listener), () => undefined);
   followPolicy(
     {
-      authority: { policy: () => policy, stateMachineVersion: () => 10 },
+      stateMachine: { policy: () => policy, stateMachineVersion: () => 10 },
       impairments: () => impairments,
       onGrowth,
     },
@@ -101,10 +101,10 @@ test('a frequency standard may carry the clock from version 10 on, and a replay 
     limits: { samplesNeeded: 8, addressesNeeded: 1, staleAfterNs: 1n, ...limitsOf(1, 30n, 100n) },
     setLimits: (limits: PolicyLimits) => void Object.assign(clock.limits, limits),
   };
-  const mayCarryAt = (stateMachine: number, version: number, ...impairments: string[]): boolean => {
+  const mayCarryAt = (machineVersion: number, version: number, ...impairments: string[]): boolean => {
     const policy = { version, taaAlarm: durNs(30n * NS_PER_MS), taaStop: durNs(100n * NS_PER_MS) };
-    const authority = { policy: () => policy, stateMachineVersion: () => stateMachine };
-    followPolicy({ authority, impairments: () => impairments, onGrowth: () => () => undefined }, clock);
+    const stateMachine = { policy: () => policy, stateMachineVersion: () => machineVersion };
+    followPolicy({ stateMachine, impairments: () => impairments, onGrowth: () => () => undefined }, clock);
     return clock.limits.mayCarry === true;
   };
   t.false(mayCarryAt(9, 1));

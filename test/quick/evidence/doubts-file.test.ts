@@ -150,7 +150,7 @@ class World extends AuditedDevice {
     const identity = `taa://${clusterId}/client/${name}`;
     const spki = spkiOf(generateKey('ecdsa-p256'));
     this.order({ command: 'registerClient', subscriber: name, identity, spki, policy: {}, details: null });
-    return this.cluster.authority.deviceByIdentity(identity)?.id ?? '';
+    return this.cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
   }
 
   reportUnit(name: string, ...units: readonly string[]): void {
@@ -160,7 +160,7 @@ class World extends AuditedDevice {
 
   /** As from a backup that is made now. */
   fetch(device = this.device, published = this.cluster.leaves.length) {
-    return doubtsFileFromLog({ ...this.log(), authority: this.cluster.authority, published }, device);
+    return doubtsFileFromLog({ ...this.log(), stateMachine: this.cluster.stateMachine, published }, device);
   }
 
   async file(device = this.device): Promise<Uint8Array> {
@@ -180,7 +180,7 @@ test('a doubts file proves the doubts about its device and the doubts that conce
   world.reportUnit('unit', world.device);
   world.cluster.propose('n1', clockChange(START, 'synchronised', 'disrupted', 'outvoted'));
   world.wait(30n * S);
-  const { doubts } = world.cluster.authority.doubts();
+  const { doubts } = world.cluster.stateMachine.doubts();
   t.like(world.verify(await world.file()), { ok: true, device: world.device, asOf: START, complete: true });
   const doubtsFor = async (device: string) => {
     const verified = world.verify(await world.file(device));
@@ -261,7 +261,7 @@ test('a damaged doubts file never verifies with other contents, and never crashe
 
 test('a copy of the log gives the last published doubts file, or says why there is no such file', async (t) => {
   const old = new AuditedDevice(6);
-  const copy = { ...old.log(), authority: old.cluster.authority, published: old.cluster.leaves.length };
+  const copy = { ...old.log(), stateMachine: old.cluster.stateMachine, published: old.cluster.leaves.length };
   t.like(await doubtsFileFromLog(copy, old.device), { ok: false, reason: 'NOT_KEPT' });
   const world = new World();
   t.like(await world.fetch(), { ok: false, reason: 'NO_ROOT' });

@@ -33,9 +33,9 @@ function start(store: MemoryLogStore, installed: LogBase): LoadedCore | undefine
   loadCore(
     { store, appliedIndex: installed.index, installed, membership },
     () => true,
-    (error, image) => {
+    (error, storedLog) => {
       if (error !== null) throw error;
-      found = image;
+      found = storedLog;
     },
   );
   return found;
@@ -65,18 +65,18 @@ for (const [what, snapshot, left] of [
         store.crash(power === 'goes after the write');
         works = true;
       }
-      const image = start(store, snapshot);
-      const first = image?.firstIndex ?? 0;
+      const storedLog = start(store, snapshot);
+      const first = storedLog?.firstIndex ?? 0;
       t.deepEqual(
         {
           log: store.durable.entries.slice(first - 1).map(({ index }) => Number(index)),
-          memberships: image?.laterMemberships.map(({ index }) => Number(index)),
-          vote: image?.hardState.vote,
+          memberships: storedLog?.laterMemberships.map(({ index }) => Number(index)),
+          vote: storedLog?.hardState.vote,
         },
         left as unknown,
         `power ${power}`,
       );
-      t.is(Number(image?.lastIndex), left.log.at(-1) ?? Number(snapshot.index));
+      t.is(Number(storedLog?.lastIndex), left.log.at(-1) ?? Number(snapshot.index));
     }
   });
 }

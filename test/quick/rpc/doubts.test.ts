@@ -33,7 +33,7 @@ async function served(t: ExecutionContext, version = SUPPORTED_VERSION) {
     queueMicrotask(() => done({ status: network.hasQuorum ? 'accepted' : 'unknown' }));
   };
   const doubts = new NodeDoubtsBackend(
-    { authority: cluster.authority, nodeCommands: { doubtRoot } },
+    { stateMachine: cluster.stateMachine, nodeCommands: { doubtRoot } },
     {
       checkpoint: (size) => world.log().checkpoint(size),
       inclusionProof: async (leaf, size) => ({ ...(await world.log().inclusionProof(leaf, size)), size }),
@@ -82,9 +82,9 @@ test.serial(
       world.order({ command: 'compromiseKey', spki: text(units.join()), since: null, uses, reason: '' });
     }
     world.cluster.propose('n1', clockChange(START, 'synchronised', 'disrupted', 'outvoted'));
-    const shared = world.cluster.authority.doubts().doubts[0]?.id ?? 0;
+    const shared = world.cluster.stateMachine.doubts().doubts[0]?.id ?? 0;
     world.order({ command: 'withdrawDoubt', doubt: shared, reason: '' });
-    const [first, , common] = world.cluster.authority.doubts().doubts;
+    const [first, , common] = world.cluster.stateMachine.doubts().doubts;
     t.deepEqual(await listDoubts(servers.connection), {
       doubts: [{ ...first, devices: [device] }, common],
       proposed: [],
@@ -113,7 +113,7 @@ test.serial(
     t.is(network.proposals, 2, 'staff get it for a second');
     const newcomer = { ...registration('newcomer'), spki: world.key.spki };
     world.order(newcomer);
-    await ask(world.cluster.authority.deviceByIdentity(newcomer.identity)?.id ?? '', false);
+    await ask(world.cluster.stateMachine.deviceByIdentity(newcomer.identity)?.id ?? '', false);
     t.is(network.proposals, 3);
     world.wait(60n * S);
     t.like(await fetch(), { asOf: world.cluster.now });

@@ -42,7 +42,7 @@ for (const version of everyVersion)
       command: 'signed',
       reason: 'SIGNATURE_INVALID',
     });
-    t.deepEqual(cluster.authority.devices(), []);
+    t.deepEqual(cluster.stateMachine.devices(), []);
   });
 
 for (const version of everyVersion)
@@ -71,7 +71,7 @@ for (const version of everyVersion)
       ],
     ];
     for (const [what, reason, order] of cases) t.is(cluster.order(...order).reason, reason, what);
-    t.deepEqual(cluster.authority.devices(), []);
+    t.deepEqual(cluster.stateMachine.devices(), []);
     t.true(cluster.order('ada', registration('a'), { nonce }).accepted);
     t.is(cluster.order('ada', registration('b'), { nonce }).reason, 'NONCE_REUSED');
     t.is(cluster.order('ada', registration('a')).reason, 'ALREADY_REGISTERED');
@@ -100,7 +100,7 @@ test('an order carried twice takes effect once, by whichever node, until it has 
   const again = cluster.propose('n2', order);
   t.true(again.accepted);
   t.is(again.leaf, first.leaf);
-  t.is(cluster.authority.device(device)?.stop, null, 'replaying the order does not stop again');
+  t.is(cluster.stateMachine.device(device)?.stop, null, 'replaying the order does not stop again');
   cluster.now += 61n * S;
   t.is(
     cluster.propose('n2', order).leaf,
@@ -109,7 +109,7 @@ test('an order carried twice takes effect once, by whichever node, until it has 
   );
   cluster.now += 86_400n * S;
   t.is(cluster.propose('n2', order).reason, 'EXPIRED');
-  t.is(cluster.authority.device(device)?.stop, null);
+  t.is(cluster.stateMachine.device(device)?.stop, null);
 });
 
 test('a refused order is used up, and cannot be submitted again later', (t) => {
@@ -119,7 +119,7 @@ test('a refused order is used up, and cannot be submitted again later', (t) => {
   t.is(cluster.propose('n1', early).reason, 'NOT_STOPPED');
   cluster.order('sven', { command: 'stopClient', device, reason: 'compromised' });
   t.is(cluster.propose('n1', early).reason, 'NOT_STOPPED');
-  t.not(cluster.authority.device(device)?.stop, null);
+  t.not(cluster.stateMachine.device(device)?.stop, null);
 });
 
 test('a refused stop order that never expires is remembered to the end of time, and the state can still be read back', (t) => {
@@ -207,7 +207,7 @@ test('registration names the client in detached bodies only', (t) => {
   t.is(cluster.propose('n2', { ...signed, body: text('someone else') }).reason, 'DETAILS_MISMATCH');
   const step = cluster.propose('n1', signed);
   t.true(step.accepted, 'a node that lost the body has not used the order up');
-  t.is(cluster.authority.deviceByIdentity(act.identity)?.id, deviceIdOf(nonce));
+  t.is(cluster.stateMachine.deviceByIdentity(act.identity)?.id, deviceIdOf(nonce));
   t.deepEqual(
     step.bodies.map(({ bytes }) => bytes),
     [signed.statement, body],
@@ -239,7 +239,7 @@ test('a device is stopped, acknowledges and is released, and passes no audit whi
   const acknowledged = acknowledge(order);
   t.deepEqual(typesOf(acknowledged), ['stopAcknowledgement']);
   t.is(acknowledge(order).leaf, acknowledged.leaf, 'acknowledging twice is acknowledging once');
-  t.is(cluster.authority.device(device)?.stop?.acknowledgedLeaf, acknowledged.leaf);
+  t.is(cluster.stateMachine.device(device)?.stop?.acknowledgedLeaf, acknowledged.leaf);
 
   const released = cluster.order('ada', { command: 'releaseClient', device, reason: 'repaired' });
   t.is(released.records[0]?.get('order'), order);
@@ -258,7 +258,7 @@ test('a device’s keys can overlap, are suspended at commit, and can be restore
     cluster.order('sven', { command: 'suspendCredential', device, spki: old, reason: 'renewed' }).accepted,
   );
   t.deepEqual(
-    cluster.authority.device(device)?.credentials.map(({ suspended }) => suspended),
+    cluster.stateMachine.device(device)?.credentials.map(({ suspended }) => suspended),
     [true, false],
   );
   const byNext = (request: number) =>
@@ -339,7 +339,7 @@ test('the version is raised one step at a time, when every member supports it', 
   for (const version of [OLDEST_VERSION - 1, OLDEST_VERSION, OLDEST_VERSION + 1, OLDEST_VERSION + 2]) {
     t.is(cluster.order('ada', { command: 'raiseVersion', version }).reason, 'VERSION_NOT_ALLOWED');
   }
-  t.is(cluster.authority.stateMachineVersion(), OLDEST_VERSION);
+  t.is(cluster.stateMachine.stateMachineVersion(), OLDEST_VERSION);
 });
 
 test('a flood of denials is one record a minute for each identity and reason; none is lost from the count', (t) => {
@@ -385,14 +385,14 @@ test('a count of denials stops at the greatest safe integer, and the state can b
   for (let i = 0; i <= 512; i++) deny(`x${i}`);
   deny('x0');
   // As after two million more of them.
-  const state = decode(cluster.authority.snapshot()) as CborMap;
+  const state = decode(cluster.stateMachine.snapshot()) as CborMap;
   const denials = [...(state.get('denials') as CborMap)].map(([key, counted]) => {
     const isCounted = (counted as CborMap).get('suppressed') !== 0;
     const suppressed = isCounted ? Number.MAX_SAFE_INTEGER - 1 : 0;
     return [key, new Map([...(counted as CborMap), ['suppressed', suppressed]])] as const;
   });
-  const image = encode(new Map([...state, ['denials', new Map(denials)]]));
-  cluster.authority = restoreStateMachine(image, cluster.genesis, cluster.deps);
+  const snapshot = encode(new Map([...state, ['denials', new Map(denials)]]));
+  cluster.stateMachine = restoreStateMachine(snapshot, cluster.genesis, cluster.deps);
   for (const identity of ['x0', 'yet another']) {
     deny(identity);
     t.notThrows(() => cluster.restart(), identity);

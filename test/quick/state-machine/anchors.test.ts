@@ -61,7 +61,7 @@ function anchoredCluster(version = SUPPORTED_VERSION) {
     cluster.now += after;
     const size = cluster.leaves.length;
     const signers = keyed.genesis.members.map(({ id }) => id);
-    const policy = cluster.authority.checkpointPolicy(size);
+    const policy = cluster.stateMachine.checkpointPolicy(size);
     const checkpoint = keyed.fixture.note(policy, size, rootOf(cluster.leaves), signers);
     const step = cluster.propose('n1', {
       kind: 'anchor',
@@ -131,7 +131,7 @@ test('an anchor that is dated in the future is refused from version 8 on, and ne
 test('the state keeps the time of the last token through failed attempts', (t) => {
   const { attempt, cluster } = anchoredCluster();
   const lastOf = () =>
-    cluster.authority
+    cluster.stateMachine
       .anchorServices()
       .map(({ since, attempted, isFailing }) => [attempted - since >= DAY, isFailing]);
   attempt(0n);

@@ -31,11 +31,11 @@ import {
 
 test('an approved leap-second list is replicated with its hash and expiry, and its file is a detached body', (t) => {
   const cluster = new Cluster();
-  t.is(cluster.authority.leap().table, null);
+  t.is(cluster.stateMachine.leap().table, null);
   const file = text(leapSecondsList(withInsertion));
   const step = orderWith(cluster, 'ada', approve('IERS Bulletin C 73'), file);
   t.deepEqual(typesOf(step), ['leapTable']);
-  t.like(cluster.authority.leap().table, {
+  t.like(cluster.stateMachine.leap().table, {
     hash: withInsertion.hash,
     expires: withInsertion.expiresPosix,
     taiMinusUtc: 38,
@@ -61,7 +61,7 @@ test('a leap-second list is refused if it is invalid, damaged, older, lacks its 
     t.deepEqual(step.bodies, [], what);
   }
   t.is(cluster.order('ada', approve('x')(sha256(text(list)))).reason, 'DETAILS_MISMATCH');
-  t.is(cluster.authority.leap().table, null);
+  t.is(cluster.stateMachine.leap().table, null);
   const newer = { ...builtinLeapTable, updatedPosix: builtinLeapTable.updatedPosix };
   t.true(orderWith(cluster, 'ada', approve('C 72'), text(leapSecondsList(newer))).accepted);
   t.true(orderWith(cluster, 'ada', approve('C 72'), text(list)).accepted, 'the same again');
@@ -75,7 +75,7 @@ test('the last leap entry for a midnight counts, all are recorded, and only ends
   t.true(enter(JULY_2027, 0).accepted);
   t.true(enter(JULY_2027 - 30n * 86_400n, -1).accepted);
   t.deepEqual(
-    cluster.authority.leap().entries.map(({ midnight, change }) => [midnight, change]),
+    cluster.stateMachine.leap().entries.map(({ midnight, change }) => [midnight, change]),
     [
       [JULY_2027 - 30n * 86_400n, -1],
       [JULY_2027, 0],
@@ -90,7 +90,7 @@ test('the last leap entry for a midnight counts, all are recorded, and only ends
     const days = (month * 365n + (month + 1n) / 4n) * 86_400n;
     t.true(enter(days, 0).accepted, `${1970n + month}`);
   }
-  t.is(cluster.authority.leap().entries.length, 72);
+  t.is(cluster.stateMachine.leap().entries.length, 72);
 });
 
 test('from version 8 one entry covers up to 120 months without a leap second, and no month is forgotten', (t) => {
@@ -113,7 +113,7 @@ test('from version 8 one entry covers up to 120 months without a leap second, an
     t.is(refused.reason, 'LEAP_MONTHS_INVALID');
   t.true(enter(cluster, '2028-01', '2037-12').accepted);
   t.true(enter(cluster, '2037-01', '2046-12').accepted);
-  const { entries } = restoreStateMachine(cluster.authority.snapshot(), cluster.genesis, deps).leap();
+  const { entries } = restoreStateMachine(cluster.stateMachine.snapshot(), cluster.genesis, deps).leap();
   t.deepEqual([entries.length, entries[0]?.midnight], [19 * 12, posix('2028-01')]);
 });
 
@@ -212,10 +212,10 @@ test('version 6 accepts real-world correction files that version 5 refuses, and 
 
 test('leap-second state survives a snapshot, and an older snapshot restores without it', (t) => {
   const cluster = clockEvidenceStory();
-  const restored = restoreStateMachine(cluster.authority.snapshot(), genesisOf(), deps);
-  t.deepEqual(restored.leap(), cluster.authority.leap());
-  t.is(hex(restored.snapshot()), hex(cluster.authority.snapshot()));
-  t.deepEqual(restoreStateMachine(new Cluster().authority.snapshot(), genesisOf(), deps).leap(), {
+  const restored = restoreStateMachine(cluster.stateMachine.snapshot(), genesisOf(), deps);
+  t.deepEqual(restored.leap(), cluster.stateMachine.leap());
+  t.is(hex(restored.snapshot()), hex(cluster.stateMachine.snapshot()));
+  t.deepEqual(restoreStateMachine(new Cluster().stateMachine.snapshot(), genesisOf(), deps).leap(), {
     table: null,
     entries: [],
   });

@@ -73,7 +73,7 @@ test('every policy key of a signed order reaches the record and the snapshot', (
   t.deepEqual([...asStored(change).keys()].sort(), Object.keys(policyKeys).sort());
   t.deepEqual(record?.get('policy'), expected);
   cluster.restart();
-  t.deepEqual(asStored(cluster.authority.policy()), expected);
+  t.deepEqual(asStored(cluster.stateMachine.policy()), expected);
 });
 
 test('a change of one policy key keeps every other key, also within a group', (t) => {
@@ -84,7 +84,7 @@ test('a change of one policy key keeps every other key, also within a group', (t
     audit: { ...change.audit, limit: 7n },
     tokenAudit: { ...change.tokenAudit, maxTokens: 3 },
   };
-  t.deepEqual(asStored(cluster.authority.policy()), asStored({ ...change, ...groups, version: 3 }));
+  t.deepEqual(asStored(cluster.stateMachine.policy()), asStored({ ...change, ...groups, version: 3 }));
 });
 
 const written = (ns: bigint) => (ns % DAY === 0n ? `${ns / DAY}d` : `${ns}ns`);
@@ -100,7 +100,7 @@ test('a policy file can set every key', async (t) => {
 
 test('an approver sees every policy key that changes, and none that is in force already', (t) => {
   const two = { signatures: 2, roles: ['admin'] } as const;
-  const shown = policyChanges(overTheWire(production().authority.policy()), {
+  const shown = policyChanges(overTheWire(production().stateMachine.policy()), {
     ...change,
     approvals: { permits: two, routine: two },
   });
@@ -111,11 +111,11 @@ test('an approver sees every policy key that changes, and none that is in force 
     shown.map(({ what }) => what.replace(/^\w+: /, '')),
     declared,
   );
-  t.deepEqual(policyChanges(overTheWire(withEveryKey().cluster.authority.policy()), change), []);
+  t.deepEqual(policyChanges(overTheWire(withEveryKey().cluster.stateMachine.policy()), change), []);
 });
 
 test('policy show has a row for every key with one value', (t) => {
-  const rows = new Map(policyRows(overTheWire(withEveryKey().cluster.authority.policy())));
+  const rows = new Map(policyRows(overTheWire(withEveryKey().cluster.stateMachine.policy())));
   const labels = Object.values(policyKeys).flatMap((entry) => ('label' in entry ? [entry.label] : []));
   t.deepEqual(
     labels.filter((label) => !rows.has(label)),
@@ -198,11 +198,11 @@ test('every fact of a measurement reaches its record', (t) => {
 test('every fact of a measurement stays in the snapshot while the audit awaits its certificate', (t) => {
   // With an anomaly, the audit would end at once.
   const { cluster, device, facts } = withEveryFact('anomaly');
-  const before = cluster.authority.audit(device, 1);
+  const before = cluster.stateMachine.audit(device, 1);
   t.is(before?.outcome, null);
   cluster.restart();
-  t.deepEqual(cluster.authority.audit(device, 1), before);
-  t.deepEqual(cluster.authority.audit(device, 1)?.facts, facts);
+  t.deepEqual(cluster.stateMachine.audit(device, 1), before);
+  t.deepEqual(cluster.stateMachine.audit(device, 1)?.facts, facts);
 });
 
 test('the stored index gives back every value that a row takes from a measurement with all its fields', (t) => {

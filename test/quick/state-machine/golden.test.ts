@@ -34,7 +34,7 @@ for (const { title, story, version } of releasedVersions.flatMap(goldenStories))
     );
     t.is(other, -1, `record ${other} is another`);
     t.is(cluster.leaves.length, story.records.length);
-    t.is(hex(cluster.authority.snapshot()), hex(story.state));
+    t.is(hex(cluster.stateMachine.snapshot()), hex(story.state));
   });
 }
 

@@ -18,7 +18,7 @@ function digested(cluster: Cluster): {
   readonly state: Uint8Array;
   readonly size: number;
 } {
-  const state = cluster.authority.snapshot();
+  const state = cluster.stateMachine.snapshot();
   const size = cluster.leaves.length;
   const { leaves, before } = cluster.propose('n1', { kind: 'stateDigest' });
   const [leaf] = leaves;

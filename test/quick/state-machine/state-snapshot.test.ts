@@ -10,7 +10,7 @@ test('the image of the state stays small however many audits a device has had', 
   const sizeAfter = (requests: number): number => {
     for (let request = requests - 19; request <= requests; request++)
       cluster.measure('n1', factsOf(device, 'a', request, 1_000_000_000n));
-    return cluster.authority.snapshot().length;
+    return cluster.stateMachine.snapshot().length;
   };
   const [once, later] = [sizeAfter(20), sizeAfter(40)];
   t.true(later - once < 1_000, 'what came since took the place of what was remembered');
@@ -23,7 +23,7 @@ test('at version 7, a finished audit is encoded once, however many images follow
   for (let request = 1; request <= 5; request++) {
     cluster.measure('n1', factsOf(device, 'a', request, 1_000_000_000n));
   }
-  const state = decodeState(cluster.authority.snapshot(), cluster.genesis);
+  const state = decodeState(cluster.stateMachine.snapshot(), cluster.genesis);
   const entry = state.devices.get(device);
   if (entry === undefined) throw new Error('the device is gone');
   const read: number[] = [];
@@ -35,7 +35,7 @@ test('at version 7, a finished audit is encoded once, however many images follow
     },
   });
   entry.recent = entry.recent.map(watched);
-  t.deepEqual(encodeState(state, clusterId), cluster.authority.snapshot());
+  t.deepEqual(encodeState(state, clusterId), cluster.stateMachine.snapshot());
   t.deepEqual(read, [1, 2, 3, 4, 5]);
 
   cluster.measure('n1', factsOf(device, 'a', 6, 1_000_000_000n));

@@ -67,12 +67,12 @@ test('a dry run shows the order and what it changes, and submits nothing', async
       },
     ],
   });
-  const paper = file(
+  const document = file(
     'list.csv',
     'kind,title,responsible,file\norganisation-chart,Chart,Facilities,chart.pdf\n',
   );
   file('chart.pdf', 'boxes');
-  const opened = await ask('register', 'import', paper, '--dry-run');
+  const opened = await ask('register', 'import', document, '--dry-run');
   t.regex(opened.out, /^command +openEntry$/m, opened.err);
 });
 

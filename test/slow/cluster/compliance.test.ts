@@ -228,12 +228,12 @@ test.serial(
   'the certificate of a building turns amber, then red, with a word to the person responsible',
   async (t) => {
     t.timeout(15 * 60_000);
-    const [paper] = await entriesOf('--kind', 'fire-alarm', '--site', 'osaka');
+    const [document] = await entriesOf('--kind', 'fire-alarm', '--site', 'osaka');
     const last = new Date(Date.now() + 2 * DAY_MS).toISOString().slice(0, 10);
     await person.taactl([
       'register',
       'change',
-      String(paper?.number),
+      String(document?.number),
       '--until',
       last,
       '--responsible',

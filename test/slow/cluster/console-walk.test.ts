@@ -255,7 +255,7 @@ async function pull(name: string): Promise<string> {
       admin.waitForResponse('**/api/lab/pull'),
       admin.getByRole('button', { name }).click(),
     ]);
-    return (await answer.text()).includes('"hindrance":null');
+    return (await answer.text()).includes('"blocker":null');
   });
   await stories.nth(earlier).waitFor();
   return admin.locator('[aria-live] > .lab-story:not(.quiet)').innerText();

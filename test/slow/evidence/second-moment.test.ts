@@ -85,7 +85,7 @@ const doubtStories: typeof stories = {
     tsa.units([unitCertificate(unitKey)]);
     tsa.wait(100n * S);
     thefts.unitKey(tsa, taiNs(first));
-    const doubt = tsa.cluster.authority.doubts().doubts[0]?.id ?? 0;
+    const doubt = tsa.cluster.stateMachine.doubts().doubts[0]?.id ?? 0;
     const period = { since: taiNs(first + 50n * S), until: taiNs(first + 100n * S) };
     tsa.order({ command: 'correctDoubt', doubt, ...period, reason: 'the logs of the HSM' });
   },
@@ -246,11 +246,11 @@ needsPython(
     const [, named, withdrawn = 0] = [1_000, 2_000, 3_000].map((time) => {
       const until = taiNs(scene.at(time).cluster.now);
       tsa.order({ command: 'addDoubt', device, since: taiNs(until - 60n * S), until, reason: 'a call' });
-      return tsa.cluster.authority.doubts().doubts.at(-1)?.id;
+      return tsa.cluster.stateMachine.doubts().doubts.at(-1)?.id;
     });
     tsa.order({ command: 'withdrawDoubt', doubt: withdrawn, reason: 'a mistake' });
     scene.pass(4_000).at(4_010).audit(S);
-    t.is(tsa.cluster.authority.doubts().proposed?.length, 1);
+    t.is(tsa.cluster.stateMachine.doubts().proposed?.length, 1);
     t.deepEqual(await answerToProof(t, scene.idle(3), 0n), {
       answer: 'yes',
       basis: 'hostClock',

@@ -22,7 +22,7 @@ const world = new TwoSubscribers();
 const { device, rivalDevice } = world;
 const { leaves } = world.cluster;
 world.units([bytesOf('the first unit')]);
-const formerUnits = world.cluster.authority.device(device)?.standing?.units;
+const formerUnits = world.cluster.stateMachine.device(device)?.standing?.units;
 world.audit();
 world.units([bytesOf('the second unit')]);
 world.audit(700n * MS);

@@ -28,7 +28,7 @@ for (const [failure, behaviour, pace, finding] of rows)
       story.name([OTHER]);
       const hourAfterAnchor = (hour: number): void => {
         const { since = 0n, attempted = 0n } =
-          story.cluster.leader?.core?.authority.anchorServices()[0] ?? {};
+          story.cluster.leader?.core?.stateMachine.anchorServices()[0] ?? {};
         story.skip(OTHER, since + BigInt(hour) * HOUR - attempted);
       };
       return {

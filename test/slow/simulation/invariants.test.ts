@@ -155,8 +155,8 @@ const histories: Readonly<Record<string, (oracle: Oracle) => void>> = {
     invariants.boundary('n2', { size: 3, root: root(2) });
   },
   OneState: ({ invariants }) => {
-    invariants.image('n1', { appliedIndex: 5, size: 3, state: Uint8Array.of(1) });
-    invariants.image('n2', { appliedIndex: 5, size: 3, state: Uint8Array.of(2) });
+    invariants.snapshot('n1', { appliedIndex: 5, size: 3, state: Uint8Array.of(1) });
+    invariants.snapshot('n2', { appliedIndex: 5, size: 3, state: Uint8Array.of(2) });
   },
   WitnessMonotone: ({ invariants }) => {
     invariants.witness('n1', { size: 3, root: root(1) });

@@ -19,7 +19,7 @@ const noticesOf = (notices: readonly CborMap[], kind: string) =>
     .map((notice) => ({ facts: notice.get('facts') as CborMap, at: secondOf(notice.get('time')) }));
 
 const doubtsOf = ({ nodes }: OutageCluster) => {
-  const { doubts = [], proposed = [] } = nodes[0]?.core?.authority.doubts() ?? {};
+  const { doubts = [], proposed = [] } = nodes[0]?.core?.stateMachine.doubts() ?? {};
   return { doubts, proposed };
 };
 

@@ -151,7 +151,7 @@ for (const version of [5, SUPPORTED_VERSION])
     const names = Array.from({ length: 30 }, (_, i) => `tsa-${i}`);
     for (const name of names) core.submitSigned(registrationOf(name).command, () => undefined);
     cluster.until(
-      () => core.authority.devices().length === 30 && core.impairments().length === 0,
+      () => core.stateMachine.devices().length === 30 && core.impairments().length === 0,
       30n * S,
       'ready',
     );

@@ -3,8 +3,6 @@
  * is set to values around every limit, and the last release judges the same bytes.
  */
 
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import test from 'ava';
 import { isMap, parse, readMap } from '#base/cbor-reader.js';
 import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
@@ -13,6 +11,7 @@ import { nodeCommands } from '#state-machine/commands/node-commands.js';
 import { decodeSignedCommand } from '#state-machine/commands/node-signature.js';
 import * as policy from '#state-machine/policy.js';
 import { factFields } from '#state-machine/records/audits.js';
+import { importFrom } from '../../support/cluster/other-builds.js';
 import {
   LAST_RELEASE,
   LAST_RELEASED_VERSION,
@@ -86,7 +85,7 @@ function bodies(): (readonly [string, CborMap])[] {
 
 async function released<Module>(path: string): Promise<Module> {
   const { directory } = await releasedProgram(LAST_RELEASE);
-  return (await import(pathToFileURL(join(directory, 'dist/src', path)).href)) as Module;
+  return importFrom(directory, `src/${path}`);
 }
 
 test('under every released version, a command of a node is accepted exactly if the last release accepts it', async (t) => {

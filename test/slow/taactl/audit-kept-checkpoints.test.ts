@@ -139,7 +139,7 @@ test('a verification that is told to end leaves no copy behind', async (t) => {
 });
 
 test('a leaf beyond the end of a copied log is reported as such', async (t) => {
-  const { path, size } = await copiedDirectory({ hasImage: true });
+  const { path, size } = await copiedDirectory({ hasSnapshot: true });
   const ran = await taactl(['audit', 'get', '9999', '--data-dir', path]);
   t.is(ran.code, 1);
   t.is(ran.err, `taactl: BEYOND_LOG: there is no leaf 9999 in this log of ${size}\n`);
@@ -147,7 +147,7 @@ test('a leaf beyond the end of a copied log is reported as such', async (t) => {
 
 test('the record of a refused command is shown with the meaning of its reason', async (t) => {
   const refused = encode({ v: 1, type: 'refused', command: 'order', reason: 'OWN_AFFAIRS' });
-  const { path, size } = await copiedDirectory({ hasImage: true, records: [refused] });
+  const { path, size } = await copiedDirectory({ hasSnapshot: true, records: [refused] });
   const { out } = await taactl(['audit', 'get', String(size - 1), '--data-dir', path]);
   t.regex(out, /^reason +OWN_AFFAIRS$/m);
   t.regex(out, /^which means +You cannot give this order about yourself/m);

@@ -87,7 +87,7 @@ test('a lost block and a lost guard are damage: exit code 4, and the rest is sti
   t.is(found.entries.length, 18, 'entries 40 to 42 and 46 to 60');
 });
 
-/** Entries, and a ledger of one full tile with an image behind it; all of it in tables. */
+/** Entries, and a ledger of one full tile with a snapshot behind it; all of it in tables. */
 async function buildWithLedger(): Promise<string> {
   const path = await build();
   const node = await openNode(path, engine);
@@ -97,7 +97,7 @@ async function buildWithLedger(): Promise<string> {
     tiles: [{ level: 0, index: 0, hashes: new Uint8Array(8192) }],
     bodies: [],
     checkpoints: [],
-    image: { appliedIndex: 57, appliedTime: 0n, size: 256, edge: [], tail: [], state: new Uint8Array(9) },
+    snapshot: { appliedIndex: 57, appliedTime: 0n, size: 256, edge: [], tail: [], state: new Uint8Array(9) },
   };
   await asked((done) => node.ledger.write(writes, done));
   await asked((done) => node.ledger.sync(done));

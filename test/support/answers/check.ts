@@ -192,7 +192,7 @@ class WorldCheck {
     );
     if (proposals.size > seenByOneSite.length)
       this.#violate('no person', `doubt ${[...proposals].join()} was proposed to people`);
-    const open = cluster.authority.doubts().doubts.find(isOpenEnded);
+    const open = cluster.stateMachine.doubts().doubts.find(isOpenEnded);
     if (open !== undefined)
       this.#violate('no person', `doubt ${open.id} has no end, although every clock is right`);
   }

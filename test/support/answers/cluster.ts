@@ -115,9 +115,9 @@ export class Cluster {
   }
 
   /** While `n1` starts, it is that of its last run. */
-  get authority(): StateMachine {
+  get stateMachine(): StateMachine {
     const [{ isReady, core }] = this.nodes;
-    return isReady ? core.authority : (this.#lastStateMachine ?? core.authority);
+    return isReady ? core.stateMachine : (this.#lastStateMachine ?? core.stateMachine);
   }
 
   /** The site of each node. */
@@ -184,7 +184,7 @@ export class Cluster {
       leaves,
       note,
       bodies,
-      authority: core.authority,
+      stateMachine: core.stateMachine,
       genesis: this.#genesis,
       genesisFile: this.#genesisFile,
     });
@@ -213,7 +213,7 @@ export class Cluster {
 
   /** As a power cut does. */
   kill(node: Node): void {
-    this.#lastStateMachine = this.authority;
+    this.#lastStateMachine = this.stateMachine;
     node.isReady = node.life.alive = false;
     node.disk.crash();
     for (const task of node.life.atDeath) task();
@@ -234,7 +234,7 @@ export class Cluster {
     this.#lastApplied = { index: backup.length };
     this.nodes = [this.#boot('n1', disk)];
     const hasMembers = (count: number) => (): boolean => {
-      const view = this.hasQuorum ? this.authority.membership() : null;
+      const view = this.hasQuorum ? this.stateMachine.membership() : null;
       return view?.current.members.length === count && view.attested;
     };
     yield* this.#time.expect('the survivor goes on alone', hasMembers(1));
@@ -252,13 +252,13 @@ export class Cluster {
   }
 
   #recoveryEntries(backup: readonly Entry[]) {
-    const { authority, leaves } = bootstrapStateMachine(this.#genesis, {
+    const { authority: stateMachine, leaves } = bootstrapStateMachine(this.#genesis, {
       verifier,
       statements: statementCodec,
     });
     let size = leaves.length;
     for (const entry of backup.flatMap((one) => toApplicableEntry(one) ?? []))
-      size += authority.apply(entry, size).leaves.length;
+      size += stateMachine.apply(entry, size).leaves.length;
     const { index: lastIndex, term: lastTerm, time: lastTime } = backup.at(-1) as Entry;
     const [now, incarnation] = [this.#time.tai(), directoryOf('n1')];
     const statement = encodeRecoveryOrder(
@@ -271,7 +271,7 @@ export class Cluster {
     }));
     const made = recoveryEntries(
       {
-        authority,
+        stateMachine,
         size,
         lastIndex,
         lastTerm,
@@ -301,7 +301,7 @@ export class Cluster {
   #newDisk(): SimulatedDisk {
     return new SimulatedDisk(this.#time.scheduler, this.#prng.fork(), {
       ...{ persistBegun: ignore, logDurable: ignore, persisted: ignore },
-      ...{ witnessSaved: ignore, imageWritten: ignore, wroteAfterFailure: ignore },
+      ...{ witnessSaved: ignore, snapshotWritten: ignore, wroteAfterFailure: ignore },
     });
   }
 

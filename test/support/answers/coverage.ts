@@ -55,7 +55,7 @@ export class CoverageComparison {
     const world = new World(describeSeed(seed, { lastDay: USUAL_PAUSE, moves: [], ...traits }));
     const log = await runUntilCovered(world);
     const judges = await judgesOf(world, log);
-    const hasDoubts = log.authority.doubts().doubts.length > 0;
+    const hasDoubts = log.stateMachine.doubts().doubts.length > 0;
     for (const { bytes, madeAt } of world.facts.tokens) {
       const { device, pool } = world.prng.pick(judges);
       const files = await fetchFiles(log, device, bytes);
@@ -84,7 +84,7 @@ export async function runUntilCovered(world: World): Promise<LogCopy> {
   time.start(optIn(world));
   time.run(history(world));
   let log = time.run(pause(world));
-  for (let due = cluster.authority.dueCoverage(); due !== null; due = cluster.authority.dueCoverage()) {
+  for (let due = cluster.stateMachine.dueCoverage(); due !== null; due = cluster.stateMachine.dueCoverage()) {
     const { day } = due;
     const statements = await deriveCoverage(coverageLogOf(log), due, cluster.trust, verifier);
     for (const { core } of cluster.nodes) core.nodeCommands.coverage(statements, () => undefined);
@@ -95,7 +95,7 @@ export async function runUntilCovered(world: World): Promise<LogCopy> {
 
 /** A further day becomes due only with an entry in a later minute. Copying the log commits one. */
 function* awaitRecord({ time, cluster }: World, day: number): Story<LogCopy> {
-  yield* time.expect('the day is recorded', () => cluster.authority.dueCoverage()?.day !== day);
+  yield* time.expect('the day is recorded', () => cluster.stateMachine.dueCoverage()?.day !== day);
   if (time.tai() >= dueAt(day + 1)) yield 60 * S;
   return yield* cluster.copyLog();
 }

@@ -15,18 +15,18 @@ interface Contents extends Pick<StoredLog, 'genesis' | 'genesisFile'> {
   /** The checkpoint over all leaves. */
   readonly note: Uint8Array;
   readonly bodies: readonly DetachedBody[];
-  readonly authority: StateMachine;
+  readonly stateMachine: StateMachine;
 }
 
-export function copyOfLog({ leaves, note, bodies, authority, genesis, genesisFile }: Contents): LogCopy {
+export function copyOfLog({ leaves, note, bodies, stateMachine, genesis, genesisFile }: Contents): LogCopy {
   const size = leaves.length;
   const tree = new NaiveTree();
   for (const leaf of leaves) tree.push(leaf);
-  const steps = authority.membershipSteps(size);
+  const steps = stateMachine.membershipSteps(size);
   const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
   return {
-    ...{ authority, genesis, genesisFile, published: size },
-    devices: authority.devices().map(({ id, identity, tokenAudit, standing }) => ({
+    ...{ stateMachine, genesis, genesisFile, published: size },
+    devices: stateMachine.devices().map(({ id, identity, tokenAudit, standing }) => ({
       device: id,
       identity,
       byToken: tokenAudit !== undefined,

@@ -264,7 +264,7 @@ export class Sdk {
         return answer({
           ...effect,
           kind: 'historyChecked',
-          wasRecovered: this.#cluster.authority.recoveries().length > 0,
+          wasRecovered: this.#cluster.stateMachine.recoveries().length > 0,
         });
       case 'survey':
         return this.#survey().forEach(answer);

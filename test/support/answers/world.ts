@@ -22,7 +22,7 @@ import { Timeline, type Story } from './timeline.js';
 import { createUnit, type Unit } from './tokens.js';
 
 /** Enough for a round of probes with slow signatures, and for the pause before it. */
-const PATIENCE = 45 * S;
+const TIMEOUT = 45 * S;
 
 export class World {
   readonly description: Description;
@@ -125,7 +125,7 @@ export class World {
             policy: { ...policy, lease: durNs(3n * policy.interval) },
           },
     );
-    for (const host of hosts) host.device = this.cluster.authority.deviceByIdentity(identity)?.id ?? '';
+    for (const host of hosts) host.device = this.cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
   }
 
   unitsOf(device: string): readonly Unit[] {
@@ -139,8 +139,8 @@ export class World {
   *changeUnits(change: (units: readonly Unit[]) => readonly Unit[], devices = this.devices): Story {
     for (const device of devices) {
       yield () => this.cluster.hasQuorum;
-      const { authority } = this.cluster;
-      const units = change(this.unitsOf(device)).filter(({ key }) => !authority.isKeyRetired(key.spki));
+      const { stateMachine } = this.cluster;
+      const units = change(this.unitsOf(device)).filter(({ key }) => !stateMachine.isKeyRetired(key.spki));
       if (units.length === 0) continue;
       const { detached, details } = this.detach(encodeUnits(units.map(({ certificate }) => certificate)));
       const recording = [...new Set(units.flatMap(({ key, records }) => (records ? [key] : [])))].map(
@@ -151,7 +151,7 @@ export class World {
         {
           command: 'registerUnits',
           device,
-          replaces: authority.device(device)?.standing?.units ?? null,
+          replaces: stateMachine.device(device)?.standing?.units ?? null,
           details,
           ...(recording.length > 0 && { recording }),
         },
@@ -200,10 +200,10 @@ export class World {
   *expectService(host: Host): Story {
     const { time, facts, description } = this;
     const from = time.now;
-    const isStopped = (): boolean => this.cluster.authority.device(host.device)?.stop != null;
+    const isStopped = (): boolean => this.cluster.stateMachine.device(host.device)?.stop != null;
     while (host.isRunning && host.servesClients && host.fault === null && !isStopped()) {
       if ((yield* host.request()) !== null) return;
-      if (time.now > from + PATIENCE + description.interval) {
+      if (time.now > from + TIMEOUT + description.interval) {
         facts.denials.push({ host, from, to: time.now });
         return;
       }
@@ -217,7 +217,7 @@ export class World {
   }
 
   #noteProposals(): void {
-    for (const { id } of this.cluster.authority.doubts().proposed ?? []) this.proposals.add(id);
+    for (const { id } of this.cluster.stateMachine.doubts().proposed ?? []) this.proposals.add(id);
   }
 
   #applied(event: StateMachineEvent): void {
@@ -242,7 +242,8 @@ export class World {
 
   #measured(node: Node, measured: MeasurementFacts): MeasurementFacts {
     const proposed = this.tamper?.(node, measured) ?? measured;
-    if (node.core.authority.judge(proposed)?.verdict === 'fail') this.#noteFailure(proposed, this.time.now);
+    if (node.core.stateMachine.judge(proposed)?.verdict === 'fail')
+      this.#noteFailure(proposed, this.time.now);
     return proposed;
   }
 

@@ -27,7 +27,7 @@ export async function anchor(
   respond = (request: Uint8Array): Promise<Uint8Array> | Uint8Array =>
     answerTimeStampRequest(request, outsideUnit, tsa.cluster.now - 37n * S),
 ): Promise<void> {
-  const { version, anchors } = tsa.cluster.authority.policy();
+  const { version, anchors } = tsa.cluster.stateMachine.policy();
   if (anchors === undefined)
     tsa.order({ command: 'setClusterPolicy', basedOn: version, change: { audit: {}, anchors: [service] } });
   const { note: checkpoint } = await tsa.log().checkpoint();

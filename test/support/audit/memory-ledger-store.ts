@@ -15,7 +15,7 @@ const atOnce: Later = (task) => task();
 
 /** What a ledger store holds. */
 export interface LedgerContents {
-  image: LedgerSnapshot | null;
+  snapshot: LedgerSnapshot | null;
   origin: LedgerOrigin | null;
   kept: Uint8Array | null;
   readonly bundles: Map<number, readonly Uint8Array[]>;
@@ -36,8 +36,8 @@ export class MemoryLedgerStore implements LedgerStore {
     this.#later = later;
   }
 
-  loadImage(done: (error: Error | null, image?: LedgerSnapshot | null) => void): void {
-    this.#later(() => done(null, this.#contents.image));
+  loadSnapshot(done: (error: Error | null, snapshot?: LedgerSnapshot | null) => void): void {
+    this.#later(() => done(null, this.#contents.snapshot));
   }
 
   loadOrigin(done: (error: Error | null, origin?: LedgerOrigin | null) => void): void {
@@ -116,7 +116,7 @@ export class MemoryLedgerStore implements LedgerStore {
 
 export function emptyLedger(): LedgerContents {
   return {
-    image: null,
+    snapshot: null,
     origin: null,
     kept: null,
     bundles: new Map(),
@@ -128,7 +128,7 @@ export function emptyLedger(): LedgerContents {
 
 export function copyOfLedger(contents: LedgerContents): LedgerContents {
   return {
-    image: contents.image,
+    snapshot: contents.snapshot,
     origin: contents.origin,
     kept: contents.kept,
     bundles: new Map(contents.bundles),
@@ -145,10 +145,14 @@ export function applyWrites(contents: LedgerContents, writes: LedgerWrites): voi
   for (const body of writes.bodies) contents.bodies.set(hexOf(body.hash), body);
   for (const hash of writes.erased ?? []) contents.bodies.delete(hexOf(hash));
   for (const { size, note } of writes.checkpoints) contents.checkpoints.set(size, note);
-  if (writes.image !== undefined) contents.image = writes.image;
+  if (writes.snapshot !== undefined) contents.snapshot = writes.snapshot;
   const { lastApplied } = writes;
-  if (contents.image !== null && lastApplied !== undefined && lastApplied.index > contents.image.appliedIndex)
-    contents.image = { ...contents.image, lastApplied };
+  if (
+    contents.snapshot !== null &&
+    lastApplied !== undefined &&
+    lastApplied.index > contents.snapshot.appliedIndex
+  )
+    contents.snapshot = { ...contents.snapshot, lastApplied };
   if (writes.origin !== undefined) contents.origin = writes.origin;
   if (writes.kept !== undefined) contents.kept = writes.kept;
 }

@@ -145,7 +145,7 @@ export const plantedBugs: readonly Alteration[] = [
     `report?.offset === ${IN_SESSION}n`,
   ),
   plant('reporting/notices/index', 'const text = own ??', "kind === 'wrongTokens'"),
-  plant('node/runtime/backends/notices', 'const known = authority.subscribers()'),
+  plant('node/runtime/backends/notices', 'const known = stateMachine.subscribers()'),
   plant('node/runtime/reporting/monthly-reports', 'const task = this.#next()'),
   plant('node/runtime/reporting/daily-coverage', 'const due = this.#isBusy'),
   plant('node/runtime/delivery/dispatcher', 'void this.#record()'),

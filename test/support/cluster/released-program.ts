@@ -15,12 +15,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, posix } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type * as LabModule from '#lab/lab-cluster.js';
 import type * as LaboratoryModule from '#lab/laboratory.js';
 import type * as TaactlModule from '../../../cmd/taactl/program.js';
 import type * as SdkModule from '#sdk/index.js';
 import type * as VerifyModule from '#verifier/index.js';
+import { builtPathIn, importFrom } from './other-builds.js';
 
 /** The released commits, by the state machine version that each brought. */
 export const RELEASES = {
@@ -32,15 +32,16 @@ export const RELEASES = {
   10: 'f8bac762',
   11: '3c544acc',
 } as const;
-/** 0.8.0, which kept the state machine version of 0.7.0. */
-export const LAST_RELEASE = '9c19358b';
+/** 0.8.0 and 0.9.0 kept the state machine version of 0.7.0. */
+export const RELEASE_0_8 = '9c19358b';
+export const LAST_RELEASE = '6440d5b1';
 export type ReleasedVersion = keyof typeof RELEASES;
-export type Release = (typeof RELEASES)[ReleasedVersion] | typeof LAST_RELEASE;
+export type Release = (typeof RELEASES)[ReleasedVersion] | typeof RELEASE_0_8 | typeof LAST_RELEASE;
 export const releasedVersions = Object.keys(RELEASES).map(Number) as readonly ReleasedVersion[];
 export const LAST_RELEASED_VERSION = Math.max(...releasedVersions) as ReleasedVersion;
 
 const root = process.cwd();
-const FONT = join('dist', 'src', 'reporting', 'reports', 'rendering', 'BIZUDPGothic.ttf');
+const FONT = 'src/reporting/reports/rendering/BIZUDPGothic.ttf';
 /** Below node_modules, where the released program finds its packages, and where nobody looks for sources. */
 const cache = join(root, 'node_modules', '.cache');
 
@@ -66,8 +67,7 @@ function verifyEntryIn(directory: string): string {
 export async function releasedProgram(release: Release = RELEASES[5]): Promise<ReleasedProgram> {
   const directory = join(cache, `taa-${release}`);
   if (!existsSync(directory)) build(release, directory);
-  const load = (module: string): Promise<unknown> =>
-    import(pathToFileURL(join(directory, 'dist', module)).href);
+  const load = (module: string): Promise<unknown> => importFrom(directory, module);
   return {
     directory,
     taad: join(directory, 'dist', 'cmd', 'taad.js'),
@@ -107,7 +107,7 @@ function build(release: Release, directory: string): void {
     const bundler = join(scratch, 'scripts', 'join-programs.js');
     if (existsSync(bundler)) {
       execFileSync(process.execPath, [bundler], { stdio: 'inherit' });
-      cpSync(join(root, FONT), join(scratch, 'dist/src/report/rendering/BIZUDPGothic.ttf'));
+      cpSync(builtPathIn(root, FONT), builtPathIn(scratch, FONT));
     }
     renameSync(scratch, directory);
   } catch (error) {

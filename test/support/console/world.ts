@@ -30,7 +30,7 @@ export const contradiction =
 export async function nodeOf(t: ExecutionContext, world: TwoSubscribers, name = 'n1'): Promise<TestServers> {
   const started = await startFake(t, { name, limits: { callsPerSecond: 1e9 } });
   const { node } = started;
-  const { authority } = world.cluster;
+  const { stateMachine } = world.cluster;
   world.stand(node);
   const { admin } = node.backend;
   const [refuse, clients] = [node.refuse, admin.clients.bind(admin)];
@@ -43,16 +43,16 @@ export async function nodeOf(t: ExecutionContext, world: TwoSubscribers, name = 
   admin.clients = (id) =>
     clients(id).map((view) => ({
       ...view,
-      lastAudit: authority.audit(view.device.id, view.device.lastSequence) ?? null,
-      lastResults: lastResultsOf(authority, view.device),
+      lastAudit: stateMachine.audit(view.device.id, view.device.lastSequence) ?? null,
+      lastResults: lastResultsOf(stateMachine, view.device),
     }));
   // Entries without texts or documents need nothing of a node but its state.
   const register = new NodeRegisterBackend({
-    authority,
+    stateMachine,
     options: { environment: {} },
   } as unknown as NodeCore);
   node.backend.register.entries = (wish) => register.entries(wish);
-  node.backend.doubts.known = () => (authority.stateMachineVersion() < 7 ? null : authority.doubts());
+  node.backend.doubts.known = () => (stateMachine.stateMachineVersion() < 7 ? null : stateMachine.doubts());
   // As a node below version 7 answers.
   node.backend.doubts.file = () => Promise.resolve(new Uint8Array(0));
   return started;

@@ -26,7 +26,7 @@ export const urlOf = (unit: TimeStampingUnit): string =>
 /** Lets time pass, and has one checkpoint time-stamped by these services. @param error of their clocks */
 export async function anchor(tsa: AuditedDevice, after: bigint, units = [first], error = 0n): Promise<void> {
   const { cluster } = tsa;
-  const { version: basedOn, anchors } = cluster.authority.policy();
+  const { version: basedOn, anchors } = cluster.stateMachine.policy();
   if (anchors === undefined)
     tsa.order({
       command: 'setClusterPolicy',

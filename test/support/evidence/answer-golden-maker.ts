@@ -14,7 +14,7 @@ const write = (name: string, bytes: Uint8Array): void =>
 
 const tsa = audited(new AuditedDevice(7));
 thefts.unitKey(tsa);
-const doubt = tsa.cluster.authority.doubts().doubts[0]?.id ?? 0;
+const doubt = tsa.cluster.stateMachine.doubts().doubts[0]?.id ?? 0;
 write('doubts-genesis.cbor', tsa.genesisFile);
 write('bracket-doubted.cbor', withDoubt(await bracketOf(tsa), await tsa.doubtsFile(), { token }, tsa.trust));
 tsa.wait(DAY);

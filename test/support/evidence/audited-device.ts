@@ -85,7 +85,7 @@ export class AuditedDevice {
       policy: { lease: durNs(lease) },
       details: null,
     });
-    this.device = this.cluster.authority.deviceByIdentity(identity)?.id ?? '';
+    this.device = this.cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
   }
 
   get keyed() {
@@ -136,7 +136,7 @@ export class AuditedDevice {
 
   acknowledgeStop(): void {
     const { cluster, device } = this;
-    const order = cluster.authority.device(device)?.stop?.leaf ?? 0;
+    const order = cluster.stateMachine.device(device)?.stop?.leaf ?? 0;
     const statement = encode({ v: 1, cluster: clusterId, order, stoppedAt: cluster.now });
     const step = cluster.propose('n1', {
       kind: 'stopAcknowledged',
@@ -168,7 +168,7 @@ export class AuditedDevice {
     const measured = cluster.now;
     const step = cluster.measure('n1', this.#facts(offset));
     if (!step.accepted) throw new Error(step.reason);
-    const sequence = cluster.authority.device(device)?.lastSequence ?? 0;
+    const sequence = cluster.stateMachine.device(device)?.lastSequence ?? 0;
     this.wait(certifiedAfter);
     if (cluster.audit(device, sequence).outcome === null) this.#certify(sequence);
     return measured;
@@ -178,7 +178,7 @@ export class AuditedDevice {
   voidedAudit(): void {
     const { cluster, device } = this;
     cluster.measure('n1', this.#facts(0n));
-    const sequence = cluster.authority.device(device)?.lastSequence ?? 0;
+    const sequence = cluster.stateMachine.device(device)?.lastSequence ?? 0;
     cluster.propose('n1', { kind: 'void', device, sequence, reason: 'SIGNING_FAILED' });
   }
 
@@ -218,7 +218,7 @@ export class AuditedDevice {
     const body = encodeUnits(certificates);
     const salt = cluster.random.bytes(16);
     const details = sha256(concat([salt, body]));
-    const replaces = cluster.authority.device(device)?.standing?.units ?? null;
+    const replaces = cluster.stateMachine.device(device)?.standing?.units ?? null;
     this.#keyed.order(
       { command: 'registerUnits', device, replaces, details, recording },
       { body, bodySalt: salt },
@@ -229,7 +229,7 @@ export class AuditedDevice {
   async doubtsFile(device = this.device): Promise<Uint8Array> {
     const { cluster } = this;
     cluster.propose('n1', { kind: 'doubtRoot' });
-    const log = { ...this.log(), authority: cluster.authority, published: cluster.leaves.length };
+    const log = { ...this.log(), stateMachine: cluster.stateMachine, published: cluster.leaves.length };
     const fetched = await doubtsFileFromLog(log, device);
     if (!fetched.ok) throw new Error(fetched.message);
     return fetched.file;
@@ -240,8 +240,8 @@ export class AuditedDevice {
     const { cluster } = this;
     const [steps, now] = [[...cluster.steps], cluster.now];
     return () => {
-      const { authority, leaves } = bootstrapStateMachine(cluster.genesis, cluster.deps);
-      Object.assign(cluster, { authority, leaves: [...leaves], index: 0, steps: [] });
+      const { authority: stateMachine, leaves } = bootstrapStateMachine(cluster.genesis, cluster.deps);
+      Object.assign(cluster, { stateMachine, leaves: [...leaves], index: 0, steps: [] });
       for (const { time, payload } of steps) {
         cluster.now = time;
         cluster.applyPayload(payload);
@@ -253,7 +253,7 @@ export class AuditedDevice {
   /** All is lost but the log of n1 as it is now. After `downtime`, n1 goes on, n4 joins it, and people release the device. */
   recover(downtime: bigint): void {
     const recoveredAt = this.recoverAndHold(downtime);
-    const staff = activeStaff(this.cluster.authority.people());
+    const staff = activeStaff(this.cluster.stateMachine.people());
     this.order({ command: 'releaseHeld', recoveredAt, devices: [this.device], staff, reason: 'checked' });
   }
 
@@ -288,7 +288,7 @@ export class AuditedDevice {
       signature: fixture.log.get(node)?.signNow(recoveryToBeSigned(statement)) ?? new Uint8Array(0),
     }));
     const file = encodeRecovery({ order: fixture.sign(statement), signatures });
-    const isDated = hasFeature(cluster.authority.stateMachineVersion(), 'recoveryHolds');
+    const isDated = hasFeature(cluster.stateMachine.stateMachineVersion(), 'recoveryHolds');
     const step = cluster.propose('n1', { kind: 'recovery', file, at: isDated ? at : undefined });
     if (!step.accepted) throw new Error(step.reason);
     cluster.now = at;
@@ -309,7 +309,7 @@ export class AuditedDevice {
     const size = tree.leaves.length;
     const note = this.#note(size, tree.root(size));
     const bodies = this.cluster.steps.flatMap((step) => step.bodies);
-    const steps = this.cluster.authority.membershipSteps(size);
+    const steps = this.cluster.stateMachine.membershipSteps(size);
     const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
     const count = (): void => void (this.read += 1);
     return {
@@ -356,15 +356,15 @@ export class AuditedDevice {
     const { cluster, device } = this;
     cluster.confirm(cluster.audit(device, sequence));
     const audit = cluster.audit(device, sequence);
-    const message = cluster.authority.toBeSigned(audit) ?? new Uint8Array(0);
+    const message = cluster.stateMachine.toBeSigned(audit) ?? new Uint8Array(0);
     const signature = this.#keyed.fixture.issuing.get('n1')?.signNow(message) ?? new Uint8Array(0);
-    const der = cluster.authority.assemble(audit, signature);
+    const der = cluster.stateMachine.assemble(audit, signature);
     const issued = cluster.propose('n1', { kind: 'issue', device, sequence, der });
     if (!issued.accepted) throw new Error(issued.reason);
   }
 
   #note(size: number, root: Uint8Array): Uint8Array {
-    const policy = this.cluster.authority.checkpointPolicy(size);
+    const policy = this.cluster.stateMachine.checkpointPolicy(size);
     const checkpoint = { origin: policy.origin, size, root, membership: policy.membership };
     const seconds = Number(this.cluster.now / S) - 37;
     const sign = (name: string, message: Uint8Array): Uint8Array =>

@@ -16,7 +16,7 @@ export function pass(tsa: AuditedDevice, time: bigint): void {
 
 /** The service ends for everybody after a notice of one day, so that few days need coverage statements. @returns when */
 export function terminate(tsa: AuditedDevice): bigint {
-  const basedOn = tsa.cluster.authority.policy().version;
+  const basedOn = tsa.cluster.stateMachine.policy().version;
   tsa.order({ command: 'setClusterPolicy', basedOn, change: { audit: {}, terminationNotice: durNs(DAY) } });
   const from = taiNs(tsa.cluster.now + DAY);
   tsa.order({ command: 'terminateService', scope: { of: 'all', name: '' }, from, reason: 'the end' });

@@ -21,7 +21,7 @@ export function waitUntilDue({ cluster }: AuditedDevice): void {
 
 /** Null if no day is due. */
 export async function dueStatements(tsa: AuditedDevice): Promise<readonly Uint8Array[] | null> {
-  const due = tsa.cluster.authority.dueCoverage();
+  const due = tsa.cluster.stateMachine.dueCoverage();
   return due && (await deriveCoverage(coverageLogOf(tsa.log()), due, tsa.trust, nodeVerifier));
 }
 
@@ -52,7 +52,12 @@ export async function recordDueDays(tsa: AuditedDevice): Promise<void> {
 /** As `taactl service export-final` makes them. @param evidenceFile null for a TSA without public evidence */
 export async function gapProofsOf(tsa: AuditedDevice, evidenceFile: Uint8Array | null, maxBytes = Infinity) {
   const [doubts, { cluster, device, genesisFile }] = [await tsa.doubtsFile(), tsa];
-  const log = { ...tsa.log(), authority: cluster.authority, published: cluster.leaves.length, genesisFile };
+  const log = {
+    ...tsa.log(),
+    stateMachine: cluster.stateMachine,
+    published: cluster.leaves.length,
+    genesisFile,
+  };
   const evidence = evidenceFile && verifyEvidenceFile(evidenceFile, tsa.trust, nodeVerifier);
   if (evidence?.ok === false) throw new Error(evidence.message);
   const [source, proofs] = [directorySource(log, { device, identity: device }), [] as Uint8Array[]];

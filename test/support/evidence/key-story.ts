@@ -34,7 +34,7 @@ export class KeyStory extends WrongClockStory {
 
   /** Removes the unit from the first host, as `taactl client remove-unit` does with the last one. */
   removeUnit({ device, cluster } = this.tsa): this {
-    const replaces = cluster.authority.device(device)?.standing?.units ?? null;
+    const replaces = cluster.stateMachine.device(device)?.standing?.units ?? null;
     this.source.order({ command: 'registerUnits', device, replaces, details: null });
     return this;
   }

@@ -109,7 +109,7 @@ export class LongLog extends TwoSubscribers {
    */
   async listen(t: Pick<ExecutionContext, 'teardown'>, folder: string, otherType = 'other') {
     const doubts = new Map<string, Uint8Array>();
-    for (const { id } of this.cluster.authority.devices()) doubts.set(id, await this.doubtsFile(id));
+    for (const { id } of this.cluster.stateMachine.devices()) doubts.set(id, await this.doubtsFile(id));
     const { node, servers, metrics } = await startFake(t as ExecutionContext);
     const [{ backend }, size, { genesisFile }] = [node, this.cluster.leaves.length, this];
     const used = { calls: 0, files: 0 };

@@ -25,7 +25,7 @@ const around = (shift: bigint) => ({
   since: taiNs(made.earliest + shift - HOUR),
   until: taiNs(made.latest + shift + HOUR),
 });
-const lastId = ({ cluster }: AuditedDevice): number => cluster.authority.doubts().doubts.at(-1)?.id ?? 0;
+const lastId = ({ cluster }: AuditedDevice): number => cluster.stateMachine.doubts().doubts.at(-1)?.id ?? 0;
 
 export const doubt: Step = (tsa) => tsa.order({ command: 'addDoubt', node: 'n1', ...around(0n), reason });
 const doubtElsewhere: Step = (tsa) => tsa.order({ command: 'addDoubt', node: 'n1', ...around(-DAY), reason });

@@ -74,7 +74,12 @@ export class Scene {
     const query = readMomentQuery({ token });
     if ('ok' in query) throw new Error(query.message);
     cluster.propose('n1', { kind: 'doubtRoot' });
-    const log = { ...tsa.log(), authority: cluster.authority, published: cluster.leaves.length, genesisFile };
+    const log = {
+      ...tsa.log(),
+      stateMachine: cluster.stateMachine,
+      published: cluster.leaves.length,
+      genesisFile,
+    };
     return evidenceOfMoment(directorySource(log, { device, identity: device }), { token }, query.when);
   }
 }

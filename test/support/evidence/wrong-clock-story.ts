@@ -37,7 +37,7 @@ export class WrongClockStory {
   }
 
   get known() {
-    return this.tsa.cluster.authority.doubts();
+    return this.tsa.cluster.stateMachine.doubts();
   }
 
   /** The periods of the doubts in the lists, rounded to ten seconds. */
@@ -129,7 +129,7 @@ export function reportWrongProbe(
 
 /** Goes on from a snapshot, as a node does after a restart. */
 export function restart({ cluster }: AuditedDevice): void {
-  cluster.authority = restoreStateMachine(cluster.authority.snapshot(), cluster.genesis, cluster.deps);
+  cluster.stateMachine = restoreStateMachine(cluster.stateMachine.snapshot(), cluster.genesis, cluster.deps);
 }
 
 /** In seconds since `start`, rounded to ten. An open end is `Infinity`. */
@@ -146,6 +146,6 @@ const unused = (): never => {
 /** What a node says about the doubts of this cluster. */
 export const doubtsBackendOf = ({ cluster }: AuditedDevice): NodeDoubtsBackend =>
   new NodeDoubtsBackend(
-    { authority: cluster.authority, nodeCommands: { doubtRoot: unused } },
+    { stateMachine: cluster.stateMachine, nodeCommands: { doubtRoot: unused } },
     { checkpoint: unused, inclusionProof: unused, body: unused },
   );

@@ -66,9 +66,9 @@ export class MemoryLogStore implements RaftLogStore {
     this.#life++;
   }
 
-  load(done: (error: Error | null, image?: StoredLog) => void): void {
+  load(done: (error: Error | null, storedLog?: StoredLog) => void): void {
     this.#later('load', () => {
-      if (this.#failure === null) done(null, this.#image());
+      if (this.#failure === null) done(null, this.#storedLog());
       else done(this.#failure);
     });
   }
@@ -139,7 +139,7 @@ export class MemoryLogStore implements RaftLogStore {
     return found;
   }
 
-  #image(): StoredLog {
+  #storedLog(): StoredLog {
     const { hardState, base, entries } = this.#disk;
     const termRuns: { firstIndex: LogIndex; term: Entry['term'] }[] = [];
     for (const entry of entries.slice(base.index)) {

@@ -329,7 +329,7 @@ export class ScriptWorld {
     for (const entry of node.disk) {
       if (termRuns.at(-1)?.term !== entry.term) termRuns.push({ firstIndex: entry.index, term: entry.term });
     }
-    const image = {
+    const storedLog = {
       hardState: node.hardState,
       firstIndex: logIndex(1),
       lastIndex: logIndex(node.disk.length),
@@ -341,7 +341,7 @@ export class ScriptWorld {
         .filter((entry) => entry.kind === 'config')
         .map(({ index, payload }) => ({ index, membership: decodeMembership(payload) })),
     };
-    node.core = createCore(this.#config(node), image, this.#now);
+    node.core = createCore(this.#config(node), storedLog, this.#now);
     this.#step(node, { kind: 'start' });
   }
 

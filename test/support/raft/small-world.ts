@@ -87,7 +87,7 @@ export class SmallWorld {
       compaction: { trailingEntries: 1000, trimBytes: 1e9, trimInterval: 3_600_000 * MS },
       seed: id.charCodeAt(1),
     });
-    const image = {
+    const storedLog = {
       hardState,
       base: NO_BASE,
       firstIndex: logIndex(1),
@@ -98,7 +98,7 @@ export class SmallWorld {
       membership: { index: logIndex(0), membership: votersNamed(['n1', 'n2', 'n3']) },
       laterMemberships: [],
     };
-    return createCore(config, image, this.#now);
+    return createCore(config, storedLog, this.#now);
   }
 
   leader(): Node | undefined {

@@ -38,7 +38,7 @@ export class TwoSubscribers extends AuditedDevice {
     const identity = `taa://${clusterId}/client/rival-tsa`;
     const spki = spkiOf(generateKey('ecdsa-p256'));
     this.order({ command: 'registerClient', subscriber: 'rival', identity, spki, policy: {}, details: null });
-    this.rivalDevice = this.cluster.authority.deviceByIdentity(identity)?.id ?? '';
+    this.rivalDevice = this.cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
     this.order({
       command: 'registerSubscriberPerson',
       name: 's-1-a',
@@ -86,9 +86,9 @@ export class TwoSubscribers extends AuditedDevice {
   /** Puts this state behind the backend of a fake node. */
   stand(node: FakeNode): void {
     const { backend } = node;
-    const { authority, leaves } = this.cluster;
+    const { stateMachine, leaves } = this.cluster;
     const status = backend.admin.status();
-    node.refuse = (caller, acts) => admissionRefusal(authority, caller, acts);
+    node.refuse = (caller, acts) => admissionRefusal(stateMachine, caller, acts);
     Object.assign(backend.log, this.#logDoor());
     Object.assign(backend.history, fakeHistory(leaves));
     const subscriberIndex = new SubscriberIndex(backend.log, backend.history);
@@ -102,22 +102,22 @@ export class TwoSubscribers extends AuditedDevice {
       logSize: String(leaves.length),
       clusterTimeTaiNs: String(this.cluster.now),
     });
-    admin.people = () => authority.people();
-    admin.notices = (subscriber, count) => authority.notices(subscriber, count);
+    admin.people = () => stateMachine.people();
+    admin.notices = (subscriber, count) => stateMachine.notices(subscriber, count);
     admin.notice = (notice, to) =>
       Promise.resolve({ notice, topic: 'deviceStopped', subject: `to ${to ?? 'all'}`, text: '', values: {} });
     admin.subscribers = () =>
-      authority.devices().map(({ id, subscriber }) => ({
-        ...subscriberStateOf(authority.subscribers(), subscriber),
+      stateMachine.devices().map(({ id, subscriber }) => ({
+        ...subscriberStateOf(stateMachine.subscribers(), subscriber),
         ...{ id: subscriber, devices: [id], details: sha256(bytesOf(`contacts of ${subscriber}`)) },
       }));
     admin.clients = (id) =>
-      authority
+      stateMachine
         .devices()
         .filter((device) => id === null || device.id === id)
         .map((device) => ({
           device,
-          policy: authority.policyFor(device),
+          policy: stateMachine.policyFor(device),
           connected: false,
           lastAudit: null,
         }));

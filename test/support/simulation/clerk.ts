@@ -42,7 +42,7 @@ export class Clerk {
     const serving = this.#nodes.filter((node) => node.isServing && node.suspect === null);
     const core = serving.length === 0 ? null : this.#prng.pick(serving).core;
     if (core !== null) {
-      const { act, detached } = this.#next(core.authority, core.clusterTimeNow);
+      const { act, detached } = this.#next(core.stateMachine, core.clusterTimeNow);
       core.submitSigned({ ...orderCommand(act, this.#prng.bytes(16)), ...detached }, ({ status }) => {
         if (status === 'accepted') this.accepted[act.command] = (this.accepted[act.command] ?? 0) + 1;
       });
@@ -112,7 +112,7 @@ export class Clerk {
 /** Contacts that this node keeps although they were erased, or lacks although they were not. */
 export function wrongBodies({ core, disk }: SimulatedNode): readonly string[] {
   if (core === null) return [];
-  const { kept, erased } = core.authority.register().names;
+  const { kept, erased } = core.stateMachine.register().names;
   return [
     ...[...erased.values()].filter((hash) => disk.hasBody(hash)),
     ...[...kept.values()].map(({ hash }) => hash).filter((hash) => !disk.hasBody(hash)),

@@ -210,8 +210,8 @@ export const mutants: readonly Mutant[] = [
   }),
   nodes('L15', 'the stored applied index is not that of the stored state', {
     file: 'src/node/core/replica.js',
-    find: 'this.#ledger.image(this.#appliedIndex, this.#appliedTime',
-    replace: 'this.#ledger.image(this.#appliedIndex - 1, this.#appliedTime',
+    find: 'this.#ledger.snapshot(this.#appliedIndex, this.#appliedTime',
+    replace: 'this.#ledger.snapshot(this.#appliedIndex - 1, this.#appliedTime',
   }),
   // --- snapshots, membership, reads, clients
   nodes(

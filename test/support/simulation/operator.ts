@@ -91,11 +91,11 @@ export class Operator {
 
   #view(): MembershipView | null {
     const leader = this.#context.leader();
-    return leader?.raft == null ? null : (leader.core?.authority.membership() ?? null);
+    return leader?.raft == null ? null : (leader.core?.stateMachine.membership() ?? null);
   }
 
   #version(): number {
-    return this.#context.leader()?.core?.authority.stateMachineVersion() ?? 0;
+    return this.#context.leader()?.core?.stateMachine.stateMachineVersion() ?? 0;
   }
 
   #tick(): void {

@@ -177,7 +177,7 @@ export class OutageCluster {
       if (parts !== null) this.certificates.push({ at: this.now, statement: decodeStatement(parts.content) });
     };
     const sign = (message: Uint8Array): Uint8Array => simulatedSign(caller.spki, message);
-    const options = { name: 'tsa', cluster: CLUSTER, lies: 0, interval: interval * S, patience: 2 * S, sign };
+    const options = { name: 'tsa', cluster: CLUSTER, lies: 0, interval: interval * S, timeout: 2 * S, sign };
     new SimulatedTsa(this.#scheduler, prng, dialler, { outcome }, options, 0n).start();
   }
 }

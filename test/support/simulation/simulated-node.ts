@@ -126,7 +126,7 @@ export class SimulatedNode {
         this.#at('witnessSaved');
       },
       witnessBegun: () => this.#at('witnessBegun'),
-      imageWritten: (image) => invariants.image(id, image),
+      snapshotWritten: (snapshot) => invariants.snapshot(id, snapshot),
       installed: (origin, before) => {
         context.trace(id, `installs a snapshot of entry ${origin.appliedIndex}`);
         this.installs += 1;

@@ -31,7 +31,7 @@ export interface TsaOptions {
   /** Between audits, ns. */
   readonly interval: number;
   /** How long it waits for an answer, ns. Default: ANSWER_TIMEOUT. */
-  readonly patience?: number;
+  readonly timeout?: number;
   readonly sign: (message: Uint8Array) => Uint8Array;
 }
 
@@ -117,8 +117,8 @@ export class SimulatedTsa {
 
   #tick(): void {
     const { now } = this.#scheduler;
-    const { patience = ANSWER_TIMEOUT } = this.options;
-    if (this.#waitingSince !== null && now - this.#waitingSince > patience) this.#elsewhere();
+    const { timeout = ANSWER_TIMEOUT } = this.options;
+    if (this.#waitingSince !== null && now - this.#waitingSince > timeout) this.#elsewhere();
     if (this.#connection === null) this.#connect();
     else if (this.device !== null && this.#waitingSince === null && now >= this.#nextAudit) this.#ask(now);
   }

@@ -155,7 +155,7 @@ export class Cluster {
   readonly genesis: Genesis;
   readonly deps: StateMachineDeps;
   readonly random = new Random(1);
-  authority: StateMachine;
+  stateMachine: StateMachine;
   now = START;
   index = 0;
   leaves: Uint8Array[];
@@ -174,7 +174,7 @@ export class Cluster {
     this.genesis = genesis;
     this.deps = using;
     const born = bootstrapStateMachine(genesis, using);
-    this.authority = born.authority;
+    this.stateMachine = born.authority;
     this.leaves = [...born.leaves];
   }
 
@@ -182,7 +182,7 @@ export class Cluster {
     this.index += 1;
     const at = { index: this.index, term: TERM, time: taiNs(this.now) };
     const entry = configuration === undefined ? { ...at, payload } : { ...at, payload, configuration };
-    const applied = this.authority.apply(entry, this.leaves.length);
+    const applied = this.stateMachine.apply(entry, this.leaves.length);
     this.leaves.push(...applied.leaves);
     const answer = applied.events.find((event) => event.kind === 'accepted' || event.kind === 'refused');
     const step: Step = {
@@ -228,7 +228,7 @@ export class Cluster {
 
   /** A checkpoint over everything so far, signed by these. */
   checkpointBy(signers: readonly string[], size = this.leaves.length): Uint8Array {
-    const policy = this.authority.checkpointPolicy(size);
+    const policy = this.stateMachine.checkpointPolicy(size);
     const checkpoint = {
       origin: policy.origin,
       size,
@@ -250,7 +250,7 @@ export class Cluster {
   }
 
   attest(signers: readonly string[], size?: number): Step {
-    const { version } = this.authority.membership().current;
+    const { version } = this.stateMachine.membership().current;
     return this.propose('n1', {
       kind: 'membershipAttested',
       version,
@@ -305,7 +305,7 @@ export class Cluster {
   /** A registered device with an open session, for stories that begin later. */
   device(name: string): string {
     this.order('ada', registration(name));
-    const device = this.authority.deviceByIdentity(`taa://${clusterId}/client/${name}`);
+    const device = this.stateMachine.deviceByIdentity(`taa://${clusterId}/client/${name}`);
     if (device === undefined) throw new Error(`${name} was not registered`);
     this.propose('n1', { kind: 'sessionOpen', device: device.id, session: sessionId(name), software: 'sdk' });
     return device.id;
@@ -338,14 +338,14 @@ export class Cluster {
   }
 
   certificate(audit: Audit, key: Uint8Array): Uint8Array {
-    const message = this.authority.toBeSigned(audit);
+    const message = this.stateMachine.toBeSigned(audit);
     if (message === null) throw new Error('the audit makes no statement');
-    return this.authority.assemble(audit, sign(key, message));
+    return this.stateMachine.assemble(audit, sign(key, message));
   }
 
   /** The whole audit, even if the state keeps only its summary. */
   audit(device: string, sequence: number): Audit {
-    const audit = this.authority.audit(device, sequence);
+    const audit = this.stateMachine.audit(device, sequence);
     if (audit === undefined) throw new Error(`no audit ${sequence} of ${device}`);
     if (isWhole(audit)) return audit;
     const audits = this.steps.flatMap(({ events }) =>
@@ -367,7 +367,7 @@ export class Cluster {
 
   /** The same state in a new process. */
   restart(): void {
-    this.authority = restoreStateMachine(this.authority.snapshot(), this.genesis, this.deps);
+    this.stateMachine = restoreStateMachine(this.stateMachine.snapshot(), this.genesis, this.deps);
   }
 }
 

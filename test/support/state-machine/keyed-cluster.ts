@@ -53,8 +53,8 @@ export function keyedCluster(stateMachineVersion = SUPPORTED_VERSION) {
   };
   const attest = (signers: readonly string[]): void => {
     const size = cluster.leaves.length;
-    const { version } = cluster.authority.membership().current;
-    const note = fixture.note(cluster.authority.checkpointPolicy(size), size, new Uint8Array(32), signers);
+    const { version } = cluster.stateMachine.membership().current;
+    const note = fixture.note(cluster.stateMachine.checkpointPolicy(size), size, new Uint8Array(32), signers);
     cluster.propose('n1', { kind: 'membershipAttested', version, note });
   };
   return { fixture, genesis, cluster, signed, order, newToken, attest };

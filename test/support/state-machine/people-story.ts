@@ -76,7 +76,7 @@ export function recoveryFile(cluster: Cluster, options: Partial<RecoveryOptions>
     algorithm: 'ecdsa-p256-sha256',
   };
   const message = recoveryToBeSigned(statement);
-  const nodes = nodesOf(cluster.authority.checkpointPolicy(cluster.leaves.length + 1));
+  const nodes = nodesOf(cluster.stateMachine.checkpointPolicy(cluster.leaves.length + 1));
   const signatures = signers.map((name) => {
     const spki = nodes.find((one) => one.name === name)?.spki ?? text('nobody');
     const half = sign(forged ? text('another key') : spki, message);
@@ -90,5 +90,5 @@ export const recoveryCommand = (cluster: Cluster, options: Partial<RecoveryOptio
   ({
     kind: 'recovery',
     file: recoveryFile(cluster, options),
-    at: cluster.authority.stateMachineVersion() < 7 ? undefined : taiNs(cluster.now),
+    at: cluster.stateMachine.stateMachineVersion() < 7 ? undefined : taiNs(cluster.now),
   }) as const;

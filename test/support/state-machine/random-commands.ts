@@ -48,7 +48,7 @@ export class RandomCommands {
     const random = this.#random;
     const name = random.pick(names);
     const device =
-      this.#cluster.authority.deviceByIdentity(`taa://${clusterId}/client/${name}`)?.id ?? 'd-unknown';
+      this.#cluster.stateMachine.deviceByIdentity(`taa://${clusterId}/client/${name}`)?.id ?? 'd-unknown';
     switch (random.below(16)) {
       case 0:
         return this.#signed(random.below(2) === 0 ? registration(name) : this.#act(device, name));
@@ -70,7 +70,7 @@ export class RandomCommands {
       case 6:
         return { kind: 'labAppend', items: [random.bytes(1 + random.below(300)), random.bytes(5)] };
       case 7:
-        return this.#cluster.authority.stateMachineVersion() < 7
+        return this.#cluster.stateMachine.stateMachineVersion() < 7
           ? { kind: 'checkpoint' }
           : this.#aboutDoubts(device);
       case 8:
@@ -90,8 +90,8 @@ export class RandomCommands {
 
   /** The next step of something under way, by its node or by another. */
   #step(node: string): Command {
-    const { authority } = this.#cluster;
-    const pending = nodes.flatMap((name) => authority.pending(name));
+    const { stateMachine } = this.#cluster;
+    const pending = nodes.flatMap((name) => stateMachine.pending(name));
     if (pending.length === 0) return { kind: 'nodeStopping', run: runOf(node) };
     const audit = this.#random.pick(pending);
     const { device, sequence, facts } = audit;
@@ -112,7 +112,7 @@ export class RandomCommands {
 
   #aboutDoubts(device: string): Command {
     const random = this.#random;
-    const { doubts } = this.#cluster.authority.doubts();
+    const { doubts } = this.#cluster.stateMachine.doubts();
     const [since, until] = [taiNs(START), taiNs(this.#cluster.now)];
     const known = doubts.length === 0 ? null : random.pick(doubts);
     const [doubt, reason] = [known?.id ?? 0, 'test'];
@@ -162,7 +162,7 @@ export class RandomCommands {
       case 4:
         return {
           command: 'setClusterPolicy',
-          basedOn: this.#cluster.authority.policy().version,
+          basedOn: this.#cluster.stateMachine.policy().version,
           change: { audit: { voidAfter: durNs(BigInt(1 + this.#random.below(100)) * 1000n * MS) } },
         };
       case 5:

@@ -30,13 +30,13 @@ export interface RecordedStory {
   readonly state: Uint8Array;
 }
 
-export const encodeStory = ({ steps, leaves, authority, genesis, deps }: Cluster): Uint8Array =>
+export const encodeStory = ({ steps, leaves, stateMachine, genesis, deps }: Cluster): Uint8Array =>
   encode({
     born: genesis.stateMachineVersion,
     genesis: deps.verifier === nodeVerifier ? encodeGenesis(genesis) : undefined,
     entries: steps.map(({ time, payload, isConfiguration }) => ({ time, payload, isConfiguration })),
     records: leaves,
-    state: authority.snapshot(),
+    state: stateMachine.snapshot(),
   });
 
 export const decodeStory = (file: Uint8Array): RecordedStory =>

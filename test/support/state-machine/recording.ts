@@ -38,7 +38,7 @@ export function registerUnits(
   recording?: readonly Uint8Array[],
 ): Step {
   const [body, bodySalt] = [encodeUnits(units), cluster.random.bytes(16)];
-  const replaces = cluster.authority.device(device)?.standing?.units ?? null;
+  const replaces = cluster.stateMachine.device(device)?.standing?.units ?? null;
   const order = {
     device,
     replaces,

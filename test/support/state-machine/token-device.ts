@@ -47,7 +47,7 @@ export class TokenAuditedDevice {
     const identity = `taa://${clusterId}/client/${name}`;
     const url = 'https://tsa.example/tsa';
     keyed.order({ command: 'registerTokenClient', subscriber, identity, url, policy: {} });
-    this.device = this.cluster.authority.deviceByIdentity(identity)?.id ?? '';
+    this.device = this.cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
     this.units([this.unit.certificate]);
   }
 
@@ -62,7 +62,7 @@ export class TokenAuditedDevice {
 
   units(certificates: readonly Uint8Array[]): Step {
     const { device } = this;
-    const replaces = this.cluster.authority.device(device)?.standing?.units ?? null;
+    const replaces = this.cluster.stateMachine.device(device)?.standing?.units ?? null;
     return this.orderWith(encodeUnits(certificates), (details) => ({
       command: 'registerUnits',
       device,
@@ -75,7 +75,7 @@ export class TokenAuditedDevice {
   checkpoint(signers = this.keyed.genesis.members.map(({ id }) => id)): Uint8Array {
     const size = this.cluster.leaves.length;
     return this.keyed.fixture.note(
-      this.cluster.authority.checkpointPolicy(size),
+      this.cluster.stateMachine.checkpointPolicy(size),
       size,
       new Uint8Array(32),
       signers,
@@ -124,13 +124,13 @@ export class TokenAuditedDevice {
     const node = options.node ?? 'n1';
     const step = cluster.measure(node, this.facts(options));
     if (!step.accepted) throw new Error(step.reason);
-    const sequence = cluster.authority.device(device)?.lastSequence ?? 0;
+    const sequence = cluster.stateMachine.device(device)?.lastSequence ?? 0;
     if (cluster.audit(device, sequence).outcome !== null) return step;
     cluster.confirm(cluster.audit(device, sequence));
     const audit = cluster.audit(device, sequence);
-    const message = cluster.authority.toBeSigned(audit) ?? new Uint8Array(0);
+    const message = cluster.stateMachine.toBeSigned(audit) ?? new Uint8Array(0);
     const signature = this.keyed.fixture.issuing.get(node)?.signNow(message) ?? new Uint8Array(0);
-    const der = cluster.authority.assemble(audit, signature);
+    const der = cluster.stateMachine.assemble(audit, signature);
     const issued = cluster.propose(node, { kind: 'issue', device, sequence, der });
     if (!issued.accepted) throw new Error(issued.reason);
     return step;
@@ -148,7 +148,7 @@ export class TokenAuditedDevice {
 
   #withoutTokens(node: string): { readonly facts: MeasurementFacts; readonly bound: TokenBinding } {
     const { cluster, device } = this;
-    const { lastSequence: request = 0, tokenAudit } = cluster.authority.device(device) ?? {};
+    const { lastSequence: request = 0, tokenAudit } = cluster.stateMachine.device(device) ?? {};
     const names = { device, session: tokenAudit?.session ?? new Uint8Array(16), request, run: runOf(node) };
     const [seed, none] = [cluster.random.bytes(16), new Uint8Array(0)];
     return {

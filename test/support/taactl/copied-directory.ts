@@ -32,7 +32,7 @@ function unsigned({ createdAt }: Genesis, seconds: number): { readonly log: LogB
 interface Seen {
   readonly isPublished?: boolean;
   readonly laterBy?: number;
-  readonly hasImage?: boolean;
+  readonly hasSnapshot?: boolean;
   /** Leaves behind those of the birth. */
   readonly records?:
     | readonly Uint8Array[]
@@ -41,7 +41,7 @@ interface Seen {
 
 /** The directory of a node that has seen the birth of its cluster and one published checkpoint of it. */
 export async function copiedDirectory(seen: Seen = {}) {
-  const { isPublished = true, laterBy = 0, hasImage = false, records = [] } = seen;
+  const { isPublished = true, laterBy = 0, hasSnapshot = false, records = [] } = seen;
   const fixture = new MembersFixture();
   const policy = policyOfMembership(fixture.first);
   const signed = (size: number, root: Uint8Array): Uint8Array =>
@@ -67,8 +67,8 @@ export async function copiedDirectory(seen: Seen = {}) {
   const checkpoints = isPublished ? [{ size, note: published }] : [];
   const ledger = Ledger.restore(null, directory.ledger);
   for (const leaf of leaves) ledger.append(leaf);
-  const image = ledger.image(0, genesis.createdAt, birth.authority.snapshot());
-  const writes = { bundles: [], tiles: [], bodies: [], checkpoints, ...(hasImage ? { image } : {}) };
+  const snapshot = ledger.snapshot(0, genesis.createdAt, birth.authority.snapshot());
+  const writes = { bundles: [], tiles: [], bodies: [], checkpoints, ...(hasSnapshot ? { snapshot } : {}) };
   await asked((done) => directory.ledger.write(writes, done));
   if (laterBy > 0) await persist(directory.log, unsigned(genesis, laterBy).log);
   await directory.close();

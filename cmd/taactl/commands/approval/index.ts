@@ -170,8 +170,7 @@ const approve = command(
         says = approval.notes;
         return approval.order;
       },
-      null,
-      () => Promise.resolve(says),
+      { extraFields: () => Promise.resolve(says) },
     );
   },
 );
@@ -191,8 +190,7 @@ const end = (verb: string, name: 'rejectOrder' | 'withdrawOrder', help: CommandH
           ended = ending.notes;
           return ending.order;
         },
-        null,
-        () => Promise.resolve(ended),
+        { extraFields: () => Promise.resolve(ended) },
       );
     },
   );

@@ -62,7 +62,7 @@ export async function withCopies(
       genesis,
       judgeWith: (demand) =>
         logJudge(units, (device) => directorySource(log, device), trustOfGenesis(genesis.genesis), demand),
-      doubts: () => Promise.resolve(log.authority.doubts().doubts),
+      doubts: () => Promise.resolve(log.stateMachine.doubts().doubts),
       doubtsFile: (device) => doubtsFileFromLog(log, device),
     };
     return withCopies(rest, (others) => work([opened, ...others]));

@@ -127,14 +127,17 @@ async function fromDirectory(path: string, session: Session, query: PastAuditQue
   return withDirectoryLog(path, async (log) => {
     const { device, byToken } = selectDevice(log.devices, query.device);
     const rows = await pastAudits(log, { ...query, device }, () => warnOfLogScan(session));
-    const known = log.authority.doubts();
-    const isKept = hasFeature(log.authority.stateMachineVersion(), 'doubts');
+    const known = log.stateMachine.doubts();
+    const isKept = hasFeature(log.stateMachine.stateMachineVersion(), 'doubts');
     return {
       device,
       byToken,
       rows,
       known: isKept
-        ? { doubts: listedDoubts(known, log.authority.stateMachineVersion()), complete: areComplete(known) }
+        ? {
+            doubts: listedDoubts(known, log.stateMachine.stateMachineVersion()),
+            complete: areComplete(known),
+          }
         : null,
     };
   });

@@ -78,11 +78,15 @@ const register = command(
       policy,
       details: details?.hash ?? null,
     };
-    await submitOrder(flags, session, act, details, async (connected) => {
-      await requireHarmlessFor(connected, null, policy);
-      const { requireTrustedIssuer } = await import('#operations/operator/orders/root-checks.js');
-      if (flags.clientCert !== undefined) await requireTrustedIssuer(connected.connection, flags.clientCert);
-      return [];
+    await submitOrder(flags, session, act, {
+      details,
+      extraFields: async (connected) => {
+        await requireHarmlessFor(connected, null, policy);
+        const { requireTrustedIssuer } = await import('#operations/operator/orders/root-checks.js');
+        if (flags.clientCert !== undefined)
+          await requireTrustedIssuer(connected.connection, flags.clientCert);
+        return [];
+      },
     });
   },
 );
@@ -123,10 +127,11 @@ const setPolicy = command(
       flags,
       session,
       { command: 'setDevicePolicy', device, policy, maxTokens },
-      null,
-      async (connected) => {
-        await requireHarmlessFor(connected, device, policy);
-        return [];
+      {
+        extraFields: async (connected) => {
+          await requireHarmlessFor(connected, device, policy);
+          return [];
+        },
       },
     );
   },

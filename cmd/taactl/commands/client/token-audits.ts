@@ -74,18 +74,21 @@ export async function registerByUrl(
       ...terms,
     });
   const outcome = { isRegistered: false };
-  await submitOrder(flags, session, registration, null, [['url', url]], async (connected) => {
-    outcome.isRegistered = true;
-    const { device } = await lookUpDevice(connected, identityIn(connected));
-    const body = detailsOf(encodeUnits(certificates));
-    const order = { command: 'registerUnits', device, replaces: null, details: body.hash } as const;
-    try {
-      const { leaf } = await signAndSubmit(connected.connection, connected.credentials.person, order, body);
-      return { units: `${certificates.length}, in leaf ${leaf}` };
-    } catch (error) {
-      session.stderr.write(`taactl: ${name} is registered as ${device}, but ${needsUnits(name, unit)}\n`);
-      throw error;
-    }
+  await submitOrder(flags, session, registration, {
+    extraFields: [['url', url]],
+    fetchResults: async (connected) => {
+      outcome.isRegistered = true;
+      const { device } = await lookUpDevice(connected, identityIn(connected));
+      const body = detailsOf(encodeUnits(certificates));
+      const order = { command: 'registerUnits', device, replaces: null, details: body.hash } as const;
+      try {
+        const { leaf } = await signAndSubmit(connected.connection, connected.credentials.person, order, body);
+        return { units: `${certificates.length}, in leaf ${leaf}` };
+      } catch (error) {
+        session.stderr.write(`taactl: ${name} is registered as ${device}, but ${needsUnits(name, unit)}\n`);
+        throw error;
+      }
+    },
   });
   if (!outcome.isRegistered && flags.dryRun !== true)
     session.stderr.write(`taactl: once the registration is approved, ${needsUnits(name, unit)}\n`);
@@ -119,6 +122,6 @@ export const setUrlCommand = command(
     const { detailsOf } = await import('#operations/operator/submit-order.js');
     const body = detailsOf(bytesOf(url));
     const order = { command: 'setTokenUrl', device: flags.device, details: body.hash } as const;
-    await submitOrder(flags, session, order, body, [['url', url]]);
+    await submitOrder(flags, session, order, { details: body, extraFields: [['url', url]] });
   },
 );

@@ -64,7 +64,7 @@ export const tokenLogCommands: readonly Command[] = [
         choice,
         reason: flags.reason,
       } as const;
-      return submitOrder(flags, session, order, null, consequences[choice]);
+      return submitOrder(flags, session, order, { extraFields: consequences[choice] });
     },
   ),
 ];

@@ -184,5 +184,5 @@ async function submitChange(
       ...prepared.added.map((der) => unitField(der)),
       ...prepared.removed.map((der) => unitField(der, 'removed unit')),
     ]);
-  await submitOrder(flags, session, prepare, () => prepared.details, unitFields);
+  await submitOrder(flags, session, prepare, { details: () => prepared.details, extraFields: unitFields });
 }

@@ -56,17 +56,19 @@ const importCommonView = command(
       flags,
       session,
       { command: 'importCommonView', of: flags.of, details: details.hash },
-      details,
-      async (connected) => {
-        await requireBodyFits(connected, body.length);
-        const { files, view } = await readByRulesInForce(connected, read);
-        const { taaStopNs } = (await connected.connection.call('GetPolicy', {})).value;
-        return [
-          ...comparisonFields(view),
-          ...wrongPeriods(files.own, files.nict, BigInt(taaStopNs)).map(wrongPeriodField),
-          ...warningsOf('--own', files.own),
-          ...warningsOf('--nict', files.nict),
-        ];
+      {
+        details,
+        extraFields: async (connected) => {
+          await requireBodyFits(connected, body.length);
+          const { files, view } = await readByRulesInForce(connected, read);
+          const { taaStopNs } = (await connected.connection.call('GetPolicy', {})).value;
+          return [
+            ...comparisonFields(view),
+            ...wrongPeriods(files.own, files.nict, BigInt(taaStopNs)).map(wrongPeriodField),
+            ...warningsOf('--own', files.own),
+            ...warningsOf('--nict', files.nict),
+          ];
+        },
       },
     );
   },
@@ -89,17 +91,19 @@ const importCircular = command(
       flags,
       session,
       { command: 'importCircularT', details: details.hash },
-      details,
-      async (connected) => {
-        await requireBodyFits(connected, bytes.length);
-        const circular = await readByRulesInForce(connected, read);
-        return [
-          ['Circular T', String(circular.number)],
-          ...circular.values.map(({ mjd, utcMinusUtcKPs }): Field => [
-            `MJD ${mjd}`,
-            `UTC - UTC(NICT) ${formatPs(utcMinusUtcKPs, true)}`,
-          ]),
-        ];
+      {
+        details,
+        extraFields: async (connected) => {
+          await requireBodyFits(connected, bytes.length);
+          const circular = await readByRulesInForce(connected, read);
+          return [
+            ['Circular T', String(circular.number)],
+            ...circular.values.map(({ mjd, utcMinusUtcKPs }): Field => [
+              `MJD ${mjd}`,
+              `UTC - UTC(NICT) ${formatPs(utcMinusUtcKPs, true)}`,
+            ]),
+          ];
+        },
       },
     );
   },

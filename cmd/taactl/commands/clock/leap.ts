@@ -155,14 +155,16 @@ const approve = command(
       flags,
       session,
       { command: 'approveLeapTable', details: details.hash, source: flags.source },
-      details,
-      async (connected) => {
-        await readByRulesInForce(connected, read);
-        return [
-          ['check word', table.hash],
-          ['ends', endOfList(table.expiresPosix)],
-          ...checkLeapListApproval(table.hash, await fetchLeapStatus(connected), flags.stopAll),
-        ];
+      {
+        details,
+        extraFields: async (connected) => {
+          await readByRulesInForce(connected, read);
+          return [
+            ['check word', table.hash],
+            ['ends', endOfList(table.expiresPosix)],
+            ...checkLeapListApproval(table.hash, await fetchLeapStatus(connected), flags.stopAll),
+          ];
+        },
       },
     );
   },
@@ -206,10 +208,12 @@ const enter = command(
       change: changes[flags.change],
       reference: flags.reference,
     } as const;
-    await submitOrder(flags, session, order, null, async (connected) => [
-      ['midnight', describeMidnights(String(midnight), String(until ?? midnight))],
-      ...checkLeapEntry(order, await fetchLeapStatus(connected)),
-    ]);
+    await submitOrder(flags, session, order, {
+      extraFields: async (connected) => [
+        ['midnight', describeMidnights(String(midnight), String(until ?? midnight))],
+        ...checkLeapEntry(order, await fetchLeapStatus(connected)),
+      ],
+    });
   },
 );
 

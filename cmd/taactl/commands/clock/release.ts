@@ -57,14 +57,15 @@ export const releaseCommand = command(
       flags,
       session,
       { command: 'releaseClock', clock: node, what: releases[what] ?? 'latch', reason },
-      null,
-      async (connected) => {
-        if (what === 'latch' && earlierTime === undefined) await refuseAfterJump(connected, node);
-        return [
-          ['clock', node],
-          ['released', what],
-          ...(earlierTime === 'wrong' ? [['next', doubt] as const] : []),
-        ];
+      {
+        extraFields: async (connected) => {
+          if (what === 'latch' && earlierTime === undefined) await refuseAfterJump(connected, node);
+          return [
+            ['clock', node],
+            ['released', what],
+            ...(earlierTime === 'wrong' ? [['next', doubt] as const] : []),
+          ];
+        },
       },
     );
   },

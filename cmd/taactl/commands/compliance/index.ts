@@ -127,7 +127,7 @@ const papers = command(
   async (flags, session) => {
     const { rowsOf, tasksOf } = await import('#reporting/compliance/core/table.js');
     await withTable(flags, session, schemes[flags.scheme], (table) => {
-      const missing = tasksOf(rowsOf(table)).flatMap(({ finding }) => finding.paper ?? []);
+      const missing = tasksOf(rowsOf(table)).flatMap(({ finding }) => finding.missingDocument ?? []);
       const rows = missing.map(({ kind, site, subscriber }) => [
         ...[kind, entryKinds[kind][flags.language], site ?? '', subscriber ?? ''],
         ...['', '', '', ''],

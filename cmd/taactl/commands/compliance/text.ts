@@ -42,7 +42,7 @@ function firstEvidence({ findings }: JudgedRow): string {
   return others.length === 0 ? first : `${first} +${others.length}`;
 }
 
-const isPaper = ({ finding }: Task): boolean => finding.paper !== undefined;
+const lacksDocument = ({ finding }: Task): boolean => finding.missingDocument !== undefined;
 
 const legend: Readonly<Record<Language, string>> = {
   en: 'Each row is a criterion for accreditation: green is met, amber is weak or due soon, RED lacks evidence. What to do follows the table.',
@@ -50,11 +50,11 @@ const legend: Readonly<Record<Language, string>> = {
 };
 
 /** Says what the table is, and why nearly all of it is red at first. */
-function introductionOf({ laboratory }: Table, papers: number, language: Language): readonly string[] {
+function introductionOf({ laboratory }: Table, documents: number, language: Language): readonly string[] {
   const why = registerMessages[language].whyRed;
   const stop = language === 'en' ? '. ' : '。';
   if (laboratory) return [legend[language], why.laboratory + stop + why.laboratoryWhy];
-  return [legend[language], ...(papers > 1 ? [why.papersWhy] : [])];
+  return [legend[language], ...(documents > 1 ? [why.documentsWhy] : [])];
 }
 
 export function overviewOf(table: Table, language: Language): string {
@@ -72,25 +72,25 @@ export function overviewOf(table: Table, language: Language): string {
     rowsOf(table),
   );
   const tasks = tasksOf(rowsOf(table));
-  const papers = tasks.filter(isPaper).length;
+  const documents = tasks.filter(lacksDocument).length;
   const together = [
-    `RED    ${papers} papers are not in the register; fill in their list, and import it`,
+    `RED    ${documents} papers are not in the register; fill in their list, and import it`,
     '         taactl compliance papers > papers.csv',
     '         taactl register import papers.csv',
   ];
   const toDo =
-    papers > 1
+    documents > 1
       ? [
           ...together,
           ...taskLines(
-            tasks.filter((task) => !isPaper(task)),
+            tasks.filter((task) => !lacksDocument(task)),
             language,
           ),
         ]
       : taskLines(tasks, language);
   const more = 'taactl compliance status ROW shows all evidence of a row.';
   return (
-    lines([...introductionOf(table, papers, language), '']) +
+    lines([...introductionOf(table, documents, language), '']) +
     grid +
     lines(['', ...toDo, ...(toDo.length > 0 ? [''] : []), ...summaryOf(table, language), more])
   );

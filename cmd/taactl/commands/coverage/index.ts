@@ -45,8 +45,7 @@ const choiceCommand = (name: string, help: CommandHelp, choice: keyof typeof con
         flags,
         session,
         { command: 'setCoverage', device: flags.device, choice, reason: flags.reason },
-        null,
-        consequences[choice],
+        { extraFields: consequences[choice] },
       ),
   );
 

@@ -291,7 +291,9 @@ const correct = command(
       period = periodText(prepared.period, leap);
       return prepared.order;
     };
-    return submitOrder(flags, session, correction, null, () => Promise.resolve([['period', period]]));
+    return submitOrder(flags, session, correction, {
+      extraFields: () => Promise.resolve([['period', period]]),
+    });
   },
 );
 
@@ -347,15 +349,17 @@ const enter = command(
       return;
     }
     const { doubts, history, logSize } = next;
-    return submitOrder(flags, session, next, null, [
-      ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
-      ...historyFields(history, leap),
-      ...toAdd.map((line) => ['also run', line] as const),
-      ...candidates.map((line) => ['if tokens left unchecked', line] as const),
-      logSize === null
-        ? ['next', 'More doubts remain than one order holds. Run taactl doubt enter again.']
-        : ['complete', `The cluster lists every doubt that its first ${logSize} records cause.`],
-    ]);
+    return submitOrder(flags, session, next, {
+      extraFields: [
+        ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
+        ...historyFields(history, leap),
+        ...toAdd.map((line) => ['also run', line] as const),
+        ...candidates.map((line) => ['if tokens left unchecked', line] as const),
+        logSize === null
+          ? ['next', 'More doubts remain than one order holds. Run taactl doubt enter again.']
+          : ['complete', `The cluster lists every doubt that its first ${logSize} records cause.`],
+      ],
+    });
   },
 );
 

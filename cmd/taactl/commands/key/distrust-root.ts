@@ -31,8 +31,12 @@ export const distrustRootCommand = command(
       flags,
       session,
       { command: 'distrustRoot', key, reason: flags.reason },
-      null,
-      async (connected) => [...(await checkRootDistrust(connected, key, flags.force)), ['next', NEXT]],
+      {
+        extraFields: async (connected) => [
+          ...(await checkRootDistrust(connected, key, flags.force)),
+          ['next', NEXT],
+        ],
+      },
     );
   },
 );

@@ -22,6 +22,6 @@ export const lostCommand = command(
         'name the key by the 64 hexadecimal digits of its SHA-256; the warning ISSUING_KEY_NOT_REPLACED of its node shows them',
       );
     const key = new Uint8Array(Buffer.from(flags.sha256, 'hex'));
-    await submitOrder(flags, session, { command: 'recordKeyLoss', key, reason: flags.reason }, null);
+    await submitOrder(flags, session, { command: 'recordKeyLoss', key, reason: flags.reason }, {});
   },
 );

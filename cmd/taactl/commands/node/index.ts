@@ -47,10 +47,12 @@ const renewIssuing = command(
     const fault = dateFault(certificate.der);
     if (fault !== null) throw usageError(`${flags.certificate} cannot be put in force, because ${fault}`);
     const order = { command: 'renewIssuer', node: identity.name, certificate: certificate.der } as const;
-    await submitOrder(flags, session, order, null, [
-      ['node', identity.name],
-      ['next', 'taactl status says NO_ISSUING_KEY while the node lacks the file of a new key'],
-    ]);
+    await submitOrder(flags, session, order, {
+      extraFields: [
+        ['node', identity.name],
+        ['next', 'taactl status says NO_ISSUING_KEY while the node lacks the file of a new key'],
+      ],
+    });
   },
 );
 
@@ -216,21 +218,33 @@ const raiseVersion = command(
           (Number.isSafeInteger(next) && next > 1) || 'the version must be a whole number, at least 2',
       ),
   (flags, session) =>
-    submitOrder(flags, session, { command: 'raiseVersion', version: flags.next }, null, [
-      ['state machine', `version ${flags.next}: older programs can no longer run in this cluster`],
-      ...(introducesFeature(flags.next, 'doubts')
-        ? [['next', 'Run taactl doubt enter. Until then, verifiers answer "provisional" at best.'] as const]
-        : introducesFeature(flags.next, 'wrongTimeDoubts')
-          ? [['next', 'Run taactl doubt enter, which looks for earlier failed audits by token.'] as const]
-          : introducesFeature(flags.next, 'keyDoubts')
+    submitOrder(
+      flags,
+      session,
+      { command: 'raiseVersion', version: flags.next },
+      {
+        extraFields: [
+          ['state machine', `version ${flags.next}: older programs can no longer run in this cluster`],
+          ...(introducesFeature(flags.next, 'doubts')
             ? [
                 [
                   'next',
-                  'Run taactl doubt enter, which tells the cluster who held which key earlier.',
+                  'Run taactl doubt enter. Until then, verifiers answer "provisional" at best.',
                 ] as const,
               ]
-            : []),
-    ]),
+            : introducesFeature(flags.next, 'wrongTimeDoubts')
+              ? [['next', 'Run taactl doubt enter, which looks for earlier failed audits by token.'] as const]
+              : introducesFeature(flags.next, 'keyDoubts')
+                ? [
+                    [
+                      'next',
+                      'Run taactl doubt enter, which tells the cluster who held which key earlier.',
+                    ] as const,
+                  ]
+                : []),
+        ],
+      },
+    ),
 );
 
 // ---- leadership ----------------------------------------------------------------------------------------------------
@@ -277,7 +291,7 @@ const preferSite = command(
     const site = flags.site ?? null;
     const leader =
       site === null ? 'stays where it is' : `goes to ${site} once a node there has been up for a while`;
-    await submitOrder(flags, session, { command: 'preferSite', site }, null, [['leader', leader]]);
+    await submitOrder(flags, session, { command: 'preferSite', site }, { extraFields: [['leader', leader]] });
   },
 );
 

@@ -128,7 +128,10 @@ const send = command(
       until: instant('until'),
       details: details === null ? null : details.hash,
     };
-    await submitOrder(flags, session, order, details, [['told', flags.subscriber ?? 'all subscribers']]);
+    await submitOrder(flags, session, order, {
+      details,
+      extraFields: [['told', flags.subscriber ?? 'all subscribers']],
+    });
   },
 );
 
@@ -214,7 +217,7 @@ const setText = command(
         language: flags.language,
         details: details === null ? null : details.hash,
       },
-      details,
+      { details },
     );
   },
 );

@@ -39,5 +39,5 @@ export async function rotateToCard(
     return rotation;
   });
   const next = "sign with --signing-key from now on, and connect with the certificate's key";
-  if (order !== null) await submitOrder(flags, session, order, null, [['next', next]]);
+  if (order !== null) await submitOrder(flags, session, order, { extraFields: [['next', next]] });
 }

@@ -169,10 +169,12 @@ const order = (
   name: string,
   certificate?: string,
 ): Promise<void> =>
-  submitOrder(flags, session, given, null, async ({ connection, credentials }) => {
-    const { requireTrustedIssuer } = await import('#operations/operator/orders/root-checks.js');
-    if (certificate !== undefined) await requireTrustedIssuer(connection, certificate);
-    return [['person', name], ...(await unconfirmedFields(connection, given, credentials.person.name))];
+  submitOrder(flags, session, given, {
+    extraFields: async ({ connection, credentials }) => {
+      const { requireTrustedIssuer } = await import('#operations/operator/orders/root-checks.js');
+      if (certificate !== undefined) await requireTrustedIssuer(connection, certificate);
+      return [['person', name], ...(await unconfirmedFields(connection, given, credentials.person.name))];
+    },
   });
 
 interface CertifiedPerson {

@@ -51,14 +51,16 @@ const change = command(
   async (flags, session) => {
     const { basedOn } = flags;
     const act = { command: 'setClusterPolicy', basedOn, change: await readPolicyChange(flags.file) } as const;
-    await submitOrder(flags, session, act, null, async (connected) => {
-      await requireHarmless(connected, act.change);
-      const warning = await stopLimitWarningAfter(connected, act.change);
-      if (warning !== null) session.stderr.write(`taactl: ${warning}\n`);
-      const { approvals } = act.change;
-      if (approvals !== undefined)
-        warnWithoutSpare(session, await fetchPeople(connected.connection), approvals);
-      return [['policy', `version ${basedOn + 1}`]];
+    await submitOrder(flags, session, act, {
+      extraFields: async (connected) => {
+        await requireHarmless(connected, act.change);
+        const warning = await stopLimitWarningAfter(connected, act.change);
+        if (warning !== null) session.stderr.write(`taactl: ${warning}\n`);
+        const { approvals } = act.change;
+        if (approvals !== undefined)
+          warnWithoutSpare(session, await fetchPeople(connected.connection), approvals);
+        return [['policy', `version ${basedOn + 1}`]];
+      },
     });
   },
 );

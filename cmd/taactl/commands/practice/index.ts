@@ -136,13 +136,9 @@ const publish = command(
     const written = await readSourcesForSession(session, flags.directory);
     const { preparePublication } = await import('#operations/procedures/practice-publication.js');
     const make = await documentMaker(flags, session);
-    await submitOrder(
-      flags,
-      session,
-      (connected) => preparePublication(connected, flags, written, make),
-      null,
-      [['next', 'put the files of taactl practice export on your web server']],
-    );
+    await submitOrder(flags, session, (connected) => preparePublication(connected, flags, written, make), {
+      extraFields: [['next', 'put the files of taactl practice export on your web server']],
+    });
   },
 );
 

@@ -244,7 +244,7 @@ const open = command(
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
     warnOfFiles(warnerOf(session), [{ kind, files }]);
     const prepare = (connected: ClusterAccess) => prepareOpening(connected, kind, input, files, make);
-    await submitOrder(flags, session, prepare, null, [], fetchOpenedNumbers);
+    await submitOrder(flags, session, prepare, { fetchResults: fetchOpenedNumbers });
   },
 );
 
@@ -322,7 +322,7 @@ const importCommand = command(
     }
     const prepare = (connected: ClusterAccess) =>
       prepareImport(connected, flags.list, rows, flags.newSite, make);
-    await submitOrder(flags, session, prepare, null, [], fetchOpenedNumbers);
+    await submitOrder(flags, session, prepare, { fetchResults: fetchOpenedNumbers });
   },
 );
 

@@ -349,9 +349,10 @@ async function submitNote(
     month: monthOf(flags.month),
     details: details.hash,
   };
-  await submitOrder(flags, session, order, details, [
-    ['reports', 'those made already are corrected within an hour (taactl report list)'],
-  ]);
+  await submitOrder(flags, session, order, {
+    details,
+    extraFields: [['reports', 'those made already are corrected within an hour (taactl report list)']],
+  });
 }
 
 export const reportCommands = group(

@@ -48,12 +48,13 @@ export const closeCommand = command(
         successor: flags.successor === undefined ? undefined : successorOf(flags.successor),
         reason: flags.reason,
       },
-      null,
-      [
-        ['recorded tokens', 'keep their Yes for ever'],
-        ['other tokens', 'become Provisional, because nobody can report a stolen key any more'],
-        ['next', 'taactl service export-final --out DIRECTORY'],
-      ],
+      {
+        extraFields: [
+          ['recorded tokens', 'keep their Yes for ever'],
+          ['other tokens', 'become Provisional, because nobody can report a stolen key any more'],
+          ['next', 'taactl service export-final --out DIRECTORY'],
+        ],
+      },
     ),
 );
 

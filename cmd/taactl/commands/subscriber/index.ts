@@ -69,7 +69,10 @@ const set = command(
       details = prepared.details;
       return prepared.order;
     };
-    await submitOrder(flags, session, prepare, () => details, [['subscriber', flags.subscriber]]);
+    await submitOrder(flags, session, prepare, {
+      details: () => details,
+      extraFields: [['subscriber', flags.subscriber]],
+    });
   },
 );
 

@@ -61,8 +61,8 @@ export class AddressVote {
     const { staleAfterNs } = this.#profile;
     // A few lost packets can make all addresses look silent. They must neither restart a vote nor end a tie.
     const seemsSilent = this.needsAnswers && this.#sources.answeringReferences(wallNs).length === 0;
-    const patienceNs = seemsSilent ? clamp(staleAfterNs, 0n, MINUTE) : 2n * staleAfterNs;
-    if (mono - this.#open.answeredMono > patienceNs) this.close();
+    const timeoutNs = seemsSilent ? clamp(staleAfterNs, 0n, MINUTE) : 2n * staleAfterNs;
+    if (mono - this.#open.answeredMono > timeoutNs) this.close();
   }
 
   add(answer: Answer): void {

@@ -21,6 +21,17 @@ import type { SourceSet } from './source-set.js';
 import type { Timekeeper } from '../timekeeper.js';
 import type { Exchange } from '../packet-tests.js';
 
+export interface ResponseHandlerOptions {
+  readonly time: Timekeeper;
+  readonly sources: SourceSet;
+  readonly leap: LeapTracker;
+  readonly continuity: SampleContinuity;
+  readonly standard: FrequencyStandard | null;
+  readonly profile: ClockProfile;
+  /** The rate of this oscillator from an earlier run; null if unknown. */
+  readonly driftPpb: number | null;
+}
+
 export class ResponseHandler {
   readonly references: ReferenceSamples;
   readonly #time: Timekeeper;
@@ -33,16 +44,7 @@ export class ResponseHandler {
   readonly #reports: SampleReports;
   readonly #panel = new MonitorPanel();
 
-  /** @param driftPpb rate of this oscillator from an earlier run; null if unknown */
-  constructor(
-    time: Timekeeper,
-    sources: SourceSet,
-    leap: LeapTracker,
-    continuity: SampleContinuity,
-    standard: FrequencyStandard | null,
-    profile: ClockProfile,
-    driftPpb: number | null,
-  ) {
+  constructor({ time, sources, leap, continuity, standard, profile, driftPpb }: ResponseHandlerOptions) {
     this.#time = time;
     this.#sources = sources;
     this.#leap = leap;

@@ -142,21 +142,21 @@ export function clockPlot(
   return {
     times: all.map(({ at }) => at),
     bands: [
-      { ink: 'accent', low: bounds.map((bound) => bound && -bound), high: bounds },
-      { ink: 'muted', low: lowest, high: highest },
+      { colour: 'accent', low: bounds.map((bound) => bound && -bound), high: bounds },
+      { colour: 'muted', low: lowest, high: highest },
     ],
     lines: [
-      { ink: 'muted', values: lowest },
-      { ink: 'muted', values: highest },
+      { colour: 'muted', values: lowest },
+      { colour: 'muted', values: highest },
     ],
     limits:
       limits === null
         ? []
         : [
-            { ink: 'warn', ns: limits.alarm },
-            { ink: 'bad', ns: limits.stop },
+            { colour: 'warn', ns: limits.alarm },
+            { colour: 'bad', ns: limits.stop },
           ],
-    marks: events.map(({ at }) => ({ ink: 'warn', at })),
+    marks: events.map(({ at }) => ({ colour: 'warn', at })),
     describe: (index) => {
       const point = all[index]?.point;
       if (point == null) return '';

@@ -31,7 +31,7 @@ export const levers = Object.keys(controlSlots) as readonly LabControl[];
 export interface ControlOffer {
   readonly lever: LabControl;
   /** Why the control cannot be used now; null if it can. */
-  readonly hindrance: Bilingual<string> | null;
+  readonly blocker: Bilingual<string> | null;
 }
 
 export interface Narration {
@@ -81,4 +81,4 @@ export interface LabView {
 }
 
 export const labState = route<EmptyQuery, LabView>('lab/look');
-export const useControl = route<{ lever: LabControl }, Pick<ControlOffer, 'hindrance'>>('lab/pull');
+export const useControl = route<{ lever: LabControl }, Pick<ControlOffer, 'blocker'>>('lab/pull');

@@ -32,8 +32,8 @@ export function open(visit: Visit): void {
   const { language } = visit;
   const onControl = (lever: LabControl): void =>
     visit.attempt(
-      visit.request(useControl, { lever }).then(({ hindrance }) => {
-        if (hindrance !== null) visit.announce(hindrance[language]);
+      visit.request(useControl, { lever }).then(({ blocker }) => {
+        if (blocker !== null) visit.announce(blocker[language]);
         live.refresh();
       }),
     );
@@ -97,13 +97,13 @@ function service({ honest, obstacle, stories, isReferenceMoved }: LabView, langu
 }
 
 /** A control's button. An unavailable one stays focusable, and explains why when it is pressed. */
-const controlButton = ({ lever, hindrance }: ControlOffer, language: Language, onControl: OnControl): Tag =>
+const controlButton = ({ lever, blocker }: ControlOffer, language: Language, onControl: OnControl): Tag =>
   h(
     'button',
     {
       type: 'button',
       class: 'primary',
-      'aria-disabled': String(hindrance !== null),
+      'aria-disabled': String(blocker !== null),
       onClick: () => onControl(lever),
     },
     messages[language].levers[lever],

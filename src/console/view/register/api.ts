@@ -76,7 +76,10 @@ export interface Criteria {
   readonly time: string | null;
   readonly sections: readonly { readonly title: Bilingual<string>; readonly rows: readonly Criterion[] }[];
   /** The distinct findings that are not green, in the order in which to fix them. */
-  readonly tasks: readonly (Finding & { readonly rows: readonly string[]; readonly isPaper: boolean })[];
+  readonly tasks: readonly (Finding & {
+    readonly rows: readonly string[];
+    readonly lacksDocument: boolean;
+  })[];
 }
 
 export const waitingOrders = route<EmptyQuery, readonly WaitingOrderView[]>('register/waiting');

@@ -73,8 +73,8 @@ function findingItem(
 
 export function tasksCard({ tasks }: Criteria, language: Language): Child {
   const say = messages[language];
-  const papers = tasks.filter(({ isPaper }) => isPaper);
-  const isTogether = papers.length > 1;
+  const documents = tasks.filter(({ lacksDocument }) => lacksDocument);
+  const isTogether = documents.length > 1;
   const together = h(
     'li',
     { class: 'finding', key: 'papers' },
@@ -82,21 +82,21 @@ export function tasksCard({ tasks }: Criteria, language: Language): Child {
     h(
       'div',
       {},
-      h('p', {}, say.papers(papers.length)),
+      h('p', {}, say.documents(documents.length)),
       commands(['taactl compliance papers > papers.csv', 'taactl register import papers.csv']),
       h(
         'details',
         {},
-        h('summary', {}, say.whichPapers),
+        h('summary', {}, say.whichDocuments),
         h(
           'ul',
           {},
-          papers.map(({ says }) => h('li', {}, untrustedText(says[language]))),
+          documents.map(({ says }) => h('li', {}, untrustedText(says[language]))),
         ),
       ),
     ),
   );
-  const others = tasks.filter(({ isPaper }) => !(isPaper && isTogether));
+  const others = tasks.filter(({ lacksDocument }) => !(lacksDocument && isTogether));
   // Consecutive tasks with the same remedy show it only once.
   const items = others.map((task, at) =>
     findingItem(

@@ -66,8 +66,8 @@ export const messages = bilingual({
       laboratory: 'Red is expected in a laboratory',
       laboratoryWhy:
         'The criteria are those for the accreditation of a real TAA. They ask for traceability to UTC(NICT), staff, drills and papers such as a business continuity plan. A laboratory has a simulated reference and none of these, so red does not mean that anything is broken.',
-      papers: (count: number) => `${count} papers are not in the register yet`,
-      papersWhy:
+      documents: (count: number) => `${count} papers are not in the register yet`,
+      documentsWhy:
         'Most criteria ask for a paper, such as a business continuity plan, and stay red until it is entered. This is normal for a new cluster.',
     },
     lacks: {
@@ -85,8 +85,9 @@ export const messages = bilingual({
     lapsesAtFirstTime: 'the time at which the first clock synchronises',
     asOf: (title: string, when: Child): Child => [`${title}, as of `, when],
     colours: { green: 'green', amber: 'amber', red: 'red' },
-    papers: (count: number) => `${count} papers are not in the register. Fill in their list, and import it.`,
-    whichPapers: 'Which papers',
+    documents: (count: number) =>
+      `${count} papers are not in the register. Fill in their list, and import it.`,
+    whichDocuments: 'Which papers',
   },
   ja: {
     title: '台帳と適合状況',
@@ -147,8 +148,8 @@ export const messages = bilingual({
       laboratory: '実験環境では、赤が多いのが正常です',
       laboratoryWhy:
         'これは実際の TAA を認定するための基準で、UTC(NICT) へのトレーサビリティ、要員、訓練、事業継続計画などの書類を求めます。実験環境の基準時刻は模擬であり、これらもないため赤になります。故障ではありません。',
-      papers: (count) => `${count} 件の書類が、まだ台帳にありません`,
-      papersWhy:
+      documents: (count) => `${count} 件の書類が、まだ台帳にありません`,
+      documentsWhy:
         '多くの基準は事業継続計画などの書類を求め、台帳に記載されるまで赤のままです。新しいクラスタは必ずこの状態から始まります。',
     },
     lacks: { documents: '文書なし', responsible: '責任者なし', due: '期限なし', until: '最終日なし' },
@@ -161,7 +162,7 @@ export const messages = bilingual({
     lapsesAtFirstTime: '最初の時計が同期する時点',
     asOf: (title, when) => [`${title}（`, when, ' 時点）'],
     colours: { green: '緑', amber: '黄', red: '赤' },
-    papers: (count) => `${count} 件の書類が台帳にありません。一覧に記入して取り込んでください。`,
-    whichPapers: '書類の内訳',
+    documents: (count) => `${count} 件の書類が台帳にありません。一覧に記入して取り込んでください。`,
+    whichDocuments: '書類の内訳',
   },
 });

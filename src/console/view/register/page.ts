@@ -115,9 +115,9 @@ function summary({ language }: Visit, waiting: number, due: number, judged: Crit
 /** Explains to newcomers that a new cluster is expected to be red, because most criteria require papers. */
 export function redExplanation({ tasks }: Criteria, laboratory: boolean, language: Language): Child {
   const say = messages[language].whyRed;
-  const papers = tasks.filter(({ isPaper }) => isPaper).length;
+  const documents = tasks.filter(({ lacksDocument }) => lacksDocument).length;
   if (laboratory) return banner('quiet', say.laboratory, h('p', {}, say.laboratoryWhy));
-  return papers > 1 && banner('quiet', say.papers(papers), h('p', {}, say.papersWhy));
+  return documents > 1 && banner('quiet', say.documents(documents), h('p', {}, say.documentsWhy));
 }
 
 /** Caches each order's content. The cache is cleared when an order leaves the list, as that may alter what the others change. */

@@ -203,8 +203,8 @@ function historyCard(
         plot: {
           ...auditPlot(answer.points, limit),
           shades: [
-            ...answer.doubts.map(({ period }) => ({ ink: 'warn', period }) as const),
-            ...(answer.lapses?.periods ?? []).map((period) => ({ ink: 'bad', period }) as const),
+            ...answer.doubts.map(({ period }) => ({ colour: 'warn', period }) as const),
+            ...(answer.lapses?.periods ?? []).map((period) => ({ colour: 'bad', period }) as const),
           ],
         },
       },
@@ -221,14 +221,18 @@ export function auditPlot(points: readonly api.AuditPoint[], limit: number): Omi
     found === null ? 0 : -found.low > found.high ? found.low : found.high;
   return {
     times: all.map(({ at }) => at),
-    bands: [{ ink: 'accent', low, high }],
+    bands: [{ colour: 'accent', low, high }],
     lines: [
-      { ink: 'accent', values: low },
-      { ink: 'accent', values: high },
-      { ink: 'warn', dots: true, values: values((point) => (point.undecided > 0 ? farthest(point) : null)) },
-      { ink: 'bad', dots: true, values: values((point) => (point.failed > 0 ? farthest(point) : null)) },
+      { colour: 'accent', values: low },
+      { colour: 'accent', values: high },
+      {
+        colour: 'warn',
+        dots: true,
+        values: values((point) => (point.undecided > 0 ? farthest(point) : null)),
+      },
+      { colour: 'bad', dots: true, values: values((point) => (point.failed > 0 ? farthest(point) : null)) },
     ],
-    limits: [{ ink: 'bad', ns: limit }],
+    limits: [{ colour: 'bad', ns: limit }],
     marks: [],
     describe: (index) => {
       const point = all[index]?.point;

@@ -74,18 +74,18 @@ export class LogRepair {
   }
 
   start(): void {
-    this.#deps.store.load((error, image) => {
+    this.#deps.store.load((error, storedLog) => {
       if (this.#stopped) return;
-      if (error !== null || image === undefined) {
+      if (error !== null || storedLog === undefined) {
         this.#deps.fatal(error ?? new Error('the log gave nothing'));
         return;
       }
       const { installed, store, fatal } = this.#deps;
-      if (installed === null || !lacksEntry(image, installed)) {
-        this.#begin(image);
+      if (installed === null || !lacksEntry(storedLog, installed)) {
+        this.#begin(storedLog);
         return;
       }
-      const begun = restartAfter(image, installed);
+      const begun = restartAfter(storedLog, installed);
       store.persist(begun.batch, (failed) => {
         if (failed !== null) fatal(failed);
         else if (!this.#stopped) this.#begin(begun.stored);
@@ -93,13 +93,13 @@ export class LogRepair {
     });
   }
 
-  #begin(image: StoredLog): void {
-    this.#last = image.lastIndex;
-    this.#termRuns = image.termRuns;
-    this.#baseTerm = image.base?.term ?? 0;
-    this.#proven = Math.max(image.base?.index ?? 0, image.hardState.commit);
-    this.#hardState = image.hardState;
-    this.#latestTerm = image.hardState.term + MOST_MISSED_TERMS;
+  #begin(storedLog: StoredLog): void {
+    this.#last = storedLog.lastIndex;
+    this.#termRuns = storedLog.termRuns;
+    this.#baseTerm = storedLog.base?.term ?? 0;
+    this.#proven = Math.max(storedLog.base?.index ?? 0, storedLog.hardState.commit);
+    this.#hardState = storedLog.hardState;
+    this.#latestTerm = storedLog.hardState.term + MOST_MISSED_TERMS;
     this.#proceed();
   }
 

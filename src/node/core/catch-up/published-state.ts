@@ -40,8 +40,8 @@ export interface PublishedState {
   readonly checkpoint: Uint8Array;
   /** This ledger checks everything that it reads from the store against the published root. */
   readonly ledger: Ledger;
-  readonly authority: StateMachine;
-  readonly image: LedgerSnapshot;
+  readonly stateMachine: StateMachine;
+  readonly snapshot: LedgerSnapshot;
   /** The entry before `entries`. */
   readonly base: LogBase;
   /** The entries that were needed to reach the checkpoint. */
@@ -54,7 +54,7 @@ export type StateVerdict =
   | { readonly ok: true; readonly state: PublishedState }
   | { readonly ok: false; readonly fault: string };
 
-type StartingState = Pick<PublishedState, 'ledger' | 'authority' | 'base'>;
+type StartingState = Pick<PublishedState, 'ledger' | 'stateMachine' | 'base'>;
 
 const refuse = (fault: string): StateVerdict => ({ ok: false, fault });
 
@@ -70,7 +70,7 @@ export function provePublished(
   const beginning =
     kept === null ? bootstrapState(genesis, store, deps) : stateFromSnapshot(kept, genesis, store, deps);
   if (beginning === null) return refuse('its snapshot does not match the record of its digest');
-  const { ledger, authority, base } = beginning;
+  const { ledger, stateMachine, base } = beginning;
   const bodies: DetachedBody[] = [];
   let isDigestMade = kept === null;
   let count = 0;
@@ -78,7 +78,7 @@ export function provePublished(
     if (ledger.size >= signed.size) break;
     if (entry.index !== base.index + ++count) return refuse('its entries do not follow its snapshot');
     const given = toApplicableEntry(entry);
-    const made = given === null ? null : authority.apply(given, ledger.size);
+    const made = given === null ? null : stateMachine.apply(given, ledger.size);
     for (const leaf of made?.leaves ?? [])
       if (ledger.append(leaf) === kept?.leafIndex) isDigestMade = count === 1 && equalBytes(leaf, kept.leaf);
     bodies.push(...(made?.bodies ?? []));
@@ -88,20 +88,20 @@ export function provePublished(
   if (!equalBytes(ledger.head().root, signed.root))
     return refuse('its entries lead to another tree than that of its checkpoint');
   if (!isDigestMade) return refuse('no published record has the digest of its snapshot');
-  const policy = policyAfter(genesis, authority.membershipSteps(signed.size), deps.verifier);
+  const policy = policyAfter(genesis, stateMachine.membershipSteps(signed.size), deps.verifier);
   const verdict = verifyCheckpoint(checkpoint, policy, deps.verifier);
   if (!verdict.ok) return refuse(`its checkpoint is not published: ${verdict.reasons.join(', ')}`);
   const needed = entries.slice(0, count);
   const last = needed.at(-1) ?? base;
-  const image = ledger.image(last.index, last.time, authority.snapshot());
-  return { ok: true, state: { ...beginning, checkpoint, image, entries: needed, bodies } };
+  const snapshot = ledger.snapshot(last.index, last.time, stateMachine.snapshot());
+  return { ok: true, state: { ...beginning, checkpoint, snapshot, entries: needed, bodies } };
 }
 
 function bootstrapState(genesis: Genesis, store: LedgerReader, deps: StateMachineDeps): StartingState {
-  const { authority, leaves } = bootstrapStateMachine(genesis, deps);
+  const { authority: stateMachine, leaves } = bootstrapStateMachine(genesis, deps);
   const ledger = Ledger.restore(null, store);
   for (const leaf of leaves) ledger.append(leaf);
-  return { ledger, authority, base: NO_BASE };
+  return { ledger, stateMachine, base: NO_BASE };
 }
 
 function stateFromSnapshot(
@@ -112,11 +112,11 @@ function stateFromSnapshot(
 ): StartingState | null {
   const record = readStateDigestRecord(kept.leaf);
   if (record?.index !== kept.index + 1 || !equalBytes(record.state, sha256(kept.state))) return null;
-  const image = { ...kept, appliedIndex: kept.index, appliedTime: record.time };
-  if (record.size !== kept.size || ledgerSnapshotFault(image) !== null) return null;
+  const snapshot = { ...kept, appliedIndex: kept.index, appliedTime: record.time };
+  if (record.size !== kept.size || ledgerSnapshotFault(snapshot) !== null) return null;
   return {
-    ledger: Ledger.restore(image, store),
-    authority: restoreStateMachine(kept.state, genesis, deps),
+    ledger: Ledger.restore(snapshot, store),
+    stateMachine: restoreStateMachine(kept.state, genesis, deps),
     base: { index: logIndex(kept.index), term: term(record.term), time: record.time },
   };
 }

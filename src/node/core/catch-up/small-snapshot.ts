@@ -24,7 +24,7 @@ import type { SnapshotProof } from './snapshot-messages.js';
 export type SnapshotVerdict =
   | {
       readonly ok: true;
-      readonly image: LedgerSnapshot;
+      readonly snapshot: LedgerSnapshot;
       /** The term of the last entry. */
       readonly term: number;
       readonly publishedSize: number;
@@ -57,9 +57,9 @@ export function verifySnapshot(
     throw error;
   }
   if (!equalBytes(sha256(body.state), record.state)) return refuse('its state is not the recorded one');
-  const image: LedgerSnapshot = { ...body, appliedIndex: record.index - 1, appliedTime: record.time };
+  const snapshot: LedgerSnapshot = { ...body, appliedIndex: record.index - 1, appliedTime: record.time };
   const fault =
-    body.size === record.size ? ledgerSnapshotFault(image) : 'it is of another size than recorded';
+    body.size === record.size ? ledgerSnapshotFault(snapshot) : 'it is of another size than recorded';
   if (fault !== null) return refuse(fault);
   const edge = TreeEdge.restore(body.size, body.edge).root();
   if (!verifyConsistency(body.size, size, consistency, edge, root)) {
@@ -75,5 +75,5 @@ export function verifySnapshot(
       return { ok: false, fault: what, diverged: true };
     }
   }
-  return { ok: true, image, term: record.term, publishedSize: size };
+  return { ok: true, snapshot, term: record.term, publishedSize: size };
 }

@@ -11,10 +11,10 @@ import type { ProvenSnapshot } from './snapshot-pull.js';
  */
 export function installSnapshot(
   { store, ledger, origin, begun }: Pick<CatchUpDeps, 'store' | 'ledger' | 'origin' | 'begun'>,
-  { image, term, kept, checkpoint }: ProvenSnapshot,
+  { snapshot, term, kept, checkpoint }: ProvenSnapshot,
   done: (error: Error | null) => void,
 ): void {
-  const { size, appliedIndex, appliedTime } = image;
+  const { size, appliedIndex, appliedTime } = snapshot;
   // An origin describes one gap, so the records behind an earlier gap are fetched again.
   const prefix = origin === null || missingRecords(origin) === 0 ? ledger.size : filledPrefix(origin);
   const present = begun ? Math.min(size, prefix) : 0;
@@ -24,7 +24,7 @@ export function installSnapshot(
       tiles: [],
       bodies: [],
       checkpoints: [checkpoint],
-      image,
+      snapshot,
       // The log will begin after this snapshot, so this node must be able to serve it to peers.
       kept: encodeKeptSnapshot(kept),
       origin: {

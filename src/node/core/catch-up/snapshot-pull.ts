@@ -20,7 +20,7 @@ import { verifySnapshot } from './small-snapshot.js';
 type Offer = Extract<SnapshotMessage, { kind: 'snapshot' }>;
 
 export interface ProvenSnapshot {
-  readonly image: LedgerSnapshot;
+  readonly snapshot: LedgerSnapshot;
   readonly term: number;
   /** The snapshot in the form in which it is served to peers. */
   readonly kept: RecordedState;
@@ -187,14 +187,14 @@ export class SnapshotPull {
     const verdict = equalBytes(sha256(this.#parts), offer.digest)
       ? verifySnapshot(this.#parts, offer.proof, own(), policyAfter, verifier)
       : ({ ok: false, fault: 'its parts do not add up to the snapshot', diverged: false } as const);
-    if (verdict.ok && verdict.image.appliedIndex >= this.#needed) {
+    if (verdict.ok && verdict.snapshot.appliedIndex >= this.#needed) {
       this.stop();
-      const { image, term, publishedSize } = verdict;
+      const { snapshot, term, publishedSize } = verdict;
       const { leaf, leafIndex, publication } = offer.proof;
       this.#deps.install({
-        image,
+        snapshot,
         term,
-        kept: { ...image, index: image.appliedIndex, term, leaf, leafIndex, proof: publication },
+        kept: { ...snapshot, index: snapshot.appliedIndex, term, leaf, leafIndex, proof: publication },
         checkpoint: { size: publishedSize, note: publication.note },
       });
       return;

@@ -20,62 +20,62 @@ export function impairmentsOf(node: NodeContext): readonly string[] {
   else if (!caughtUp.isReached || !hasEnoughRecords(node)) reasons.add('CATCHING_UP');
   // A witness or a standby needs no clock to be healthy.
   const refusal = isFullMember(node) ? measuringRefusal(node, env.clockReading()) : null;
-  for (const found of [refusal, node.signer.refusal(), aloneRefusal(components().authority)])
+  for (const found of [refusal, node.signer.refusal(), aloneRefusal(components().stateMachine)])
     if (found !== null) reasons.add(found.reason);
   return [...reasons].sort();
 }
 
 /** A voter works without its old records, but holding them is all that a standby does. */
 function hasEnoughRecords({ options, components }: NodeContext): boolean {
-  const { authority, catchUp } = components();
-  const member = memberOf(authority.membership().current, options.node);
+  const { stateMachine, catchUp } = components();
+  const member = memberOf(stateMachine.membership().current, options.node);
   return member !== undefined && isVoter(member) ? catchUp.hasEssentials : catchUp.ledgerComplete;
 }
 
 /** What was found and what to do, for each impairment that has such a sentence. */
 export function impairmentDetailsOf({ condition, components, signer }: NodeContext): readonly string[] {
-  const found = [signer.refusal(), aloneRefusal(components().authority)].filter((each) => each !== null);
+  const found = [signer.refusal(), aloneRefusal(components().stateMachine)].filter((each) => each !== null);
   return [...condition.details(), ...found.map(({ reason, detail }) => `${reason}: ${detail}`)];
 }
 
 /** Whether this node is a full member, which audits clients and issues certificates. */
 export const isFullMember = ({ options, components }: NodeContext): boolean =>
-  memberOf(components().authority.membership().current, options.node)?.kind === 'full';
+  memberOf(components().stateMachine.membership().current, options.node)?.kind === 'full';
 
 /** Why this node can measure nothing now; null when it can. */
 export function measuringRefusal(node: NodeContext, reading: ClockReading): Refusal | null {
   const { options, condition, leapMonitor, components } = node;
   if (condition.unable !== null) return condition.unable;
   if (condition.diverged) return { reason: 'LEDGER_DIVERGED', detail: 'this node runs only for inspection' };
-  const { authority, members } = components();
+  const { stateMachine, members } = components();
   const [notAMember] = members.unready();
   if (notAMember !== undefined) {
     return { reason: notAMember, detail: 'this node is not an active member; connect to another' };
   }
-  const member = memberOf(authority.membership().current, options.node);
+  const member = memberOf(stateMachine.membership().current, options.node);
   if (member?.kind !== 'full')
     return { reason: 'NOT_A_MEMBER', detail: 'this node does not audit TSAs; connect to another' };
-  if (authority.interruptions().some(({ scope, hasBegun }) => hasBegun && isAt(scope, member.site)))
+  if (stateMachine.interruptions().some(({ scope, hasBegun }) => hasBegun && isAt(scope, member.site)))
     return {
       reason: 'SERVICE_SUSPENDED',
       detail: 'the service of this site is interrupted; connect to another',
     };
-  if (leapMonitor.differs(authority)) return LEAP_TABLE_NOT_APPROVED;
+  if (leapMonitor.differs(stateMachine)) return LEAP_TABLE_NOT_APPROVED;
   const keyless = node.signer.refusal() ?? keyRefusal(node, member.issuingKey);
   if (keyless !== null) return keyless;
-  const { taaStop, audit } = authority.policy();
+  const { taaStop, audit } = stateMachine.policy();
   const untrusted = clockRefusal(reading, taaStop);
   if (untrusted !== null) return untrusted;
   const { notAfter } = options.statements.validity(member.issuingCertificate);
   return (
     issuerRefusal(reading, notAfter, audit.voidAfter) ??
-    leapRefusal(reading, reading.leap === 'infoStale' ? longestLease(authority) : 0n)
+    leapRefusal(reading, reading.leap === 'infoStale' ? longestLease(stateMachine) : 0n)
   );
 }
 
 function keyRefusal({ env, components }: NodeContext, issuingKey: Uint8Array): Refusal | null {
   const reason = 'NO_ISSUING_KEY';
-  if (components().authority.isKeyRetired(issuingKey))
+  if (components().stateMachine.isKeyRetired(issuingKey))
     return { reason, detail: 'the key with which this node signs was reported as compromised' };
   return env.signer.issuesWith?.(issuingKey) === false
     ? { reason, detail: 'this node does not have the issuing key that is in force' }

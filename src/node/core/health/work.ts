@@ -20,16 +20,19 @@ export function workOf(
   certified: number,
   sessions: Progress,
 ): Record<Stage, Progress> {
-  const { raft, proposals, authority } = components();
+  const { raft, proposals, stateMachine } = components();
   const { lastIndex, commitIndex, appliedIndex } = raft.status();
   // Unless peers confirm it, an audit rightly waits for the next sample of the reference, which may take minutes.
   const isPrompt =
-    authority.policy().confirmBy === 'peers' && votersOf(authority.membership().current).length > 1;
+    stateMachine.policy().confirmBy === 'peers' && votersOf(stateMachine.membership().current).length > 1;
   return {
     commit: { isWaiting: lastIndex > commitIndex, position: commitIndex },
     apply: { isWaiting: commitIndex > appliedIndex, position: appliedIndex },
     command: proposals.progress,
-    certificate: { isWaiting: isPrompt && authority.pending(options.node).length > 0, position: certified },
+    certificate: {
+      isWaiting: isPrompt && stateMachine.pending(options.node).length > 0,
+      position: certified,
+    },
     verdict: { ...sessions, isWaiting: isPrompt && sessions.isWaiting },
   };
 }

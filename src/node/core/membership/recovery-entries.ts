@@ -20,7 +20,7 @@ import { initialMembership } from './initial.js';
 
 /** The end of the survivor's log, and the state after applying all of it. */
 export interface SurvivorLog {
-  readonly authority: StateMachine;
+  readonly stateMachine: StateMachine;
   /** The number of leaves after applying the whole log. */
   readonly size: number;
   readonly lastIndex: number;
@@ -61,7 +61,7 @@ export function recoveryEntries(
     kind,
     payload,
   });
-  const { configuration } = rest.authority.membership();
+  const { configuration } = rest.stateMachine.membership();
   const before =
     configuration === null ? initialMembership(genesis) : decodeMembership(configuration.payload);
   const record = entry(
@@ -70,7 +70,7 @@ export function recoveryEntries(
     encodeCommand(self.node, nonce, {
       kind: 'recovery',
       file,
-      at: hasFeature(rest.authority.stateMachineVersion(), 'recoveryHolds') ? now : undefined,
+      at: hasFeature(rest.stateMachine.stateMachineVersion(), 'recoveryHolds') ? now : undefined,
     }),
   );
   const alone = entry(
@@ -78,16 +78,16 @@ export function recoveryEntries(
     'config',
     encodeMembership(survivorMembership(before, self, siteOf(rest, self.node))),
   );
-  const { authority } = rest;
+  const { stateMachine } = rest;
   let size = rest.size;
   for (const given of [toApplicableEntry(record), toApplicableEntry(alone)]) {
     if (given === null) continue;
-    const { leaves, events } = authority.apply(given, size);
+    const { leaves, events } = stateMachine.apply(given, size);
     const refused = events.find((event) => event.kind === 'refused');
     if (refused !== undefined) return { ok: false, reason: refused.reason, detail: refused.detail };
     size += leaves.length;
   }
-  const members = authority.membership().current.members.map(({ id }) => id);
+  const members = stateMachine.membership().current.members.map(({ id }) => id);
   if (members.length !== 1 || members[0] !== self.node) {
     return {
       ok: false,
@@ -96,13 +96,13 @@ export function recoveryEntries(
     };
   }
   // If verifiers cannot follow this membership change, nothing that the cluster publishes afterwards could be verified.
-  const followed = followMembership(authority.membershipSteps(size), membershipTrust(genesis), verifier);
+  const followed = followMembership(stateMachine.membershipSteps(size), membershipTrust(genesis), verifier);
   if (!followed.ok) return { ok: false, reason: 'RECOVERY_NOT_ALLOWED', detail: followed.detail };
   const hardState: HardState = { term: newTerm, vote: nodeId(self.node), commit: rest.hardState.commit };
   return { ok: true, hardState, entries: [record, alone] };
 }
 
-const siteOf = ({ authority }: SurvivorLog, node: string): string => authority.member(node)?.site ?? '';
+const siteOf = ({ stateMachine }: SurvivorLog, node: string): string => stateMachine.member(node)?.site ?? '';
 
 /** The membership with the survivor as the only voter. All other participants are retired, so they cannot come back. */
 function survivorMembership(

@@ -27,14 +27,14 @@ export class EarlierUnits {
     const now = env.mono();
     if (now < this.#scanAt) return;
     this.#scanAt = now + NS_PER_S;
-    const { authority, raft, caughtUp, nodeCommands } = components();
+    const { stateMachine, raft, caughtUp, nodeCommands } = components();
     if (
-      !hasFeature(authority.stateMachineVersion(), 'standingRecords') ||
+      !hasFeature(stateMachine.stateMachineVersion(), 'standingRecords') ||
       !caughtUp.isReached ||
       raft.status().leader !== options.node
     )
       return;
-    const due = authority.devices().flatMap((device) => {
+    const due = stateMachine.devices().flatMap((device) => {
       const hash = unitsToEnter(device);
       return hash === null || now < (this.#retryAt.get(device.id) ?? now) ? [] : { device: device.id, hash };
     });

@@ -17,7 +17,7 @@ import { aloneRefusal } from './survivor.js';
 import { recordAs } from '#state-machine/records/index.js';
 
 export interface GateDeps {
-  readonly authority: Pick<StateMachine, 'checkpointPolicy' | 'device' | 'recoveries'>;
+  readonly stateMachine: Pick<StateMachine, 'checkpointPolicy' | 'device' | 'recoveries'>;
   readonly ledger: Pick<Ledger, 'size' | 'leaf'>;
   readonly holds: Pick<Holds, 'isHeld' | 'isCurrent'>;
   readonly caughtUp: Pick<CaughtUp, 'isReached'>;
@@ -72,7 +72,7 @@ export class RecoveryGate {
     stage: SessionStage,
     done: (barred: Barred | null) => void,
   ): void {
-    const { authority, reported, caughtUp } = this.#deps;
+    const { stateMachine, reported, caughtUp } = this.#deps;
     const obeyed = report?.stop ?? null;
     if (obeyed === null) reported.forgetReplaced(device);
     this.#isOnRecord(device, obeyed, (isOnRecord) => {
@@ -83,7 +83,7 @@ export class RecoveryGate {
         done({ refusal: CATCHING_UP, stop: null });
         return;
       }
-      const wasRecovered = authority.recoveries().length > 0;
+      const wasRecovered = stateMachine.recoveries().length > 0;
       const hold = wasRecovered ? this.#hold(device) : null;
       // Only the first attempt goes on to its opening, so that retries write no records.
       if (stage === 'hello' && hold === null && lost !== null && !reported.isLost(device, lost)) {
@@ -101,9 +101,9 @@ export class RecoveryGate {
    * from before the recovery, or if the device has acknowledged it and now obeys another.
    */
   #replacement(device: string, isReportedOnRecord: boolean): StopOrderMessage | null {
-    const { authority } = this.#deps;
-    const stop = authority.device(device)?.stop ?? null;
-    if (stop === null || !hasOwnCause(stop) || stop.leaf <= (authority.recoveries().at(-1)?.leaf ?? 0))
+    const { stateMachine } = this.#deps;
+    const stop = stateMachine.device(device)?.stop ?? null;
+    if (stop === null || !hasOwnCause(stop) || stop.leaf <= (stateMachine.recoveries().at(-1)?.leaf ?? 0))
       return null;
     return isReportedOnRecord || stop.acknowledgedLeaf === null
       ? { order: stop.leaf, reason: stop.reason }
@@ -111,8 +111,8 @@ export class RecoveryGate {
   }
 
   #hold(device: string): Refusal | null {
-    const { authority, holds } = this.#deps;
-    const alone = aloneRefusal(authority);
+    const { stateMachine, holds } = this.#deps;
+    const alone = aloneRefusal(stateMachine);
     if (alone !== null) return alone;
     if (holds.isHeld(device)) return holds.isCurrent ? HELD : CATCHING_UP;
     return null;
@@ -134,22 +134,22 @@ export class RecoveryGate {
   }
 
   #needsNoLookup(device: string, stop: StopOrderMessage): boolean {
-    const { authority, reported } = this.#deps;
-    const inForce = authority.device(device)?.stop;
+    const { stateMachine, reported } = this.#deps;
+    const inForce = stateMachine.device(device)?.stop;
     if (inForce?.leaf === stop.order && inForce.reason === stop.reason) return true;
     if (reported.isReplaced(device, stop)) return true;
     // The hold of the newest recovery takes the place of an earlier hold. Order 0 was carried out before its commit, and names no record.
-    return authority.recoveries().length > 0 ? stop.reason === HOLD_REASON : stop.order === 0;
+    return stateMachine.recoveries().length > 0 ? stop.reason === HOLD_REASON : stop.order === 0;
   }
 
   /** Whether the leaf is the record of this stop. A different record may have the index of a lost one. */
   #isRecordOf(leaf: Uint8Array, device: string, { reason }: StopOrderMessage): boolean {
-    const { authority } = this.#deps;
+    const { stateMachine } = this.#deps;
     const stop = recordAs('stopOrder', recordOf(leaf));
     if (stop?.device === undefined || stop.reason !== reason) return false;
     // A TSA that was registered anew still stores the stop of its former device.
     const isOfFormerDevice =
-      authority.device(stop.device) === undefined || authority.device(device)?.lastSequence === 0;
+      stateMachine.device(stop.device) === undefined || stateMachine.device(device)?.lastSequence === 0;
     return stop.device === device || isOfFormerDevice;
   }
 }

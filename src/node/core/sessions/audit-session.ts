@@ -60,7 +60,7 @@ const ADMISSION_CHECKS = 5;
 /** What a session needs of its node. */
 export interface SessionNode extends MeasuringNode {
   readonly env: MeasuringNode['env'] & Pick<Environment, 'mono' | 'requestPeerRounds'>;
-  readonly authority: Pick<
+  readonly stateMachine: Pick<
     StateMachine,
     'audit' | 'auditOfRequest' | 'device' | 'member' | 'policy' | 'policyFor' | 'stateMachineVersion'
   >;
@@ -307,23 +307,24 @@ export class AuditSession {
     return this.#isMoving ? this.#node.moves : this.#node.arrivals;
   }
 
-  #enter({ session, software, patience }: Hello): void {
-    const { authority, env } = this.#node;
-    const device = authority.device(this.#deviceId);
-    this.#isMoving = device !== undefined && isBetweenAudits(authority, device, session, env.clockReading());
+  #enter({ session, software, patience: maxWait }: Hello): void {
+    const { stateMachine, env } = this.#node;
+    const device = stateMachine.device(this.#deviceId);
+    this.#isMoving =
+      device !== undefined && isBetweenAudits(stateMachine, device, session, env.clockReading());
     this.#releasePlace = this.#queue.enter(
       () => this.#openSession(session, software),
       (pause) => this.#fail(busy(pause)),
-      patience === undefined
+      maxWait === undefined
         ? null
-        : { maxWait: patience, inLine: (expected) => this.#write({ kind: 'inLine', expected }) },
+        : { maxWait, inLine: (expected) => this.#write({ kind: 'inLine', expected }) },
     );
     // The session may have ended, or the move, before it had a place to release.
     if (this.#closed || (this.#isMoving && this.#live)) this.#finishAdmission();
   }
 
   #openSession(session: Uint8Array, software: string): void {
-    const device = this.#node.authority.device(this.#deviceId);
+    const device = this.#node.stateMachine.device(this.#deviceId);
     if (device === undefined) {
       this.#fail(REMOVED);
       return;
@@ -353,7 +354,7 @@ export class AuditSession {
   /** The stop state in Welcome is true as of the entry that opened the session, so the client may rely on it. */
   #openingDecided(result: CommandResult): void {
     if (this.#closed) return;
-    const device = this.#node.authority.device(this.#deviceId);
+    const device = this.#node.stateMachine.device(this.#deviceId);
     if (result.status !== 'accepted' || device === undefined) {
       const detail =
         result.status === 'refused' ? result.detail : 'the opening of the session could not be committed';
@@ -367,8 +368,8 @@ export class AuditSession {
   }
 
   #welcome(): void {
-    const { node, authority } = this.#node;
-    const device = authority.device(this.#deviceId);
+    const { node, stateMachine } = this.#node;
+    const device = stateMachine.device(this.#deviceId);
     // Check the device again: the session has ignored all applied events until now.
     if (device === undefined || !holdsKey(device, this.#caller.spki)) {
       this.#fail(device === undefined ? REMOVED : SUSPENDED);
@@ -379,12 +380,12 @@ export class AuditSession {
     if (this.#isMoving) this.#finishAdmission();
     else this.#scheduleAdmissionCheck(1);
     const obeyed = this.#stopReport?.stop ?? null;
-    const policy = authority.policyFor(device);
+    const policy = stateMachine.policyFor(device);
     this.#write({
       kind: 'welcome',
       device: device.id,
       node,
-      site: authority.member(node)?.site ?? '',
+      site: stateMachine.member(node)?.site ?? '',
       policy,
       stop: device.stop === null ? null : { order: device.stop.leaf, reason: device.stop.reason },
       lastSequence: device.lastSequence,
@@ -398,9 +399,9 @@ export class AuditSession {
   #sendUpdates(): void {
     this.#reports?.update();
     if (this.#updates === null) return;
-    const { authority } = this.#node;
-    const device = authority.device(this.#deviceId);
-    if (device !== undefined) this.#updates.updatePolicy(authority.policyFor(device));
+    const { stateMachine } = this.#node;
+    const device = stateMachine.device(this.#deviceId);
+    if (device !== undefined) this.#updates.updatePolicy(stateMachine.policyFor(device));
     this.#updates.updateMembers(this.#node.members());
     this.#updates.updateRoots(this.#node.distrustProofs());
   }
@@ -421,21 +422,21 @@ export class AuditSession {
   /** Each member counts once, whatever the client has sent. */
   #reachReported({ reached, failed }: ReachReport): void {
     const members = (names: readonly string[]): readonly string[] =>
-      [...new Set(names)].filter((name) => this.#node.authority.member(name) !== undefined);
+      [...new Set(names)].filter((name) => this.#node.stateMachine.member(name) !== undefined);
     this.#reach = { reached: members(reached), failed: members(failed) };
   }
 
   #auditRequested(request: number): void {
-    const { env, authority, lastAudits } = this.#node;
+    const { env, stateMachine, lastAudits } = this.#node;
     const session = this.#session;
-    const device = authority.device(this.#deviceId);
+    const device = stateMachine.device(this.#deviceId);
     if (session === null || device === undefined) return;
     if (this.#measuring !== null) {
       if (request <= this.#measuring.request) return;
       // The client abandoned the last request, because its clock briefly had no reading. Do not make it wait for the probe timeout.
       this.#measuring.end('PROBE_TIMEOUT');
     }
-    const known = authority.auditOfRequest(device.id, session, request);
+    const known = stateMachine.auditOfRequest(device.id, session, request);
     if (known !== undefined) {
       this.#sendOutcome(known, request);
       return;
@@ -460,10 +461,10 @@ export class AuditSession {
         session,
         request,
         spki: this.#caller.spki,
-        maxDelay: authority.policyFor(device).maxDelay,
-        takesInterlock: hasFeature(authority.stateMachineVersion(), 'interlockReports'),
-        takesProbedOffset: hasFeature(authority.stateMachineVersion(), 'probedOffsets'),
-        takesHostReport: hasFeature(authority.stateMachineVersion(), 'clockFindings'),
+        maxDelay: stateMachine.policyFor(device).maxDelay,
+        takesInterlock: hasFeature(stateMachine.stateMachineVersion(), 'interlockReports'),
+        takesProbedOffset: hasFeature(stateMachine.stateMachineVersion(), 'probedOffsets'),
+        takesHostReport: hasFeature(stateMachine.stateMachineVersion(), 'clockFindings'),
       },
       reading,
       (message) => this.#write(message),
@@ -477,17 +478,17 @@ export class AuditSession {
   }
 
   #commit(facts: MeasurementFacts): void {
-    const { env, authority, issuance, nodeCommands } = this.#node;
+    const { env, stateMachine, issuance, nodeCommands } = this.#node;
     const { session, request } = facts;
     this.#waitingSince = env.mono();
     // Start the peer rounds that will confirm the measurement now, in parallel with the commit.
-    if (authority.policy().confirmBy === 'peers') env.requestPeerRounds(ROUNDS_TO_CONFIRM);
+    if (stateMachine.policy().confirmBy === 'peers') env.requestPeerRounds(ROUNDS_TO_CONFIRM);
     // Restrictions act first: a failure is sent at once, and recorded afterwards.
     const foreseen = issuance.foresee(facts);
     if (foreseen !== null) this.#write(foreseen);
     nodeCommands.measure(facts, (result) => {
       if (this.#closed || foreseen !== null) return;
-      const audit = authority.auditOfRequest(this.#deviceId, session, request);
+      const audit = stateMachine.auditOfRequest(this.#deviceId, session, request);
       if (audit !== undefined) {
         // A pass now waits for the node's clock, and is certified together with others: no reason to keep the next client out.
         if (audit.judgement.verdict === 'pass') this.#finishAdmission();
@@ -499,7 +500,7 @@ export class AuditSession {
 
   #outcomeAsked(request: number): void {
     if (this.#session === null) return;
-    const known = this.#node.authority.auditOfRequest(this.#deviceId, this.#session, request);
+    const known = this.#node.stateMachine.auditOfRequest(this.#deviceId, this.#session, request);
     if (known === undefined) this.#write(withoutVerdict(request, 'NOT_FOUND'));
     else this.#sendOutcome(known, request);
   }
@@ -520,7 +521,7 @@ export class AuditSession {
   }
 
   #stopAcknowledged(order: number, statement: Uint8Array, signature: Uint8Array): void {
-    const device = this.#node.authority.device(this.#deviceId);
+    const device = this.#node.stateMachine.device(this.#deviceId);
     if (device?.stop?.leaf !== order || device.stop.acknowledgedLeaf !== null) return;
     const { cluster, env, nodeCommands } = this.#node;
     if (!isStopSigned(cluster, { order, statement, signature }, [this.#caller.spki], env.verifier)) {

@@ -29,7 +29,7 @@ type Done<T> = (value: T) => void;
 export interface NoticeRendererDeps {
   readonly cluster: string;
   readonly faults: ContainedFaults;
-  readonly authority: Pick<StateMachine, 'device' | 'noticeText'>;
+  readonly stateMachine: Pick<StateMachine, 'device' | 'noticeText'>;
   /** Null if this node cannot read it now. */
   readonly leaf: (index: number, done: Done<Uint8Array | null>) => void;
   /** Null if it was erased, or is not here. */
@@ -83,7 +83,7 @@ export class NoticeRenderer {
   /** Null if the notice cannot be read here, or is of a kind that this program does not know. */
   write(leaf: number, to: SubscriberDetails | null, done: Done<RenderedNotice | null>): void {
     const language = to?.language ?? 'en';
-    const { authority, faults } = this.#deps;
+    const { stateMachine, faults } = this.#deps;
     const reading = {
       name: 'reading a notice',
       consequence: `Notice ${leaf} is not sent, so tell the subscriber yourself`,
@@ -102,7 +102,7 @@ export class NoticeRenderer {
         const wording = wordingOf(notice);
         const hashes = faults.attempt(wording, () => ({
           words: textHashOf(behind),
-          template: authority.noticeText(notice.kind, language),
+          template: stateMachine.noticeText(notice.kind, language),
         }));
         this.#body(hashes?.words ?? null, (words) => {
           this.#body(hashes?.template ?? null, (template) => {
@@ -159,7 +159,7 @@ export class NoticeRenderer {
   }
 
   #nameOf(id: string): string | undefined {
-    const device = this.#deps.authority.device(id);
+    const device = this.#deps.stateMachine.device(id);
     return device === undefined ? undefined : parseIdentity(device.identity).name;
   }
 
@@ -181,9 +181,9 @@ export const createNoticeRenderer = ({ env, options, faults, components }: NodeC
   new NoticeRenderer({
     cluster: options.genesis.clusterId,
     faults,
-    authority: {
-      device: (id) => components().authority.device(id),
-      noticeText: (...which) => components().authority.noticeText(...which),
+    stateMachine: {
+      device: (id) => components().stateMachine.device(id),
+      noticeText: (...which) => components().stateMachine.noticeText(...which),
     },
     leaf: (index, done) => components().ledger.leaf(index, (_error, bytes) => done(bytes ?? null)),
     body: (hash, done) => env.storage.ledger.readBody(hash, (_error, body) => done(body ?? null)),

@@ -18,7 +18,7 @@ const SPREAD_MS = 20_000;
 export interface NoticesNode {
   readonly env: Pick<Environment, 'random' | 'timers' | 'verifier'>;
   readonly cluster: string;
-  readonly authority: Pick<StateMachine, 'device' | 'mailbox' | 'noticeNumber'>;
+  readonly stateMachine: Pick<StateMachine, 'device' | 'mailbox' | 'noticeNumber'>;
   readonly noticeRenderer: Pick<NoticeRenderer, 'details' | 'write' | 'isFetching'>;
   readonly nodeCommands: Pick<NodeCommands, 'noticeAcknowledged'>;
 }
@@ -54,8 +54,8 @@ export class SessionNotices {
   sendNext(): void {
     const subscriber = this.#subscriber;
     if (this.#isWriting || this.#isClosed || subscriber === undefined) return;
-    const { authority, noticeRenderer } = this.#node;
-    const { details, devices } = authority.mailbox(subscriber);
+    const { stateMachine, noticeRenderer } = this.#node;
+    const { details, devices } = stateMachine.mailbox(subscriber);
     const next = devices.find(({ leaf }) => leaf > this.#sent);
     if (next === undefined) return;
     this.#isWriting = true;
@@ -70,7 +70,7 @@ export class SessionNotices {
         }
         this.#sent = next.leaf;
         if (rendered !== null)
-          this.#send({ kind: 'notice', ...rendered, notice: authority.noticeNumber(next.leaf) });
+          this.#send({ kind: 'notice', ...rendered, notice: stateMachine.noticeNumber(next.leaf) });
         this.sendNext();
       }),
     );
@@ -78,9 +78,9 @@ export class SessionNotices {
 
   /** Only one acknowledgement at a time is proposed: each also covers all earlier notices. */
   acknowledged(acknowledgement: SignedNotice): void {
-    const { env, cluster, authority, nodeCommands } = this.#node;
-    const { devices = [] } = this.#subscriber === undefined ? {} : authority.mailbox(this.#subscriber);
-    if (!devices.some(({ leaf }) => authority.noticeNumber(leaf) === acknowledgement.notice)) return;
+    const { env, cluster, stateMachine, nodeCommands } = this.#node;
+    const { devices = [] } = this.#subscriber === undefined ? {} : stateMachine.mailbox(this.#subscriber);
+    if (!devices.some(({ leaf }) => stateMachine.noticeNumber(leaf) === acknowledgement.notice)) return;
     if (this.#isAcknowledging) {
       this.#nextToAcknowledge = acknowledgement;
       return;
@@ -102,7 +102,7 @@ export class SessionNotices {
   }
 
   get #subscriber(): string | undefined {
-    return this.#node.authority.device(this.#device)?.subscriber;
+    return this.#node.stateMachine.device(this.#device)?.subscriber;
   }
 
   #sendLater(): void {

@@ -26,7 +26,10 @@ import { sha256 } from '#base/crypto.js';
 export interface ReportsNode {
   readonly env: Pick<Environment, 'clockReading' | 'storage' | 'verifier'>;
   readonly cluster: string;
-  readonly authority: Pick<StateMachine, 'device' | 'interruptions' | 'isKeyRetired' | 'stateMachineVersion'>;
+  readonly stateMachine: Pick<
+    StateMachine,
+    'device' | 'interruptions' | 'isKeyRetired' | 'stateMachineVersion'
+  >;
   readonly nodeCommands: Pick<NodeCommands, 'deviceReport'>;
   readonly outcomes: Pick<Outcomes, 'whenPublished'>;
   readonly receipts: Pick<Receipts, 'ofRecord'>;
@@ -62,14 +65,14 @@ export class SessionReports {
 
   /** Sends the state if it has changed. If a body cannot be read yet, the next call tries again. */
   update(): void {
-    const { authority } = this.#node;
-    const device = authority.device(this.#device);
+    const { stateMachine } = this.#node;
+    const device = stateMachine.device(this.#device);
     if (device === undefined || this.#isReading) return;
     const { unitReport, tokenFault, wrongTokens, tokenLog } = device;
     const units = device.standing?.units ?? null;
-    const version = authority.stateMachineVersion();
-    const termination = terminationOf(authority.interruptions(), device);
-    const stolen = (): readonly boolean[] => this.#unitKeys.map((spki) => authority.isKeyRetired(spki));
+    const version = stateMachine.stateMachineVersion();
+    const termination = terminationOf(stateMachine.interruptions(), device);
+    const stolen = (): readonly boolean[] => this.#unitKeys.map((spki) => stateMachine.isKeyRetired(spki));
     const key = (): string =>
       [
         units && hexOf(units),
@@ -92,7 +95,9 @@ export class SessionReports {
         const certificates = listed.flatMap((der) => readUnitCertificate(der) ?? []);
         this.#unitKeys = certificates.map(({ spki }) => spki.slice());
         this.#sentKey = key();
-        const registered = withoutIssuers(certificates).filter(({ spki }) => !authority.isKeyRetired(spki));
+        const registered = withoutIssuers(certificates).filter(
+          ({ spki }) => !stateMachine.isKeyRetired(spki),
+        );
         this.#send(deviceStateOf(device, version, registered, announced, termination));
         this.update();
       }),
@@ -100,12 +105,12 @@ export class SessionReports {
   }
 
   received(signed: SignedDeviceReport): void {
-    const { env, cluster, authority, nodeCommands } = this.#node;
-    const device = authority.device(this.#device);
+    const { env, cluster, stateMachine, nodeCommands } = this.#node;
+    const device = stateMachine.device(this.#device);
     if (device === undefined) return;
     const conditions = {
       cluster,
-      version: authority.stateMachineVersion(),
+      version: stateMachine.stateMachineVersion(),
       time: env.clockReading().earliest,
       verifier: env.verifier,
     };

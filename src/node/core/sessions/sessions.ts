@@ -123,11 +123,11 @@ export class Sessions {
     end: (reason: Refusal | null) => void,
   ): SessionPeer {
     const { condition, components, signer, faults } = this.#node;
-    const { authority } = components();
+    const { stateMachine } = components();
     // The opening of a session is a signed command.
     const unable = condition.unable ?? (signer.isAvailable('log') ? null : NO_LOG_KEY);
-    const refused = unable ?? admissionRefusal(authority, { ...caller, role: 'client' });
-    const device = authority.deviceByIdentity(caller.identity);
+    const refused = unable ?? admissionRefusal(stateMachine, { ...caller, role: 'client' });
+    const device = stateMachine.deviceByIdentity(caller.identity);
     if (refused !== null || device === undefined) {
       end(refused);
       return { receive: () => undefined, closed: () => undefined };
@@ -193,14 +193,14 @@ export class Sessions {
    */
   stopAhead(order: OrderCommand): void {
     const { env, components, spool } = this.#node;
-    const stop = components().authority.orderedStop(order, env.clockReading());
+    const stop = components().stateMachine.orderedStop(order, env.clockReading());
     if (stop === null || this.#stoppedAhead.has(stop.device)) return;
     this.#stoppedAhead.add(stop.device);
     this.#sendStop(stop.device, stop.reason);
     spool.record(order, () => {
       this.#stoppedAhead.delete(stop.device);
       // Refused after all, e.g. because its signer was suspended where there was a quorum.
-      if (components().authority.device(stop.device)?.stop === null) this.#sendStop(stop.device, null);
+      if (components().stateMachine.device(stop.device)?.stop === null) this.#sendStop(stop.device, null);
     });
   }
 
@@ -223,7 +223,7 @@ export class Sessions {
       timers: boundary.guard(timers),
       storage: { ...storage, ledger: boundary.guard(storage.ledger) },
     };
-    const { authority, issuance, holds, caughtUp } = components();
+    const { stateMachine, issuance, holds, caughtUp } = components();
     const nodeCommands = boundary.guard(components().nodeCommands);
     const outcomes = boundary.guard(components().outcomes);
     const receipts = boundary.guard(components().receipts);
@@ -234,29 +234,29 @@ export class Sessions {
       cluster: options.genesis.clusterId,
       node: options.node,
       run,
-      authority,
+      stateMachine,
       nodeCommands,
       issuance,
       outcomes,
       notices: (...client) =>
         new SessionNotices(
-          { env, cluster: options.genesis.clusterId, authority, noticeRenderer, nodeCommands },
+          { env, cluster: options.genesis.clusterId, stateMachine, noticeRenderer, nodeCommands },
           ...client,
         ),
       reports: (...client) =>
         new SessionReports(
-          { env, cluster: options.genesis.clusterId, authority, nodeCommands, outcomes, receipts },
+          { env, cluster: options.genesis.clusterId, stateMachine, nodeCommands, outcomes, receipts },
           ...client,
         ),
-      recovery: new RecoveryGate({ authority, holds, ledger, caughtUp, reported: this.#reported }),
+      recovery: new RecoveryGate({ stateMachine, holds, ledger, caughtUp, reported: this.#reported }),
       arrivals: boundary.guard(this.#admissionQueue),
       moves: boundary.guard(this.#moveQueue),
       lastAudits: this.#lastAudits,
       observer: options.observer,
       mayMeasure: (reading) => measuringRefusal(this.#node, reading),
       certified: this.#certified,
-      members: () => this.#members.current(authority),
-      distrustProofs: () => this.#distrustProofs.current(authority, components().receipts),
+      members: () => this.#members.current(stateMachine),
+      distrustProofs: () => this.#distrustProofs.current(stateMachine, components().receipts),
     };
   }
 }

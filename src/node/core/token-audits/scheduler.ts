@@ -95,7 +95,7 @@ export class TokenAuditScheduler {
     if (this.#isStopped || now < this.#scanAt) return;
     this.#scanned = now;
     this.#scanAt = now + SCAN_EVERY;
-    const devices = this.#node.components().authority.devices().filter(isAudited);
+    const devices = this.#node.components().stateMachine.devices().filter(isAudited);
     const ids = new Set(devices.map(({ id }) => id));
     for (const id of this.#next.keys()) if (!ids.has(id)) this.#forget(id);
     for (const id of this.#logged.keys()) if (!ids.has(id)) this.#callOff(id);
@@ -149,13 +149,13 @@ export class TokenAuditScheduler {
   }
 
   #plan(device: AuditedDevice, { mono, best }: ClockReading): NextAudit {
-    const { authority } = this.#node.components();
-    const { interval } = authority.policyFor(device);
+    const { stateMachine } = this.#node.components();
+    const { interval } = stateMachine.policyFor(device);
     const key = `${device.lastSequence} ${interval} ${device.tokenAudit.url}`;
     const known = this.#next.get(device.id);
     if (known?.key === key) return known;
     this.#forget(device.id);
-    const last = authority.audit(device.id, device.lastSequence);
+    const last = stateMachine.audit(device.id, device.lastSequence);
     const own = this.#rounds.get(device.id);
     this.#rounds.delete(device.id);
     const round =
@@ -172,9 +172,9 @@ export class TokenAuditScheduler {
   }
 
   #backOff({ id, lastSequence, tokenAudit }: AuditedDevice, interval: bigint): bigint {
-    const { authority } = this.#node.components();
+    const { stateMachine } = this.#node.components();
     return backOff((age) => {
-      const facts = authority.audit(id, lastSequence - age)?.facts;
+      const facts = stateMachine.audit(id, lastSequence - age)?.facts;
       return facts !== undefined && equalBytes(facts.session, tokenAudit.session)
         ? facts.tokenAudit
         : undefined;
@@ -189,10 +189,10 @@ export class TokenAuditScheduler {
   /** How long after the audit is due this node begins; null if it is not among the auditors. */
   #waitForTurn(device: AuditedDevice, { mono }: ClockReading): bigint | null {
     const { options, clusterTime, components } = this.#node;
-    const { authority } = components();
-    const auditors = authority.membership().current.members.filter(({ kind }) => kind === 'full');
-    const last = authority.audit(device.id, device.lastSequence);
-    const lastSite = last === undefined ? null : (authority.member(last.node)?.site ?? null);
+    const { stateMachine } = components();
+    const auditors = stateMachine.membership().current.members.filter(({ kind }) => kind === 'full');
+    const last = stateMachine.audit(device.id, device.lastSequence);
+    const lastSite = last === undefined ? null : (stateMachine.member(last.node)?.site ?? null);
     const order = auditorsInOrder(
       auditors,
       lastSite,
@@ -200,7 +200,7 @@ export class TokenAuditScheduler {
     );
     const serving = clusterTime.serving(mono);
     const turns = turnsToWait(options.node, order, lastSite, (node) => serving.includes(node));
-    const { interval } = authority.policyFor(device);
+    const { interval } = stateMachine.policyFor(device);
     // A second node must not ask during the pauses of the first.
     const spacing = this.#spacingOf(device);
     const turn = turnLength(interval, auditors.length) + (spacing === 0n ? 0n : MAX_DURATION + spacing);
@@ -209,19 +209,20 @@ export class TokenAuditScheduler {
 
   #begin(device: AuditedDevice, next: NextAudit, checkpoint: Uint8Array, boundary: ErrorBoundary): void {
     const { env, options, run, components } = this.#node;
-    const { authority } = components();
+    const { stateMachine } = components();
     const { url, session } = device.tokenAudit;
-    const inForce = () => authority.unitsInForce(authority.device(device.id) ?? device);
-    const policy = authority.policyFor(device);
-    const criteria = { policy, taaStop: authority.policy().taaStop, barred: null };
-    const last = authority.audit(device.id, device.lastSequence);
-    const version = authority.stateMachineVersion();
+    const inForce = () => stateMachine.unitsInForce(stateMachine.device(device.id) ?? device);
+    const policy = stateMachine.policyFor(device);
+    const criteria = { policy, taaStop: stateMachine.policy().taaStop, barred: null };
+    const last = stateMachine.audit(device.id, device.lastSequence);
+    const version = stateMachine.stateMachineVersion();
     const rotation = this.#rotationOf(device.id);
     const units = {
       keys: hasFeature(version, 'unitRounds') ? inForce().map(({ spki }) => spki) : [],
       interval: policy.interval,
     };
-    const round = next.round ?? rotation.begin(units, maxTokensFor(authority.policy(), device), env.mono());
+    const round =
+      next.round ?? rotation.begin(units, maxTokensFor(stateMachine.policy(), device), env.mono());
     const isSpaced = this.#spacingOf(device) > 0n;
     next.round = null;
     const plan = {
@@ -273,7 +274,7 @@ export class TokenAuditScheduler {
   /** An audit that throws is abandoned. The next waits for an interval, because tokens may cost money. */
   #boundaryOf(device: Device, next: NextAudit): ErrorBoundary {
     const { env, faults, components } = this.#node;
-    const { interval } = components().authority.policyFor(device);
+    const { interval } = components().stateMachine.policyFor(device);
     const job = {
       name: `the audit by token of ${device.identity} (${device.id})`,
       consequence: 'What the audit found is not on record',
@@ -288,8 +289,8 @@ export class TokenAuditScheduler {
 
   #measured(device: Device, next: NextAudit, { facts, requests, problem }: TokenAuditResult): void {
     const { env, options, components } = this.#node;
-    const { authority } = components();
-    const judgement = facts === null ? null : authority.judge(facts);
+    const { stateMachine } = components();
+    const judgement = facts === null ? null : stateMachine.judge(facts);
     const outcome = judgement === null ? 'abandoned' : judgement.reason || judgement.verdict;
     options.observer?.tokenAudit?.(outcome, requests);
     const finished = (): void => {
@@ -301,7 +302,7 @@ export class TokenAuditScheduler {
       return;
     }
     this.#log(device, problem);
-    if (isRestricting(facts, judgement) && hasFeature(authority.stateMachineVersion(), 'lastingDoubts')) {
+    if (isRestricting(facts, judgement) && hasFeature(stateMachine.stateMachineVersion(), 'lastingDoubts')) {
       next.cancel = () => undefined;
       components().nodeCommands.tokenFailure(facts, ({ status }) => {
         if (status !== 'accepted') this.#warnOfLoss(facts);
@@ -309,7 +310,7 @@ export class TokenAuditScheduler {
       });
       return;
     }
-    const { confirmBy, taaStop } = authority.policy();
+    const { confirmBy, taaStop } = stateMachine.policy();
     const passes = judgement.verdict === 'pass';
     const retryUntil = isRestricting(facts, judgement) ? env.mono() + PROPOSE_FOR : null;
     if (passes && confirmBy === 'peers') env.requestPeerRounds(ROUNDS_TO_CONFIRM);

@@ -37,7 +37,7 @@ interface Outcome {
 }
 
 interface Node {
-  readonly authority: Pick<StateMachine, 'doubts' | 'device' | 'devices' | 'stateMachineVersion'>;
+  readonly stateMachine: Pick<StateMachine, 'doubts' | 'device' | 'devices' | 'stateMachineVersion'>;
   readonly nodeCommands: { doubtRoot(done: (outcome: Outcome) => void): void };
 }
 
@@ -63,17 +63,20 @@ export class NodeDoubtsBackend implements DoubtsBackend {
   }
 
   known(): ReturnType<DoubtsBackend['known']> {
-    const { authority } = this.#node;
-    const version = authority.stateMachineVersion();
+    const { stateMachine } = this.#node;
+    const version = stateMachine.stateMachineVersion();
     if (!hasFeature(version, 'doubts')) return null;
-    const known = { ...authority.doubts(), listedProposals: listedProposals(authority.doubts(), version) };
+    const known = {
+      ...stateMachine.doubts(),
+      listedProposals: listedProposals(stateMachine.doubts(), version),
+    };
     if (!hasFeature(version, 'trueTimeCorrections')) return known;
     // While a clock goes on failing, its run knows the error better than its doubt does.
     const withNewestError = (doubt: Doubt): Doubt =>
       doubt.cause === 'wrongTime'
         ? {
             ...doubt,
-            measured: measuredErrorOf([doubt], authority.device(sourceOf(doubt))?.unitClocks ?? []),
+            measured: measuredErrorOf([doubt], stateMachine.device(sourceOf(doubt))?.unitClocks ?? []),
           }
         : doubt;
     return {
@@ -88,7 +91,7 @@ export class NodeDoubtsBackend implements DoubtsBackend {
   #wasFoundWrongWithoutDoubt({ historyUnknownUntil }: KnownDoubts): boolean {
     return (
       historyUnknownUntil !== undefined &&
-      this.#node.authority
+      this.#node.stateMachine
         .devices()
         .some(({ standing, wrongTokens }) => (standing?.lastFailure ?? 0) > 0 || wrongTokens !== undefined)
     );
@@ -116,7 +119,7 @@ export class NodeDoubtsBackend implements DoubtsBackend {
     await (this.#renewal ??= this.#renew().finally(() => (this.#renewal = null)));
     const file = await this.#fromLastRoot(device, signal);
     if (file !== null) return file;
-    throw this.#node.authority.device(device) === undefined
+    throw this.#node.stateMachine.device(device) === undefined
       ? new RpcError('NOT_FOUND', 'no such device is registered')
       : new RpcError(
           'NO_QUORUM',
@@ -132,7 +135,7 @@ export class NodeDoubtsBackend implements DoubtsBackend {
 
   /** Builds the doubts file from the last root. Null if there is no root, or the root has no list for the device. */
   async #fromLastRoot(device: string, signal: AbortSignal): Promise<Uint8Array | null> {
-    const { lastRoot } = this.#node.authority.doubts();
+    const { lastRoot } = this.#node.stateMachine.doubts();
     if (lastRoot === null) return null;
     const checkpoint = await this.#log.checkpoint(lastRoot.leaf + 1, signal);
     const { leaf, path } = await this.#log.inclusionProof(lastRoot.leaf, checkpoint.size);

@@ -78,7 +78,7 @@ export class NodeExpiryBackend implements ExpiryBackend {
   list(): readonly Expiry[] {
     const { core, leapList } = this.#options;
     const { genesis, node } = core.options;
-    return core.authority.expiry().list({
+    return core.stateMachine.expiry().list({
       leapListUntil: leapList().expiresPosix,
       presentedUntil: (name) =>
         name === `node/${node}`
@@ -94,21 +94,21 @@ export class NodeExpiryBackend implements ExpiryBackend {
 
   async endingBefore(time: PosixSeconds): Promise<Uint8Array[]> {
     const { core, body } = this.#options;
-    const { bodies, issuing } = core.authority.expiry().endingBefore(time);
+    const { bodies, issuing } = core.stateMachine.expiry().endingBefore(time);
     const certificates = [...issuing];
     for (const hash of bodies) certificates.push((await body(hash)).bytes);
     return certificates;
   }
 
   async upload(certificate: Uint8Array): Promise<string> {
-    if (!hasFeature(this.#options.core.authority.stateMachineVersion(), 'certificateRenewal'))
+    if (!hasFeature(this.#options.core.stateMachine.stateMachineVersion(), 'certificateRenewal'))
       return `the cluster keeps certificates from state machine version ${firstVersionWith.certificateRenewal} on`;
     return dateFault(certificate) ?? this.#record({ certificate, presented: false });
   }
 
   async newest({ identity, spki }: Pick<Caller, 'identity' | 'spki'>): Promise<Uint8Array> {
     const { core, body } = this.#options;
-    const newest = core.authority.expiry().newest(parseIdentity(identity), spki);
+    const newest = core.stateMachine.expiry().newest(parseIdentity(identity), spki);
     return newest === undefined ? new Uint8Array(0) : (await body(newest.body)).bytes;
   }
 
@@ -118,7 +118,7 @@ export class NodeExpiryBackend implements ExpiryBackend {
 
   async #refresh(): Promise<void> {
     const { core } = this.#options;
-    if (!hasFeature(core.authority.stateMachineVersion(), 'certificateRenewal')) return;
+    if (!hasFeature(core.stateMachine.stateMachineVersion(), 'certificateRenewal')) return;
     // This needs no leader: a restored node may have to renew its certificate before any peer accepts it.
     await this.#attempt('fetching', this.#fetchOwn());
     const obstacles = ['NO_QUORUM', 'CATCHING_UP', 'SHUTTING_DOWN', 'LOG_SUSPECT'];
@@ -149,8 +149,8 @@ export class NodeExpiryBackend implements ExpiryBackend {
 
   /** @returns why the certificate is refused; empty if it is on record */
   async #record(report: TlsCertificateReport): Promise<string> {
-    const { authority, nodeCommands, options } = this.#options.core;
-    const change = authority.expiry().check(report, options.node);
+    const { stateMachine, nodeCommands, options } = this.#options.core;
+    const change = stateMachine.expiry().check(report, options.node);
     if (change === null) return '';
     if (!change.ok) return change.detail;
     if (this.#isClosed) throw new RpcError('SHUTTING_DOWN');

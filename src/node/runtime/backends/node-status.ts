@@ -48,7 +48,7 @@ export function nodeStatus(
 ): StatusMessage {
   const raft = core.raft.status();
   const { genesis, node, version, environment } = core.options;
-  const view = core.authority.membership();
+  const view = core.stateMachine.membership();
   const head = core.ledger.head();
   return {
     ...host,
@@ -75,7 +75,7 @@ export function nodeStatus(
     membershipProblem: core.members.problem ?? awaitedHistory(core) ?? '',
     criticalSitesByDesign: criticalSites(view.current),
     preferredSite: view.preferredSite ?? '',
-    stateMachineVersion: core.authority.stateMachineVersion(),
+    stateMachineVersion: core.stateMachine.stateMachineVersion(),
     supportsVersion: SUPPORTED_VERSION,
     nodes: memberStatuses(core, raft, administrationOf),
     sessions: String(core.sessionCount),
@@ -84,13 +84,13 @@ export function nodeStatus(
 
 /** Which sites must keep running now, and which are not safe to restart. */
 export function currentSiteSafety(
-  core: Pick<NodeCore, 'raft' | 'authority' | 'catchUp' | 'impairments'>,
+  core: Pick<NodeCore, 'raft' | 'stateMachine' | 'catchUp' | 'impairments'>,
   links: Pick<LinkMonitor, 'broken' | 'obstacleOf'>,
   progress: Pick<ProgressMonitor, 'contributionOf'>,
   service: Pick<ServiceMonitor, 'unreachable'>,
 ): { criticalSites: string[]; restartObstacles: RestartObstacle[] } {
   const critical = currentCriticalSites(core, links.broken, progress, service);
-  const { members } = core.authority.membership().current;
+  const { members } = core.stateMachine.membership().current;
   return {
     criticalSites: critical,
     restartObstacles: restartObstacles(members, critical, (id) => links.obstacleOf(id), lastCopySite(core)),
@@ -99,13 +99,13 @@ export function currentSiteSafety(
 
 /** Sites whose loss now would stop the service. */
 export function currentCriticalSites(
-  { raft, authority }: Pick<NodeCore, 'raft' | 'authority'>,
+  { raft, stateMachine }: Pick<NodeCore, 'raft' | 'stateMachine'>,
   broken: readonly BrokenLink[],
   progress: Pick<ProgressMonitor, 'contributionOf'>,
   { unreachable }: Pick<ServiceMonitor, 'unreachable'>,
 ): string[] {
   const status = raft.status();
-  const { current } = authority.membership();
+  const { current } = stateMachine.membership();
   const contributions = new Map(current.members.map(({ id }) => [id, progress.contributionOf(id) ?? 'all']));
   const members = current.members.map(({ id, site, kind }) => ({
     id,
@@ -129,7 +129,7 @@ function memberStatuses(
   raft: RaftStatus,
   administrationOf: (peer: string) => string | null,
 ): StatusMessage['nodes'] {
-  const view = core.authority.membership();
+  const view = core.stateMachine.membership();
   return knownMembers(view).map(({ id, site, kind, address }) => {
     const own = {
       match: raft.lastIndex,
@@ -138,7 +138,7 @@ function memberStatuses(
       regressed: false,
     };
     const seen = id === raft.id ? own : raft.peers.find((peer) => peer.id === id);
-    const program = core.authority.programOf(id);
+    const program = core.stateMachine.programOf(id);
     return {
       node: id,
       site,

@@ -156,9 +156,9 @@ export class NodeBackendAdapter {
     const { certificateEnds, disk, backups, peers, clocks, notices, findings } = this.#options;
     const { progress, rebuildSpace, history, ntp, links, criteriaNotes, safe } = this.#options;
     const hasHistory = this.#core.catchUp.ledgerComplete;
-    const gaps = ownBackupGaps(this.#core.authority, this.#core.options.node, safe.note, hasHistory);
+    const gaps = ownBackupGaps(this.#core.stateMachine, this.#core.options.node, safe.note, hasHistory);
     // A closed cluster refuses the entries that the register and the criteria would ask for.
-    const isOpen = this.#core.authority.closing() === null;
+    const isOpen = this.#core.stateMachine.closing() === null;
     const warnings = {
       // The leader goes on ignoring such a member after a person has dismissed the finding.
       member: findings.active('MEMBER_SUSPECT').length > 0 ? [] : suspicions(this.#core.raft.status()),
@@ -166,7 +166,7 @@ export class NodeBackendAdapter {
       certificate: expiryWarnings(certificateEnds()),
       root: this.#options.roots.warnings,
       logKey: recoverabilityWarnings(this.#core),
-      SUSPENSION_OUTSTANDING: outstandingSuspensions(this.#core.authority),
+      SUSPENSION_OUTSTANDING: outstandingSuspensions(this.#core.stateMachine),
       disk: [...disk.warnings, ...rebuildSpace.warnings, ...progress.warnings],
       link: [...peers.warnings, ...links.warnings],
       clock: clocks.warnings,
@@ -232,7 +232,7 @@ export class NodeBackendAdapter {
       checkpoint: (minSize, signal) =>
         new Promise((resolve, reject) => {
           const cancel = core.publication.whenPublished(minSize, (size, note) => {
-            const steps = core.authority.membershipSteps(size);
+            const steps = core.stateMachine.membershipSteps(size);
             const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
             resolve({ size, note, members });
           });
@@ -273,7 +273,7 @@ export class NodeBackendAdapter {
         return body;
       },
       receipt: (device, sequence) => {
-        const audit = core.authority.audit(device, sequence);
+        const audit = core.stateMachine.audit(device, sequence);
         if (audit === undefined)
           throw new RpcError(
             'NOT_FOUND',
@@ -300,49 +300,49 @@ export class NodeBackendAdapter {
         await this.#register.requireDocuments(command.statement);
         const result = await new Promise<CommandResult>((done) => core.submitSigned(command, done));
         if (result.status !== 'accepted') throw errorOf(result);
-        const waiting = core.authority.waitingAfter(command.statement);
+        const waiting = core.stateMachine.waitingAfter(command.statement);
         return { leaf: result.leaf ?? 0, raftIndex: result.raftIndex, waiting };
       },
       clients: (id) =>
-        core.authority
+        core.stateMachine
           .devices()
           .filter((device) => id === null || device.id === id)
           .map((device) => ({
             device,
-            policy: core.authority.policyFor(device),
+            policy: core.stateMachine.policyFor(device),
             connected: core.isConnected(device.id),
-            lastAudit: core.authority.audit(device.id, device.lastSequence) ?? null,
-            evidenceGap: core.authority.evidenceGap(device.id),
-            lastResults: lastResultsOf(core.authority, device),
-            maxTokens: maxTokensFor(core.authority.policy(), device),
+            lastAudit: core.stateMachine.audit(device.id, device.lastSequence) ?? null,
+            evidenceGap: core.stateMachine.evidenceGap(device.id),
+            lastResults: lastResultsOf(core.stateMachine, device),
+            maxTokens: maxTokensFor(core.stateMachine.policy(), device),
             held: core.isHeld(device.id),
             reportedStop: core.reportedStop(device.id),
           })),
-      checkOrder: (order) => core.authority.checkOrder(order),
-      policy: () => core.authority.policy(),
-      people: () => core.authority.people(),
-      tlsKeys: () => core.authority.tlsKeys(),
-      waitingOrders: () => core.authority.waitingOrders(),
-      recoveryState: () => recoveryState(core.authority, core.ledger.size),
+      checkOrder: (order) => core.stateMachine.checkOrder(order),
+      policy: () => core.stateMachine.policy(),
+      people: () => core.stateMachine.people(),
+      tlsKeys: () => core.stateMachine.tlsKeys(),
+      waitingOrders: () => core.stateMachine.waitingOrders(),
+      recoveryState: () => recoveryState(core.stateMachine, core.ledger.size),
       ...createNoticeBackend(core),
       testMail: (to) => this.#options.notices.testMail(to),
       issueNtpKey: (device, renew, identity) =>
         this.#options.ntp?.issueKey(device, renew, identity) ?? Promise.resolve(null),
-      interruptions: () => core.authority.interruptions(),
-      closing: () => core.authority.closing(),
+      interruptions: () => core.stateMachine.interruptions(),
+      closing: () => core.stateMachine.closing(),
       clock: () => this.#clockMessage(),
       genesis: () => this.#options.genesisFile,
-      distrustedRoots: () => core.authority.distrustedRoots().map(({ key }) => key),
+      distrustedRoots: () => core.stateMachine.distrustedRoots().map(({ key }) => key),
       transferLeadership: (to) => this.#transferLeadership(to),
       dismissFindings: (code, reason, caller) => this.#dismissFindings(code, reason, caller),
     };
   }
 
   #clockMessage(): ClockMessage {
-    const { site, options, authority } = this.#core;
+    const { site, options, stateMachine } = this.#core;
     const { leapList, sourceName } = this.#options;
     return clockStatus(
-      { clock: this.#clock, status: this.#status, leapList: leapList(), approvedLeap: authority.leap() },
+      { clock: this.#clock, status: this.#status, leapList: leapList(), approvedLeap: stateMachine.leap() },
       { node: options.node, site, sourceName },
     );
   }
@@ -364,8 +364,8 @@ export class NodeBackendAdapter {
     const { findings, findingFile } = this.#options;
     const dismissed = findings.dismissible(code);
     if (dismissed.length === 0) return 0;
-    const { authority, nodeCommands } = this.#core;
-    if (hasFeature(authority.stateMachineVersion(), 'nodeFindings')) {
+    const { stateMachine, nodeCommands } = this.#core;
+    if (hasFeature(stateMachine.stateMachineVersion(), 'nodeFindings')) {
       const dismissal = { code, identity, detail: reason };
       const result = await new Promise<CommandResult>((done) =>
         nodeCommands.findingDismissed(dismissal, done),

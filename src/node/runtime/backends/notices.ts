@@ -10,10 +10,10 @@ export const createNoticeBackend = (
   core: NodeCore,
 ): Pick<AdminBackend, 'subscribers' | 'notices' | 'notice'> => ({
   subscribers: () => subscribersOf(core),
-  notices: (subscriber, count) => core.authority.notices(subscriber, count),
+  notices: (subscriber, count) => core.stateMachine.notices(subscriber, count),
   notice: async (leaf, subscriber) => {
-    const { authority, noticeRenderer } = core;
-    const hash = subscriber === null ? null : (authority.subscribers().get(subscriber)?.details ?? null);
+    const { stateMachine, noticeRenderer } = core;
+    const hash = subscriber === null ? null : (stateMachine.subscribers().get(subscriber)?.details ?? null);
     const to = await new Promise<Parameters<typeof noticeRenderer.write>[1]>((resolve) =>
       noticeRenderer.details(hash, resolve),
     );
@@ -29,10 +29,10 @@ export const createNoticeBackend = (
   },
 });
 
-function subscribersOf({ authority }: NodeCore): readonly SubscriberView[] {
-  const known = authority.subscribers();
+function subscribersOf({ stateMachine }: NodeCore): readonly SubscriberView[] {
+  const known = stateMachine.subscribers();
   const devices = new Map<string, string[]>();
-  for (const { id, subscriber } of authority.devices())
+  for (const { id, subscriber } of stateMachine.devices())
     devices.set(subscriber, [...(devices.get(subscriber) ?? []), id]);
   return [...new Set([...known.keys(), ...devices.keys()])]
     .sort()

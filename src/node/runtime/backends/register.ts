@@ -125,7 +125,7 @@ export class NodeRegisterBackend implements RegisterBackend {
   }
 
   get #state(): RegisterState {
-    return this.#core.authority.register();
+    return this.#core.stateMachine.register();
   }
 
   get #storage(): { readonly store: DocumentStore; readonly documents: DocumentReplicator } {

@@ -72,7 +72,7 @@ export async function copyTree(
       if (!(error instanceof LedgerError) || !wasThere) throw error;
       // Damage to old records must not keep the new ones from being saved.
       previous ??= Backup.open(writer.path).then((backup) =>
-        Ledger.restore(backup.head.image, backup.ledger),
+        Ledger.restore(backup.head.snapshot, backup.ledger),
       );
       await previous.then((backedUp) => bundleIn(backedUp, index)).catch(() => Promise.reject(error));
       damage ??= error;
@@ -103,7 +103,7 @@ async function copyBundle(
 
 /** Copies the checkpoints. A node thins out old ones, but the backup keeps all that it has ever copied. */
 export async function copyCheckpoints({ source, writer, recheck, stored }: CopyRun): Promise<void> {
-  const { size } = source.state.image;
+  const { size } = source.state.snapshot;
   const known = stored.size;
   for (let pack = 0; pack <= packOf(size); pack++) {
     const [start, end] = [pack * PACK_SIZES, Math.min((pack + 1) * PACK_SIZES, size)];
@@ -138,7 +138,7 @@ async function notesBetween({ store }: BackupSource, after: number, end: number)
 export async function copyBodies(run: CopyRun): Promise<Record<'bodies' | 'lost', readonly SaltedName[]>> {
   const { source, writer, recheck, stored } = run;
   const { state } = source;
-  const { erased, erasure } = state.authority.register().names;
+  const { erased, erasure } = state.stateMachine.register().names;
   const before = hashesOf(stored.bodies);
   const names = new Map<string, SaltedName>();
   const take = async (body: DetachedBody | null): Promise<void> => {
@@ -214,7 +214,7 @@ const hashesOf = (names: readonly SaltedName[] = []): ReadonlySet<string> =>
 /** Of the bodies that the node no longer has, those that no published order erased. @throws StoreError if the backup lacks one too */
 async function lostBodies(run: CopyRun, absent: readonly SaltedName[]): Promise<readonly SaltedName[]> {
   const { source, writer } = run;
-  const { erased, kept } = source.state.authority.register().names;
+  const { erased, kept } = source.state.stateMachine.register().names;
   const unexplained = absent.filter(({ hash }) => !erased.has(hexOf(hash)));
   if (unexplained.length === 0) return [];
   // The state lists only recent erasures. An older one shows in personal data that it has stopped tracking.
@@ -237,7 +237,7 @@ async function personalBodies({
   genesis,
 }: CopyRun): Promise<Pick<ReadonlySet<string>, 'has'>> {
   if (writer.before !== null)
-    return verifyBackupState(await Backup.open(writer.path), genesis).authority.register().names.kept;
+    return verifyBackupState(await Backup.open(writer.path), genesis).stateMachine.register().names.kept;
   const personal = new Set<string>();
   for await (const { hash, isPersonal } of bodiesNamedSince(source, 0)) if (isPersonal) personal.add(hash);
   return personal;
@@ -265,7 +265,7 @@ export async function copyDocuments(
     );
   const documents: SaltedName[] = [];
   const lacking: string[] = [];
-  for (const hash of source.state.authority.register().documents.keys()) {
+  for (const hash of source.state.stateMachine.register().documents.keys()) {
     const name = source.documents.get(hash) ?? there.get(hash);
     const isSkipped =
       name !== undefined && before.has(hash) && recheck.skips(saltedPath('documents', name), name.hash);

@@ -71,8 +71,8 @@ export interface BackupOutput {
 }
 
 /** "up to 2027-03-01T02:00:07Z" */
-export const formatUpTo = ({ image }: PublishedState): string =>
-  `up to ${formatUtc(taiNs(image.appliedTime), builtinLeapTable).replace(/\.\d+/, '')}`;
+export const formatUpTo = ({ snapshot }: PublishedState): string =>
+  `up to ${formatUtc(taiNs(snapshot.appliedTime), builtinLeapTable).replace(/\.\d+/, '')}`;
 
 /** @throws ConfigError, StoreError, BackupError, and errors of key files */
 export async function backUp(options: BackupOptions, output: BackupOutput): Promise<void> {
@@ -106,7 +106,7 @@ async function writeBackup(
       await rememberMount(dataDirectory, path);
       const last = decodeLastRun(await writer.read(LAST_RUN_FILE), () => ({}));
       const isUsable =
-        options.full !== true && last !== null && last.size <= (writer.before?.image.size ?? 0);
+        options.full !== true && last !== null && last.size <= (writer.before?.snapshot.size ?? 0);
       const recheck = new Recheck(writer.path, isUsable ? last : null, nowMs);
       return withBackupSource(node, genesis, (source) =>
         proveStoredHistory(writer, source.state.ledger)
@@ -148,19 +148,19 @@ interface BackupResult {
 async function run(context: BackupRun): Promise<BackupResult> {
   const { node, genesis, source, writer, keys, tell } = context;
   const { state } = source;
-  const { checkpoint, image, entries, ledger, authority } = state;
+  const { checkpoint, snapshot, entries, ledger, stateMachine } = state;
   const { nodeId } = node.identity;
   await writer.begin(node.genesis);
-  const damage = await copyTree(context, (records) => tell.progress(records, image.size));
+  const damage = await copyTree(context, (records) => tell.progress(records, snapshot.size));
   await copyCheckpoints(context);
   const { bodies, lost } = await copyBodies(context);
   const { documents, lacking } = await copyDocuments(context, node.directory.documents);
   if (keys !== null) await copyKeys(writer, nodeId, keys);
-  const head = { node: nodeId, checkpoint, image, kept: source.kept, entries, bodies, documents };
+  const head = { node: nodeId, checkpoint, snapshot, kept: source.kept, entries, bodies, documents };
   const { bytes, removed } = await writer.finish(head, (backup) => verifyBackupState(backup, genesis));
-  if (image.size > SMALL_LOG)
-    await writer.write(LAST_RUN_FILE, encodeLastRun({ timeMs: context.nowMs, size: image.size }));
-  const retired = await removeRetiredKeys(writer, authority);
+  if (snapshot.size > SMALL_LOG)
+    await writer.write(LAST_RUN_FILE, encodeLastRun({ timeMs: context.nowMs, size: snapshot.size }));
+  const retired = await removeRetiredKeys(writer, stateMachine);
   const withKeys = await nodesWithKeys(writer.path);
   const copied = context.safe?.hasLogKey === true ? [...withKeys, nodeId] : withKeys;
   for (const warning of warnings(context, retired, copied, lost.length)) tell.warn(warning);
@@ -174,7 +174,7 @@ async function run(context: BackupRun): Promise<BackupResult> {
     tell.warn(`${unverified} has no checksums, and was NOT verified; ${COPY_KEYS_AGAIN}`);
   const { files, bytes: written } = writer.written;
   tell.say(
-    `${writer.path} holds ${image.size} records ${formatUpTo(state)} and ${documents.length} documents`,
+    `${writer.path} holds ${snapshot.size} records ${formatUpTo(state)} and ${documents.length} documents`,
   );
   tell.say(
     `${files} files (${(written / MIB).toFixed(1)} MiB) written, ${removed} erased ones removed; ` +
@@ -187,8 +187,8 @@ async function run(context: BackupRun): Promise<BackupResult> {
   else if (keys !== null)
     tell.say(`keys/${nodeId} in it holds the keys of this node; keep the passphrase elsewhere`);
   const { sharesVolume } = writer;
-  const until = taiNs(image.appliedTime);
-  if (!hasFeature(authority.stateMachineVersion(), 'backupRecords'))
+  const until = taiNs(snapshot.appliedTime);
+  if (!hasFeature(stateMachine.stateMachineVersion(), 'backupRecords'))
     return { marker: null, damage, until, sharesVolume };
   const marker = await writeBackupMarker(node.directory.path, {
     ...ledger.head(),
@@ -196,8 +196,8 @@ async function run(context: BackupRun): Promise<BackupResult> {
     documents: documents.length,
     head: sha256(bytes),
     // The safe is reported once, because no later run sees its medium.
-    keys: (authority.backups().get(nodeId)?.keysCopied === true ? withKeys : copied).includes(nodeId),
-    sharesVolume: hasFeature(authority.stateMachineVersion(), 'safeguards') ? sharesVolume : undefined,
+    keys: (stateMachine.backups().get(nodeId)?.keysCopied === true ? withKeys : copied).includes(nodeId),
+    sharesVolume: hasFeature(stateMachine.stateMachineVersion(), 'safeguards') ? sharesVolume : undefined,
   });
   return { marker, damage, until, sharesVolume };
 }
@@ -215,11 +215,13 @@ function warnings(
   withKeys: readonly string[],
   lostBodies: number,
 ): readonly string[] {
-  const { authority, image } = state;
+  const { stateMachine, snapshot } = state;
   const { mended, path, sharesVolume } = writer;
-  const onRecord = [...authority.backups()].flatMap(([name, { keysCopied }]) => (keysCopied ? [name] : []));
-  const tooFew = tooFewCopiesWarning(authority.membership().current, [...withKeys, ...onRecord]);
-  const isStale = taiFromDate(Date.now()) - image.appliedTime > STALE_AFTER_NS;
+  const onRecord = [...stateMachine.backups()].flatMap(([name, { keysCopied }]) =>
+    keysCopied ? [name] : [],
+  );
+  const tooFew = tooFewCopiesWarning(stateMachine.membership().current, [...withKeys, ...onRecord]);
+  const isStale = taiFromDate(Date.now()) - snapshot.appliedTime > STALE_AFTER_NS;
   const lag = isStale
     ? 'has no published records of the last hour'
     : leftOut > 0 && `has not published its newest ${leftOut} records, so the backup lacks them`;
@@ -233,7 +235,7 @@ function warnings(
     retired.length > 0 &&
       `removed, because they may not be used any more: ${retired.join(', ')}; destroy their other copies, and copy their successors with --keys-passphrase-file FILE`,
     tooFew !== null &&
-      (hasFeature(authority.stateMachineVersion(), 'backupRecords')
+      (hasFeature(stateMachine.stateMachineVersion(), 'backupRecords')
         ? tooFew
         : `${tooFew}; copies at other sites are known from version ${firstVersionWith.backupRecords} of the state machine on`),
   ].filter((warning) => typeof warning === 'string');

@@ -133,7 +133,7 @@ export async function copyOffsite(options: OffsiteOptions, output: Pick<BackupOu
       const tag = `taa:${identity.clusterId}`;
       await restic('backup', '--tag', tag, '--host', identity.nodeId, '--', ...names);
       await checkDueParts(restic, options);
-      output.say(`the repository holds ${state.image.size} records ${formatUpTo(state)}`);
+      output.say(`the repository holds ${state.snapshot.size} records ${formatUpTo(state)}`);
       const snapshots = JSON.parse(await restic('snapshots', '--json', '--tag', tag)) as readonly Snapshot[];
       output.say(
         options.appendOnly === true
@@ -142,7 +142,7 @@ export async function copyOffsite(options: OffsiteOptions, output: Pick<BackupOu
       );
       // Last, because a copy on this disk still helps against a mistake, and erasures must reach it.
       if (directory !== null && isOnOwnDisk(directory, [dataDirectory, path])) throw onOwnDisk(directory);
-      return { until: taiNs(state.image.appliedTime), sharing: sharingOf(snapshots, identity.nodeId) };
+      return { until: taiNs(state.snapshot.appliedTime), sharing: sharingOf(snapshots, identity.nodeId) };
     });
   });
 }

@@ -38,7 +38,7 @@ const decodeMarker = (bytes: Uint8Array): BackupMade | null =>
   );
 
 export interface RecordingNode {
-  readonly authority: { stateMachineVersion(): number };
+  readonly stateMachine: { stateMachineVersion(): number };
   readonly nodeCommands: { backupMade(made: BackupMade, done: (result: CommandResult) => void): void };
 }
 
@@ -71,7 +71,8 @@ export class BackupRecorder {
     for (const name of names) {
       const file = join(this.#directory, name);
       const made = decodeMarker((await readFileIfPresent(file)) ?? new Uint8Array(0));
-      if (this.#isClosed || !hasFeature(this.#node.authority.stateMachineVersion(), 'backupRecords')) return;
+      if (this.#isClosed || !hasFeature(this.#node.stateMachine.stateMachineVersion(), 'backupRecords'))
+        return;
       if (made !== null && !(await this.#submit(made))) return;
       await rm(file, { force: true });
     }

@@ -79,9 +79,9 @@ const READ_BYTES = 1 << 20;
 export async function recoveryOutline(configFile: string): Promise<string> {
   return withStoppedNode(configFile, async (config, genesis, store, rest) => {
     const missing = await missingHistory(store);
-    const { current } = rest.authority.membership();
+    const { current } = rest.stateMachine.membership();
     // While no checkpoint attests the last change, the members before it must allow the recovery as well.
-    const { previous } = rest.authority.checkpointPolicy(rest.size);
+    const { previous } = rest.stateMachine.checkpointPolicy(rest.size);
     return stringify({
       cluster: genesis.clusterId,
       node: config.node,
@@ -201,7 +201,7 @@ async function requireMatchingOrder(
         `this is ${config.node} with ${hexOf(store.identity.incarnation)}`,
     );
   }
-  const steps = rest.authority.membershipSteps(rest.size);
+  const steps = rest.stateMachine.membershipSteps(rest.size);
   if (steps.some((step) => equalBytes(step.order.statement, order.statement))) {
     // The earlier run may have been killed just before this last step.
     await markRecovered(config.dataDirectory);
@@ -286,11 +286,11 @@ async function withStoppedNode<T>(
  */
 export async function replayStoredLog(store: DataDirectory, genesis: Genesis): Promise<SurvivorLog> {
   const log = await promisifyCall<StoredLog>((done) => store.log.load(done));
-  const image = await promisifyCall<Parameters<Parameters<typeof store.ledger.loadImage>[0]>[1]>((done) =>
-    store.ledger.loadImage(done),
+  const snapshot = await promisifyCall<Parameters<Parameters<typeof store.ledger.loadSnapshot>[0]>[1]>(
+    (done) => store.ledger.loadSnapshot(done),
   );
   const deps = { verifier: nodeVerifier, statements: statementCodec };
-  const begun = image ?? null;
+  const begun = snapshot ?? null;
   const initial = begun === null ? bootstrapStateMachine(genesis, deps) : null;
   const stateMachine =
     initial?.authority ?? restoreStateMachine(begun?.state ?? new Uint8Array(0), genesis, deps);
@@ -316,7 +316,7 @@ export async function replayStoredLog(store: DataDirectory, genesis: Genesis): P
   }
   const lastTerm = log.termRuns.at(-1)?.term ?? log.base?.term ?? 0;
   return {
-    authority: stateMachine,
+    stateMachine,
     size,
     lastIndex: log.lastIndex,
     lastTerm,

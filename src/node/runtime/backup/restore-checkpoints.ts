@@ -53,12 +53,12 @@ async function readNote(name: string): Promise<Uint8Array> {
  */
 export async function compareExternalCheckpoints(
   all: readonly ExternalCheckpoint[],
-  { ledger, authority }: PublishedState,
+  { ledger, stateMachine }: PublishedState,
   isLost: boolean,
 ): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const { name, note, size, root } of all) {
-    const verdict = verifyCheckpoint(note, authority.checkpointPolicy(size), nodeVerifier);
+    const verdict = verifyCheckpoint(note, stateMachine.checkpointPolicy(size), nodeVerifier);
     const isOfOthers = !verdict.ok && verdict.reasons.includes('otherMembership');
     if (!verdict.ok && !isOfOthers)
       throw unfit(

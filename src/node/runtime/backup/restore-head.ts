@@ -41,12 +41,12 @@ export async function firstHeadBundle(
   isRecovery: boolean,
 ): Promise<number> {
   const { state, backup } = pieces;
-  const { size, appliedTime } = state.image;
+  const { size, appliedTime } = state.snapshot;
   if (!isRecovery)
     throw unfit(
       '--head-only is for the survivor of a recovery; a new member starts empty, or restores the whole backup',
     );
-  if (!hasFeature(state.authority.stateMachineVersion(), 'earlyVoting'))
+  if (!hasFeature(state.stateMachine.stateMachineVersion(), 'earlyVoting'))
     throw unfit(
       `before state machine version ${firstVersionWith.earlyVoting}, no node audits without its old records; restore the whole backup`,
     );
@@ -63,7 +63,7 @@ export async function firstHeadBundle(
 
 /** Only its records date a bundle. Where they have not been fetched yet, the pace of the newer ones gives an estimate. */
 async function lastBundleBefore(pieces: RestorePieces, time: TaiNs): Promise<number> {
-  const { size, tail, appliedTime } = pieces.state.image;
+  const { size, tail, appliedTime } = pieces.state.snapshot;
   const timeOf = ([leaf]: readonly Uint8Array[]): bigint =>
     (leaf && commonOf(recordOf(leaf)).time) ?? appliedTime;
   let [index, begins] = [fullTiles(size, 0), timeOf(tail)];
@@ -98,7 +98,7 @@ export function absentFiles(
   first: number,
   compared: readonly number[],
 ): readonly string[] {
-  const { size } = state.image;
+  const { size } = state.snapshot;
   const bundles = Array.from({ length: fullTiles(size, 0) - first }, (_, n) => first + n);
   const tiles = [
     ...[0, ...compared].flatMap((leaf) => tilesAbove(leaf, size)),

@@ -64,7 +64,7 @@ export class RestorePieces {
     this.state = state;
     this.#further = further;
     this.#paths = [backup, ...further].map(({ path }) => path);
-    this.ledger = Ledger.restore(state.image, {
+    this.ledger = Ledger.restore(state.snapshot, {
       readTile: (level, index, done) => deliver(this.tile(level, index), done),
       readBundle: (index, done) => deliver(this.bundle(index), done),
     });
@@ -155,13 +155,13 @@ export class RestorePieces {
   async isHeadOutdated(): Promise<boolean> {
     if (!this.backup.damaged.some(({ name }) => name === 'head')) return false;
     const last = await lastStoredCheckpoint(this.backup.path);
-    return last === 'damaged' || last?.size !== this.state.image.size;
+    return last === 'damaged' || last?.size !== this.state.snapshot.size;
   }
 
   async #mayBeErasedSince(kind: SaltedKind, name: SaltedName): Promise<boolean> {
     const isDroppedBy = ({ head }: FurtherCopy): boolean =>
       head !== null &&
-      head.image.size > this.state.image.size &&
+      head.snapshot.size > this.state.snapshot.size &&
       !head[kind].some(({ hash }) => equalBytes(hash, name.hash));
     if (this.#further.some(isDroppedBy)) return true;
     return !existsSync(join(this.backup.path, saltedPath(kind, name))) && (await this.isHeadOutdated());
@@ -171,7 +171,7 @@ export class RestorePieces {
     if (size > this.ledger.size) return false;
     const head = await unlessLost(promisifyCall<TreeHead>((done) => this.ledger.headAt(size, done)));
     if (head === null || !equalBytes(head.root, root)) return false;
-    return verifyCheckpoint(note, this.state.authority.checkpointPolicy(size), nodeVerifier).ok;
+    return verifyCheckpoint(note, this.state.stateMachine.checkpointPolicy(size), nodeVerifier).ok;
   }
 
   async #search<T>(

@@ -82,9 +82,9 @@ export async function restore(options: RestoreOptions, output: BackupOutput): Pr
   if (leftOut > 0 && options.head?.acceptsRisk !== true) throw notAccepted(leftOut);
   const refusal = (): Error => notReplaced(pieces, firstBundle !== null);
   for (const { path, head } of further)
-    if (head !== null && head.image.size > state.image.size)
+    if (head !== null && head.snapshot.size > state.snapshot.size)
       output.warn(
-        `${path} holds ${head.image.size - state.image.size} more records, which are NOT restored; to restore them, name it with --from`,
+        `${path} holds ${head.snapshot.size - state.snapshot.size} more records, which are NOT restored; to restore them, name it with --from`,
       );
   if (await pieces.isHeadOutdated())
     output.warn(
@@ -119,7 +119,7 @@ export async function restore(options: RestoreOptions, output: BackupOutput): Pr
           `the first ${leftOut} records are NOT restored and NOT checked: begin to restore the whole backup at another site now, and add --history-later when you recover`,
   );
   for (const line of compared) output.say(line);
-  const lacking = state.authority.register().documents.size - documents;
+  const lacking = state.stateMachine.register().documents.size - documents;
   if (lacking > 0) output.warn(`the backup lacks ${lacking} documents; only other nodes can have them`);
   for (const line of isRecovery ? recoveryInstructions(config, state) : joinInstructions(config))
     output.say(line);
@@ -220,8 +220,8 @@ function buildDirectory(
   });
 }
 
-function needsRecovery({ node, join: joins }: NodeConfig, { authority }: PublishedState): boolean {
-  const { current } = authority.membership();
+function needsRecovery({ node, join: joins }: NodeConfig, { stateMachine }: PublishedState): boolean {
+  const { current } = stateMachine.membership();
   if (memberOf(current, node) !== undefined) return true;
   const isFormer = current.former.some(({ id }) => id === node);
   if (joins && !isFormer) return false;
@@ -249,17 +249,17 @@ async function copyBackup(
   progress: BackupOutput['progress'],
 ): Promise<void> {
   const { backup, state } = pieces;
-  const { image } = state;
+  const { snapshot } = state;
   const { kept, bodies, documents } = backup.head;
   const write = (writes: Partial<LedgerWrites>): Promise<void> =>
     promisifyCall((done) => directory.ledger.write({ ...NO_WRITES, ...writes }, done));
   // The state is written first, because its version decides whether bundles are compressed.
-  await write(kept === null ? { image } : { image, kept });
-  const [first, end] = [firstBundle ?? 0, fullTiles(image.size, 0)];
+  await write(kept === null ? { snapshot } : { snapshot, kept });
+  const [first, end] = [firstBundle ?? 0, fullTiles(snapshot.size, 0)];
   if (first > 0) {
     await write({ origin: originOfHead(state, first) });
     // Up to release 0.8.0, an empty member takes a snapshot only with a proof that the tree begins with the record of the genesis.
-    for (const tile of tilesAbove(0, image.size)) {
+    for (const tile of tilesAbove(0, snapshot.size)) {
       const hashes = await pieces.tile(tile.level, tile.index);
       if (hashes !== null) await write({ tiles: [{ ...tile, hashes }] });
     }
@@ -279,13 +279,13 @@ async function copyBackup(
       if (hashes !== null) tiles.push({ ...tile, hashes });
     }
     if (leaves !== null) await write({ bundles: [{ index, leaves, compressed: proved?.compressed }], tiles });
-    progress((index + 1) * TILE_WIDTH, image.size);
+    progress((index + 1) * TILE_WIDTH, snapshot.size);
   }
-  for (let pack = 0; firstBundle === null && pack <= packOf(image.size); pack++) {
+  for (let pack = 0; firstBundle === null && pack <= packOf(snapshot.size); pack++) {
     const notes = await pieces.checkpoints(pack);
-    await write({ checkpoints: notes.filter(({ size }) => size < image.size), oldCheckpoints: true });
+    await write({ checkpoints: notes.filter(({ size }) => size < snapshot.size), oldCheckpoints: true });
   }
-  await write({ checkpoints: [{ size: image.size, note: state.checkpoint }] });
+  await write({ checkpoints: [{ size: snapshot.size, note: state.checkpoint }] });
   for (const name of bodies) {
     const bytes = await pieces.contents('bodies', name);
     if (bytes !== null) await write({ bodies: [{ ...name, bytes }] });
@@ -320,7 +320,7 @@ function recoveryInstructions({ node }: NodeConfig, state: PublishedState): read
   return [
     `${node} is the name of a member, so this directory starts only after a recovery. If another node still has its data, do not go on: ` +
       'empty this directory, and restore as a new member',
-    `If every site has lost its data, go on with taad recover, which needs ${keysForRecovery(state.authority.membership().current)}. ` +
-      `Every checkpoint of more than ${state.image.size} records is lost then, with the orders and certificates that it covers`,
+    `If every site has lost its data, go on with taad recover, which needs ${keysForRecovery(state.stateMachine.membership().current)}. ` +
+      `Every checkpoint of more than ${state.snapshot.size} records is lost then, with the orders and certificates that it covers`,
   ];
 }

@@ -85,8 +85,8 @@ export async function withBackupSource<T>(
         if (!isLast && wantedSize !== null && (await publishedSizeIn(store)) < wantedSize) return null;
         const { unpublished, ...source } = await readSource(node, store, genesis);
         wantedSize ??= sizeAfter(source.state, unpublished, genesis);
-        const leftOut = Math.max(0, wantedSize - source.state.image.size);
-        const named = [...source.state.authority.register().documents.keys()];
+        const leftOut = Math.max(0, wantedSize - source.state.snapshot.size);
+        const named = [...source.state.stateMachine.register().documents.keys()];
         if (!isLast && (leftOut > 0 || named.some((hash) => !source.documents.has(hash)))) return null;
         reached.work = true;
         return { value: await work({ ...source, leftOut }) };
@@ -109,13 +109,13 @@ async function publishedSizeIn(store: LedgerStore): Promise<number> {
 }
 
 /** The size of the tree after further entries, which are applied to a copy of the state. */
-function sizeAfter({ image }: PublishedState, entries: readonly Entry[], genesis: Genesis): number {
+function sizeAfter({ snapshot }: PublishedState, entries: readonly Entry[], genesis: Genesis): number {
   const commands = entries.flatMap((entry) => toApplicableEntry(entry) ?? []);
-  if (commands.length === 0) return image.size;
-  const authority = restoreStateMachine(image.state, genesis, stateMachineDeps);
-  let { size } = image;
+  if (commands.length === 0) return snapshot.size;
+  const stateMachine = restoreStateMachine(snapshot.state, genesis, stateMachineDeps);
+  let { size } = snapshot;
   try {
-    for (const entry of commands) size += authority.apply(entry, size).leaves.length;
+    for (const entry of commands) size += stateMachine.apply(entry, size).leaves.length;
   } catch {
     // An entry has met a bug, or needs a newer program. The node stops at that entry too, and a backup may be the only way back.
   }

@@ -25,7 +25,7 @@ export interface StoredHistory {
 export async function proveStoredHistory(writer: BackupWriter, ledger: Ledger): Promise<StoredHistory> {
   const { path, before, heads } = writer;
   const known = await requireContains(ledger, path, heads.head?.checkpoint);
-  if (before !== null) return { size: before.image.size, bodies: before.bodies };
+  if (before !== null) return { size: before.snapshot.size, bodies: before.bodies };
   // The copy of the head is not proof enough, because earlier releases extend a backup without renewing it.
   const last = await lastStoredCheckpoint(path);
   if (heads.head === null && (last === 'damaged' || (last === null && heads.damaged.length > 0)))

@@ -120,10 +120,10 @@ async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis):
     // Opened without a copy, because the ledger may be larger than everything else on this host.
     const store = await openForInspection(dataDirectory, 'beside');
     try {
-      const { authority } = await replayStoredLog(store, genesis);
+      const { stateMachine } = await replayStoredLog(store, genesis);
       return {
-        membership: authority.membership().current,
-        policy: authority.policy(),
+        membership: stateMachine.membership().current,
+        policy: stateMachine.policy(),
         source: 'by the log in the data directory',
       };
     } finally {

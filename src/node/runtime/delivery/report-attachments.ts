@@ -75,7 +75,7 @@ export class ReportAttachments {
     const hash = record.bytes('document');
     const { documents } = this.#core.options.environment;
     // The report was erased; the message explains how else to obtain it.
-    if (documents === undefined || !this.#core.authority.register().documents.has(hexOf(hash))) return [];
+    if (documents === undefined || !this.#core.stateMachine.register().documents.has(hexOf(hash))) return [];
     const document = await promisifyCall<Document | null>((done) => documents.get(hash, done));
     const receipt = await this.#receipt(made, confirmed);
     if (document === null || receipt === null) return null;
@@ -111,7 +111,7 @@ export class ReportAttachments {
   async #names(wanted: NamesRequest, subscriber: string): Promise<ReportNames> {
     const devices = new Map<string, DeviceNames>();
     for (const id of wanted.devices) {
-      const device = this.#core.authority.device(id);
+      const device = this.#core.stateMachine.device(id);
       if (device === undefined) continue;
       const body = await this.#body(device.standing?.units ?? null);
       const units = (body === null ? null : decodeUnits(body)) ?? [];
@@ -127,7 +127,7 @@ export class ReportAttachments {
 
   /** Null until a published checkpoint holds both records. */
   async #receipt(report: number, confirmation: number): Promise<Uint8Array | null> {
-    const { authority, ledger, publication } = this.#core;
+    const { stateMachine, ledger, publication } = this.#core;
     const checkpoint = publication.newest();
     if (checkpoint === null || checkpoint.size <= confirmation) return null;
     const proven = async (index: number): Promise<ProvenLeaf> => ({
@@ -135,7 +135,7 @@ export class ReportAttachments {
       leaf: await promisifyCall((done) => ledger.leaf(index, done)),
       path: await promisifyCall((done) => ledger.inclusionProof(index, checkpoint.size, done)),
     });
-    const members = authority.membershipSteps(checkpoint.size);
+    const members = stateMachine.membershipSteps(checkpoint.size);
     return encodeReportReceipt({
       checkpoint: checkpoint.note,
       members: members.length === 0 ? undefined : members,

@@ -28,12 +28,12 @@ export class StateChecks {
 
   check(): void {
     if (this.#core.impairments().some((reason) => BEHIND.includes(reason))) return;
-    const { authority, options, catchUp } = this.#core;
-    const members: readonly string[] = knownMembers(authority.membership()).map(({ id }) => id);
+    const { stateMachine, options, catchUp } = this.#core;
+    const members: readonly string[] = knownMembers(stateMachine.membership()).map(({ id }) => id);
     for (const { code, about } of MEMBER_CODES.flatMap((each) => this.#board.active(each)))
       if (!members.includes(about)) this.#board.notify(calledOff(code, about));
     this.#missingKeys.update(
-      missingKeysProblem(authority, options.node, this.#safe.note, catchUp.ledgerComplete),
+      missingKeysProblem(stateMachine, options.node, this.#safe.note, catchUp.ledgerComplete),
     );
   }
 

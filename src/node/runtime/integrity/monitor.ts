@@ -102,7 +102,7 @@ export class IntegrityMonitor {
     this.#turn = new RebuildTurn({
       node,
       otherVoters: () =>
-        votersOf(core.authority.membership().current)
+        votersOf(core.stateMachine.membership().current)
           .map(({ id }) => id)
           .filter((id) => id !== node),
       // A node that cannot rebuild must not hold up the others.
@@ -327,9 +327,9 @@ export class IntegrityMonitor {
 
   /** Leaves out those that the node is still fetching, which have a warning of their own. */
   #documentsByBundle(): ReadonlyMap<number, readonly Piece[]> {
-    const { authority, options } = this.#options.core;
+    const { stateMachine, options } = this.#options.core;
     const byBundle = new Map<number, Piece[]>();
-    for (const [name, { hash, leaf }] of authority.register().documents) {
+    for (const [name, { hash, leaf }] of stateMachine.register().documents) {
       const bundle = Math.floor(leaf / TILE_WIDTH);
       if (bundle < this.#state.nextBundle || options.environment.documents?.has(hash) !== true) continue;
       byBundle.set(bundle, [...(byBundle.get(bundle) ?? []), { kind: 'document', hash: name }]);
@@ -459,7 +459,7 @@ export class IntegrityMonitor {
   async #record(): Promise<void> {
     const { core } = this.#options;
     for (const damage of this.#state.unrecorded) {
-      if (!hasFeature(core.authority.stateMachineVersion(), 'ledgerRepair') || !this.#isCurrent()) return;
+      if (!hasFeature(core.stateMachine.stateMachineVersion(), 'ledgerRepair') || !this.#isCurrent()) return;
       const status = await new Promise((resolve) =>
         core.nodeCommands.storageDamage(damage, (result) => resolve(result.status)),
       );

@@ -35,11 +35,11 @@ export class RepairPeers {
 
   /** The peers whose programs know this request. */
   knowing({ kind }: Pick<SnapshotMessage, 'kind'>): readonly string[] {
-    const { members, authority } = this.#core;
+    const { members, stateMachine } = this.#core;
     const needed = kind === 'askTiles' || kind === 'askBundles' ? 0 : firstVersionWith.ledgerRepair;
     return members
       .peers()
-      .filter((peer) => (authority.programOf(peer)?.supports ?? 0) >= needed)
+      .filter((peer) => (stateMachine.programOf(peer)?.supports ?? 0) >= needed)
       .sort((a, b) => Number(a === this.#silent) - Number(b === this.#silent));
   }
 
@@ -87,7 +87,7 @@ export class RepairPeers {
         return;
       case 'askBody':
         this.#core.options.environment.storage.ledger.readBody(request.hash, (_error, body = null) => {
-          const isErased = this.#core.authority.register().names.erased.has(hexOf(request.hash));
+          const isErased = this.#core.stateMachine.register().names.erased.has(hexOf(request.hash));
           answer(body === null || isErased ? null : [body.salt, body.bytes]);
         });
     }

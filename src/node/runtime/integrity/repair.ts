@@ -73,7 +73,7 @@ export class PieceRepair {
 
   /** The state remembers only the latest erasures, but all personal data that is not erased. */
   isErased({ hash, isPersonal }: BodyPiece): boolean {
-    const { kept, erased } = this.#core.authority.register().names;
+    const { kept, erased } = this.#core.stateMachine.register().names;
     return isPersonal ? !kept.has(hash) : erased.has(hash);
   }
 
@@ -112,7 +112,7 @@ export class PieceRepair {
   }
 
   async #isIntact(piece: Exclude<Piece, { kind: 'bundle' | 'body' }>): Promise<boolean> {
-    const { ledger, authority, options } = this.#core;
+    const { ledger, stateMachine, options } = this.#core;
     switch (piece.kind) {
       case 'tile': {
         const { level, index } = piece;
@@ -130,7 +130,7 @@ export class PieceRepair {
       case 'document': {
         const { documents } = options.environment;
         const found = documents && (await promisifyCall((done) => documents.get(hashOf(piece), done)));
-        return found !== null || !authority.register().documents.has(piece.hash);
+        return found !== null || !stateMachine.register().documents.has(piece.hash);
       }
       case 'state':
         return isOwnStateIntact(this.#store.databases);
@@ -192,14 +192,18 @@ export class PieceRepair {
   }
 
   async #proveCheckpoints(bundle: number, notes: readonly Uint8Array[]): Promise<LedgerWrites | null> {
-    const { ledger, authority, options } = this.#core;
+    const { ledger, stateMachine, options } = this.#core;
     const checkpoints: LedgerWrites['checkpoints'][number][] = [];
     for (const note of notes) {
       const { size = 0, root } = readCheckpoint(note)?.checkpoint ?? {};
       if (root === undefined || size > ledger.size || Math.floor((size - 1) / TILE_WIDTH) !== bundle)
         continue;
       const head = await promisifyCall<TreeHead>((done) => ledger.headAt(size, done));
-      const { ok } = verifyCheckpoint(note, authority.checkpointPolicy(size), options.environment.verifier);
+      const { ok } = verifyCheckpoint(
+        note,
+        stateMachine.checkpointPolicy(size),
+        options.environment.verifier,
+      );
       if (ok && equalBytes(head.root, root)) checkpoints.push({ size, note });
     }
     return checkpoints.length === 0 ? null : { ...NOTHING, checkpoints };

@@ -74,7 +74,7 @@ export function watchReads(store: LedgerStore, suspicions: Suspicions): LedgerSt
     former: store.former ?? null,
     compression: store.compression,
     isSalvaged: () => suspicions.isSalvaged,
-    loadImage: (done) => store.loadImage(done),
+    loadSnapshot: (done) => store.loadSnapshot(done),
     loadOrigin: (done) => store.loadOrigin(done),
     loadKept: (done) => store.loadKept(done),
     write: (writes, done) => store.write(writes, done),

@@ -20,7 +20,7 @@ export class TrustedRoots {
 
   /** DER certificates. */
   get roots(): readonly Uint8Array[] {
-    const distrusted = this.#core.authority.distrustedRoots().map(({ key }) => key);
+    const distrusted = this.#core.stateMachine.distrustedRoots().map(({ key }) => key);
     return trustedRoots(this.#core.options.genesis.trustAnchors, distrusted);
   }
 
@@ -57,7 +57,7 @@ export class TrustedRoots {
   watch(onChange: () => void): void {
     let known = 0;
     const check = (): void => {
-      const { length } = this.#core.authority.distrustedRoots();
+      const { length } = this.#core.stateMachine.distrustedRoots();
       if (length === known) return;
       known = length;
       // Deferred, because the change closes connections, and the node is in the middle of applying entries.

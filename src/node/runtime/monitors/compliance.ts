@@ -47,11 +47,11 @@ export function createComplianceReader(
   const documents = new DocumentSizes(core.options.environment.documents);
   return async () => {
     const sizes = new Map<string, number>();
-    for (const hash of [...core.authority.register().entries.values()].flatMap((entry) => entry.documents))
+    for (const hash of [...core.stateMachine.register().entries.values()].flatMap((entry) => entry.documents))
       sizes.set(hexOf(hash), await documents.of(hash));
     return {
       facts: {
-        ...factsOf(core.authority, core.options.genesis.lab, (hash) => sizes.get(hexOf(hash)) ?? 0),
+        ...factsOf(core.stateMachine, core.options.genesis.lab, (hash) => sizes.get(hexOf(hash)) ?? 0),
         brokenLinks: brokenLinks(),
       },
       find: recordFinder(core.ledger, history),

@@ -9,7 +9,7 @@ import type { Member } from '#evidence/members/membership.js';
 import { BRING_HISTORY, NO_SOURCE, STILL_FETCHING, WITHOUT_HISTORY } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 
-type Node = Pick<NodeCore, 'raft' | 'catchUp' | 'authority' | 'impairments'>;
+type Node = Pick<NodeCore, 'raft' | 'catchUp' | 'stateMachine' | 'impairments'>;
 
 /** Before it has caught up, even a node with an empty ledger misses no old record. */
 const UNDEPENDABLE = [
@@ -33,7 +33,7 @@ export function historyOfMember(node: Node, member: string): HistoryState | null
 function unevenCopies(node: Node): Record<HistoryState, readonly Member[]> | null {
   if (node.raft.status().role !== 'leader') return null;
   const having = (state: HistoryState): readonly Member[] =>
-    knownMembers(node.authority.membership()).filter(({ id }) => historyOfMember(node, id) === state);
+    knownMembers(node.stateMachine.membership()).filter(({ id }) => historyOfMember(node, id) === state);
   const fetching = having('fetching');
   return fetching.length === 0 ? null : { fetching, complete: having('complete') };
 }
@@ -62,7 +62,7 @@ export function awaitedHistory(node: Node): string | null {
   const copies = unevenCopies(node);
   const { progress } = node.catchUp;
   if (copies === null || copies.complete.length > 0 || progress?.hasSource !== false) return null;
-  const { members } = node.authority.membership().current;
+  const { members } = node.stateMachine.membership().current;
   const joining = copies.fetching.find(({ id }) => members.every((member) => member.id !== id));
   // A second member votes without its history.
   return joining === undefined || members.length < 2

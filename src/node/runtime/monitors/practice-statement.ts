@@ -39,7 +39,7 @@ const TIMING: PracticeTiming = {
 const FETCH_TIMEOUT_MS = 30_000;
 
 export interface PracticeMonitorDeps {
-  readonly authority: () => Pick<StateMachine, 'register' | 'policy' | 'membership'>;
+  readonly stateMachine: () => Pick<StateMachine, 'register' | 'policy' | 'membership'>;
   readonly identity: Pick<PracticeTerms, 'cluster' | 'genesis'>;
   readonly documents: Pick<DocumentStore, 'get'>;
   readonly logger: Logger;
@@ -101,7 +101,7 @@ export class PracticeMonitor {
   }
 
   async #examine(): Promise<ExaminedPractice | undefined> {
-    const entry = practiceEntry(this.#node.authority().register());
+    const entry = practiceEntry(this.#node.stateMachine().register());
     if (entry === undefined) return undefined;
     if (entry.changed !== this.#registered?.step) {
       const registered = await this.#read(entry);
@@ -111,7 +111,7 @@ export class PracticeMonitor {
     const { step, found } = this.#registered;
     if (found === null) return { step, version: 0, outdated: [], page: 'other' };
     const { page } = await this.#fetchIfDue(found.version.url, found.page);
-    const terms = termsOf(this.#node.authority(), this.#node.identity);
+    const terms = termsOf(this.#node.stateMachine(), this.#node.identity);
     return {
       step,
       version: found.version.number,
@@ -132,7 +132,7 @@ export class PracticeMonitor {
   }
 
   async #document(hash: Uint8Array): Promise<Uint8Array | 'none' | null> {
-    if (!this.#node.authority().register().documents.has(hexOf(hash))) return 'none';
+    if (!this.#node.stateMachine().register().documents.has(hexOf(hash))) return 'none';
     return (
       (await promisifyCall<Document | null>((done) => this.#node.documents.get(hash, done)))?.bytes ?? null
     );

@@ -196,7 +196,7 @@ export class ProgressMonitor {
       core.signer.isAvailable('log');
     if (!takesPart) return 'nothing';
     const reading = core.options.environment.clockReading();
-    if (clockRefusal(reading, core.authority.policy().taaStop) !== null) return 'votes';
+    if (clockRefusal(reading, core.stateMachine.policy().taaStop) !== null) return 'votes';
     // Without its reference only the peers confirm this node's audits, and the one that is left may be the one that it cannot ask.
     const mayLackConfirmation =
       reading.state === 'holdover' &&

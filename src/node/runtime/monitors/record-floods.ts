@@ -72,11 +72,11 @@ export class RecordFloodMonitor {
 
   /** Null for a device that is audited by token, because the nodes set that pace. */
   #intervalOf(id: string): bigint | null {
-    const { authority } = this.#core;
-    const device = authority.device(id);
+    const { stateMachine } = this.#core;
+    const device = stateMachine.device(id);
     return device === undefined || device.tokenAudit !== undefined
       ? null
-      : authority.policyFor(device).interval;
+      : stateMachine.policyFor(device).interval;
   }
 
   #report(floods: readonly RecordFlood[]): void {
@@ -88,7 +88,7 @@ export class RecordFloodMonitor {
         Math.abs(flood.recordsPerHour / earlier.recordsPerHour - 1) < RESTATED_AT;
       return isAlike ? earlier : flood;
     });
-    const identityOf = (device: string): string => this.#core.authority.device(device)?.identity ?? device;
+    const identityOf = (device: string): string => this.#core.stateMachine.device(device)?.identity ?? device;
     this.#alarm.updateAll(
       new Map(this.#stated.map((flood) => [flood.device, describeFlood(flood, identityOf(flood.device))])),
     );

@@ -35,8 +35,8 @@ function copyRemedy(safe: OwnSafe, hasHistory: boolean): string {
 }
 
 /** The warning in `taactl status` of a node whose log key is on a token, and would be lost with that token. */
-export function recoverabilityWarnings({ signer, authority }: NodeCore): readonly string[] {
-  const shortfall = signer.status().some(({ key }) => key === 'log') ? shortfallOf(authority) : null;
+export function recoverabilityWarnings({ signer, stateMachine }: NodeCore): readonly string[] {
+  const shortfall = signer.status().some(({ key }) => key === 'log') ? shortfallOf(stateMachine) : null;
   if (shortfall === null) return [];
   return [
     `the log key is lost with its token, and ${shortfall}; keep a spare token elsewhere, and run taad backup with --spare-log-key URI`,

@@ -65,7 +65,7 @@ export class ServiceMonitor {
 
   get figures(): ServiceFigures {
     const now = this.#now();
-    const leases = lastLeases(this.#options.core.authority, now);
+    const leases = lastLeases(this.#options.core.stateMachine, now);
     return { expected: leases.length, leased: countLeased(leases, now), ...this.#reach() };
   }
 
@@ -82,7 +82,7 @@ export class ServiceMonitor {
   #reach(): Pick<ServiceFigures, 'connected' | 'reach'> {
     const { core, links } = this.#options;
     const tally = sumTallies([core.reach, ...links.peerReach]);
-    const auditing = core.authority.membership().current.members.filter(({ kind }) => kind === 'full');
+    const auditing = core.stateMachine.membership().current.members.filter(({ kind }) => kind === 'full');
     return {
       connected: tally.connected,
       reach: auditing.map(({ id }) => ({ node: id, ...countsFor(tally, id) })),
@@ -112,7 +112,7 @@ export class ServiceMonitor {
 
   #judge(now: bigint): void {
     const { core, findings } = this.#options;
-    const leases = this.#withoutShutDown(lastLeases(core.authority, now));
+    const leases = this.#withoutShutDown(lastLeases(core.stateMachine, now));
     const [dismissal] = findings.active(DISMISSED);
     const [raised] = findings.active(LOST);
     if (dismissal !== undefined && findServiceLoss(leases, now) === null)

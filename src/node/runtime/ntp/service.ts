@@ -42,7 +42,7 @@ export interface NtpServiceOptions {
   /** The devices to which, by the log, this node has given a key. */
   readonly clientsOnRecord: () => readonly string[];
   readonly node: Pick<NodeCore, 'clusterTimeNow' | 'impairments'> & {
-    readonly authority: Pick<StateMachine, 'device' | 'people' | 'stateMachineVersion'>;
+    readonly stateMachine: Pick<StateMachine, 'device' | 'people' | 'stateMachineVersion'>;
     readonly nodeCommands: Pick<NodeCore['nodeCommands'], 'ntpKeyIssued' | 'ntpServed'>;
   };
   readonly clock: Pick<ClockService, 'reading' | 'shared' | 'leapTable'>;
@@ -131,13 +131,13 @@ export class NtpService {
 
   async #issueKey(device: string, renew: boolean, identity: string): Promise<IssuedNtpKey> {
     const { node, listen } = this.#options;
-    if (!hasFeature(node.authority.stateMachineVersion(), 'ntpService'))
+    if (!hasFeature(node.stateMachine.stateMachineVersion(), 'ntpService'))
       throw new RpcError(
         'NTP_KEY_NOT_ISSUED',
         `NTP needs version ${firstVersionWith.ntpService} of the state machine; run taactl node raise-version ${firstVersionWith.ntpService}`,
       );
     // Admission has compared the key of a registered person, but lets others read with any certificate of the cluster's CA.
-    if (personNamed(node.authority.people(), identity.slice(identity.lastIndexOf('/') + 1)) === undefined)
+    if (personNamed(node.stateMachine.people(), identity.slice(identity.lastIndexOf('/') + 1)) === undefined)
       throw new RpcError(
         'CREDENTIAL_NOT_REGISTERED',
         `only a registered person gets NTP keys; have ${identity} registered with taactl person register`,
@@ -169,8 +169,8 @@ export class NtpService {
   }
 
   #registeredKeys(): readonly DeviceKey[] {
-    const { authority } = this.#options.node;
-    return this.#keys.filter(({ device }) => authority.device(device) !== undefined);
+    const { stateMachine } = this.#options.node;
+    return this.#keys.filter(({ device }) => stateMachine.device(device) !== undefined);
   }
 
   #configure(): void {
@@ -231,7 +231,7 @@ export class NtpService {
     const ended = this.#usage.all
       .filter(({ day, last }) => day < today && last <= node.clusterTimeNow)
       .slice(0, MAX_NTP_SUMMARIES);
-    if (ended.length === 0 || !hasFeature(node.authority.stateMachineVersion(), 'ntpService')) return;
+    if (ended.length === 0 || !hasFeature(node.stateMachine.stateMachineVersion(), 'ntpService')) return;
     this.#isRecording = true;
     node.nodeCommands.ntpServed(ended, ({ status }) => {
       this.#isRecording = false;

@@ -51,7 +51,7 @@ export class DailyCoverage {
   }
 
   async #poll(): Promise<void> {
-    const due = this.#isBusy ? null : this.#core.authority.dueCoverage();
+    const due = this.#isBusy ? null : this.#core.stateMachine.dueCoverage();
     if (due === null || !this.#isTurn(due) || !isUpToDate(this.#core)) return;
     const task = [due.day, ...due.devices].join();
     if (this.#retry.task === task && performance.now() < this.#retry.at) return;
@@ -65,8 +65,8 @@ export class DailyCoverage {
   }
 
   #isTurn({ day }: DueCoverage): boolean {
-    const { authority, options, clusterTimeNow } = this.#core;
-    const { members } = authority.membership().current;
+    const { stateMachine, options, clusterTimeNow } = this.#core;
+    const { members } = stateMachine.membership().current;
     const position = members.findIndex(({ id }) => id === options.node);
     return (
       position >= 0 && clusterTimeNow >= dueAt(day) + BigInt((position + day) % members.length) * TIME_SLOT

@@ -89,15 +89,15 @@ export class MonthlyReports {
 
   /** Those of all nodes. */
   #tasks(): readonly ReportTask[] {
-    const { authority, options, clusterTimeNow } = this.#core;
+    const { stateMachine, options, clusterTimeNow } = this.#core;
     const { environment, genesis } = options;
-    if (!hasFeature(authority.stateMachineVersion(), 'monthlyReports')) return [];
+    if (!hasFeature(stateMachine.stateMachineVersion(), 'monthlyReports')) return [];
     return reportTasks({
-      reports: authority.reports(),
+      reports: stateMachine.reports(),
       subscribers:
-        authority.closing() === null ? authority.devices().map(({ subscriber }) => subscriber) : [],
-      members: authority.membership().current.members,
-      reportDay: policyValue(authority.policy(), 'reportDay'),
+        stateMachine.closing() === null ? stateMachine.devices().map(({ subscriber }) => subscriber) : [],
+      members: stateMachine.membership().current.members,
+      reportDay: policyValue(stateMachine.policy(), 'reportDay'),
       born: genesis.createdAt,
       now: taiNs(clusterTimeNow),
       taiMinusUtc: environment.clockReading().taiMinusUtc,
@@ -142,7 +142,7 @@ export class MonthlyReports {
   }
 
   async #make(task: ReportTask, found: DerivedReport | NoReport): Promise<CommandResult | null> {
-    const before = this.#core.authority.reports().made.get(reportKey(task));
+    const before = this.#core.stateMachine.reports().made.get(reportKey(task));
     if (typeof found === 'string' || !isToBeMade(found, task, before)) return null;
     const { subscriber, month, number } = task;
     const { hash, says, report } = found;
@@ -152,9 +152,9 @@ export class MonthlyReports {
   }
 
   async #confirm(task: ReportTask, found: DerivedReport | NoReport): Promise<CommandResult> {
-    const { authority, options, nodeCommands } = this.#core;
+    const { stateMachine, options, nodeCommands } = this.#core;
     const { subscriber, month, number } = task;
-    const report = authority.reports().made.get(reportKey(task));
+    const report = stateMachine.reports().made.get(reportKey(task));
     const hash = hashOfDerived(found);
     if (report?.number === number && !equalBytes(report.hash, hash)) {
       const message =

@@ -83,10 +83,10 @@ export function startDailyReport(node: NodeReportDeps): DailyJob {
 /** @returns whether the report was recorded */
 async function report(node: NodeReportDeps, closed: AbortSignal): Promise<boolean> {
   const { core, config } = node;
-  const member = memberOf(core.authority.membership().current, config.node);
+  const member = memberOf(core.stateMachine.membership().current, config.node);
   // Without a leader, the node would read all files every minute for nothing.
   if (
-    !hasFeature(core.authority.stateMachineVersion(), 'nodeReports') ||
+    !hasFeature(core.stateMachine.stateMachineVersion(), 'nodeReports') ||
     member === undefined ||
     core.raft.status().leader === null
   )
@@ -107,11 +107,11 @@ async function report(node: NodeReportDeps, closed: AbortSignal): Promise<boolea
     },
     files: trackedSince(last && { leaf: last.leaf, tracked: last.report.files }, files, now),
     host,
-    ...describeConfiguration(config, core.authority.stateMachineVersion()),
+    ...describeConfiguration(config, core.stateMachine.stateMachineVersion()),
     keys: keysOf(config, member, node.tls()),
     ...(await clocksOf(node)),
     practice: node.practice.examined,
-    safeguards: hasFeature(core.authority.stateMachineVersion(), 'safeguards')
+    safeguards: hasFeature(core.stateMachine.stateMachineVersion(), 'safeguards')
       ? await safeguardsOf(node, member, last, now)
       : undefined,
     backups: await backupsOf(node),
@@ -126,13 +126,13 @@ async function report(node: NodeReportDeps, closed: AbortSignal): Promise<boolea
 }
 
 async function holdoverOf({ core, clock }: NodeReportDeps): Promise<NodeReport['holdover']> {
-  if (!hasFeature(core.authority.stateMachineVersion(), 'holdoverDoubts')) return undefined;
+  if (!hasFeature(core.stateMachine.stateMachineVersion(), 'holdoverDoubts')) return undefined;
   const left = holdoverLeft(await clock.status(), clock.reading());
   return left === 0n ? undefined : left;
 }
 
 async function backupsOf({ core, backups }: NodeReportDeps): Promise<NodeReport['backups']> {
-  if (!hasFeature(core.authority.stateMachineVersion(), 'backupReports')) return undefined;
+  if (!hasFeature(core.stateMachine.stateMachineVersion(), 'backupReports')) return undefined;
   // An operator may ask for this report right after a run.
   await backups.check();
   const tried = backups.states

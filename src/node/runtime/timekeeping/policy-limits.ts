@@ -10,7 +10,7 @@ import { hasFeature } from '#evidence/features.js';
 type Policy = Pick<ClusterPolicy, 'version' | 'taaAlarm' | 'taaStop'>;
 
 export interface PolicyHolder {
-  readonly authority: { policy(): Policy; stateMachineVersion(): number };
+  readonly stateMachine: { policy(): Policy; stateMachineVersion(): number };
   impairments(): readonly string[];
   onGrowth(listener: () => void): () => void;
 }
@@ -34,9 +34,9 @@ export function followPolicy(
   clock: Pick<ClockService, 'limits' | 'setLimits'>,
 ): () => void {
   const follow = (): void => {
-    const policy = node.authority.policy();
+    const policy = node.stateMachine.policy();
     const { policyVersion = 0, syncNs, holdNs, mayCarry = false } = clock.limits;
-    const isEnabled = hasFeature(node.authority.stateMachineVersion(), 'frequencyStandards');
+    const isEnabled = hasFeature(node.stateMachine.stateMachineVersion(), 'frequencyStandards');
     const isSame =
       policy.version === policyVersion && policy.taaAlarm === syncNs && policy.taaStop === holdNs;
     if (isSame && isEnabled === mayCarry) return;

@@ -10,7 +10,7 @@ import { asBytes, decodeMap, orNull, type CborReader } from '#base/cbor-reader.j
 import { encode } from '#base/cbor.js';
 import { sha256 } from '#base/crypto.js';
 import { logIndex, term, type Entry } from '#raft/types.js';
-import { decodeImage, encodeImage } from '../ledger/values.js';
+import { decodeSnapshot, encodeSnapshot } from '../ledger/values.js';
 
 /** The name of a document or a detached body. */
 export interface SaltedName {
@@ -25,10 +25,10 @@ export interface BackupHead {
   /** The published checkpoint with which the backup ends, as a signed note. */
   readonly checkpoint: Uint8Array;
   /** Tree and state at that checkpoint. */
-  readonly image: LedgerSnapshot;
+  readonly snapshot: LedgerSnapshot;
   /** The last snapshot that a record proves (src/audit/kept-snapshot.ts); null if a replay starts from the genesis. */
   readonly kept: Uint8Array | null;
-  /** The consensus log entries that lead from the snapshot to the image. */
+  /** The consensus log entries that lead from the kept snapshot to `snapshot`. */
   readonly entries: readonly Entry[];
   readonly bodies: readonly SaltedName[];
   readonly documents: readonly SaltedName[];
@@ -49,7 +49,7 @@ export function encodeHead(head: BackupHead): Uint8Array {
     v: VERSION,
     node,
     checkpoint,
-    image: encodeImage(head.image),
+    image: encodeSnapshot(head.snapshot),
     kept: kept ?? undefined,
     entries: head.entries.map(({ term, kind, time, payload }) => ({ term, kind, time, payload })),
     bodies: head.bodies.map(packed),
@@ -67,18 +67,18 @@ export function decodeHead(bytes: Uint8Array): BackupHead | null {
 
 function read(reader: CborReader): BackupHead {
   reader.version(VERSION);
-  const image = decodeImage(reader.bytes('image'));
+  const snapshot = decodeSnapshot(reader.bytes('image'));
   const entries = reader.maps('entries', (entry) => ({
     term: term(entry.uint('term')),
     kind: entry.oneOf('kind', ['command', 'noop', 'config']),
     time: entry.int64('time'),
     payload: entry.bytes('payload'),
   }));
-  const first = Math.max(1, image.appliedIndex - entries.length + 1);
+  const first = Math.max(1, snapshot.appliedIndex - entries.length + 1);
   return {
     node: reader.text('node'),
     checkpoint: reader.bytes('checkpoint'),
-    image,
+    snapshot,
     kept: reader.optionalBytes('kept') ?? null,
     entries: entries.map((entry, at) => ({ ...entry, index: logIndex(first + at) })),
     bodies: names(reader, 'bodies'),

@@ -96,7 +96,7 @@ export class Backup {
   }
 
   readonly ledger: ReadOnlyLedger = {
-    loadImage: (done) => done(null, this.head.image),
+    loadSnapshot: (done) => done(null, this.head.snapshot),
     loadOrigin: (done) => done(null, null),
     loadKept: (done) => done(null, this.head.kept),
     readTile: (level, index, done) => deliver(this.#full(level, index, tilePath(level, index)), done),
@@ -109,8 +109,8 @@ export class Backup {
   /** Holds only committed entries, and no vote. */
   readonly log: Pick<RaftLogStore, 'load' | 'read'> = {
     load: (done) => {
-      const { entries, image } = this.head;
-      const lastIndex = logIndex(image.appliedIndex);
+      const { entries, snapshot } = this.head;
+      const lastIndex = logIndex(snapshot.appliedIndex);
       done(null, {
         hardState: { term: entries.at(-1)?.term ?? term(0), vote: null, commit: lastIndex },
         firstIndex: logIndex(lastIndex - entries.length + 1),
@@ -134,7 +134,7 @@ export class Backup {
     const bytes = await this.#required(packPath(pack));
     const all = decodePack(pack, bytes);
     if (all === null) throw backupDamaged(this.path, packPath(pack), 'is not what was written');
-    const notes = all.filter(({ size }) => size <= this.head.image.size);
+    const notes = all.filter(({ size }) => size <= this.head.snapshot.size);
     this.#pack = { number: pack, notes };
     return notes;
   }
@@ -154,7 +154,7 @@ export class Backup {
   }
 
   #full(level: number, index: number, file: string): Promise<Uint8Array | null> {
-    const counts = index < fullTiles(this.head.image.size, level);
+    const counts = index < fullTiles(this.head.snapshot.size, level);
     return counts ? readFileIfPresent(join(this.path, file)) : Promise.resolve(null);
   }
 
@@ -172,7 +172,7 @@ export class Backup {
   }
 
   async #checkpointFrom(least: number): Promise<Uint8Array | null> {
-    for (let pack = packOf(Math.max(least, 1)); pack <= packOf(this.head.image.size); pack++) {
+    for (let pack = packOf(Math.max(least, 1)); pack <= packOf(this.head.snapshot.size); pack++) {
       const found = (await this.checkpoints(pack)).find(({ size }) => size >= least);
       if (found !== undefined) return found.note;
     }

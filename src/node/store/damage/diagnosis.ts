@@ -12,13 +12,13 @@ import type { LedgerDatabases } from '../ledger/check.js';
 import {
   checkpointKey,
   decodeSealedValue,
-  IMAGE_KEY,
+  SNAPSHOT_KEY,
   indexOperations,
   KEPT_KEY,
   mapLedgerErrors,
   ORIGIN_KEY,
   requireSealed,
-  SYNCED_IMAGE_KEY,
+  SYNCED_SNAPSHOT_KEY,
   treeOperations,
 } from '../ledger/values.js';
 import { INCARNATION_KEY } from '../raft-log/outline.js';
@@ -116,7 +116,7 @@ export async function readSealed(
 export async function isOwnStateIntact({ tree, index }: LedgerDatabases): Promise<boolean> {
   for (const database of [tree, index])
     if (!((await readSealed(database, INCARNATION_KEY)) instanceof Uint8Array)) return false;
-  for (const key of [IMAGE_KEY, SYNCED_IMAGE_KEY, ORIGIN_KEY, KEPT_KEY])
+  for (const key of [SNAPSHOT_KEY, SYNCED_SNAPSHOT_KEY, ORIGIN_KEY, KEPT_KEY])
     if ((await readSealed(index, key)) === null) return false;
   return true;
 }

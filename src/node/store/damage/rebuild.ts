@@ -152,7 +152,7 @@ async function exchange({ layout, identity, guard }: Directory, copy: string): P
   await discardLedger(layout, complete);
   await rename(copy, complete);
   await syncDirectory(layout.path);
-  // The image of the copy may be older than the one that was durable.
+  // The snapshot of the copy may be older than the one that was durable.
   await guard.save({ ledgerIndex: 0 });
   await rename(layout.ledger, damagedPath(layout));
   await finishLedgerMove(layout, identity);

@@ -18,16 +18,16 @@ import { StoreError } from '../errors.js';
 import type { LedgerDatabases } from '../ledger/check.js';
 import {
   bundleKey,
-  decodeImage,
+  decodeSnapshot,
   decodeOrigin,
-  IMAGE_KEY,
+  SNAPSHOT_KEY,
   KEPT_KEY,
   LEDGER_PREFIXES,
   markerKey,
   ORIGIN_KEY,
   putSealed,
   SYNC_KEY,
-  SYNCED_IMAGE_KEY,
+  SYNCED_SNAPSHOT_KEY,
   tileKey,
 } from '../ledger/values.js';
 import { endProcess } from '../process-end.js';
@@ -67,15 +67,16 @@ async function requireSameOwner(source: KeyValueStore, target: KeyValueStore): P
     throw new Error('it belongs to another node or incarnation');
 }
 
-/** Copies the newest readable image. Without one, the node replays its log, or installs the snapshot of a peer. */
+/** Copies the newest readable snapshot. Without one, the node replays its log, or installs the snapshot of a peer. */
 async function copyState(source: KeyValueStore, target: KeyValueStore): Promise<void> {
-  const image = (await readPayload(source, IMAGE_KEY)) ?? (await readPayload(source, SYNCED_IMAGE_KEY));
-  if (image === null) return;
-  const { appliedIndex } = decodeImage(image);
+  const snapshot =
+    (await readPayload(source, SNAPSHOT_KEY)) ?? (await readPayload(source, SYNCED_SNAPSHOT_KEY));
+  if (snapshot === null) return;
+  const { appliedIndex } = decodeSnapshot(snapshot);
   const [origin, kept] = [await readPayload(source, ORIGIN_KEY), await readPayload(source, KEPT_KEY)];
-  // A damaged table can uncover an earlier image, to which the other values do not belong.
+  // A damaged table can uncover an earlier snapshot, to which the other values do not belong.
   if (origin !== null && decodeOrigin(origin).appliedIndex > appliedIndex) return;
-  const operations = [putSealed(IMAGE_KEY, image), putSealed(SYNCED_IMAGE_KEY, image)];
+  const operations = [putSealed(SNAPSHOT_KEY, snapshot), putSealed(SYNCED_SNAPSHOT_KEY, snapshot)];
   if (origin !== null) operations.push(putSealed(ORIGIN_KEY, origin));
   if (kept !== null && (decodeKeptSnapshot(kept)?.index ?? Infinity) <= appliedIndex)
     operations.push(putSealed(KEPT_KEY, kept));
@@ -142,10 +143,10 @@ async function salvage(): Promise<void> {
   await step(() => requireSameOwner(source.tree, target.tree));
   await step(() => requireSameOwner(source.index, target.index));
   await step(() => copyState(source.index, target.index));
-  const image = await readPayload(target.index, IMAGE_KEY);
+  const snapshot = await readPayload(target.index, SNAPSHOT_KEY);
   const bundles = Math.max(
     Number(cosignedBundles),
-    image === null ? 0 : fullTiles(decodeImage(image).size, 0),
+    snapshot === null ? 0 : fullTiles(decodeSnapshot(snapshot).size, 0),
   );
   for (let byte = 0; byte < 256; byte++) await step(() => copyBodies(source.index, target.index, byte));
   for (let bundle = 0; bundle <= bundles; bundle++)

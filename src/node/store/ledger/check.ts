@@ -1,5 +1,5 @@
 /**
- * Checks that every tile and bundle that the ledger image refers to exists. A checksum detects a changed value but not a missing one, and
+ * Checks that every tile and bundle that the ledger snapshot refers to exists. A checksum detects a changed value but not a missing one, and
  * both engines can lose a range of unsynced writes in the middle: after a power cut (the older of two write-ahead files was never synced),
  * or when a write-ahead file is damaged.
  *
@@ -13,15 +13,15 @@ import { LedgerDamagedError } from '../errors.js';
 import type { KeyValueStore } from '../engines/kv.js';
 import {
   bundleKey,
-  decodeImage,
+  decodeSnapshot,
   decodeOrigin,
-  IMAGE_KEY,
+  SNAPSHOT_KEY,
   decodeSealedValue,
   ORIGIN_KEY,
   placeOf,
   mapLedgerErrors,
   requireSealed,
-  SYNCED_IMAGE_KEY,
+  SYNCED_SNAPSHOT_KEY,
   tileKey,
 } from './values.js';
 import type { WriteNumbers } from './write-numbers.js';
@@ -36,9 +36,9 @@ const CHECKED_BYTES = 12 << 20;
 /** Values fetched at once. */
 const PAGE = 16;
 
-async function readImage(index: KeyValueStore, key: Uint8Array): Promise<LedgerSnapshot | null> {
+async function readSnapshot(index: KeyValueStore, key: Uint8Array): Promise<LedgerSnapshot | null> {
   const value = await mapLedgerErrors(index.get(key));
-  return value === undefined ? null : decodeSealedValue(key, value, 'image', decodeImage);
+  return value === undefined ? null : decodeSealedValue(key, value, 'image', decodeSnapshot);
 }
 
 /** The snapshot whose earlier records are still being fetched; null if the ledger is complete. */
@@ -50,51 +50,51 @@ async function unfilledOrigin(index: KeyValueStore): Promise<LedgerOrigin | null
 }
 
 /**
- * The newest image for which the tree database is complete. After a power cut the index may be ahead of the tree, or lack a write. The last
- * synced image is always usable, and the log is replayed from there.
- * @throws LedgerDamagedError when an image or one of the newest values is missing or damaged
+ * The newest snapshot for which the tree database is complete. After a power cut the index may be ahead of the tree, or lack a write. The last
+ * synced snapshot is always usable, and the log is replayed from there.
+ * @throws LedgerDamagedError when a snapshot or one of the newest values is missing or damaged
  */
-export async function usableImage(
+export async function usableSnapshot(
   { tree, index }: LedgerDatabases,
   writes: WriteNumbers,
 ): Promise<LedgerSnapshot | null> {
   const { hasGap } = writes;
-  const image = await readImage(index, IMAGE_KEY);
-  if (image === null) return null;
+  const snapshot = await readSnapshot(index, SNAPSHOT_KEY);
+  if (snapshot === null) return null;
   const origin = await unfilledOrigin(index);
   if (hasGap) {
     if (origin !== null) throw new MissingValueError('last write of the index');
-    const synced = await readImage(index, SYNCED_IMAGE_KEY);
+    const synced = await readSnapshot(index, SYNCED_SNAPSHOT_KEY);
     if (synced !== null) await checkTreeEnd(tree, synced.size);
     return synced;
   }
   if (origin !== null) {
-    // Values lost in a power cut cannot be told from values not yet fetched. So the only unsynced image that is usable is the snapshot
+    // Values lost in a power cut cannot be told from values not yet fetched. So the only unsynced snapshot that is usable is the one
     // itself, which needs nothing that was written to the tree with it.
-    const synced = await readImage(index, SYNCED_IMAGE_KEY);
-    return synced !== null && synced.appliedIndex >= origin.appliedIndex ? synced : image;
+    const synced = await readSnapshot(index, SYNCED_SNAPSHOT_KEY);
+    return synced !== null && synced.appliedIndex >= origin.appliedIndex ? synced : snapshot;
   }
   try {
-    await checkTreeEnd(tree, image.size);
-    return image;
+    await checkTreeEnd(tree, snapshot.size);
+    return snapshot;
   } catch (error) {
     if (!(error instanceof MissingValueError)) throw error;
-    const synced = await readImage(index, SYNCED_IMAGE_KEY);
+    const synced = await readSnapshot(index, SYNCED_SNAPSHOT_KEY);
     // The ledger was never synced, so nothing depends on it, and it starts empty.
     if (synced === null) return null;
-    if (synced.appliedIndex >= image.appliedIndex) throw error;
+    if (synced.appliedIndex >= snapshot.appliedIndex) throw error;
     await checkTreeEnd(tree, synced.size);
     return synced;
   }
 }
 
 /**
- * The image from which a node that repairs itself continues when `usableImage` has met damage. What the synced image refers to was durable,
+ * The snapshot from which a node that repairs itself continues when `usableSnapshot` has met damage. What the synced snapshot refers to was durable,
  * so whatever is missing there has to be fetched, and not replayed.
- * @throws `damage` if there is no such image
+ * @throws `damage` if there is no such snapshot
  */
-export async function imageDespite(damage: unknown, { index }: LedgerDatabases): Promise<LedgerSnapshot> {
-  const synced = damage instanceof LedgerDamagedError ? await readImage(index, SYNCED_IMAGE_KEY) : null;
+export async function snapshotDespite(damage: unknown, { index }: LedgerDatabases): Promise<LedgerSnapshot> {
+  const synced = damage instanceof LedgerDamagedError ? await readSnapshot(index, SYNCED_SNAPSHOT_KEY) : null;
   if (synced === null || ((await unfilledOrigin(index))?.appliedIndex ?? 0) > synced.appliedIndex)
     throw damage;
   return synced;
@@ -126,10 +126,10 @@ async function checkBackwards(
   }
 }
 
-/** Verifies every checksum, and that no value below the image is missing. @throws LedgerDamagedError at the first damage */
+/** Verifies every checksum, and that no value below the snapshot is missing. @throws LedgerDamagedError at the first damage */
 export async function verifyLedger(
   { tree, index }: LedgerDatabases,
-  image: LedgerSnapshot | null,
+  snapshot: LedgerSnapshot | null,
 ): Promise<{ readonly values: number }> {
   const whole = (await unfilledOrigin(index)) === null;
   const counts = new Map<string, number>();
@@ -155,7 +155,7 @@ export async function verifyLedger(
       return true;
     }),
   );
-  const size = whole ? (image?.size ?? 0) : 0;
+  const size = whole ? (snapshot?.size ?? 0) : 0;
   const expect = (series: string, count: number): void => {
     const found = counts.get(series) ?? 0;
     if (found < count) throw new MissingValueError(`${series}${found}`);

@@ -44,8 +44,8 @@ export interface LedgerExtent {
 }
 
 export async function extentOf(ledger: OpenLedger): Promise<LedgerExtent> {
-  const image = await promisifyCall<LedgerSnapshot | null>((done) => ledger.loadImage(done));
+  const snapshot = await promisifyCall<LedgerSnapshot | null>((done) => ledger.loadSnapshot(done));
   const origin = await promisifyCall<LedgerOrigin | null>((done) => ledger.loadOrigin(done));
   const complete = origin === null || origin.next === null;
-  return { appliedIndex: image?.appliedIndex ?? 0, size: image?.size ?? 0, complete };
+  return { appliedIndex: snapshot?.appliedIndex ?? 0, size: snapshot?.size ?? 0, complete };
 }

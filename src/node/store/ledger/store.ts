@@ -1,6 +1,6 @@
 /**
  * The ledger on disk. It implements src/audit/storage.ts over two databases: `tree` holds what is written once, and `index` the rest
- * (./values.ts). Writes are ordered but not synced. After a crash the ledger is replayed from the Raft log, starting at the newest image
+ * (./values.ts). Writes are ordered but not synced. After a crash the ledger is replayed from the Raft log, starting at the newest snapshot
  * for which the tree is complete.
  */
 
@@ -19,19 +19,19 @@ import { LedgerDamagedError } from '../errors.js';
 import { Compression, stateFormatOf } from './compression.js';
 import { compressedBundleOf, decompressBundle, unsealBundle } from './full-bundle.js';
 import type { KeyValueStore, Operation } from '../engines/kv.js';
-import { imageDespite, usableImage, verifyLedger, type LedgerDatabases } from './check.js';
+import { snapshotDespite, usableSnapshot, verifyLedger, type LedgerDatabases } from './check.js';
 import {
   bodyKey,
   bundleKey,
   checkpointKey,
   decodeBody,
-  decodeImage,
+  decodeSnapshot,
   decodeLastApplied,
   decodeOrigin,
   decodeTile,
-  encodeImage,
+  encodeSnapshot,
   encodeLastApplied,
-  IMAGE_KEY,
+  SNAPSHOT_KEY,
   indexOperations,
   KEPT_KEY,
   LAST_APPLIED_KEY,
@@ -41,7 +41,7 @@ import {
   ORIGIN_KEY,
   putSealed,
   mapLedgerErrors,
-  SYNCED_IMAGE_KEY,
+  SYNCED_SNAPSHOT_KEY,
   tileKey,
   treeOperations,
   requireIntact,
@@ -73,7 +73,7 @@ export const UNGUARDED: LedgerGuard = { state: { ledgerIndex: 0 }, note: () => u
 /**
  * @param raiseFormat makes programs that cannot read compressed bundles refuse the directory; null disables compression
  * @param onDamage if it is given, a damaged tile or bundle is reported there instead of being thrown
- * @throws LedgerDamagedError if the image is older than the guard says was durable, or it or a recent value is missing or damaged
+ * @throws LedgerDamagedError if the snapshot is older than the guard says was durable, or it or a recent value is missing or damaged
  */
 export async function openLedgerStore(
   databases: LedgerDatabases,
@@ -85,19 +85,19 @@ export async function openLedgerStore(
   }: { readonly mergesTables?: boolean; readonly onDamage?: (() => void) | undefined } = {},
 ): Promise<OpenLedger> {
   const writes = await WriteNumbers.of(databases.index);
-  const image = await usableImage(databases, writes).catch((error: unknown) => {
+  const snapshot = await usableSnapshot(databases, writes).catch((error: unknown) => {
     if (onDamage === undefined) throw error;
     onDamage();
-    return imageDespite(error, databases);
+    return snapshotDespite(error, databases);
   });
-  const appliedIndex = image?.appliedIndex ?? 0;
+  const appliedIndex = snapshot?.appliedIndex ?? 0;
   const { ledgerIndex } = guard.state;
   if (appliedIndex < ledgerIndex) {
     throw new LedgerDamagedError(
       `the ledger is at entry ${appliedIndex} of the log, but ${ledgerIndex} was durable`,
     );
   }
-  const ledger = new Ledger(databases, guard, image, writes, raiseFormat);
+  const ledger = new Ledger(databases, guard, snapshot, writes, raiseFormat);
   // The node reads these as it starts. Damage that is found here can still be cured by a rebuild.
   if (onDamage !== undefined)
     for (const read of [ledger.loadOrigin, ledger.loadKept, ledger.newestCheckpoint])
@@ -106,25 +106,25 @@ export async function openLedgerStore(
   return ledger;
 }
 
-/** For a reader that proves the state itself. It is spared the check of the newest 24 MB, by which the image is chosen. */
-export const openLedgerWithoutImage = async (databases: LedgerDatabases): Promise<OpenLedger> =>
+/** For a reader that proves the state itself. It is spared the check of the newest 24 MB, by which the snapshot is chosen. */
+export const openLedgerWithoutSnapshot = async (databases: LedgerDatabases): Promise<OpenLedger> =>
   new Ledger(databases, UNGUARDED, null, await WriteNumbers.of(databases.index), null);
 
-type EncodedImage = Pick<LedgerSnapshot, 'appliedIndex' | 'size'> & {
+type EncodedSnapshot = Pick<LedgerSnapshot, 'appliedIndex' | 'size'> & {
   readonly encoded: Uint8Array;
   readonly stateFormat: number;
 };
 
-const encodedImage = (image: LedgerSnapshot): EncodedImage => {
-  const { appliedIndex, size, state } = image;
-  return { appliedIndex, size, encoded: encodeImage(image), stateFormat: stateFormatOf(state) };
+const encodedSnapshot = (snapshot: LedgerSnapshot): EncodedSnapshot => {
+  const { appliedIndex, size, state } = snapshot;
+  return { appliedIndex, size, encoded: encodeSnapshot(snapshot), stateFormat: stateFormatOf(state) };
 };
 
 /**
- * Yields to the event loop between steps: a large cluster's image takes long to build, encode, seal and write, and heartbeats must not wait
+ * Yields to the event loop between steps: a large cluster's snapshot takes long to build, encode, seal and write, and heartbeats must not wait
  * for all of that.
  */
-async function sealedImage(key: Uint8Array, { encoded }: EncodedImage): Promise<Operation> {
+async function sealedSnapshot(key: Uint8Array, { encoded }: EncodedSnapshot): Promise<Operation> {
   await nextTurn();
   const sealed = putSealed(key, encoded);
   await nextTurn();
@@ -136,22 +136,22 @@ class Ledger implements OpenLedger {
   readonly #index: KeyValueStore;
   readonly #guard: LedgerGuard;
   readonly #writes: WriteNumbers;
-  /** The newest image; null before the first. */
-  #image: EncodedImage | null;
-  #isImageSynced = false;
+  /** The newest snapshot; null before the first. */
+  #snapshot: EncodedSnapshot | null;
+  #isSnapshotSynced = false;
   /** The position of the sync marker: beside the bundle that was written last, so that it makes no tables overlap. */
   #markerPosition: number;
   /** Whether the tree may hold unsynced writes. Initially true, because an earlier process may have left some. */
   #treeUnsynced = true;
   readonly #compression: Compression;
   readonly #checkpoints = new RedundantCheckpoints();
-  /** Serialises writes: everything that an image refers to must be in the tree before the image is written. */
+  /** Serialises writes: everything that a snapshot refers to must be in the tree before the snapshot is written. */
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(
     { tree, index }: LedgerDatabases,
     guard: LedgerGuard,
-    image: LedgerSnapshot | null,
+    snapshot: LedgerSnapshot | null,
     writes: WriteNumbers,
     raiseFormat: (() => Promise<void>) | null,
   ) {
@@ -160,13 +160,13 @@ class Ledger implements OpenLedger {
     this.#tree = tree;
     this.#index = index;
     this.#guard = guard;
-    this.#image = image === null ? null : encodedImage(image);
-    this.#markerPosition = Math.floor((image?.size ?? 0) / TILE_WIDTH);
+    this.#snapshot = snapshot === null ? null : encodedSnapshot(snapshot);
+    this.#markerPosition = Math.floor((snapshot?.size ?? 0) / TILE_WIDTH);
   }
 
-  readonly loadImage: LedgerStore['loadImage'] = (done) =>
+  readonly loadSnapshot: LedgerStore['loadSnapshot'] = (done) =>
     deliver(
-      this.#serialise(() => this.#imageWithLastApplied()),
+      this.#serialise(() => this.#snapshotWithLastApplied()),
       done,
     );
 
@@ -226,7 +226,7 @@ class Ledger implements OpenLedger {
   }
 
   verifyAll(): Promise<{ readonly values: number }> {
-    return verifyLedger({ tree: this.#tree, index: this.#index }, this.#decodedImage());
+    return verifyLedger({ tree: this.#tree, index: this.#index }, this.#decodedSnapshot());
   }
 
   async storedBundle(index: number): Promise<Uint8Array | null> {
@@ -238,14 +238,14 @@ class Ledger implements OpenLedger {
     mergeSmallTables({
       tree: this.#tree,
       index: this.#index,
-      bundles: () => Math.floor((this.#image?.size ?? 0) / TILE_WIDTH),
+      bundles: () => Math.floor((this.#snapshot?.size ?? 0) / TILE_WIDTH),
       exclusively: (work) => this.#serialise(work),
     }).catch(() => undefined);
   }
 
-  async #imageWithLastApplied(): Promise<LedgerSnapshot | null> {
-    const image = this.#decodedImage();
-    if (image === null) return null;
+  async #snapshotWithLastApplied(): Promise<LedgerSnapshot | null> {
+    const snapshot = this.#decodedSnapshot();
+    if (snapshot === null) return null;
     // If the position is damaged, the node learns from a leader what is committed, and overwrites it.
     const lastApplied = await this.#get(
       this.#index,
@@ -253,23 +253,25 @@ class Ledger implements OpenLedger {
       'last applied entry',
       decodeLastApplied,
     ).catch(() => null);
-    return lastApplied !== null && lastApplied.index > image.appliedIndex ? { ...image, lastApplied } : image;
+    return lastApplied !== null && lastApplied.index > snapshot.appliedIndex
+      ? { ...snapshot, lastApplied }
+      : snapshot;
   }
 
-  #decodedImage(): LedgerSnapshot | null {
-    return this.#image === null ? null : decodeImage(this.#image.encoded);
+  #decodedSnapshot(): LedgerSnapshot | null {
+    return this.#snapshot === null ? null : decodeSnapshot(this.#snapshot.encoded);
   }
 
   async #write(writes: LedgerWrites): Promise<void> {
     const { kept, ...rest } = writes;
     // The engine copies a batch on this thread, so two large snapshots get a batch each. Only an installation must be atomic.
-    if (kept !== undefined && writes.image !== undefined && writes.origin === undefined) {
+    if (kept !== undefined && writes.snapshot !== undefined && writes.origin === undefined) {
       await this.#write(rest);
       return this.#write({ ...NO_WRITES, kept });
     }
-    if (writes.image !== undefined) await nextTurn();
+    if (writes.snapshot !== undefined) await nextTurn();
     const compress =
-      writes.bundles.length > 0 && (await this.#compression.isDue(this.#image?.stateFormat ?? 0));
+      writes.bundles.length > 0 && (await this.#compression.isDue(this.#snapshot?.stateFormat ?? 0));
     const tree = await treeOperations(writes, compress);
     const index = indexOperations(writes);
     if (tree.length > 0) {
@@ -277,15 +279,15 @@ class Ledger implements OpenLedger {
       this.#markerPosition = writes.bundles.at(-1)?.index ?? this.#markerPosition;
       await this.#tree.batch(tree, false);
     }
-    let image: EncodedImage | null = null;
-    if (writes.image !== undefined) {
-      image = encodedImage(writes.image);
-      index.push(await sealedImage(IMAGE_KEY, image));
+    let snapshot: EncodedSnapshot | null = null;
+    if (writes.snapshot !== undefined) {
+      snapshot = encodedSnapshot(writes.snapshot);
+      index.push(await sealedSnapshot(SNAPSHOT_KEY, snapshot));
     }
     if (index.length > 0) await this.#index.batch(await this.#withWriteNumber(index), false);
-    if (image !== null) {
-      this.#image = image;
-      this.#isImageSynced = false;
+    if (snapshot !== null) {
+      this.#snapshot = snapshot;
+      this.#isSnapshotSynced = false;
     }
     // This write needs no number, because the next one makes up for its loss.
     if (writes.lastApplied !== undefined)
@@ -312,33 +314,35 @@ class Ledger implements OpenLedger {
     }
   }
 
-  /** After a gap, the first write also stores the image from which the node continues. The replay from there replaces the lost writes. */
+  /** After a gap, the first write also stores the snapshot from which the node continues. The replay from there replaces the lost writes. */
   async #withWriteNumber(operations: readonly Operation[]): Promise<readonly Operation[]> {
     if (!this.#writes.hasGap) return [...operations, ...this.#writes.next()];
     this.#writes.forgetGap();
-    const image: Operation =
-      this.#image === null ? { type: 'del', key: IMAGE_KEY } : await sealedImage(IMAGE_KEY, this.#image);
-    return [image, ...operations, ...this.#writes.next()];
+    const snapshot: Operation =
+      this.#snapshot === null
+        ? { type: 'del', key: SNAPSHOT_KEY }
+        : await sealedSnapshot(SNAPSHOT_KEY, this.#snapshot);
+    return [snapshot, ...operations, ...this.#writes.next()];
   }
 
-  /** The tree is synced first, because an image may become durable only after the values that it refers to. */
+  /** The tree is synced first, because a snapshot may become durable only after the values that it refers to. */
   async #sync(): Promise<void> {
-    const image = this.#image;
+    const snapshot = this.#snapshot;
     if (this.#treeUnsynced) {
       await this.#tree.flush(putSealed(markerKey(this.#markerPosition), new Uint8Array()));
       this.#treeUnsynced = false;
     }
-    if (image !== null && !this.#isImageSynced) {
-      const synced = await sealedImage(SYNCED_IMAGE_KEY, image);
+    if (snapshot !== null && !this.#isSnapshotSynced) {
+      const synced = await sealedSnapshot(SYNCED_SNAPSHOT_KEY, snapshot);
       const spare = this.#checkpoints
-        .take(image.size)
+        .take(snapshot.size)
         .map((size): Operation => ({ type: 'del', key: checkpointKey(size) }));
       await this.#index.batch(await this.#withWriteNumber([synced, ...spare]), false);
-      this.#isImageSynced = true;
+      this.#isSnapshotSynced = true;
     }
     await this.#index.flush(this.#writes.syncMarker());
-    if (image !== null && image.appliedIndex > this.#guard.state.ledgerIndex) {
-      this.#guard.note({ ledgerIndex: image.appliedIndex });
+    if (snapshot !== null && snapshot.appliedIndex > this.#guard.state.ledgerIndex) {
+      this.#guard.note({ ledgerIndex: snapshot.appliedIndex });
     }
   }
 

@@ -128,7 +128,7 @@ class SuccessorLedger implements OpenLedger {
     };
   }
 
-  readonly loadImage: LedgerStore['loadImage'] = (done) => this.#ledger.loadImage(done);
+  readonly loadSnapshot: LedgerStore['loadSnapshot'] = (done) => this.#ledger.loadSnapshot(done);
   readonly loadOrigin: LedgerStore['loadOrigin'] = (done) => this.#ledger.loadOrigin(done);
   readonly loadKept: LedgerStore['loadKept'] = (done) => this.#ledger.loadKept(done);
   readonly write: LedgerStore['write'] = (writes, done) => this.#ledger.write(writes, done);

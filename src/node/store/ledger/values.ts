@@ -5,7 +5,7 @@
  *                                        tlog-tiles                                               'N' → incarnation
  *   index/   'D' hash [32]             → salt [16] ‖ bytes
  *            'C' tree size u64         → signed note
- *            'I', 'J'                  → image (CBOR): the newest, and the one that was synced last   'N' → incarnation
+ *            'I', 'J'                  → snapshot (CBOR): the newest, and the one that was synced last   'N' → incarnation
  *            'F'                       → origin (CBOR)    'P' → the snapshot kept for others, as src/node/core encodes it
  *            'L'                       → the last applied entry (CBOR)    'M' → how far ./table-merge.ts has come
  *            'W' number u64            → the oldest number that is kept (./write-numbers.ts)
@@ -38,16 +38,16 @@ const HASH = 32;
 const SALT = 16;
 
 export const LEDGER_PREFIXES = { body: 0x44, checkpoint: 0x43 } as const;
-export const IMAGE_KEY = Uint8Array.of(0x49);
-export const SYNCED_IMAGE_KEY = Uint8Array.of(0x4a);
+export const SNAPSHOT_KEY = Uint8Array.of(0x49);
+export const SYNCED_SNAPSHOT_KEY = Uint8Array.of(0x4a);
 export const LAST_APPLIED_KEY = Uint8Array.of(0x4c);
 export const MERGE_KEY = Uint8Array.of(0x4d);
 export const SYNC_KEY = Uint8Array.of(0x53);
 export const ORIGIN_KEY = Uint8Array.of(0x46);
 export const KEPT_KEY = Uint8Array.of(0x50);
 
-/** The size limit is generous, because the image contains the replicated state. */
-const IMAGE_LIMITS = { maxBytes: 1 << 30, maxDepth: 16 };
+/** The size limit is generous, because the snapshot contains the replicated state. */
+const SNAPSHOT_LIMITS = { maxBytes: 1 << 30, maxDepth: 16 };
 
 /** Sorts after every other key, like the log's blocks. */
 const TREE_PREFIX = 0x74; // t
@@ -146,7 +146,7 @@ export async function treeOperations(
   return operations;
 }
 
-/** All index writes except the image. @throws RangeError for a body whose hash or salt has the wrong length */
+/** All index writes except the snapshot. @throws RangeError for a body whose hash or salt has the wrong length */
 export function indexOperations(
   writes: Pick<LedgerWrites, 'bodies' | 'checkpoints' | 'origin' | 'kept'>,
 ): Operation[] {
@@ -162,19 +162,19 @@ export function indexOperations(
   return operations;
 }
 
-export function encodeImage(image: LedgerSnapshot): Uint8Array {
+export function encodeSnapshot(snapshot: LedgerSnapshot): Uint8Array {
   return encode({
     v: 1,
-    appliedIndex: image.appliedIndex,
-    appliedTime: image.appliedTime,
-    size: image.size,
-    edge: image.edge,
-    tail: image.tail,
-    state: image.state,
+    appliedIndex: snapshot.appliedIndex,
+    appliedTime: snapshot.appliedTime,
+    size: snapshot.size,
+    edge: snapshot.edge,
+    tail: snapshot.tail,
+    state: snapshot.state,
   });
 }
 
-export const decodeImage = (bytes: Uint8Array): LedgerSnapshot =>
+export const decodeSnapshot = (bytes: Uint8Array): LedgerSnapshot =>
   decodeRecord(bytes, 'image', (reader) => ({
     appliedIndex: reader.uint('appliedIndex'),
     appliedTime: reader.int64('appliedTime'),
@@ -198,7 +198,7 @@ function decodeRecord<T>(bytes: Uint8Array, name: string, read: (reader: CborRea
         if (version === 1) return read(reader);
         throw new LedgerDamagedError(`the ledger's ${name} has unknown version ${version}`);
       },
-      IMAGE_LIMITS,
+      SNAPSHOT_LIMITS,
     );
   } catch (error) {
     if (error instanceof StoreError) throw error;

@@ -28,7 +28,7 @@ export interface GuardState {
   readonly lastIndex: LogIndex;
   /** Hash of the block that ends at `lastIndex`; null after a truncation into a block, until the next write. */
   readonly lastHash: Uint8Array | null;
-  /** The applied index of the last durable ledger image. A ledger that is older has lost data. */
+  /** The applied index of the last durable ledger snapshot. A ledger that is older has lost data. */
   readonly ledgerIndex: number;
 }
 

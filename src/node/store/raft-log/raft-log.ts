@@ -169,7 +169,7 @@ class RaftLog implements OpenRaftLog {
     });
   }
 
-  load(done: (error: Error | null, image?: StoredLog) => void): void {
+  load(done: (error: Error | null, storedLog?: StoredLog) => void): void {
     // A persist that overlapped a compaction may have brought older runs back.
     const { hardState, lastIndex, termRuns } = trimmedOutline(this.#state, this.#marker);
     const { index, term, time } = this.#marker;

@@ -64,7 +64,7 @@ export async function openArchiveLog(path: string): Promise<StoredLog> {
     genesisFile: own.bytes,
     published: head.size,
     devices: await devicesIn(archive, log, head.size),
-    authority: await doubtsIn(log, head.size),
+    stateMachine: await doubtsIn(log, head.size),
   };
 }
 

@@ -1,9 +1,9 @@
 /**
  * Verifies a stored ledger using only its bytes and a trust policy. Every leaf is hashed into a new tree, which is compared on the way with
- * the tiles, the ledger image, published checkpoints, the witness state, and heads that the caller knows from elsewhere. It makes one
+ * the tiles, the ledger snapshot, published checkpoints, the witness state, and heads that the caller knows from elsewhere. It makes one
  * ordered pass with bounded memory.
  *
- * Full bundles may reach beyond the image, which is written less often. A tree that ends before a checkpoint or the witness state is
+ * Full bundles may reach beyond the snapshot, which is written less often. A tree that ends before a checkpoint or the witness state is
  * *incomplete*, not damaged: a running node replays the rest from its consensus log.
  */
 
@@ -83,7 +83,7 @@ export interface LedgerReport {
   readonly findings: readonly LedgerFinding[];
 }
 
-type VerifiedStore = Pick<LedgerStore, 'loadImage' | 'readBundle' | 'readTile' | 'readCheckpoint'>;
+type VerifiedStore = Pick<LedgerStore, 'loadSnapshot' | 'readBundle' | 'readTile' | 'readCheckpoint'>;
 
 const MAX_FINDINGS = 1000;
 
@@ -116,7 +116,7 @@ class LedgerVerification {
   readonly #store: VerifiedStore;
   readonly #expect: LedgerExpectations;
   readonly #edge: TreeEdge;
-  #image: LedgerSnapshot | null = null;
+  #snapshot: LedgerSnapshot | null = null;
   /** Sorted by descending size. */
   #targets: Target[] = [];
   /** Checkpoints up to this size have become targets. */
@@ -156,12 +156,12 @@ class LedgerVerification {
   }
 
   async run(): Promise<LedgerReport> {
-    const image = await this.#read<LedgerSnapshot>('image', (done) => this.#store.loadImage(done));
-    const fault = image === null ? null : ledgerSnapshotFault(image);
+    const snapshot = await this.#read<LedgerSnapshot>('image', (done) => this.#store.loadSnapshot(done));
+    const fault = snapshot === null ? null : ledgerSnapshotFault(snapshot);
     if (fault !== null) this.#addFinding('imageDamaged', 'image', fault);
-    else this.#image = image;
+    else this.#snapshot = snapshot;
     const skipped = this.#edge.size;
-    if (skipped > 0 && skipped === this.#image?.size) this.#compareImage(this.#image);
+    if (skipped > 0 && skipped === this.#snapshot?.size) this.#compareSnapshot(this.#snapshot);
     this.#targets = this.#targets.filter(({ size }) => size >= skipped);
     this.#compareTargets();
     for (let index = Math.floor(skipped / TILE_WIDTH); await this.#bundle(index); index++);
@@ -176,7 +176,7 @@ class LedgerVerification {
       this.#store.readBundle(index, done),
     );
     const stored = await this.#tile(0, index);
-    if (leaves === null && (index + 1) * TILE_WIDTH > (this.#image?.size ?? 0)) return false;
+    if (leaves === null && (index + 1) * TILE_WIDTH > (this.#snapshot?.size ?? 0)) return false;
     const accepted = await this.#chooseLeaves(index, leaves, stored);
     this.#hasAllLeaves &&= accepted !== null;
     if (accepted === null) return false;
@@ -234,8 +234,8 @@ class LedgerVerification {
     );
     if (hashes?.length === TILE_WIDTH * HASH_BYTES)
       return hashes.subarray(position * HASH_BYTES, (position + 1) * HASH_BYTES);
-    const isOnEdge = Math.floor((this.#image?.size ?? 0) / TILE_WIDTH ** 2) === above;
-    return isOnEdge ? (this.#image?.edge[1]?.[position] ?? null) : null;
+    const isOnEdge = Math.floor((this.#snapshot?.size ?? 0) / TILE_WIDTH ** 2) === above;
+    return isOnEdge ? (this.#snapshot?.edge[1]?.[position] ?? null) : null;
   }
 
   #append(hash: Uint8Array, leaf: Uint8Array | null): void {
@@ -246,7 +246,7 @@ class LedgerVerification {
     this.#hasAllLeaves &&= leaf !== null;
     const refusal = leaf === null ? null : (this.#expect.inspect?.(index, leaf, hash) ?? null);
     if (refusal !== null) this.#addFinding('leafRefused', `leaf ${index}`, refusal);
-    if (index + 1 === this.#image?.size) this.#compareImage(this.#image);
+    if (index + 1 === this.#snapshot?.size) this.#compareSnapshot(this.#snapshot);
     this.#compareTargets();
   }
 
@@ -258,22 +258,22 @@ class LedgerVerification {
       this.#addFinding('tileDamaged', path, 'it is not the tile over these leaves');
   }
 
-  #compareImage(image: LedgerSnapshot): void {
+  #compareSnapshot(snapshot: LedgerSnapshot): void {
     const own = this.#edge.hashes();
     const same =
-      own.length === image.edge.length &&
+      own.length === snapshot.edge.length &&
       own.every((hashes, level) =>
-        hashes.every((hash, i) => equalBytes(hash, image.edge[level]?.[i] ?? new Uint8Array())),
+        hashes.every((hash, i) => equalBytes(hash, snapshot.edge[level]?.[i] ?? new Uint8Array())),
       );
     if (!same) this.#addFinding('imageDamaged', 'image', 'its edge is not the edge of these leaves');
   }
 
-  /** Appends the leaves that only the image holds, and reports the heads that the stored tree does not reach. */
+  /** Appends the leaves that only the snapshot holds, and reports the heads that the stored tree does not reach. */
   async #tail(): Promise<void> {
-    const image = this.#image;
+    const snapshot = this.#snapshot;
     const bundled = this.#edge.size - (this.#edge.size % TILE_WIDTH);
-    if (image !== null && image.size > bundled && image.size - bundled === image.tail.length) {
-      await this.#appendAll({ hashes: image.tail.map(leafHash), leaves: image.tail });
+    if (snapshot !== null && snapshot.size > bundled && snapshot.size - bundled === snapshot.tail.length) {
+      await this.#appendAll({ hashes: snapshot.tail.map(leafHash), leaves: snapshot.tail });
     }
     await this.#checkpointsWithin(Number.MAX_SAFE_INTEGER);
     const { size } = this.#edge;

@@ -1,6 +1,6 @@
 /**
  * Replays the consensus log through the state machine and compares the result with the ledger. The replay must reproduce every stored leaf,
- * the state in the ledger image byte for byte, and every tree that this node cosigned or that was published.
+ * the state in the ledger snapshot byte for byte, and every tree that this node cosigned or that was published.
  *
  * It starts from the genesis or, if the log was trimmed, from the snapshot that the node keeps for its peers. That snapshot is trusted
  * because the replay must reproduce the record of its digest at a published position.
@@ -33,7 +33,7 @@ export interface ReplayOptions {
   /** The tree head computed from the ledger's stored leaves. */
   readonly stored: TreeHead;
   readonly witness: WitnessState | null;
-  readonly image: LedgerSnapshot | null;
+  readonly snapshot: LedgerSnapshot | null;
   /** The snapshot that the node keeps for its peers. */
   readonly kept: RecordedState | null;
   /** Size of the newest verified checkpoint. */
@@ -49,7 +49,7 @@ export interface ReplayResult {
   readonly appliedIndex: number;
   readonly lastIndex: number;
   readonly findings: readonly AuditFinding[];
-  /** Hashes (hex) of bodies made after the image, which the ledger may not have written yet. */
+  /** Hashes (hex) of bodies made after the snapshot, which the ledger may not have written yet. */
   readonly unwrittenBodies: ReadonlySet<string>;
 }
 
@@ -64,7 +64,7 @@ export async function replayLog(options: ReplayOptions): Promise<ReplayResult> {
   const start = firstIndex === 1 ? startFromGenesis(options.genesis) : startFromSnapshot(options, firstIndex);
   if ('code' in start) return notReplayed(options.stored, firstIndex - 1, lastIndex, start);
   const replay = new Replay(options, start, await targetsOf(options));
-  const mustApply = Math.max(hardState.commit, options.image?.appliedIndex ?? 0);
+  const mustApply = Math.max(hardState.commit, options.snapshot?.appliedIndex ?? 0);
   while (replay.appliedIndex < lastIndex && (replay.appliedIndex < mustApply || replay.isShort)) {
     for (const entry of await readEntries(options.log, replay.appliedIndex + 1, lastIndex)) {
       if (replay.appliedIndex >= mustApply && !replay.isShort) break;
@@ -75,7 +75,7 @@ export async function replayLog(options: ReplayOptions): Promise<ReplayResult> {
 }
 
 interface ReplayStart {
-  readonly authority: StateMachine;
+  readonly stateMachine: StateMachine;
   readonly edge: TreeEdge;
   readonly appliedIndex: number;
   readonly appliedTime: bigint;
@@ -87,13 +87,10 @@ interface ReplayStart {
 
 const deps = { verifier: nodeVerifier, statements: statementCodec };
 
-const startFromGenesis = (genesis: Genesis): ReplayStart => ({
-  ...bootstrapStateMachine(genesis, deps),
-  edge: new TreeEdge(),
-  appliedIndex: 0,
-  appliedTime: 0n,
-  proof: null,
-});
+function startFromGenesis(genesis: Genesis): ReplayStart {
+  const { authority: stateMachine, leaves } = bootstrapStateMachine(genesis, deps);
+  return { stateMachine, leaves, edge: new TreeEdge(), appliedIndex: 0, appliedTime: 0n, proof: null };
+}
 
 function startFromSnapshot(
   { kept, genesis, published, stored }: ReplayOptions,
@@ -109,7 +106,7 @@ function startFromSnapshot(
   if (record?.index !== index + 1 || record.size !== size || !equalBytes(record.state, sha256(state)))
     return damage('snapshotDamaged', 'kept snapshot', 'its state does not match its record');
   return {
-    authority: restoreStateMachine(state, genesis, deps),
+    stateMachine: restoreStateMachine(state, genesis, deps),
     edge: TreeEdge.restore(size, edge),
     appliedIndex: index,
     appliedTime: record.time,
@@ -146,13 +143,13 @@ class Replay {
   constructor(options: ReplayOptions, start: ReplayStart, targets: readonly Target[]) {
     this.#options = options;
     this.#start = start;
-    this.#stateMachine = start.authority;
+    this.#stateMachine = start.stateMachine;
     this.#edge = start.edge;
     this.appliedIndex = start.appliedIndex;
     // Smaller trees were compared with the stored leaves.
     this.#targets = targets.filter(({ size }) => size > this.#edge.size).sort((a, b) => b.size - a.size);
     for (const leaf of start.leaves) this.#append(leaf);
-    this.#compareImage(start.appliedTime);
+    this.#compareSnapshot(start.appliedTime);
   }
 
   /** True while there is a known tree that the replay has not reached. */
@@ -166,11 +163,11 @@ class Replay {
     if (given !== null) {
       const { leaves, bodies } = this.#stateMachine.apply(given, this.#edge.size);
       for (const leaf of leaves) this.#append(leaf);
-      if (given.index > (this.#options.image?.appliedIndex ?? 0)) {
+      if (given.index > (this.#options.snapshot?.appliedIndex ?? 0)) {
         for (const { hash } of bodies) this.#unwrittenBodies.add(hexOf(hash));
       }
     }
-    this.#compareImage(entry.time);
+    this.#compareSnapshot(entry.time);
   }
 
   result(lastIndex: number): ReplayResult {
@@ -178,8 +175,8 @@ class Replay {
       const detail = `the log leads to a tree of only ${this.#edge.size} leaves; copy the directory of a stopped node`;
       this.findings.push(gap('behind', what, detail));
     }
-    const { image } = this.#options;
-    if (image !== null && this.appliedIndex < image.appliedIndex) {
+    const { snapshot } = this.#options;
+    if (snapshot !== null && this.appliedIndex < snapshot.appliedIndex) {
       this.findings.push(gap('behind', 'image', `the log ends at entry ${lastIndex}, the image is later`));
     }
     return {
@@ -212,14 +209,14 @@ class Replay {
     }
   }
 
-  #compareImage(time: bigint): void {
-    const { image } = this.#options;
-    if (image === null || image.appliedIndex !== this.appliedIndex) return;
+  #compareSnapshot(time: bigint): void {
+    const { snapshot } = this.#options;
+    if (snapshot === null || snapshot.appliedIndex !== this.appliedIndex) return;
     const report = (detail: string): unknown => this.findings.push(damage('imageDamaged', 'image', detail));
-    if (image.size !== this.#edge.size)
-      report(`it has ${image.size} leaves, the replayed log ${this.#edge.size}`);
-    if (this.appliedIndex > 0 && image.appliedTime !== time) report('its time is not that of its entry');
-    if (!equalBytes(image.state, this.#stateMachine.snapshot()))
+    if (snapshot.size !== this.#edge.size)
+      report(`it has ${snapshot.size} leaves, the replayed log ${this.#edge.size}`);
+    if (this.appliedIndex > 0 && snapshot.appliedTime !== time) report('its time is not that of its entry');
+    if (!equalBytes(snapshot.state, this.#stateMachine.snapshot()))
       report('its state is not that of the replayed log');
   }
 }

@@ -34,13 +34,13 @@ export interface DoubtKeeper {
  */
 export async function doubtsFileFromLog(
   log: Log & {
-    readonly authority: DoubtKeeper;
+    readonly stateMachine: DoubtKeeper;
     readonly published: number;
   },
   device: string,
 ): Promise<FetchedDoubts> {
-  if (!hasFeature(log.authority.stateMachineVersion(), 'doubts')) return NOT_KEPT;
-  const end = Math.min(log.published, (log.authority.doubts().lastRoot?.leaf ?? -1) + 1);
+  if (!hasFeature(log.stateMachine.stateMachineVersion(), 'doubts')) return NOT_KEPT;
+  const end = Math.min(log.published, (log.stateMachine.doubts().lastRoot?.leaf ?? -1) + 1);
   const question = { filter: { type: 'doubtRoot' }, start: 0, end, limit: 1, newest: true };
   const [last] = await pastRecords(log, question, () => undefined);
   const root = last === undefined ? null : readDoubtRootRecord(last.leaf);

@@ -12,7 +12,7 @@ import { dateOf } from '#reporting/compliance/core/finding.js';
 import { encodeManifest, summaryOf } from '#reporting/compliance/core/manifest.js';
 import { pageNames, pageOf } from '#reporting/compliance/core/page.js';
 import { DIAGRAM, type ExportedEntry } from '#reporting/compliance/core/page-parts.js';
-import { isPaper } from '#reporting/compliance/core/remedies.js';
+import { isDocumentKind } from '#reporting/compliance/core/remedies.js';
 import { rowsOf, type Table } from '#reporting/compliance/core/table.js';
 import { jsonOf } from '#reporting/compliance/core/table-json.js';
 import { decodeTexts } from '#state-machine/register/texts.js';
@@ -75,7 +75,7 @@ export async function writeExport(root: string, table: Table, evidence: ExportSo
   const entries = new Map<number, ExportedEntry>();
   const { facts, histories } = table.scene;
   // The examiner sees all work, and not only the best of it: also drills that failed, and entries that were closed as mistakes.
-  for (const entry of facts.entries.filter(({ number, kind }) => named.has(number) || !isPaper(kind)))
+  for (const entry of facts.entries.filter(({ number, kind }) => named.has(number) || !isDocumentKind(kind)))
     entries.set(entry.number, await writeEntry(folder, entry, evidence, listed));
   const steps = [...entries.keys()].flatMap((number) => histories.get(number)?.steps ?? []);
   const leaves = new Set([

@@ -19,7 +19,7 @@ export async function documentFindings(backup: Backup, genesis: Genesis): Promis
     damage('BACKUP_DAMAGED', name, `${name} ${problem}`),
   );
   try {
-    for (const [hash, { leaf }] of restoreStateMachine(backup.head.image.state, genesis, deps).register()
+    for (const [hash, { leaf }] of restoreStateMachine(backup.head.snapshot.state, genesis, deps).register()
       .documents) {
       const name = held.get(hash);
       const where = `document of leaf ${leaf}`;

@@ -3,7 +3,7 @@
  *
  * 1. Every small file, checksum, tile, bundle, body and entry is intact (src/node/store).
  * 2. The leaves hash to the tree for which the published checkpoints and the witness state were signed (../checks/ledger-verification.ts).
- * 3. Replaying the consensus log, from the genesis or a published snapshot, reproduces the leaves, the state in the ledger image byte for
+ * 3. Replaying the consensus log, from the genesis or a published snapshot, reproduces the leaves, the state in the ledger snapshot byte for
  *   byte, and every cosigned tree.
  *
  * A backup is verified in the same way, together with its documents.
@@ -95,7 +95,7 @@ export class DirectoryAudit {
   readonly #keeper: StateKeeper | null;
   readonly #threads: number | undefined;
   readonly #readsAll: boolean;
-  #outline: LedgerOutline = { image: null, published: 0 };
+  #outline: LedgerOutline = { snapshot: null, published: 0 };
 
   constructor(
     directory: AuditTarget,
@@ -135,10 +135,10 @@ export class DirectoryAudit {
     const witness = await this.#attempt('witness', this.#directory.witness);
     await this.#checkOrigin();
     const report = await this.#ledger(genesis, checks, witness ?? null, verified);
-    const image = await this.#attempt('image', () =>
-      promisifyCall<LedgerSnapshot | null>((done) => ledger.loadImage(done)),
+    const snapshot = await this.#attempt('image', () =>
+      promisifyCall<LedgerSnapshot | null>((done) => ledger.loadSnapshot(done)),
     );
-    const replayed = await this.#replay(genesis, checks, report, witness ?? null, image ?? null);
+    const replayed = await this.#replay(genesis, checks, report, witness ?? null, snapshot ?? null);
     await this.#bodies(checks, replayed);
     for (const finding of await this.#directory.documents(genesis.genesis)) this.#addFinding(finding);
     const head = replayed?.head ?? report.head;
@@ -195,7 +195,7 @@ export class DirectoryAudit {
 
   /** A history file covers a whole segment, so the one in which the state ends can be compared only with its earlier leaves. */
   async #refillHistory(end: number): Promise<void> {
-    const ledger = Ledger.restore(this.#outline.image, this.#directory.ledger);
+    const ledger = Ledger.restore(this.#outline.snapshot, this.#directory.ledger);
     for (let first = this.#history.startFor(end); first < end; first += TILE_WIDTH) {
       const count = Math.min(TILE_WIDTH, end - first);
       const leaves = await unlessDamaged(() =>
@@ -254,7 +254,7 @@ export class DirectoryAudit {
     const pool = new CheckPool(genesis, checks, this.#threads);
     const ahead = new LedgerPrefetcher(ledger, pool, (size) => checks.policyAt(size));
     const store: Parameters<typeof verifyLedger>[0] = {
-      loadImage: (done) => ledger.loadImage(done),
+      loadSnapshot: (done) => ledger.loadSnapshot(done),
       readBundle: (index, done) => ahead.readBundle(index, done),
       readTile: (level, index, done) => ledger.readTile(level, index, done),
       readCheckpoint: (size, done) => ahead.readCheckpoint(size, done),
@@ -279,7 +279,8 @@ export class DirectoryAudit {
   /** A state beyond the ledger snapshot is not saved, because this directory could not prove that it contains it. */
   async #saveState(checks: RecordChecks, edge: TreeEdge, note: Uint8Array): Promise<void> {
     const keeper = this.#keeper;
-    if (keeper === null || this.#findings.length > 0 || edge.size > (this.#outline.image?.size ?? 0)) return;
+    if (keeper === null || this.#findings.length > 0 || edge.size > (this.#outline.snapshot?.size ?? 0))
+      return;
     if (keeper.isDue || mayBeLastCheckpoint(edge.size, this.#outline)) await keeper.save(checks, edge, note);
   }
 
@@ -295,7 +296,7 @@ export class DirectoryAudit {
       this.#edge.append(hash, () => undefined);
       this.#earlier.captureRoot(this.#edge);
     }
-    this.#progress(index + 1, Math.max(this.#outline.image?.size ?? 0, this.#outline.published));
+    this.#progress(index + 1, Math.max(this.#outline.snapshot?.size ?? 0, this.#outline.published));
     const refusal = checks.inspect(index, leaf, known, hash);
     // A record that cannot be read is a finding already.
     const finding = refusal === null && checks.newerVersion === null ? this.#history.take(index, leaf) : null;
@@ -343,7 +344,7 @@ export class DirectoryAudit {
     checks: RecordChecks,
     report: LedgerReport,
     witness: WitnessState | null,
-    image: LedgerSnapshot | null,
+    snapshot: LedgerSnapshot | null,
   ): Promise<ReplayResult | null> {
     if (checks.newerVersion !== null) {
       this.#findings.push(...newerVersionFindings(checks));
@@ -359,7 +360,7 @@ export class DirectoryAudit {
         genesis,
         stored: report.head,
         witness,
-        image,
+        snapshot,
         kept: kept == null ? null : decodeKeptSnapshot(kept),
         published: report.published,
         leaf: (index, leaf) => {
@@ -379,7 +380,7 @@ export class DirectoryAudit {
   async #bodies(checks: RecordChecks, replayed: ReplayResult | null): Promise<void> {
     const isTooOld = this.#findings.some(({ code }) => code === PROGRAM_TOO_OLD);
     const mayBeUnwritten = (hash: string, leaf: number): boolean =>
-      replayed?.unwrittenBodies.has(hash) ?? (isTooOld && leaf >= (this.#outline.image?.size ?? 0));
+      replayed?.unwrittenBodies.has(hash) ?? (isTooOld && leaf >= (this.#outline.snapshot?.size ?? 0));
     for (const [hash, leaf] of checks.bodies) {
       if (mayBeUnwritten(hash, leaf)) continue;
       const body = await this.#attempt(`body of leaf ${leaf}`, () =>

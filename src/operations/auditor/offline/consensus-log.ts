@@ -3,17 +3,17 @@
 import type { DataDirectory } from '#node/store/index.js';
 
 export type ConsensusLog = Pick<DataDirectory['log'], 'load' | 'read'>;
-type LogImage = Parameters<Parameters<ConsensusLog['load']>[0]>[1] & object;
+type StoredLog = Parameters<Parameters<ConsensusLog['load']>[0]>[1] & object;
 export type LogEntry = NonNullable<Parameters<Parameters<ConsensusLog['read']>[3]>[1]>[number];
 
 /** Payload bytes read at once. */
 const READ_BYTES = 1 << 20;
 
-export function outlineOf(log: ConsensusLog): Promise<LogImage> {
+export function outlineOf(log: ConsensusLog): Promise<StoredLog> {
   return new Promise((resolve, reject) => {
-    log.load((error, image) => {
+    log.load((error, storedLog) => {
       if (error !== null) reject(error);
-      else resolve(image as LogImage);
+      else resolve(storedLog as StoredLog);
     });
   });
 }

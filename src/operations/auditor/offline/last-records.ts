@@ -14,7 +14,7 @@ import { outlineOf, readEntries, type ConsensusLog } from './consensus-log.js';
 /** The state after one entry; `addLastRecords` advances it. */
 export interface LedgerState {
   readonly ledger: Ledger;
-  readonly authority: StateMachine;
+  readonly stateMachine: StateMachine;
   readonly appliedIndex: number;
 }
 
@@ -26,7 +26,7 @@ export interface LedgerState {
  */
 export async function addLastRecords(
   log: ConsensusLog,
-  { ledger, authority, appliedIndex }: LedgerState,
+  { ledger, stateMachine, appliedIndex }: LedgerState,
   published: TreeHead,
 ): Promise<ReadonlyMap<string, DetachedBody> | null> {
   const bodies = new Map<string, DetachedBody>();
@@ -37,7 +37,7 @@ export async function addLastRecords(
       if (ledger.size >= published.size) break;
       applied = entry.index;
       const given = toApplicableEntry(entry);
-      const made = given === null ? null : authority.apply(given, ledger.size);
+      const made = given === null ? null : stateMachine.apply(given, ledger.size);
       for (const leaf of made?.leaves ?? []) ledger.append(leaf);
       for (const body of made?.bodies ?? []) bodies.set(hexOf(body.hash), body);
     }

@@ -32,7 +32,7 @@ export type DirectoryLog = LogSource & Pick<LogReader, 'page' | 'body'>;
 export interface StoredLog extends DirectoryLog, LedgerLog {
   /** People know devices by name, and the log has only ids. */
   readonly devices: readonly NamedDevice[];
-  readonly authority: DoubtKeeper;
+  readonly stateMachine: DoubtKeeper;
   readonly genesis: Genesis;
   readonly genesisFile: Uint8Array;
   /** Size of the newest checkpoint; 0 without one. */
@@ -52,7 +52,7 @@ export interface NamedDevice {
 
 interface CopiedLog extends StoredLog {
   /** The state at the end of the log. */
-  readonly authority: StateMachine;
+  readonly stateMachine: StateMachine;
 }
 
 export const isStoredLog = (path: string): boolean =>
@@ -84,20 +84,20 @@ type Stored = Pick<Backup, 'ledger' | 'log' | 'genesis'>;
 /** The ledger as the node wrote it, completed with what it had committed after that. */
 async function latestOf(
   { ledger: store, log, genesis }: Stored,
-  image: LedgerSnapshot,
+  snapshot: LedgerSnapshot,
 ): Promise<LedgerState & { readonly bodies: ReadonlyMap<string, DetachedBody> }> {
   const written = (): LedgerState => ({
-    ledger: Ledger.restore(image, store),
-    authority: restoreStateMachine(image.state, verifyGenesis(genesis, nodeVerifier).genesis, {
+    ledger: Ledger.restore(snapshot, store),
+    stateMachine: restoreStateMachine(snapshot.state, verifyGenesis(genesis, nodeVerifier).genesis, {
       verifier: nodeVerifier,
       statements: statementCodec,
     }),
-    appliedIndex: image.appliedIndex,
+    appliedIndex: snapshot.appliedIndex,
   });
   const state = written();
   const newest = await promisifyCall<Uint8Array | null>((done) => store.newestCheckpoint(done));
   const published = newest === null ? null : checkpointIn(newest);
-  if (published === null || published.size <= image.size) return { ...state, bodies: new Map() };
+  if (published === null || published.size <= snapshot.size) return { ...state, bodies: new Map() };
   // `taactl audit verify` reports what is wrong with a log.
   const bodies = await addLastRecords(log, state, published).catch(() => null);
   return bodies === null ? { ...written(), bodies: new Map() } : { ...state, bodies };
@@ -105,18 +105,18 @@ async function latestOf(
 
 async function openCopiedLog(directory: Stored): Promise<CopiedLog> {
   const { ledger: store } = directory;
-  const image = await promisifyCall<LedgerSnapshot | null>((done) => store.loadImage(done));
-  if (image === null) throw new RpcError('NOT_FOUND', 'the ledger of this directory is empty');
-  const { ledger, authority, bodies } = await latestOf(directory, image);
+  const snapshot = await promisifyCall<LedgerSnapshot | null>((done) => store.loadSnapshot(done));
+  if (snapshot === null) throw new RpcError('NOT_FOUND', 'the ledger of this directory is empty');
+  const { ledger, stateMachine, bodies } = await latestOf(directory, snapshot);
   const { size } = ledger;
   const newest = await promisifyCall<Uint8Array | null>((done) => store.newestCheckpoint(done));
   const published = newest === null ? 0 : checkpointIn(newest).size;
   return {
-    authority,
+    stateMachine,
     genesis: verifyGenesis(directory.genesis, nodeVerifier).genesis,
     genesisFile: directory.genesis,
     published,
-    devices: authority.devices().map(({ id, identity, tokenAudit, standing }) => ({
+    devices: stateMachine.devices().map(({ id, identity, tokenAudit, standing }) => ({
       device: id,
       identity,
       byToken: tokenAudit !== undefined,
@@ -129,7 +129,7 @@ async function openCopiedLog(directory: Stored): Promise<CopiedLog> {
       const covered = note === null ? Infinity : checkpointIn(note).size;
       if (note === null || covered > size)
         throw new RpcError('NOT_YET_PUBLISHED', 'no checkpoint in this directory covers the record');
-      const steps = authority.membershipSteps(covered);
+      const steps = stateMachine.membershipSteps(covered);
       const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
       return { note, size: covered, members };
     },

@@ -14,7 +14,7 @@ import type { AuditTarget } from './audit-target.js';
 
 /** What a ledger says about its own extent. It is not verified. */
 export interface LedgerOutline {
-  readonly image: LedgerSnapshot | null;
+  readonly snapshot: LedgerSnapshot | null;
   /** Size of the newest checkpoint; 0 without one. */
   readonly published: TreeSize;
 }
@@ -30,13 +30,13 @@ export async function unlessDamaged<T>(work: () => Promise<T>): Promise<T | null
 }
 
 export async function outlineOfLedger({ ledger }: AuditTarget): Promise<LedgerOutline> {
-  const image = await unlessDamaged(() =>
-    promisifyCall<LedgerSnapshot | null>((done) => ledger.loadImage(done)),
+  const snapshot = await unlessDamaged(() =>
+    promisifyCall<LedgerSnapshot | null>((done) => ledger.loadSnapshot(done)),
   );
   const note = await unlessDamaged(() =>
     promisifyCall<Uint8Array | null>((done) => ledger.newestCheckpoint(done)),
   );
-  return { image, published: readCheckpoint(note ?? new Uint8Array(0))?.checkpoint.size ?? 0 };
+  return { snapshot, published: readCheckpoint(note ?? new Uint8Array(0))?.checkpoint.size ?? 0 };
 }
 
 /**
@@ -47,11 +47,11 @@ export function resumeDirectory(
   keeper: StateKeeper,
   checks: RecordChecks,
   directory: AuditTarget,
-  { image, published }: LedgerOutline,
+  { snapshot, published }: LedgerOutline,
   kept: readonly TreeHead[],
 ): Promise<TreeEdge | null> {
   return unlessDamaged(async () => {
-    const ledger = Ledger.restore(image, directory.ledger);
+    const ledger = Ledger.restore(snapshot, directory.ledger);
     const witness = await directory.witness();
     // Only a part that a checkpoint in this directory covers may be skipped.
     const head = await promisifyCall<TreeHead>((done) =>
@@ -67,5 +67,5 @@ export function resumeDirectory(
  * Whether this may be the last checkpoint at which a state can be saved. That is the newest one, unless the copy was taken while the node
  * ran and its ledger snapshot is older.
  */
-export const mayBeLastCheckpoint = (size: TreeSize, { image, published }: LedgerOutline): boolean =>
-  size === published || (image !== null && published > image.size && size > image.size - TILE_WIDTH);
+export const mayBeLastCheckpoint = (size: TreeSize, { snapshot, published }: LedgerOutline): boolean =>
+  size === published || (snapshot !== null && published > snapshot.size && size > snapshot.size - TILE_WIDTH);

@@ -61,7 +61,11 @@ export async function restoreDrill(
     );
     await requirePrefixOfLog(context, state);
     await requireSoundKeyFiles(context, backup);
-    tryKeys(context, state.authority.membership().current, await openLogKeys(context, state, genesis, given));
+    tryKeys(
+      context,
+      state.stateMachine.membership().current,
+      await openLogKeys(context, state, genesis, given),
+    );
     await restoreAndVerify(context, backup, state, genesis, verified);
   };
   return { kind: 'drill-restore', title: 'Restore from a backup', sites: [], hold };
@@ -92,7 +96,7 @@ type LogKeys = readonly (readonly [directory: string, key: SynchronousSigner])[]
 
 async function openLogKeys(
   { note }: DrillContext,
-  { authority }: State,
+  { stateMachine }: State,
   genesis: VerifiedGenesis,
   { keys, safes = [], passphraseFiles }: RestoreDrillOptions,
 ): Promise<LogKeys> {
@@ -103,7 +107,7 @@ async function openLogKeys(
   for (const [at, folder] of safes.entries()) {
     const passphrase = spellingOfSafe(folder, readPassphrase(passphraseFileAt(keys.length + at) ?? ''));
     const { logKey, summary } = await withScratch('taa-drill-', (scratch) =>
-      trySafe({ folder, passphrase, genesis, scratch, isRetired: (spki) => authority.isKeyRetired(spki) }),
+      trySafe({ folder, passphrase, genesis, scratch, isRetired: (spki) => stateMachine.isKeyRetired(spki) }),
     );
     note(summary);
     opened.push([folder, logKey]);
@@ -145,12 +149,12 @@ export async function restoreAndVerify(
   genesis: VerifiedGenesis,
   verified?: StateFile,
 ): Promise<void> {
-  const lacking = state.authority.register().documents.size - backup.head.documents.length;
+  const lacking = state.stateMachine.register().documents.size - backup.head.documents.length;
   if (lacking > 0) throw drillFailed(`the backup lacks ${lacking} documents`);
   // The verification would take a backup that is merely older for a log that was rolled back.
   const covered =
     verified?.saved == null ? 0 : (readCheckpoint(verified.saved.checkpoint)?.checkpoint.size ?? 0);
-  const isAhead = covered > state.image.size;
+  const isAhead = covered > state.snapshot.size;
   if (isAhead)
     note(`the state file is not used, because it covers ${covered} records, more than this backup`);
   const { engine } = await chooseEngine({});

@@ -54,7 +54,7 @@ export interface Finding {
   /** Command lines that fix the problem, with placeholders in capitals. Empty if no command does. */
   readonly remedy: readonly string[];
   /** Set if the only problem is a missing paper. Missing papers can be imported together. */
-  readonly paper?: RequiredEntry;
+  readonly missingDocument?: RequiredEntry;
 }
 
 /** One entry that the register must have. */

@@ -1,7 +1,7 @@
 /** Renders the index page of a compliance export: no external resources, no scripts, and all text escaped. */
 
 import { posixLabel } from '#base/calendar.js';
-import { colours as inks } from '../../reports/rendering/colours.js';
+import { colours as palette } from '../../reports/rendering/colours.js';
 import { bases, basisMessages, colours, type Colour, type Finding } from './finding.js';
 import {
   basisHtml,
@@ -70,30 +70,30 @@ const signs: Readonly<Record<Colour, string>> = { green: '○', amber: '△', re
 const style = `
 @page { size: A4; margin: 14mm; }
 body { font: 10pt/1.5 "BIZ UDPGothic", "Noto Sans JP", "Noto Sans CJK JP", "Yu Gothic", "Hiragino Sans", Meiryo, Arial, sans-serif;
-  color: ${inks.text}; background: #fff; max-width: 250mm; margin: 0 auto; padding: 8mm 4mm; overflow-wrap: anywhere; }
-h1 { font-size: 17pt; color: ${inks.accent}; border-bottom: 2px solid ${inks.accent}; padding-bottom: 2mm; margin: 0 0 2mm; }
-h2 { font-size: 12.5pt; color: ${inks.accent}; margin: 8mm 0 2mm; break-after: avoid; }
-a { color: ${inks.accent}; }
+  color: ${palette.text}; background: #fff; max-width: 250mm; margin: 0 auto; padding: 8mm 4mm; overflow-wrap: anywhere; }
+h1 { font-size: 17pt; color: ${palette.accent}; border-bottom: 2px solid ${palette.accent}; padding-bottom: 2mm; margin: 0 0 2mm; }
+h2 { font-size: 12.5pt; color: ${palette.accent}; margin: 8mm 0 2mm; break-after: avoid; }
+a { color: ${palette.accent}; }
 nav { float: right; }
-.notice { border: 1px solid ${inks.failed}; border-left-width: 5px; padding: 2mm 4mm; }
+.notice { border: 1px solid ${palette.failed}; border-left-width: 5px; padding: 2mm 4mm; }
 .counts { display: flex; flex-wrap: wrap; gap: 3mm; margin: 4mm 0; }
 .counts p { flex: 1 1 50mm; margin: 0; padding: 2.5mm 4mm; }
 .counts b { font-size: 17pt; margin-right: 2mm; }
 table { border-collapse: collapse; width: 100%; }
-th { font-weight: normal; text-align: left; color: ${inks.quiet}; background: ${inks.shade}; }
-th, td { padding: 1.3mm 2mm; border-bottom: 1px solid ${inks.rule}; vertical-align: top; }
+th { font-weight: normal; text-align: left; color: ${palette.quiet}; background: ${palette.shade}; }
+th, td { padding: 1.3mm 2mm; border-bottom: 1px solid ${palette.rule}; vertical-align: top; }
 tr { break-inside: avoid; }
 .id { width: 17mm; white-space: nowrap; font-weight: bold; }
 .site { width: 15mm; overflow-wrap: normal; text-align: center; border-left: 2px solid #fff; }
 ul { list-style: none; margin: .5mm 0 0; padding: 0; font-size: 9pt; }
 li { padding-left: 6mm; text-indent: -6mm; }
 li span { display: inline-block; width: 4.5mm; margin-right: 1.5mm; text-indent: 0; text-align: center; line-height: 1.25; }
-small { color: ${inks.quiet}; font-size: 8.5pt; }
+small { color: ${palette.quiet}; font-size: 8.5pt; }
 small a { display: inline-block; text-indent: 0; }
-pre { background: ${inks.shade}; padding: 3mm; white-space: pre-wrap; }
-.basis { font-style: normal; font-size: 8pt; padding: 0 1.2mm; border: 1px solid ${inks.quiet}; border-radius: 1mm; white-space: nowrap; }
-.observed { background: ${inks.accent}; border-color: ${inks.accent}; color: #fff; }
-.signed { color: ${inks.accent}; border: 2px solid ${inks.accent}; }
+pre { background: ${palette.shade}; padding: 3mm; white-space: pre-wrap; }
+.basis { font-style: normal; font-size: 8pt; padding: 0 1.2mm; border: 1px solid ${palette.quiet}; border-radius: 1mm; white-space: nowrap; }
+.observed { background: ${palette.accent}; border-color: ${palette.accent}; color: #fff; }
+.signed { color: ${palette.accent}; border: 2px solid ${palette.accent}; }
 .declared { border-style: dashed; }
 img { width: 100%; }
 .green { background: #dff0e2; color: #14532d; }

@@ -12,7 +12,7 @@ export const BACKUP = 'sudo -u taad taad backup --config /etc/taad/taad.yaml --t
 export const EXPORT_POLICY = 'taactl practice export --out WEB_DIR';
 
 /** A paper is an entry kind with a single stage. */
-export const isPaper = (kind: EntryKind): boolean => stagesOf(kind).length === 1;
+export const isDocumentKind = (kind: EntryKind): boolean => stagesOf(kind).length === 1;
 
 /** Work that one person's declaration cannot prove. Closing its entry takes as many signatures as a permission. */
 export const needsSeveral = (kind: EntryKind): boolean =>
@@ -55,7 +55,7 @@ export function openingCommands({
     ...(subscriber === null ? [] : [`--subscriber ${shellQuote(subscriber)}`]),
     `--responsible ${kind === 'business-audit' ? 'AUDITOR' : 'NAME'}`,
     ...(entryKinds[kind].demands.includes('due') ? ['--due DAY'] : []),
-    ...(isPaper(kind) ? ['--from DAY --file FILE'] : []),
+    ...(isDocumentKind(kind) ? ['--from DAY --file FILE'] : []),
   ].join(' ');
   return [open, ...completionCommands(kind, 'NUMBER', stagesOf(kind)[0] ?? '')];
 }

@@ -1,6 +1,6 @@
 /** Plots as lists of shapes, so that HTML and PDF draw the same. Units are points (1/72 inch); y grows downwards. */
 
-export interface Ink {
+export interface ShapeStyle {
   readonly stroke?: string;
   readonly width?: number;
   readonly dash?: number;
@@ -8,15 +8,15 @@ export interface Ink {
 }
 
 export type Shape =
-  | { readonly kind: 'line'; readonly from: Point; readonly to: Point; readonly ink: Ink }
+  | { readonly kind: 'line'; readonly from: Point; readonly to: Point; readonly style: ShapeStyle }
   | {
       readonly kind: 'box';
       readonly at: Point;
       readonly width: number;
       readonly height: number;
-      readonly ink: Ink;
+      readonly style: ShapeStyle;
     }
-  | { readonly kind: 'dot'; readonly at: Point; readonly radius: number; readonly ink: Ink }
+  | { readonly kind: 'dot'; readonly at: Point; readonly radius: number; readonly style: ShapeStyle }
   | {
       readonly kind: 'text';
       readonly at: Point;

@@ -1,7 +1,7 @@
 /** Renders a report as one HTML file: no external resources, no scripts, and all text escaped. */
 
 import { colours } from './colours.js';
-import type { Drawing, Ink, Shape } from './drawing.js';
+import type { Drawing, ShapeStyle, Shape } from './drawing.js';
 import { withoutDirections, type Block, type ReportColumn, type Page } from './page.js';
 import { escapeHtml } from '#base/safe-text.js';
 
@@ -106,7 +106,7 @@ function tableHtml(columns: readonly ReportColumn[], rows: readonly (readonly st
 
 const figure = (value: number): string => (Math.round(value * 100) / 100).toString();
 
-const inkOf = ({ stroke, width, dash, fill }: Ink): string =>
+const styleAttributes = ({ stroke, width, dash, fill }: ShapeStyle): string =>
   [
     `fill="${fill ?? 'none'}"`,
     ...(stroke === undefined ? [] : [`stroke="${stroke}" stroke-width="${figure(width ?? 1)}"`]),
@@ -122,15 +122,15 @@ function shapeSvg(shape: Shape): string {
   switch (shape.kind) {
     case 'line': {
       const [[x1, y1], [x2, y2]] = [shape.from, shape.to];
-      return `<line x1="${figure(x1)}" y1="${figure(y1)}" x2="${figure(x2)}" y2="${figure(y2)}" ${inkOf(shape.ink)}/>`;
+      return `<line x1="${figure(x1)}" y1="${figure(y1)}" x2="${figure(x2)}" y2="${figure(y2)}" ${styleAttributes(shape.style)}/>`;
     }
     case 'box': {
       const [x, y] = shape.at;
-      return `<rect x="${figure(x)}" y="${figure(y)}" width="${figure(shape.width)}" height="${figure(shape.height)}" ${inkOf(shape.ink)}/>`;
+      return `<rect x="${figure(x)}" y="${figure(y)}" width="${figure(shape.width)}" height="${figure(shape.height)}" ${styleAttributes(shape.style)}/>`;
     }
     case 'dot': {
       const [x, y] = shape.at;
-      return `<circle cx="${figure(x)}" cy="${figure(y)}" r="${figure(shape.radius)}" ${inkOf(shape.ink)}/>`;
+      return `<circle cx="${figure(x)}" cy="${figure(y)}" r="${figure(shape.radius)}" ${styleAttributes(shape.style)}/>`;
     }
     case 'text': {
       const [x, y] = shape.at;

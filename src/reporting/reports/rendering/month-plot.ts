@@ -2,7 +2,7 @@
 
 import type { Extent, Span } from '../core/format.js';
 import { colours } from './colours.js';
-import type { Drawing, Ink, Point, Shape } from './drawing.js';
+import type { Drawing, ShapeStyle, Point, Shape } from './drawing.js';
 import { msText } from './figures.js';
 
 export interface DayValue {
@@ -73,9 +73,9 @@ const yOf = (ms: number, { low, high }: Scale): number =>
 const text = (at: Point, content: string, anchor: 'start' | 'middle' | 'end' = 'middle'): Shape => ({
   ...{ kind: 'text', at, text: content, size: SMALL, anchor, colour: colours.quiet },
 });
-const line = (from: Point, to: Point, ink: Ink): Shape => ({ kind: 'line', from, to, ink });
-const box = (at: Point, width: number, height: number, ink: Ink): Shape => ({
-  ...{ kind: 'box', at, width, height, ink },
+const line = (from: Point, to: Point, style: ShapeStyle): Shape => ({ kind: 'line', from, to, style });
+const box = (at: Point, width: number, height: number, style: ShapeStyle): Shape => ({
+  ...{ kind: 'box', at, width, height, style },
 });
 
 export function monthPlot(plot: MonthPlot): Drawing {
@@ -115,10 +115,10 @@ function valueAxis(scale: Scale): readonly Shape[] {
     const value = scale.low + i * scale.step;
     const isZero = Math.abs(value) < scale.step / 2;
     const y = yOf(value, scale);
-    const ink = { stroke: isZero ? colours.quiet : colours.rule, width: isZero ? 0.9 : 0.5 };
+    const style = { stroke: isZero ? colours.quiet : colours.rule, width: isZero ? 0.9 : 0.5 };
     const sign = isZero ? '' : value > 0 ? '+' : '-';
     shapes.push(
-      line([LEFT, y], [LEFT + PLOT_WIDTH, y], ink),
+      line([LEFT, y], [LEFT + PLOT_WIDTH, y], style),
       text([LEFT - 6, y + 2.6], `${sign}${Math.abs(isZero ? 0 : value).toFixed(decimals)}`, 'end'),
     );
   }
@@ -140,13 +140,13 @@ function dayShapes({ day, offset, failed }: DayValue, days: number, scale: Scale
   const x = middleOf(day, days);
   const width = Math.min(6, (PLOT_WIDTH / days) * 0.45);
   const mark: Shape[] = failed
-    ? [{ kind: 'dot', at: [x, TOP - 6], radius: 2.6, ink: { fill: colours.failed } }]
+    ? [{ kind: 'dot', at: [x, TOP - 6], radius: 2.6, style: { fill: colours.failed } }]
     : [];
   if (offset === null) return mark;
   const top = yOf(Number(offset.highest) / 1e6, scale);
   const bottom = yOf(Number(offset.lowest) / 1e6, scale);
   const mean = Number(offset.mean) / 1e6;
-  const dot: Shape = { kind: 'dot', at: [x, yOf(mean, scale)], radius: 1.5, ink: { fill: colours.accent } };
+  const dot: Shape = { kind: 'dot', at: [x, yOf(mean, scale)], radius: 1.5, style: { fill: colours.accent } };
   return [
     box([x - width / 2, top], width, Math.max(0.8, bottom - top), { fill: colours.range }),
     // A mean beyond the axis gets no dot, which would suggest a wrong value at the edge.
@@ -166,10 +166,10 @@ function beyondAxis({ values, days }: MonthPlot, scale: Scale, end: 'highest' | 
     .flatMap(({ day, offset }) => (offset === null ? [] : [{ x: middleOf(day, days), ns: offset[end] }]))
     .filter(({ ns }) => sign * (Number(ns) / 1e6 - limit) > scale.step / 1e6)
     .sort((a, b) => sign * Number(b.ns - a.ns));
-  const ink = { stroke: colours.failed, width: 1.1 };
+  const style = { stroke: colours.failed, width: 1.1 };
   const labelled: number[] = [];
   return beyond.flatMap(({ x, ns }): readonly Shape[] => {
-    const arrow = [-4, 4].map((side) => line([x + side, edge + sign * 4], [x, edge - sign], ink));
+    const arrow = [-4, 4].map((side) => line([x + side, edge + sign * 4], [x, edge - sign], style));
     const middle = Math.min(x, WIDTH - LABEL / 2);
     if (labelled.some((other) => Math.abs(other - middle) < LABEL)) return arrow;
     labelled.push(middle);
@@ -189,7 +189,7 @@ function legendShapes(legend: MonthPlot['legend']): readonly Shape[] {
     const x = LEFT + i * apart;
     const sign: Shape =
       shape === 'failed'
-        ? { kind: 'dot', at: [x + 4, y - 2.6], radius: 2.6, ink: { fill: colours.failed } }
+        ? { kind: 'dot', at: [x + 4, y - 2.6], radius: 2.6, style: { fill: colours.failed } }
         : box([x, y - 6], 8, 7, { fill: colours[shape] });
     return [sign, text([x + 12, y], content, 'start')];
   });

@@ -2,7 +2,7 @@
 
 import PDFDocument from 'pdfkit';
 import { colours } from './colours.js';
-import type { Drawing, Ink, Shape } from './drawing.js';
+import type { Drawing, ShapeStyle, Shape } from './drawing.js';
 import { FONT, missingInFont, printable } from './font.js';
 import { textOf, withoutDirections, type Block, type ReportColumn, type Page } from './page.js';
 
@@ -245,13 +245,13 @@ class Sheets {
     const document = this.#document;
     switch (shape.kind) {
       case 'line':
-        this.#ink(document.moveTo(...shape.from).lineTo(...shape.to), shape.ink);
+        this.#paint(document.moveTo(...shape.from).lineTo(...shape.to), shape.style);
         return;
       case 'box':
-        this.#ink(document.rect(...shape.at, shape.width, shape.height), shape.ink);
+        this.#paint(document.rect(...shape.at, shape.width, shape.height), shape.style);
         return;
       case 'dot':
-        this.#ink(document.circle(...shape.at, shape.radius), shape.ink);
+        this.#paint(document.circle(...shape.at, shape.radius), shape.style);
         return;
       case 'text': {
         document.fontSize(shape.size).fillColor(shape.colour);
@@ -264,7 +264,7 @@ class Sheets {
     }
   }
 
-  #ink(path: PDFKit.PDFDocument, { fill, stroke, width = 1 }: Ink): void {
+  #paint(path: PDFKit.PDFDocument, { fill, stroke, width = 1 }: ShapeStyle): void {
     if (fill !== undefined) path.fill(fill);
     else path.lineWidth(width).stroke(stroke ?? colours.text);
   }

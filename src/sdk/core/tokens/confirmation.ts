@@ -21,7 +21,7 @@ import type { TimeCheck } from './token-entry.js';
 
 const COMPARE_EVERY = NS_PER_S;
 /** A slow answer or a silent site gets further comparisons for so long. `close` waits five seconds for the last tokens. */
-const PATIENCE = (5n * NS_PER_S) / 2n;
+const COMPARISON_TIMEOUT = (5n * NS_PER_S) / 2n;
 
 /** Stands for the TSA's own clock among the names of nodes. */
 const OWN_CLOCK = '';
@@ -170,12 +170,12 @@ export class WaitingTokens<T> {
     // Time alone widens the interval until it contradicts nothing.
     if (waiting.objectors.length > 0 && (-low > check.limit || high > check.limit)) {
       waiting.undecidedAt ??= time.at;
-      return time.at - waiting.undecidedAt >= PATIENCE ? 'refuted' : null;
+      return time.at - waiting.undecidedAt >= COMPARISON_TIMEOUT ? 'refuted' : null;
     }
     waiting.objectors = NOBODY;
     if (check.allowsBackdating === true) return 'plain';
     if (-2n * low < check.limit && 2n * high < check.limit) return 'confirmed';
-    return time.at - since >= PATIENCE ? 'plain' : null;
+    return time.at - since >= COMPARISON_TIMEOUT ? 'plain' : null;
   }
 
   #judgeByOneNode(waiting: Waiting<T>, time: DatedInterval, node: string): Confirmation | null {
@@ -189,6 +189,6 @@ export class WaitingTokens<T> {
       if (waiting.objectors.length > 0) return null;
     }
     waiting.toleratedAt ??= time.at;
-    return time.at - waiting.toleratedAt >= PATIENCE ? 'plain' : null;
+    return time.at - waiting.toleratedAt >= COMPARISON_TIMEOUT ? 'plain' : null;
   }
 }

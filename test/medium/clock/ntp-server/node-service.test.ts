@@ -43,7 +43,7 @@ async function startService(
   const reader = new ClockReader({ ...clock, table: builtinLeapTable });
   const clients = [key.device];
   const impairments: string[] = [];
-  const node = { authority: { device: () => ({}) }, impairments: () => impairments };
+  const node = { stateMachine: { device: () => ({}) }, impairments: () => impairments };
   const service = new NtpService({
     listen: { host: '127.0.0.1', port },
     keys,

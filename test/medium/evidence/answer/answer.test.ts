@@ -146,7 +146,7 @@ test('taking the doubt out of a bracket or out of its list never gives yes', asy
   t.is(answerOfRefusal(['DOUBTS_ALTERED']), 'altered');
   const [identity, spki] = [`taa://${clusterId}/client/other`, new AuditedDevice().key.spki];
   tsa.order({ command: 'registerClient', subscriber: 's-2', identity, spki, policy: {}, details: null });
-  const other = await tsa.doubtsFile(tsa.cluster.authority.deviceByIdentity(identity)?.id);
+  const other = await tsa.doubtsFile(tsa.cluster.stateMachine.deviceByIdentity(identity)?.id);
   t.like(refusal(await bracketOf(tsa), other), { codes: ['DOUBTS_OF_ANOTHER_DEVICE'] });
   for (let at = 0; at < bracket.length; at += 307) {
     const judged = refusal(bracket.with(at, (bracket[at] ?? 0) ^ 1));
@@ -189,7 +189,7 @@ test('a recovery does not cancel a doubt that it lost, and the abandoned one of 
   t.false(knowsMore(stale, fresh, tsa.genesisFile));
   t.is(judge(tsa, [bracket, fresh, stale]).knownAt, judge(tsa, [bracket, fresh]).knownAt);
   thefts.unitKey(tsa);
-  const doubt = tsa.cluster.authority.doubts().doubts.at(-1)?.id ?? 0;
+  const doubt = tsa.cluster.stateMachine.doubts().doubts.at(-1)?.id ?? 0;
   tsa.order({ command: 'withdrawDoubt', doubt, reason: 'it was found in the safe' });
   t.like(judge(tsa, [bracket, lost, await tsa.doubtsFile()]), { answer: 'yes' });
 });

@@ -88,7 +88,7 @@ test('a check against a log demands the outside date too', async (t) => {
   cluster.propose('n1', { kind: 'doubtRoot' });
   const log = {
     ...scene.tsa.log(),
-    authority: cluster.authority,
+    stateMachine: cluster.stateMachine,
     published: cluster.leaves.length,
     genesisFile,
   };

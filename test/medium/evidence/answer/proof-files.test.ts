@@ -88,7 +88,7 @@ test('a doubt in the proof of another document counts until a newer file withdra
   t.like(pool.judge(scene.read, scene.token, [proof]), { answer: 'inDoubt' });
   tsa.order({
     command: 'withdrawDoubt',
-    doubt: tsa.cluster.authority.doubts().doubts[0]?.id ?? 0,
+    doubt: tsa.cluster.stateMachine.doubts().doubts[0]?.id ?? 0,
     reason: 'found',
   });
   t.regex(answerOf(scene, proof, await tsa.doubtsFile(), other), /^yes/);

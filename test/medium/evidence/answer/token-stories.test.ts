@@ -91,7 +91,7 @@ for (const title of storiesOfFailedAudits)
 test('an audit in doubt cannot be skipped by choosing the audits on both sides of it', async (t) => {
   const scene = new Scene().pass(-60, 0, 60);
   reportClockFault(scene.tsa, 'n1');
-  const doubt = scene.tsa.cluster.authority.doubts().doubts[0]?.id ?? 0;
+  const doubt = scene.tsa.cluster.stateMachine.doubts().doubts[0]?.id ?? 0;
   const [since, until] = [taiNs(made.earliest - S), taiNs(made.earliest + S)];
   scene.tsa.order({ command: 'correctDoubt', doubt, since, until, reason: 'the receiver’s log' });
   const { files } = await scene.idle(3).fetch();

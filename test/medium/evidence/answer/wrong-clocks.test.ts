@@ -112,8 +112,8 @@ test('a lasting failure is covered at every audit, with few records and two noti
     story.audits(1, -3_600);
     t.true((story.known.doubts[0]?.until ?? 0n) >= story.tsa.cluster.now - HOUR);
   }
-  const { authority, genesis, deps } = story.tsa.cluster;
-  story.tsa.cluster.authority = restoreStateMachine(authority.snapshot(), genesis, deps);
+  const { stateMachine, genesis, deps } = story.tsa.cluster;
+  story.tsa.cluster.stateMachine = restoreStateMachine(stateMachine.snapshot(), genesis, deps);
   t.deepEqual(story.audits(1).periods, [[-3_600, -3_190]]);
   t.true(recordsWith(story.source, 'type', 'wrongTime').length <= 6);
   t.deepEqual(
@@ -188,9 +188,9 @@ test('at version 8, a TSA that reports days as wrong voids twelve hours, and peo
   const tsa = audited(new AuditedDevice(8));
   const until = tsa.cluster.now;
   reportWrongProbe(tsa, made.earliest, until);
-  const { authority, genesis, deps } = tsa.cluster;
-  tsa.cluster.authority = restoreStateMachine(authority.snapshot(), genesis, deps);
-  const { doubts, proposed = [] } = tsa.cluster.authority.doubts();
+  const { stateMachine, genesis, deps } = tsa.cluster;
+  tsa.cluster.stateMachine = restoreStateMachine(stateMachine.snapshot(), genesis, deps);
+  const { doubts, proposed = [] } = tsa.cluster.stateMachine.doubts();
   t.like(doubts, [{ cause: 'wrongTime', since: until - 12n * HOUR, until }]);
   t.is(await answerOf(tsa), 'yes');
   const proposal = proposed[0] as Doubt;
@@ -202,7 +202,7 @@ test('at version 8, a TSA that reports days as wrong voids twelve hours, and peo
     reason: 'true',
   });
   t.is(await answerOf(tsa), 'inDoubt');
-  t.deepEqual(tsa.cluster.authority.doubts().proposed, []);
+  t.deepEqual(tsa.cluster.stateMachine.doubts().proposed, []);
   t.deepEqual(faultsOfLog(tsa), []);
 });
 
@@ -210,12 +210,12 @@ test('at version 8, beyond its cap a device only proposes doubts, with one incid
   const tsa = new AuditedDevice(8);
   const report = (): void => reportWrongProbe(tsa, tsa.cluster.now - S, tsa.cluster.now);
   const counts = () => [
-    tsa.cluster.authority.doubts().doubts.length,
-    tsa.cluster.authority.doubts().proposed?.length,
+    tsa.cluster.stateMachine.doubts().doubts.length,
+    tsa.cluster.stateMachine.doubts().proposed?.length,
   ];
   for (let i = 0; i < MAX_WRONG_TIME_DOUBTS_EACH + MAX_PROPOSED_EACH + 2; i++) report();
   t.deepEqual(counts(), [MAX_WRONG_TIME_DOUBTS_EACH, MAX_PROPOSED_EACH]);
-  const { doubts, proposed = [] } = tsa.cluster.authority.doubts();
+  const { doubts, proposed = [] } = tsa.cluster.stateMachine.doubts();
   t.like(proposed.at(-1), { since: tsa.cluster.now - 3n * HOUR - S, until: tsa.cluster.now - HOUR });
   t.is(recordsWith(tsa, 'cause', 'doubtProposed').length, 1);
   for (const list of [doubts, proposed])

@@ -52,7 +52,7 @@ for (const [title, [ofPublic, ofCluster, tell]] of Object.entries(stories))
     const scene = new RecordingScene(11);
     tell(scene);
     await anchor(scene.tsa, HOUR);
-    for (const { id } of scene.tsa.cluster.authority.doubts().proposed ?? [])
+    for (const { id } of scene.tsa.cluster.stateMachine.doubts().proposed ?? [])
       scene.tsa.order({ command: 'withdrawDoubt', doubt: id, reason: 'decided' });
     await close(scene.tsa);
     const evidence = await evidenceFileOf(scene.tsa);

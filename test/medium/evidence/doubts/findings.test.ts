@@ -50,7 +50,7 @@ const audit = (tsa: AuditedDevice, error: number, options?: MeasureOptions): voi
   measure(tsa, 'n1', error, 'token', options);
 
 const lastJudgement = ({ cluster, device }: AuditedDevice) =>
-  cluster.audit(device, cluster.authority.device(device)?.lastSequence ?? 0).judgement;
+  cluster.audit(device, cluster.stateMachine.device(device)?.lastSequence ?? 0).judgement;
 
 const hasIncident = ({ cluster }: AuditedDevice): boolean =>
   cluster.leaves.some((leaf) => Buffer.from(leaf).includes('doubtProposed'));
@@ -182,7 +182,7 @@ test('a device that has reached its cap of doubts gets only a proposed doubt, ev
   const { tsa } = leased();
   for (let i = 0; i <= MAX_WRONG_TIME_DOUBTS_EACH; i++)
     for (const error of [-60, 0]) audit(tsa, error, { host: error === 0 ? {} : admitting(error, S) });
-  const { doubts, proposed } = tsa.cluster.authority.doubts();
+  const { doubts, proposed } = tsa.cluster.stateMachine.doubts();
   t.deepEqual([doubts.length, proposed?.length], [MAX_WRONG_TIME_DOUBTS_EACH, 1]);
 });
 

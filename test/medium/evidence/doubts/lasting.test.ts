@@ -195,7 +195,7 @@ test('a failed audit directly before an outage of all sites waits, so that the o
     const now = () => ({ earliest: taiNs(cluster.now), latest: taiNs(cluster.now) });
     const happened = now();
     const mustWait = () =>
-      wouldPassForFresh(command, happened, now(), cluster.authority.smallestRecentCheckpoint());
+      wouldPassForFresh(command, happened, now(), cluster.stateMachine.smallestRecentCheckpoint());
     t.false(mustWait());
     outage(story);
     for (let seconds = 0; isHeld && mustWait(); seconds += 10) {

@@ -45,12 +45,12 @@ const probed = (error: number) => ({
   wrongProbe: { low: BigInt(error) * S, high: BigInt(error + 1) * S },
 });
 async function listedForPeople(tsa: AuditedDevice) {
-  const { doubts, proposed = [] } = tsa.cluster.authority.doubts();
+  const { doubts, proposed = [] } = tsa.cluster.stateMachine.doubts();
   const devices = { byToken: [], withLease: [tsa.device] };
   return (await earlierWrongTimes(tsa.log(), devices, tsa.genesis, [...doubts, ...proposed])).withLease;
 }
 
-const firstDoubt = ({ cluster }: AuditedDevice) => cluster.authority.doubts().doubts[0] as Doubt;
+const firstDoubt = ({ cluster }: AuditedDevice) => cluster.stateMachine.doubts().doubts[0] as Doubt;
 
 for (const checks of ['token', 'clock', 'hostClock'] as const)
   test(`a device that checks "${checks}" and fails its audits stays in doubt beyond its lease, until an audit passes`, async (t) => {
@@ -88,7 +88,7 @@ test('a doubt stays open and grows with the error while probes are wrong, even i
   restart(tsa);
   measure(tsa, 'n1', 0, 'token');
   t.deepEqual(await listed(tsa, start), ['in force -10 to 10', 'in force -910 to -560']);
-  const { id } = tsa.cluster.authority.doubts().doubts[1] as Doubt;
+  const { id } = tsa.cluster.stateMachine.doubts().doubts[1] as Doubt;
   t.is(recordOf(tsa.cluster.leaves[id] as Uint8Array)?.get('type'), 'wrongTime');
   t.deepEqual(faultsOfLog(tsa), []);
 });
@@ -211,7 +211,7 @@ test('the doubt about a host that keeps falling behind grows with only a few rec
   const { tsa, start } = leased('token');
   for (let error = -10; error >= -400; error -= 10) {
     measure(tsa, 'n1', error, 'token');
-    t.true((tsa.cluster.authority.doubts().proposed?.[0]?.since ?? start) <= start + BigInt(error) * S);
+    t.true((tsa.cluster.stateMachine.doubts().proposed?.[0]?.since ?? start) <= start + BigInt(error) * S);
   }
   t.true(recordsWith(tsa, 'type', 'wrongTime').length <= 6);
 });
@@ -305,12 +305,12 @@ test('the doubt from a second report by a gate of release 0.5 reaches back only 
   withhold(tsa, -600);
   tsa.order({
     command: 'withdrawDoubt',
-    doubt: tsa.cluster.authority.doubts().proposed?.[0]?.id ?? 0,
+    doubt: tsa.cluster.stateMachine.doubts().proposed?.[0]?.id ?? 0,
     reason: 'a cache',
   });
   tsa.wait(HOUR);
   withhold(tsa, -600);
-  t.deepEqual(periodsOf(tsa.cluster.authority.doubts().proposed ?? [], start), [[-590, Infinity]]);
+  t.deepEqual(periodsOf(tsa.cluster.stateMachine.doubts().proposed ?? [], start), [[-590, Infinity]]);
 });
 
 test('after the upgrade to version 10, tokens that were withheld earlier are listed until people add the doubt', async (t) => {

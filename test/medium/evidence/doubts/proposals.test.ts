@@ -26,7 +26,7 @@ import {
   WrongClockStory,
 } from '../../../support/evidence/wrong-clock-story.js';
 
-const firstProposal = ({ cluster }: AuditedDevice) => cluster.authority.doubts().proposed?.[0] as Doubt;
+const firstProposal = ({ cluster }: AuditedDevice) => cluster.stateMachine.doubts().proposed?.[0] as Doubt;
 
 /** It has a lease from `start` for 180 s. Version 9 has rules of its own for leases; ./open-lease-runs.test.ts tests the later rules. */
 function leased() {

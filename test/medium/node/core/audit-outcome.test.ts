@@ -10,7 +10,7 @@ import { device, tsaOf } from '../../../support/node/core/small-tsa.js';
 function measureAndDie(cluster: SmallCluster, node: SmallNode): Audit {
   const tsa = tsaOf(cluster, node);
   tsa.start();
-  const pending = (): Audit | undefined => node.core?.authority.pending(node.id)[0];
+  const pending = (): Audit | undefined => node.core?.stateMachine.pending(node.id)[0];
   cluster.until(() => pending()?.stage === 'measured', 10n * S, 'a measurement is committed');
   const audit = pending() as Audit;
   tsa.stop();
@@ -27,11 +27,11 @@ for (const role of ['follower', 'leader'] as const) {
     const { sequence } = measureAndDie(cluster, victim);
     const others = cluster.nodes.filter((node) => node !== victim);
     const outcomes = (): unknown[] =>
-      others.map(({ core }) => core?.authority.audit(device, sequence)?.outcome ?? null);
+      others.map(({ core }) => core?.stateMachine.audit(device, sequence)?.outcome ?? null);
     cluster.until(() => !outcomes().includes(null), 8n * S, 'the audit has an outcome');
     for (const outcome of outcomes()) t.like(outcome, { kind: 'voided', reason: 'NOT_CONFIRMED' });
     t.deepEqual(
-      others.map(({ core }) => core?.authority.nextDeadline()),
+      others.map(({ core }) => core?.stateMachine.nextDeadline()),
       [null, null],
     );
     const applied = (): unknown[] => others.map(({ core }) => core?.raft.status().appliedIndex);
@@ -68,7 +68,7 @@ test('at version 5, a node that crashes between confirming and signing still cer
   tsa.start();
   cluster.until(() => hasEnded, 10n * S, 'a measurement is confirmed');
   cluster.boot(node);
-  const outcome = (): unknown => node.core?.authority.audit(device, 1)?.outcome ?? null;
+  const outcome = (): unknown => node.core?.stateMachine.audit(device, 1)?.outcome ?? null;
   cluster.until(() => node.ready && outcome() !== null, 10n * S, 'the audit has an outcome');
   t.like(outcome(), { kind: 'certified' });
 });

@@ -234,9 +234,9 @@ test('a throw in apply ends the node, although a session proposed the command', 
 test('a throw in the cosigner ends the node, although a session asked for the checkpoint', (t) => {
   const stage = new Stage();
   const client = stage.connect();
-  const { authority, publication } = stage.core;
+  const { stateMachine, publication } = stage.core;
   // A session asks when its client repeats a request whose certificate is not published yet.
-  authority.auditOfRequest = () => authority.audit(honestDevice, 1);
+  stateMachine.auditOfRequest = () => stateMachine.audit(honestDevice, 1);
   Object.defineProperty(publication, 'publishedSize', { value: 0 });
   publication.wanted = planted;
   askForAudit(client);

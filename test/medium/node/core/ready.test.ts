@@ -66,7 +66,7 @@ test('a client that was registered while a node was down is not turned away ther
   cluster.kill(node);
   const { command, device } = registrationOf('tsa');
   cluster.leader?.core?.submitSigned(command, () => undefined);
-  cluster.until(() => cluster.leader?.core?.authority.device(device) !== undefined, 10n * S, 'registered');
+  cluster.until(() => cluster.leader?.core?.stateMachine.device(device) !== undefined, 10n * S, 'registered');
   cluster.boot(node);
   cluster.until(() => node.ready, 10n * S, 'it is up');
   t.is(says('tsa'), 'CATCHING_UP');

@@ -49,7 +49,7 @@ function cutOff(seed: number, genesis = makeGenesis(3)): Stage {
   cluster.run(2n * S);
   cluster.leader?.core?.submitSigned(registration, () => undefined);
   const cut = cluster.nodes.find((node) => node !== cluster.leader) as SmallNode;
-  cluster.until(() => cut.core?.authority.device(device) !== undefined, 10n * S, 'the registration');
+  cluster.until(() => cut.core?.stateMachine.device(device) !== undefined, 10n * S, 'the registration');
   const told: SessionResponse[] = [];
   const identity = `taa://${CLUSTER}/client/tsa`;
   const caller = { identity, spki: clientKey('tsa'), address: '' };
@@ -93,7 +93,7 @@ test('the device is stopped at once, and the order is recorded as delayed when t
   t.is(answers[0]?.status, 'unknown', 'whoever ordered it is told that it is not on record');
   cluster.network.mend(links);
   cluster.until(() => told.length > 1, 20n * S, 'the order gets its name');
-  const leaf = cut.core?.authority.device(device)?.stop?.leaf;
+  const leaf = cut.core?.stateMachine.device(device)?.stop?.leaf;
   t.deepEqual(told[1], { kind: 'stopOrder', order: leaf, reason: stop.reason } as SessionResponse);
   const [record, ...others] = stopsOn(cut);
   t.is(others.length, 0);
@@ -118,7 +118,7 @@ test('a node that dies before it could record it does so after its restart', (t)
   cluster.run(2n * S);
   cluster.network.mend(links);
   const stopped = (): boolean =>
-    cluster.nodes.every(({ core }) => core?.authority.device(device)?.stop != null);
+    cluster.nodes.every(({ core }) => core?.stateMachine.device(device)?.stop != null);
   cluster.until(stopped, 20n * S, 'the order is committed');
   t.is(stopsOn(cut)[0]?.get('delayed'), true);
 });

@@ -249,15 +249,22 @@ for (const kind of diskEngines) {
     let node = await openNode(path, kind);
     await persist(node.log, { hardState: hardState(1, 'n1', 3), entries: entries(1, 3) });
     const empty: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
-    const image = { appliedIndex: 3, appliedTime: 0n, size: 0, edge: [], tail: [], state: new Uint8Array() };
-    await asked((done) => node.ledger.write({ ...empty, image }, done));
+    const snapshot = {
+      appliedIndex: 3,
+      appliedTime: 0n,
+      size: 0,
+      edge: [],
+      tail: [],
+      state: new Uint8Array(),
+    };
+    await asked((done) => node.ledger.write({ ...empty, snapshot }, done));
     await asked((done) => node.ledger.sync(done));
     await node.close();
     rmSync(join(path, 'ledger'), { recursive: true });
     await t.throwsAsync(openForInspection(path), { code: 'LEDGER_VALUE_DAMAGED' });
     node = await openNode(path, kind);
     t.true(node.ledgerRebuilt);
-    t.is(await asked<unknown>((done) => node.ledger.loadImage(done)), null);
+    t.is(await asked<unknown>((done) => node.ledger.loadSnapshot(done)), null);
     t.is((await loaded(node.log)).lastIndex, 3 as never);
     await node.close();
     node = await openNode(path, kind);

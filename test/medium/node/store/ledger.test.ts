@@ -33,7 +33,7 @@ const leaves = (n: number): Uint8Array[] =>
   Array.from({ length: 256 }, (_, i) => new Uint8Array(i % 7).fill(n));
 const nothing: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
 
-const image: LedgerSnapshot = {
+const snapshot: LedgerSnapshot = {
   appliedIndex: 77,
   appliedTime: 1_790_000_000_123_456_789n,
   size: 515,
@@ -50,8 +50,8 @@ const tileOf = (ledger: LedgerStore, level: number, index: number): Promise<Uint
   asked((done) => ledger.readTile(level, index, done));
 const bodyOf = (ledger: LedgerStore, of: Uint8Array): Promise<DetachedBody | null> =>
   asked((done) => ledger.readBody(of, done));
-const imageOf = (ledger: LedgerStore): Promise<LedgerSnapshot | null> =>
-  asked((done) => ledger.loadImage(done));
+const snapshotOf = (ledger: LedgerStore): Promise<LedgerSnapshot | null> =>
+  asked((done) => ledger.loadSnapshot(done));
 const checkpoint = (ledger: LedgerStore, size: number): Promise<Uint8Array | null> =>
   asked((done) => ledger.readCheckpoint(size, done));
 
@@ -67,7 +67,7 @@ for (const engine of diskEngines) {
   test(`${engine}: what the ledger wrote is found again after reopening`, async (t) => {
     const path = temporaryDirectory();
     let node = await openNode(path, engine);
-    t.is(await imageOf(node.ledger), null);
+    t.is(await snapshotOf(node.ledger), null);
     const tile = new Uint8Array(8192).map((_, i) => i);
     const body = { hash: hash(8), salt: new Uint8Array(16).fill(7), bytes: Uint8Array.of(5, 4, 3) };
     await write(node.ledger, {
@@ -81,7 +81,7 @@ for (const engine of diskEngines) {
         { size: 256, note: Uint8Array.of(2, 5, 6) },
         { size: 500, note: Uint8Array.of(5) },
       ],
-      image,
+      snapshot,
       kept: Uint8Array.of(1, 2, 3),
     });
     await asked((done) => node.ledger.sync(done));
@@ -89,7 +89,7 @@ for (const engine of diskEngines) {
 
     node = await openNode(path, engine);
     const { ledger } = node;
-    t.deepEqual(await imageOf(ledger), image);
+    t.deepEqual(await snapshotOf(ledger), snapshot);
     t.deepEqual([...((await asked<Uint8Array | null>((done) => ledger.loadKept(done))) ?? [])], [1, 2, 3]);
     const bundle = await bundleOf(ledger, 1);
     t.deepEqual(
@@ -137,10 +137,10 @@ test('an image older than the one that was synced is noticed; one that was never
     note: ({ ledgerIndex }: { ledgerIndex: number }): void => void noted.push(ledgerIndex),
   };
   const ledger = await openLedgerStore(databases, guard);
-  const small: LedgerSnapshot = { ...image, size: 3 };
-  await write(ledger, { image: { ...small, appliedIndex: 76 } });
+  const small: LedgerSnapshot = { ...snapshot, size: 3 };
+  await write(ledger, { snapshot: { ...small, appliedIndex: 76 } });
   await asked((done) => ledger.sync(done));
-  await write(ledger, { image: small });
+  await write(ledger, { snapshot: small });
   t.deepEqual(noted, [76]);
   await openLedgerStore(databases, { ...guard, state: { ledgerIndex: 77 } });
   const error = await t.throwsAsync(openLedgerStore(databases, { ...guard, state: { ledgerIndex: 78 } }), {
@@ -181,8 +181,8 @@ withRocksdb(
       bytes: Buffer.from(`person ${n} `.repeat(500)),
     }));
     for (const [n, body] of bodies.entries()) {
-      const state = { ...image, size: 3, appliedIndex: 10 + n };
-      await write(node.ledger, { bodies: [body], image: state });
+      const state = { ...snapshot, size: 3, appliedIndex: 10 + n };
+      await write(node.ledger, { bodies: [body], snapshot: state });
     }
     // The engine goes on reading with the first write that begins in a later block of 32 KiB.
     for (const [appliedIndex, bytes] of [
@@ -190,7 +190,7 @@ withRocksdb(
       [21, 1000],
     ] as const)
       await write(node.ledger, {
-        image: { ...image, size: 3, appliedIndex, state: new Uint8Array(bytes) },
+        snapshot: { ...snapshot, size: 3, appliedIndex, state: new Uint8Array(bytes) },
       });
     await asked((done) => node.ledger.sync(done));
     await node.close();
@@ -216,25 +216,25 @@ test('a node continues after a power cut has lost an unsynced write of the index
   const disks = { tree: memoryDisk(), index: memoryDisk() };
   const opened = async () => openLedgerStore(await databasesOn(disks), noGuard);
   const keys = (): string[] => [...disks.index.entries.keys()];
-  const imageAt = (appliedIndex: number): LedgerSnapshot => ({ ...image, size: 3, appliedIndex });
+  const snapshotAt = (appliedIndex: number): LedgerSnapshot => ({ ...snapshot, size: 3, appliedIndex });
   const body = { hash: hash(8), salt: new Uint8Array(16), bytes: Uint8Array.of(5) };
   const ledger = await opened();
-  await write(ledger, { image: imageAt(10) });
+  await write(ledger, { snapshot: snapshotAt(10) });
   await asked((done) => ledger.sync(done));
   const before = new Set(keys());
   await write(ledger, { bodies: [body] });
   for (const key of keys()) if (!before.has(key)) disks.index.entries.delete(key);
-  await write(ledger, { image: imageAt(30) });
+  await write(ledger, { snapshot: snapshotAt(30) });
 
   const again = await opened();
-  t.is((await imageOf(again))?.appliedIndex, 10);
+  t.is((await snapshotOf(again))?.appliedIndex, 10);
   await write(again, { checkpoints: [{ size: 2, note: Uint8Array.of(1) }] });
-  t.is((await imageOf(await opened()))?.appliedIndex, 10, 'not yet replayed');
-  await write(again, { bodies: [body], image: imageAt(20) });
-  t.is((await imageOf(await opened()))?.appliedIndex, 20);
+  t.is((await snapshotOf(await opened()))?.appliedIndex, 10, 'not yet replayed');
+  await write(again, { bodies: [body], snapshot: snapshotAt(20) });
+  t.is((await snapshotOf(await opened()))?.appliedIndex, 20);
 
   await asked((done) => again.sync(done));
-  await write(again, { image: imageAt(21) });
+  await write(again, { snapshot: snapshotAt(21) });
   const [, lost = ''] = keys()
     .filter((key) => key.startsWith('57'))
     .sort();
@@ -263,9 +263,9 @@ test('only full tiles and bundles are stored on their own; a refusal writes noth
     { bundles: [{ index: 0, leaves: leaves(1).slice(1) }] },
     { bodies: [{ hash: hash(1), salt: new Uint8Array(15), bytes: new Uint8Array() }] },
   ]) {
-    await t.throwsAsync(write(ledger, { ...bad, image }), { instanceOf: RangeError });
+    await t.throwsAsync(write(ledger, { ...bad, snapshot }), { instanceOf: RangeError });
   }
-  t.is(await imageOf(ledger), null);
+  t.is(await snapshotOf(ledger), null);
 });
 
 test('a changed byte and a value under another key are refused', async (t) => {
@@ -292,7 +292,7 @@ test('a tile or bundle that the snapshot needs is reported missing at open and b
     await write(ledger, {
       bundles: [0, 1].map((index) => ({ index, leaves: leaves(index) })),
       tiles: [0, 1].map((index) => ({ level: 0, index, hashes: tile })),
-      image,
+      snapshot,
     });
     t.deepEqual(await ledger.verifyAll(), { values: 6 });
     await asked((done) => ledger.sync(done));
@@ -315,7 +315,7 @@ test('bundles are compressed only after the directory’s format has been raised
     write(ledger, {
       bundles: [{ index, leaves: leaves(index) }],
       tiles: [{ level: 0, index, hashes: new Uint8Array(8192) }],
-      image: { ...image, size: 256 * (index + 1), state: encode({ v: stateFormat, cluster: 'c1' }) },
+      snapshot: { ...snapshot, size: 256 * (index + 1), state: encode({ v: stateFormat, cluster: 'c1' }) },
     });
   const ledger = await openLedgerStore(await databasesOn(disks), noGuard, raise);
   await grow(ledger, 0, 5);
@@ -346,7 +346,7 @@ test('if the format cannot be raised, nothing is written that an older program w
   const disk = memoryDisk();
   const databases = await databasesOn({ tree: disk, index: memoryDisk() });
   const ledger = await openLedgerStore(databases, noGuard, () => Promise.reject(new Error('no space')));
-  await write(ledger, { image: { ...image, size: 3, state: encode({ v: 6 }) } });
+  await write(ledger, { snapshot: { ...snapshot, size: 3, state: encode({ v: 6 }) } });
   await t.throwsAsync(write(ledger, { bundles: [{ index: 0, leaves: leaves(0) }] }), { message: 'no space' });
   t.is(disk.entries.size, 0);
 });
@@ -359,7 +359,7 @@ test('the version of a state is where the ledger looks for it', (t) => {
     return stateFormatOf(state);
   });
   t.is(Math.max(...formats), 5);
-  t.is(stateFormatOf(bornAt(6).authority.snapshot()), 6);
+  t.is(stateFormatOf(bornAt(6).stateMachine.snapshot()), 6);
   t.is(stateFormatOf(new Uint8Array()), 0);
   t.is(stateFormatOf(new Uint8Array(10).fill(9)), 0);
 });
@@ -379,7 +379,7 @@ test('of the checkpoints published in the same seconds the last one stays, once 
     }
   };
   const syncAt = async (size: number): Promise<void> => {
-    await write(ledger, { image: { ...image, size, appliedIndex: size } });
+    await write(ledger, { snapshot: { ...snapshot, size, appliedIndex: size } });
     await asked((done) => ledger.sync(done));
   };
   await write(ledger, { checkpoints: [10, 20, 30, 40].map((size) => ({ size, note: note(size) })) });
@@ -401,15 +401,15 @@ test('an image that is ahead of the tree after a power cut gives way to the one 
     write(ledger, {
       bundles: [{ index, leaves: leaves(index) }],
       tiles: [{ level: 0, index, hashes: tile }],
-      image: { ...image, appliedIndex: 10 * (index + 1), size: 256 * (index + 1) },
+      snapshot: { ...snapshot, appliedIndex: 10 * (index + 1), size: 256 * (index + 1) },
     });
   await grow(0);
   await asked((done) => ledger.sync(done));
   await grow(1);
-  t.is((await imageOf(await openLedgerStore(await databasesOn(disks), noGuard)))?.appliedIndex, 20);
+  t.is((await snapshotOf(await openLedgerStore(await databasesOn(disks), noGuard)))?.appliedIndex, 20);
   disks.tree.entries.delete(Buffer.from(bundleKey(1)).toString('hex'));
   const after = await openLedgerStore(await databasesOn(disks), noGuard);
-  t.is((await imageOf(after))?.appliedIndex, 10);
+  t.is((await snapshotOf(after))?.appliedIndex, 10);
   // What was synced is not given up for an older one.
   disks.tree.entries.delete(Buffer.from(bundleKey(0)).toString('hex'));
   await t.throwsAsync(
@@ -423,8 +423,8 @@ test('an image that is ahead of the tree after a power cut gives way to the one 
 test('a ledger that loses its power before it was ever synced begins anew, without an operator', async (t) => {
   const databases = await databasesOn();
   // The index has reached the disk, the tree has not.
-  await write(await openLedgerStore(databases, noGuard), { image });
-  t.is(await imageOf(await openLedgerStore(databases, noGuard)), null);
+  await write(await openLedgerStore(databases, noGuard), { snapshot });
+  t.is(await snapshotOf(await openLedgerStore(databases, noGuard)), null);
   await t.throwsAsync(openLedgerStore(databases, { ...noGuard, state: { ledgerIndex: 5 } }), {
     code: 'LEDGER_VALUE_DAMAGED',
   });
@@ -435,17 +435,17 @@ test('a ledger that is still being filled after a snapshot starts from its last 
   const ledger = await openLedgerStore(databases, noGuard);
   const syncLedger = (): Promise<unknown> => asked((done) => ledger.sync(done));
   const startsAt = async (): Promise<number | undefined> =>
-    (await imageOf(await openLedgerStore(databases, noGuard)))?.appliedIndex;
-  await write(ledger, { image: { ...image, appliedIndex: 10, size: 3 } });
+    (await snapshotOf(await openLedgerStore(databases, noGuard)))?.appliedIndex;
+  await write(ledger, { snapshot: { ...snapshot, appliedIndex: 10, size: 3 } });
   await syncLedger();
   const next = { kind: 'bundle', index: 0 } as const;
   await write(ledger, {
-    image: { ...image, appliedIndex: 20 },
-    origin: { appliedIndex: 20, appliedTerm: 1, time: 0n, size: image.size, present: 3, next },
+    snapshot: { ...snapshot, appliedIndex: 20 },
+    origin: { appliedIndex: 20, appliedTerm: 1, time: 0n, size: snapshot.size, present: 3, next },
   });
   t.is(await startsAt(), 20, 'the snapshot is there as a whole or not at all');
   await syncLedger();
-  await write(ledger, { image: { ...image, appliedIndex: 30 } });
+  await write(ledger, { snapshot: { ...snapshot, appliedIndex: 30 } });
   t.is(await startsAt(), 20);
 });
 

@@ -57,7 +57,7 @@ function simulated(): Opened {
     logDurable: ignored,
     persisted: ignored,
     witnessSaved: ignored,
-    imageWritten: ignored,
+    snapshotWritten: ignored,
     wroteAfterFailure: ignored,
   });
   const passing = (log: RaftLogStore): RaftLogStore => {
@@ -106,11 +106,11 @@ class Model {
 }
 
 async function compare(t: ExecutionContext, log: RaftLogStore, model: Model): Promise<void> {
-  const image = await loaded(log);
-  t.is(image.lastIndex, logIndex(model.last));
+  const storedLog = await loaded(log);
+  t.is(storedLog.lastIndex, logIndex(model.last));
   // A store may keep the front of a block.
-  t.true(image.firstIndex <= model.base + 1);
-  t.is(image.termRuns.at(-1)?.term, model.log.at(-1)?.term);
+  t.true(storedLog.firstIndex <= model.base + 1);
+  t.is(storedLog.termRuns.at(-1)?.term, model.log.at(-1)?.term);
   const found = await readEntries(log, model.base + 1, model.last);
   t.deepEqual(plain(found), plain(model.log.slice(model.base)));
 }

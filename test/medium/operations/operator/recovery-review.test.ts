@@ -65,7 +65,7 @@ class Story extends TwoSubscribers {
   async keepReceipt(name?: string): Promise<void> {
     this.wait(MINUTE);
     this.audit();
-    const sequence = this.cluster.authority.device(this.device)?.lastSequence ?? 0;
+    const sequence = this.cluster.stateMachine.device(this.device)?.lastSequence ?? 0;
     const file = join(this.#folder, name ?? `${sequence}.receipt`);
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, await receiptFromLog(this.log(), this.device, sequence));
@@ -73,7 +73,7 @@ class Story extends TwoSubscribers {
 
   /** Stores the stop in force as the SDK does. @returns its file */
   async keepStop(folder: string): Promise<string> {
-    const { leaf: order = 0, reason = '' } = this.cluster.authority.device(this.device)?.stop ?? {};
+    const { leaf: order = 0, reason = '' } = this.cluster.stateMachine.device(this.device)?.stop ?? {};
     mkdirSync(join(this.#folder, folder), { recursive: true });
     const store = new StopStore(join(this.#folder, folder), this.genesis.clusterId);
     await store.store({ order, reason });
@@ -89,24 +89,24 @@ class Story extends TwoSubscribers {
     this.stand(node);
     node.refuse = () => null;
     const { admin, log, history, doubts } = node.backend;
-    const { authority, leaves } = this.cluster;
+    const { stateMachine, leaves } = this.cluster;
     // A restored head has at least the last records before the recovery.
-    const head = (authority.recoveries().at(-1)?.leaf ?? 0) - 2;
+    const head = (stateMachine.recoveries().at(-1)?.leaf ?? 0) - 2;
     const [status, clients, isHead] = [admin.status(), admin.clients(null), kind === 'without old records'];
     const nodes = status.nodes.map((one) => ({
       ...one,
       supportsVersion: 11,
       history: isHead ? 'fetching' : 'complete',
     }));
-    admin.status = () => ({ ...status, nodes, stateMachineVersion: authority.stateMachineVersion() });
+    admin.status = () => ({ ...status, nodes, stateMachineVersion: stateMachine.stateMachineVersion() });
     admin.clients = () => clients.map((one) => ({ ...one, held: one.device.held === true }));
     admin.genesis = () => this.genesisFile;
     admin.recoveryState = () => {
       if (kind === 'of release 0.7') throw new RpcError('METHOD_UNKNOWN');
-      return recoveryState(authority, leaves.length);
+      return recoveryState(stateMachine, leaves.length);
     };
     doubts.known = () =>
-      new NodeDoubtsBackend({ authority, nodeCommands: { doubtRoot: () => undefined } }, log).known();
+      new NodeDoubtsBackend({ stateMachine, nodeCommands: { doubtRoot: () => undefined } }, log).known();
     const notYet = (): Promise<never> => Promise.reject(new RpcError('CATCHING_UP'));
     if (kind !== 'with an index') history.records = notYet;
     this.oldRecordsRead = 0;

@@ -7,7 +7,7 @@ import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { isPublic } from '#reporting/compliance/core/addresses.js';
 import { pageOf } from '#reporting/compliance/core/page.js';
-import { isPaper } from '#reporting/compliance/core/remedies.js';
+import { isDocumentKind } from '#reporting/compliance/core/remedies.js';
 import { rowsOf, tasksOf } from '#reporting/compliance/core/table.js';
 import { jsonOf } from '#reporting/compliance/core/table-json.js';
 import { PASSED } from '#state-machine/register/drills.js';
@@ -29,7 +29,7 @@ const safeguarded = (change: Partial<Safeguards>) => () => ({ safeguards: { ...s
 
 /** Publishes a TAA policy that every node finds in order. @returns what their reports say of it */
 function publish(story: Story): Pick<NodeReport, 'practice'> {
-  const entry = story.cluster.authority.register().entries.get(story.open('taa-policy'));
+  const entry = story.cluster.stateMachine.register().entries.get(story.open('taa-policy'));
   return { practice: { step: entry?.changed ?? 0, version: 1, outdated: [], page: 'registered' } };
 }
 
@@ -89,7 +89,7 @@ function bounced(): { readonly story: Story; readonly colours: () => Promise<str
   story.order({ command: 'compromiseKey', spki: keysOf('n2').issuingKey, since: null, reason: 'stolen' });
   story.send('s-1', 'refused');
   story.giveContact('s-1', 'new@tsa.example');
-  story.close(story.cluster.authority.register().last);
+  story.close(story.cluster.stateMachine.register().last);
   story.send('s-1', 'delivered');
   return { story, colours: async () => (await Promise.all(TOLD.map((id) => story.colour(id)))).join() };
 }
@@ -261,7 +261,7 @@ test('a drill that failed stands as failed in the register, and one that was kil
   story.drill('drill-restore', 'passed');
   story.drill('drill-restore', 'killed');
   t.regex(await story.faults('O8.2'), /^amber: .*without an outcome/);
-  const failed = story.cluster.authority.register().entries.get(story.drill('drill-restore', 'failed'));
+  const failed = story.cluster.stateMachine.register().entries.get(story.drill('drill-restore', 'failed'));
   t.is(
     failed && entryStatusOf({ ...failed, erased: [false], files: ['protocol-1.txt'] }, story.today),
     'failed',
@@ -299,7 +299,7 @@ test('a key ceremony takes two people, counts after the state has forgotten it, 
   story.close(entry);
   story.passDays(500);
   story.open('training');
-  t.false(story.cluster.authority.register().entries.has(entry));
+  t.false(story.cluster.stateMachine.register().entries.has(entry));
   t.is(await story.faults('O10.1'), '');
 
   const newKeys = [
@@ -323,11 +323,11 @@ test('a key ceremony takes two people, counts after the state has forgotten it, 
 
 test('a paper is amber with a blank file or with one file for everything, until it has one of its own', async (t) => {
   const story = new Story();
-  const papers = entryKindNames.filter(
-    (kind) => isPaper(kind) && entryKinds[kind].needed && kind !== 'taa-policy',
+  const documents = entryKindNames.filter(
+    (kind) => isDocumentKind(kind) && entryKinds[kind].needed && kind !== 'taa-policy',
   );
-  const [chart = 0] = papers.map((kind) => story.open(kind, { sites, documents: [file('manual')] }));
-  t.regex(await story.faults('O3.1'), new RegExp(`^amber: .*its file stands for ${papers.length} kinds`));
+  const [chart = 0] = documents.map((kind) => story.open(kind, { sites, documents: [file('manual')] }));
+  t.regex(await story.faults('O3.1'), new RegExp(`^amber: .*its file stands for ${documents.length} kinds`));
   story.sizes.set(hexOf(file('blank')), 1);
   story.stage(chart, 'valid', { documents: [file('blank')] });
   t.regex(await story.faults('O3.1'), /^amber: .*its file has only 1 byte,/);

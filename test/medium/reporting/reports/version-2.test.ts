@@ -49,10 +49,10 @@ async function reported(version: number) {
 }
 
 /** The months that nodes will derive again because of what was recorded since their reports. */
-function monthsToCorrect({ cluster: { authority, now } }: MonthLog): readonly string[] {
-  const { members } = authority.membership().current;
+function monthsToCorrect({ cluster: { stateMachine, now } }: MonthLog): readonly string[] {
+  const { members } = stateMachine.membership().current;
   const situation = {
-    reports: authority.reports(),
+    reports: stateMachine.reports(),
     subscribers: [],
     members,
     reportDay: 20,
@@ -169,7 +169,7 @@ test('the lost period and the hold of a recovery are a gap, and skipped audit nu
   log.order(day(13), releasing(log, device));
   audits(13, 30);
   log.synchronised('n1', '2026-12-02');
-  t.true((log.cluster.authority.device(device)?.lastSequence ?? 0) > 10_000_000);
+  t.true((log.cluster.stateMachine.device(device)?.lastSequence ?? 0) > 10_000_000);
   const [result] = (await log.report('2026-11')).report.content.devices;
   t.like(result?.audits, { certified: 54, inDoubt: 0, waiting: 0 });
   t.is(hoursOf(result?.uncovered), 3 * 24 + 6);

@@ -27,7 +27,7 @@ import {
 
 const stranger = createUnit('Another TSA');
 const lastAudit = ({ cluster, device }: TokenAuditedDevice) =>
-  cluster.audit(device, cluster.authority.device(device)?.lastSequence ?? 0);
+  cluster.audit(device, cluster.stateMachine.device(device)?.lastSequence ?? 0);
 const reasonOf = (tsa: TokenAuditedDevice, order: Order): string =>
   tsa.cluster.propose('n1', tsa.keyed.signed(order)).reason;
 
@@ -255,7 +255,7 @@ test('a pass by token gets no certificate once a failed audit or a wrong signer 
     const { cluster, device } = tsa;
     cluster.measure('n1', tsa.facts());
     cluster.confirm(lastAudit(tsa));
-    const toBeSigned = () => cluster.authority.toBeSigned(cluster.audit(device, 1));
+    const toBeSigned = () => cluster.stateMachine.toBeSigned(cluster.audit(device, 1));
     t.not(toBeSigned(), null);
     restrict(tsa);
     t.is(toBeSigned(), null);
@@ -278,9 +278,9 @@ test('tokens certify nothing once their unit is removed, or near a leap second',
   t.is(lastAudit(tsa).judgement.reason, 'NEAR_LEAP_SECOND');
   tsa.cluster.measure('n1', tsa.facts());
   tsa.cluster.confirm(lastAudit(tsa));
-  t.not(tsa.cluster.authority.toBeSigned(lastAudit(tsa)), null);
+  t.not(tsa.cluster.stateMachine.toBeSigned(lastAudit(tsa)), null);
   tsa.units([stranger.certificate]);
-  t.is(tsa.cluster.authority.toBeSigned(lastAudit(tsa)), null);
+  t.is(tsa.cluster.stateMachine.toBeSigned(lastAudit(tsa)), null);
 });
 
 test('the budget and the delay limit of audits by token come from the cluster, unless the device has its own', (t) => {

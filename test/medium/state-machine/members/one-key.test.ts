@@ -87,7 +87,7 @@ class Story {
   }
 
   standing(): string {
-    return this.cluster.authority
+    return this.cluster.stateMachine
       .people()
       .filter(({ role }) => role === 'admin')
       .map(
@@ -204,7 +204,7 @@ test('no other class of orders bypasses the approval of permitting orders', (t) 
     ['olga', { ...registration('lax'), policy: { limit: 3_600n * S } } as Order, 'POLICY_NOT_ALLOWED'],
     ['olga', registration('tsa1'), 'done'],
   ]);
-  const device = cluster.authority.devices()[0]?.id ?? '';
+  const device = cluster.stateMachine.devices()[0]?.id ?? '';
   story.play(t, [
     ['sven', { command: 'addCredential', device, spki: personKey('another') }, 'waits'],
     ['olga', { command: 'enterLeap', midnight: 1_798_761_600n, change: 1, reference: 'nowhere' }, 'waits'],
@@ -229,7 +229,7 @@ test('an order lifts nothing that was imposed after it was given', (t) => {
   for (const [what, impose, lift] of lifted) {
     const story = new Story(admins(2));
     story.give('olga', registration('tsa1'));
-    const device = story.cluster.authority.devices()[0]?.id ?? '';
+    const device = story.cluster.stateMachine.devices()[0]?.id ?? '';
     t.log(what);
     story.play(t, [
       ['ada', impose(device), 'done'],
@@ -291,15 +291,15 @@ test('without approvals in the policy, a suspension takes full effect at once', 
   cluster.order('ada', appoint('bob', 'admin'));
   t.is(cluster.order('ada', suspend('bob')).records[0]?.has('unconfirmed'), false);
   t.is(cluster.order('ada', suspend('bob')).reason, 'ALREADY_SUSPENDED');
-  t.false(canApprove(cluster.authority.people(), admins(2)));
-  const before = hex(cluster.authority.snapshot());
+  t.false(canApprove(cluster.stateMachine.people(), admins(2)));
+  const before = hex(cluster.stateMachine.snapshot());
   cluster.restart();
-  t.is(hex(cluster.authority.snapshot()), before);
+  t.is(hex(cluster.stateMachine.snapshot()), before);
 });
 
 /** Everybody but the thief, who acts at any moment, brings the house in order again. */
 function recover(story: Story, thief: string, honest: readonly string[], disturb: () => void): void {
-  const people = () => story.cluster.authority.people();
+  const people = () => story.cluster.stateMachine.people();
   const isActive = (name: string): boolean => people().some((one) => one.name === name && !one.suspended);
   /** One of them proposes it, and the others approve it, also those whom only the thief has suspended. */
   const together = (order: Order & { name: string }): void => {
@@ -354,11 +354,11 @@ test('one stolen key achieves nothing that needs more signatures, and the other 
       );
     };
     for (let step = random.below(12); step > 0; step--) steal();
-    suspended += story.cluster.authority.people().filter((person) => person.suspended).length;
+    suspended += story.cluster.stateMachine.people().filter((person) => person.suspended).length;
     recover(story, thief, honest, () => {
       if (random.below(2) === 0) steal();
     });
-    const people = story.cluster.authority.people();
+    const people = story.cluster.stateMachine.people();
     const said = `${i}: ${signatures} of ${all.join(', ')}; the thief has the key of ${thief}; ${story.standing()}`;
     t.false(
       people.some(({ name }) => name === 'mallory'),
@@ -373,7 +373,7 @@ test('one stolen key achieves nothing that needs more signatures, and the other 
       people.every(({ formerKeys }) => formerKeys.length === 0),
       said,
     );
-    t.is(story.cluster.authority.policy().approvals?.permits?.signatures, signatures, said);
+    t.is(story.cluster.stateMachine.policy().approvals?.permits?.signatures, signatures, said);
   }
   t.true(suspended > 100, `the thief suspended ${suspended}`);
 });

@@ -42,11 +42,11 @@ test('a key of more subscribers than an entry can name concerns all of them', (t
   const cluster = born();
   const spki = keyOf('shared');
   for (let n = 0; n < 65; n++) cluster.order('olga', { ...registration(`d${n}`), subscriber: `s${n}`, spki });
-  const device = cluster.authority.devices()[0]?.id ?? '';
+  const device = cluster.stateMachine.devices()[0]?.id ?? '';
   cluster.order('sven', { command: 'revokeCredential', device, spki, reason: 'stolen' });
   cluster.order('sven', { command: 'compromiseKey', spki, since: null, reason: 'stolen' });
   cluster.restart();
-  t.deepEqual(cluster.authority.register().entries.get(1)?.subscribers, ['all']);
+  t.deepEqual(cluster.stateMachine.register().entries.get(1)?.subscribers, ['all']);
 });
 
 test('hundreds of subscribers with long Japanese ids are told of a new limit', (t) => {

@@ -37,7 +37,7 @@ const check = (
   signer: string,
   body: Uint8Array = new Uint8Array(0),
 ) =>
-  cluster.authority.checkOrder({
+  cluster.stateMachine.checkOrder({
     statement,
     body,
     signer,
@@ -51,7 +51,7 @@ test('a suspension with too short a notice is refused in a dry run, before anybo
     check(cluster, cluster.signed('ada', suspension(cluster.now + days * DAY)).statement, 'ada');
   t.like(inDays(6n), { refusal: { reason: 'NOTICE_TOO_SHORT' }, needsApproval: true });
   t.deepEqual(inDays(8n), { refusal: null, needsApproval: true });
-  t.deepEqual([cluster.authority.interruptions(), cluster.authority.waitingOrders()], [[], []]);
+  t.deepEqual([cluster.stateMachine.interruptions(), cluster.stateMachine.waitingOrders()], [[], []]);
 });
 
 test('a dry run of a waiting order tells anybody when approving it has become too late', (t) => {
@@ -92,14 +92,14 @@ test('before every order of the golden histories a dry run changes nothing, and 
       }
       submitted.push(command.statement);
       cluster.now = entry.time;
-      const before = cluster.authority.snapshot();
+      const before = cluster.stateMachine.snapshot();
       const { refusal, needsApproval } = check(cluster, command.statement, command.signer, command.body);
       // The last approval carries out the waiting order, and is answered with its refusal.
       const approved = submitted.find((old) =>
         Buffer.from(command.statement).includes(Buffer.from(sha256(old))),
       );
       const ofApproved = approved && check(cluster, approved, command.signer).refusal;
-      t.true(equalBytes(cluster.authority.snapshot(), before), file);
+      t.true(equalBytes(cluster.stateMachine.snapshot(), before), file);
       apply();
       const reason = cluster.steps.at(-1)?.reason ?? '';
       // The cluster accepts a proposal without checking what it orders.

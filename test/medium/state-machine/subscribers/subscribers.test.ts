@@ -215,7 +215,7 @@ test('contacts are detached bodies, and a notice stays pending until it arrives,
   t.deepEqual([typesOf(step), step.bodies[0]?.bytes], [['subscriber'], encodeDetails(yamada)]);
   t.is(setDetails(cluster, yamada).step.reason, 'SUBSCRIBER_CHANGED', 'somebody else was faster');
   const notice = cluster.order('olga', { command: 'stopClient', device, reason: 'drill' }).leaf as number;
-  const owed = () => cluster.authority.mailbox('s-1').contacts.map((all) => all.map(({ leaf }) => leaf));
+  const owed = () => cluster.stateMachine.mailbox('s-1').contacts.map((all) => all.map(({ leaf }) => leaf));
   t.deepEqual(owed(), [[notice + 1], [notice + 1]]);
   const result = (contact: number, reply = '250'): NoticeSent => ({
     subscriber: 's-1',
@@ -259,7 +259,7 @@ test('a delayed notice stays pending, and after thirty days its missed recipient
     [notice, 0, 'deferred'],
     [notice, 1, 'delivered'],
   ]);
-  t.is(cluster.authority.mailbox('s-1').contacts[0]?.[0]?.leaf, notice);
+  t.is(cluster.stateMachine.mailbox('s-1').contacts[0]?.[0]?.leaf, notice);
   cluster.now += 721n * HOUR;
   const later = cluster.propose('n2', { kind: 'nodeStopping', run: runOf('n2') });
   t.deepEqual(outcomes(later), [[notice, 0, 'lapsed']]);
@@ -270,7 +270,7 @@ test('a device acknowledges a notice, and all before it, with its signature', (t
   const device = cluster.device('a');
   const stop = cluster.order('olga', { command: 'stopClient', device, reason: 'drill' }).leaf as number;
   const released = cluster.order('ada', { command: 'releaseClient', device, reason: 'over' }).leaf as number;
-  const owed = () => cluster.authority.mailbox('s-1').devices.map(({ leaf }) => leaf);
+  const owed = () => cluster.stateMachine.mailbox('s-1').devices.map(({ leaf }) => leaf);
   t.deepEqual(owed(), [stop + 1, released + 1]);
   const acknowledge = (notice: number, key = 'a', said = notice): Step => {
     const statement = encode({ v: 1, cluster: clusterId, notice: said });
@@ -346,7 +346,8 @@ test('a new subscriber does not get earlier notices to everybody', (t) => {
   cluster.order('ada', act);
   cluster.order('ada', { ...registration('b'), subscriber: 's-2' });
   const later = cluster.order('ada', act).leaf as number;
-  const owed = (subscriber: string) => cluster.authority.mailbox(subscriber).devices.map(({ leaf }) => leaf);
+  const owed = (subscriber: string) =>
+    cluster.stateMachine.mailbox(subscriber).devices.map(({ leaf }) => leaf);
   t.deepEqual([owed('s-1').length, owed('s-2')], [2, [later + 1]]);
 });
 
@@ -363,7 +364,7 @@ test('when a contact is removed, the next one is still owed its notices', (t) =>
   if (webhook === undefined) throw new Error('there are two');
   t.true(setDetails(cluster, { ...yamada, contacts: [webhook] }, hash).step.accepted);
   t.deepEqual(
-    cluster.authority.mailbox('s-1').contacts.map((owed) => owed.map(({ leaf }) => leaf)),
+    cluster.stateMachine.mailbox('s-1').contacts.map((owed) => owed.map(({ leaf }) => leaf)),
     [[notice]],
   );
 });
@@ -371,9 +372,9 @@ test('when a contact is removed, the next one is still owed its notices', (t) =>
 test('a subscriber without details and devices leaves the list', (t) => {
   const cluster = new Cluster();
   const { hash } = setDetails(cluster, yamada);
-  t.is(cluster.authority.subscribers().size, 1);
+  t.is(cluster.stateMachine.subscribers().size, 1);
   t.true(setDetails(cluster, null, hash).step.accepted);
-  t.is(cluster.authority.subscribers().size, 0);
+  t.is(cluster.stateMachine.subscribers().size, 0);
 });
 
 test('a new device is not owed the old notices of its subscriber', (t) => {
@@ -383,6 +384,6 @@ test('a new device is not owed the old notices of its subscriber', (t) => {
   const toAll = { subscriber: null, site: null, until: null, details: null };
   cluster.order('ada', { command: 'sendNotice', about: 'disclosure', from, ...toAll });
   cluster.device('a');
-  const { contacts, devices } = cluster.authority.mailbox('s-1');
+  const { contacts, devices } = cluster.stateMachine.mailbox('s-1');
   t.deepEqual([contacts.map(({ length }) => length), devices.length], [[1, 1], 0]);
 });

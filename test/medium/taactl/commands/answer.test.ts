@@ -217,7 +217,7 @@ test('cert get, cert show --later and the console all know of a stolen key', asy
 
 test('cert get finds the device from the signer of a token, also after its unit was removed', async (t) => {
   const world = audited(new TwoSubscribers());
-  t.true(world.cluster.authority.devices().length > 1);
+  t.true(world.cluster.stateMachine.devices().length > 1);
   world.units([unitCertificate(generateKey('ecdsa-p256'))]);
   const { file, cert } = await served(t, world, await world.doubtsFile());
   const got = await cert('get', '--token', file('contract.tsr', token));

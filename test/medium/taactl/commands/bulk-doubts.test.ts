@@ -23,7 +23,7 @@ import { measure } from '../../../support/evidence/leased-device.js';
 import { faultsOfLog, reportWrongProbe } from '../../../support/evidence/wrong-clock-story.js';
 
 function serve({ admin, log, doubts }: NodeBackend, cluster: Cluster): void {
-  const { authority } = cluster;
+  const { stateMachine } = cluster;
   const status = admin.status();
   admin.status = () => ({
     ...status,
@@ -31,27 +31,32 @@ function serve({ admin, log, doubts }: NodeBackend, cluster: Cluster): void {
     clusterTimeTaiNs: String(cluster.now),
     logSize: String(cluster.leaves.length),
   });
-  admin.people = () => authority.people();
-  admin.waitingOrders = () => authority.waitingOrders();
-  admin.checkOrder = (order) => authority.checkOrder(order);
+  admin.people = () => stateMachine.people();
+  admin.waitingOrders = () => stateMachine.waitingOrders();
+  admin.checkOrder = (order) => stateMachine.checkOrder(order);
   admin.clients = (id) =>
-    authority
+    stateMachine
       .devices()
       .filter((device) => id === null || device.id === id)
-      .map((device) => ({ device, policy: authority.policyFor(device), connected: false, lastAudit: null }));
+      .map((device) => ({
+        device,
+        policy: stateMachine.policyFor(device),
+        connected: false,
+        lastAudit: null,
+      }));
   admin.submit = (command) => {
     const { accepted, reason, leaf } = cluster.propose('n1', { kind: 'signed', ...command });
     if (!accepted) throw new RpcError('COMMAND_REFUSED', reason);
     return Promise.resolve({
       leaf: leaf ?? 0,
       raftIndex: cluster.index,
-      waiting: authority.waitingAfter(command.statement),
+      waiting: stateMachine.waitingAfter(command.statement),
     });
   };
   log.size = () => cluster.leaves.length;
   log.entries = (start, count) => Promise.resolve(cluster.leaves.slice(start, start + count));
   doubts.known = () =>
-    new NodeDoubtsBackend({ authority, nodeCommands: { doubtRoot: () => undefined } }, log).known();
+    new NodeDoubtsBackend({ stateMachine, nodeCommands: { doubtRoot: () => undefined } }, log).known();
 }
 
 const unit = newUnit('bulk').certificate;
@@ -112,18 +117,18 @@ async function afterBadDay(t: ExecutionContext, failures: number, signatures = 2
     basedOn: 1,
     change: { audit: {}, approvals: { permits: { signatures, roles: ['admin'] } } },
   });
-  const { authority } = tsa.cluster;
+  const { stateMachine } = tsa.cluster;
   return {
     ...people,
     tsa,
     node,
-    proposed: () => (authority.doubts().proposed ?? []).map(({ id }) => String(id)),
+    proposed: () => (stateMachine.doubts().proposed ?? []).map(({ id }) => String(id)),
     amended: (kind: string) =>
-      authority
+      stateMachine
         .doubts()
         .doubts.filter(({ amendment }) => amendment?.kind === kind)
         .map(({ id }) => String(id)),
-    waiting: () => authority.waitingOrders().length,
+    waiting: () => stateMachine.waitingOrders().length,
   };
 }
 
@@ -216,7 +221,7 @@ test.serial('what is confirmed or proposed while the summary is read is not with
   const { tsa, ann, proposed, amended } = await afterBadDay(t, 2, 1);
   const [first, second] = proposed();
   const { out } = await ann('withdraw', [], () => {
-    for (const { id, since, until } of tsa.cluster.authority.doubts().proposed?.slice(0, 1) ?? [])
+    for (const { id, since, until } of tsa.cluster.stateMachine.doubts().proposed?.slice(0, 1) ?? [])
       tsa.order({ command: 'confirmDoubt', doubt: id, since, until, reason: '' });
     failEverySecondAudit(tsa, 1);
     return 'yes\n';

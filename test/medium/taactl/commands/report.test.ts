@@ -27,7 +27,7 @@ async function copy(isRight = true): Promise<string> {
   log.audit(device, 'tsa', '2026-11-04', 700n);
   log.synchronised('n1', '2026-12-02');
   const { path } = await copiedDirectory({
-    hasImage: true,
+    hasSnapshot: true,
     records: async (birth) => {
       const leaves = [...birth, ...log.cluster.leaves.slice(1)];
       const size = leaves.length;

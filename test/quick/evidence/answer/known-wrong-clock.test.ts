@@ -26,7 +26,7 @@ function addDoubt(scene: RecordingScene, hours: number, { device }: AuditedDevic
   scene
     .at(hours * 3600)
     .order({ command: 'addDoubt', device, since: taiNs(until - 60n * S), until, reason: 'a call' });
-  return scene.tsa.cluster.authority.doubts().doubts.at(-1)?.id ?? 0;
+  return scene.tsa.cluster.stateMachine.doubts().doubts.at(-1)?.id ?? 0;
 }
 
 const judgedLater = async (scene: RecordingScene): Promise<JudgedMoment> =>
@@ -68,7 +68,7 @@ test('a yes names neither a withdrawn nor a proposed doubt', async (t) => {
     .pass(4000)
     .at(4010)
     .audit(700n * MS);
-  t.is(scene.tsa.cluster.authority.doubts().proposed?.length, 1);
+  t.is(scene.tsa.cluster.stateMachine.doubts().proposed?.length, 1);
   t.like(await judgedLater(scene), { answer: 'yes', wrongClock: undefined });
 });
 

@@ -44,7 +44,7 @@ const reportUnit = (tsa: AuditedDevice, spki: Uint8Array, device = tsa.device): 
 function certificatesInDoubt(tsa: AuditedDevice, device: string, budget = Infinity) {
   const log = tsa.log();
   const audits = (query: PastAuditQuery) => pastAudits(log, query, () => undefined);
-  return newestCertificatesInDoubt({ audits }, tsa.cluster.authority.doubts().doubts, [device], budget);
+  return newestCertificatesInDoubt({ audits }, tsa.cluster.stateMachine.doubts().doubts, [device], budget);
 }
 
 for (const version of [7, 8])
@@ -106,7 +106,7 @@ test('after a recovery no answer is final until the review is confirmed, which n
   t.regex(missingLines(judged)[0]?.text.en ?? '', /has lost records/);
   tsa.order({ command: 'enterDoubts', doubts: [], logSize: tsa.cluster.leaves.length });
   t.is((await judge(tsa)).answer, 'provisional');
-  const staff = activeStaff(tsa.cluster.authority.people());
+  const staff = activeStaff(tsa.cluster.stateMachine.people());
   const confirmation = {
     command: 'releaseHeld',
     recoveredAt,
@@ -123,7 +123,7 @@ test('a newer copy of the log yields each lost report once, and only under the r
   const tsa = audited(new AuditedDevice());
   thefts.deviceKey(tsa, taiNs(tsa.cluster.now));
   const restore = tsa.backup();
-  const doubt = tsa.cluster.authority.doubts().doubts[0]?.id ?? 0;
+  const doubt = tsa.cluster.stateMachine.doubts().doubts[0]?.id ?? 0;
   tsa.order({
     command: 'correctDoubt',
     doubt,
@@ -145,7 +145,7 @@ test('a newer copy of the log yields each lost report once, and only under the r
   for (const name of ['archive', 'backup'])
     await readLostRecords(name, copy, tsa.log(), tsa.genesis, evidence);
   t.like(evidence.restrictions, [{ file: 'archive', type: 'stopOrder' }]);
-  const lost = () => lostReports(evidence, { doubts: tsa.cluster.authority.doubts().doubts, keys: [] });
+  const lost = () => lostReports(evidence, { doubts: tsa.cluster.stateMachine.doubts().doubts, keys: [] });
   t.is(lost().length, 3);
   t.like(lost(), [
     { key: sha256(spkiOf(unitKey)), since: SINCE },

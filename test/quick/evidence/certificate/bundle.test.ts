@@ -207,8 +207,8 @@ test('what the state machine records and certifies is what verifies', (t) => {
   t.true(machine.measure('n1', factsOf(device, 'tsa', 1, 3_000_001n)).accepted);
   t.true(machine.confirm(machine.audit(device, 1)).accepted);
   const audit = machine.audit(device, 1);
-  const toBeSigned = machine.authority.toBeSigned(audit) ?? new Uint8Array(0);
-  const der = machine.authority.assemble(audit, signer.signNow(toBeSigned));
+  const toBeSigned = machine.stateMachine.toBeSigned(audit) ?? new Uint8Array(0);
+  const der = machine.stateMachine.assemble(audit, signer.signNow(toBeSigned));
   const issued = machine.propose('n1', { kind: 'issue', device, sequence: 1, der });
   t.true(issued.accepted, issued.reason);
 

@@ -107,7 +107,7 @@ test('a later doubt applies to covered tokens within the distance to their audit
   t.is(answers(await evidenceFileOf(tsa), [205, 315, 550]), 'inDoubt inDoubt yes');
   tsa.order({
     command: 'withdrawDoubt',
-    doubt: tsa.cluster.authority.doubts().doubts[0]?.id ?? 0,
+    doubt: tsa.cluster.stateMachine.doubts().doubts[0]?.id ?? 0,
     reason: 'test',
   });
   t.is(answers(await evidenceFileOf(tsa), [205]), 'yes');
@@ -201,14 +201,14 @@ async function dueStory(version?: number) {
 
 test('a day of coverage is recorded once, when two nodes agree, whatever a third one claims', async (t) => {
   const { tsa, propose, auditedDays, statements } = await dueStory();
-  const { authority, genesis, deps } = tsa.cluster;
+  const { stateMachine, genesis, deps } = tsa.cluster;
   t.is(propose('n3', []), 'COVERAGE_NOT_DUE');
   t.is(propose('n3', forged(statements)), 'coverageDerived');
   t.is(propose('n3', forged(statements)), undefined);
   t.is(propose('n1', statements), 'coverageDerived');
   t.deepEqual(
-    restoreStateMachine(authority.snapshot(), genesis, deps).dueCoverage(),
-    authority.dueCoverage(),
+    restoreStateMachine(stateMachine.snapshot(), genesis, deps).dueCoverage(),
+    stateMachine.dueCoverage(),
   );
   t.is(propose('n2', statements), 'coverageRoot');
   t.is(propose('n3', statements), 'COVERAGE_NOT_DUE');
@@ -219,7 +219,7 @@ test('a raise that changes the form of statements lets the nodes derive an uncon
   const { tsa, propose, statements } = await dueStory(8);
   propose('n1', statements);
   tsa.raiseVersion(9);
-  t.deepEqual(tsa.cluster.authority.dueCoverage()?.derivations, []);
+  t.deepEqual(tsa.cluster.stateMachine.dueCoverage()?.derivations, []);
   t.notDeepEqual(await dueStatements(tsa), statements);
 });
 
@@ -239,7 +239,7 @@ test('the derivation of a day neither reads nor depends on what was recorded aft
 
 test('the state holds nothing about coverage once the last device has opted out or was deregistered', (t) => {
   const { tsa } = story();
-  const hasCoverage = (): boolean => Buffer.from(tsa.cluster.authority.snapshot()).includes('coverage');
+  const hasCoverage = (): boolean => Buffer.from(tsa.cluster.stateMachine.snapshot()).includes('coverage');
   t.throws(() => optIn(tsa), { message: /COVERAGE_UNCHANGED/ });
   t.true(hasCoverage());
   tsa.order({ command: 'setCoverage', device: tsa.device, choice: 'private', reason: '' });

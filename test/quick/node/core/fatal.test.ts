@@ -9,7 +9,7 @@ import { S, SmallCluster, type SmallNode } from '../../../support/node/core/smal
 function written({ disk, life }: SmallNode): unknown {
   const found: unknown[] = [disk.durableEntries.length, disk.hardState, disk.ledgerReached];
   disk.witnessStore(life).load((_, state) => found.push(state?.size));
-  disk.ledger(life).loadImage((_, image) => found.push(image?.appliedIndex));
+  disk.ledger(life).loadSnapshot((_, snapshot) => found.push(snapshot?.appliedIndex));
   disk.ledger(life).newestCheckpoint((_, note) => found.push(note));
   return found;
 }

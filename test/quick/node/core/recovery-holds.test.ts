@@ -23,7 +23,7 @@ function recovered(version: number) {
   const ledger = { isComplete: true };
   /** As a node that has just started. */
   const start = (): Holds => {
-    const holds = new Holds(cluster.authority, {
+    const holds = new Holds(cluster.stateMachine, {
       get size() {
         return cluster.leaves.length;
       },
@@ -65,7 +65,7 @@ test('a device stays held after a recovery when an interruption of the service e
   t.true(cluster.order('ada', interruption).accepted);
   cluster.now += 2n * S;
   cluster.propose('n1', { kind: 'checkpoint' });
-  t.is(cluster.authority.device(device)?.stop, null);
+  t.is(cluster.stateMachine.device(device)?.stop, null);
   t.true(start().isHeld(device));
 });
 

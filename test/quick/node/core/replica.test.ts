@@ -16,7 +16,7 @@ class CountingStore extends MemoryLedgerStore {
   syncs = 0;
 
   override write(...[writes, done]: Parameters<MemoryLedgerStore['write']>): void {
-    if (writes.image !== undefined) this.snapshots += 1;
+    if (writes.snapshot !== undefined) this.snapshots += 1;
     super.write(writes, done);
   }
 
@@ -68,7 +68,7 @@ function replicaWith({ stateBytes = 1000, recordsPerEntry = 0 } = {}) {
     }
     return store;
   };
-  return { replica, authority: stateMachine, run };
+  return { replica, stateMachine, run };
 }
 
 test('after the first snapshot, the next is written only when many entries or records would have to be replayed', (t) => {
@@ -82,9 +82,9 @@ test('at full load, a large state is written at no more than a megabyte a second
 });
 
 test('a new version, an erasure and a stop each write a snapshot', (t) => {
-  const { replica, authority, run } = replicaWith();
+  const { replica, stateMachine, run } = replicaWith();
   const store = run(5, 1);
-  authority.stateMachineVersion = () => 8;
+  stateMachine.stateMachineVersion = () => 8;
   t.is(run(5, 1).snapshots, 2);
   replica.erase([]);
   t.is(store.snapshots, 3);
@@ -107,7 +107,7 @@ test('a node that starts alone after a power cut has all that it had applied sin
   cluster.append(600);
   cluster.run(5n * S);
   const node = cluster.node('n1');
-  const contents = () => ({ head: node.head, state: node.core?.authority.snapshot() });
+  const contents = () => ({ head: node.head, state: node.core?.stateMachine.snapshot() });
   const before = contents();
   t.true(node.disk.ledgerReached < 30, 'no snapshot holds the appended records');
   for (const one of cluster.nodes) cluster.kill(one);

@@ -21,10 +21,10 @@ class Nodes {
   readonly #done = new Set<string>();
 
   tasks(node: string): readonly ReportTask[] {
-    const { authority, genesis, now } = this.log.cluster;
-    const members = authority.membership().current.members;
-    const subscribers = authority.devices().map(({ subscriber }) => subscriber);
-    const situation = { reports: authority.reports(), subscribers, members, born: genesis.createdAt };
+    const { stateMachine, genesis, now } = this.log.cluster;
+    const members = stateMachine.membership().current.members;
+    const subscribers = stateMachine.devices().map(({ subscriber }) => subscriber);
+    const situation = { reports: stateMachine.reports(), subscribers, members, born: genesis.createdAt };
     return reportTasks({ ...situation, reportDay: 20, now: taiNs(now), taiMinusUtc: 37 }).filter(
       (task) =>
         isScheduledFor(node, task, taiNs(now)) &&
@@ -40,7 +40,7 @@ class Nodes {
     const derived = await this.log.derive('2026-11', subscriber, size);
     const hash = hashOfDerived(derived);
     const name = { subscriber, month, number, hash };
-    const before = cluster.authority.reports().made.get(reportKey(task));
+    const before = cluster.stateMachine.reports().made.get(reportKey(task));
     if (task.kind === 'confirm') cluster.propose(node, { kind: 'reportDerived', ...name });
     else if (typeof derived !== 'string' && isToBeMade(derived, task, before))
       cluster.propose(node, { kind: 'report', ...name, says: derived.says, size, document: sha256(hash) });
@@ -107,7 +107,7 @@ test('a special note afterwards leads to one correction', async (t) => {
   const { cluster } = nodes.log;
   const salt = sha256(text('salt')).slice(0, 16);
   const body = text('The audit of the 3rd was repeated by hand.');
-  const month = cluster.authority.reports().made.values().next().value?.month ?? 0;
+  const month = cluster.stateMachine.reports().made.values().next().value?.month ?? 0;
   const details = sha256(concat([salt, body]));
   cluster.order(
     'ada',

@@ -11,7 +11,7 @@ import type { MeasurementFacts } from '#state-machine/model.js';
 
 /** The state keeps the whole facts of an audit only until the audit has its outcome. */
 function firstFactsAt(node: SmallNode, cluster: SmallCluster): MeasurementFacts {
-  const first = () => node.core?.authority.audit(device, 1);
+  const first = () => node.core?.stateMachine.audit(device, 1);
   cluster.until(() => first() !== undefined, 10n * S, 'the device is measured');
   const audit = first();
   if (audit === undefined || !isWhole(audit)) throw new Error('the audit has its outcome already');
@@ -26,7 +26,7 @@ test('the keys of one node cannot keep a device from being audited by the others
   tsa.start();
   const facts = firstFactsAt(honest, cluster);
   const certified = (sequence: number): boolean =>
-    honest.core?.authority.audit(device, sequence)?.outcome?.kind === 'certified';
+    honest.core?.stateMachine.audit(device, sequence)?.outcome?.kind === 'certified';
   cluster.until(() => certified(1), 10n * S, 'the device is certified');
 
   let result: CommandResult | null = null;
@@ -36,7 +36,7 @@ test('the keys of one node cannot keep a device from being audited by the others
   );
   cluster.until(() => result !== null, 10n * S, 'the forged measurement is answered');
   t.like(result, { status: 'refused', reason: 'NOT_SIGNED_BY_DEVICE' });
-  const next = (honest.core?.authority.device(device)?.lastSequence ?? 0) + 1;
+  const next = (honest.core?.stateMachine.device(device)?.lastSequence ?? 0) + 1;
   cluster.until(() => certified(next), 10n * S, 'it is certified again');
   tsa.stop();
   t.deepEqual(cluster.fatal, []);
@@ -49,7 +49,7 @@ test('the keys of one node cannot make another one sign what it never measured',
   const tsa = tsaOf(cluster, honest);
   tsa.start();
   const facts = firstFactsAt(honest, cluster);
-  const last = (): number => honest.core?.authority.device(device)?.lastSequence ?? 0;
+  const last = (): number => honest.core?.stateMachine.device(device)?.lastSequence ?? 0;
   cluster.until(() => last() >= 2, 10n * S, 'the device is audited');
   tsa.stop();
   // In the name of the honest node, of its run and its clock, with another difference.

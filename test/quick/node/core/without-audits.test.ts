@@ -20,7 +20,7 @@ test('a witness sends its clients elsewhere', (t) => {
     'it has time',
   );
   cluster.leader?.core?.submitSigned(command, () => undefined);
-  cluster.until(() => core?.authority.device(device) !== undefined, 10n * S, 'the registration');
+  cluster.until(() => core?.stateMachine.device(device) !== undefined, 10n * S, 'the registration');
 
   const told: SessionResponse[] = [];
   const identity = `taa://${CLUSTER}/client/tsa`;
@@ -62,7 +62,7 @@ test('two nodes of three certify, and one without a majority only serves uncerti
   cluster.kill(second);
   const progress = () => [
     tsa.certificates,
-    survivor.core?.authority.devices()[0]?.lastSequence,
+    survivor.core?.stateMachine.devices()[0]?.lastSequence,
     survivor.head.size,
   ];
   const before = progress();

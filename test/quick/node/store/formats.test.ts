@@ -10,10 +10,10 @@ import { openGuard } from '#node/store/raft-log/guard.js';
 import { journalEngine } from '#node/store/journal/journal.js';
 import { openKeyValueStore } from '#node/store/engines/kv.js';
 import {
-  decodeImage,
+  decodeSnapshot,
   decodeOrigin,
   ORIGIN_KEY,
-  IMAGE_KEY,
+  SNAPSHOT_KEY,
   decodeSealedValue,
 } from '#node/store/ledger/values.js';
 import { decodeBlock, encodeBlock, NO_HASH, type Block } from '#node/store/raft-log/block.js';
@@ -36,7 +36,7 @@ import {
   goldenGuard,
   goldenHardState,
   goldenIdentity,
-  goldenImage,
+  goldenSnapshot,
   goldenMarker,
   goldenOrigin,
   goldenOutline,
@@ -89,7 +89,7 @@ test('hard state, outline and image: the golden ones read back', async (t) => {
   t.deepEqual(await readOutline(store), goldenOutline);
   await store.batch([{ type: 'put', key: MARKER_KEY, value: file('raft-marker') }], false);
   t.deepEqual(await readMarker(store), goldenMarker);
-  t.deepEqual(decodeSealedValue(IMAGE_KEY, file('ledger-image'), 'image', decodeImage), goldenImage);
+  t.deepEqual(decodeSealedValue(SNAPSHOT_KEY, file('ledger-image'), 'image', decodeSnapshot), goldenSnapshot);
   t.deepEqual(decodeSealedValue(ORIGIN_KEY, file('ledger-origin'), 'origin', decodeOrigin), goldenOrigin);
 });
 

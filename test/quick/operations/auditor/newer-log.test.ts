@@ -46,7 +46,7 @@ test('a data directory of a newer version is not replayed', async (t) => {
     ...ledger.takeWrites(),
     bodies: steps.flatMap(({ bodies }) => bodies),
     checkpoints: [{ size: leaves.length, note: (await log.source()).newest.note }],
-    image: ledger.image(index, now, encode({ v: SUPPORTED_VERSION + 1 })),
+    snapshot: ledger.snapshot(index, now, encode({ v: SUPPORTED_VERSION + 1 })),
   };
   await asked((done) => node.ledger.write(writes, done));
   await node.close();

@@ -34,7 +34,7 @@ function threeNodes(alter: (leaf: Uint8Array) => Uint8Array = (leaf) => leaf) {
   const tree = new NaiveTree();
   for (const leaf of leaves) tree.push(leaf);
   const noteOf = (size: number): Uint8Array =>
-    fixture.note(cluster.authority.checkpointPolicy(size), size, tree.root(size), ['n1', 'n2']);
+    fixture.note(cluster.stateMachine.checkpointPolicy(size), size, tree.root(size), ['n1', 'n2']);
   const bodyOf = (hash: Uint8Array): Body | undefined => bodies.get(hexOf(hash));
   const shown = (size: number | null, given = Infinity, body = bodyOf): RemoteLog => ({
     body: (hash) => {
@@ -89,7 +89,7 @@ function threeNodes(alter: (leaf: Uint8Array) => Uint8Array = (leaf) => leaf) {
   };
   /** The kept checkpoint is of other records. */
   const rewritten = () => {
-    const note = fixture.note(cluster.authority.checkpointPolicy(2), 2, new Uint8Array(32), ['n1', 'n2']);
+    const note = fixture.note(cluster.stateMachine.checkpointPolicy(2), 2, new Uint8Array(32), ['n1', 'n2']);
     const earlier = [{ name: 'kept.txt', note }];
     return auditNode({ genesis, primary: { node: 'n1', reader: shown(3) }, others: [], earlier });
   };

@@ -14,7 +14,7 @@ test('a TSA without interlock is never shown as stoppable, and counts as accurat
   const colours = async () => [
     await story.colour('TIS-7.7.2-01', 'etsi-319-421'),
     await story.colour('TIS-7.7.2-05', 'etsi-319-421'),
-    countDevices(cluster.authority, cluster.now).states.certified,
+    countDevices(cluster.stateMachine, cluster.now).states.certified,
   ];
   const wait = (seconds: bigint): void => {
     cluster.now += seconds * S;
@@ -34,7 +34,7 @@ test('a TSA without interlock is never shown as stoppable, and counts as accurat
   t.regex(await story.faults('O1.1'), /amber: the last audit got no usable token/);
   tsa.fail('TSA_WRONG_SIGNER');
   t.deepEqual(await colours(), ['red', 'red', 0]);
-  t.is(countDevices(cluster.authority, cluster.now).states.failed, 1);
+  t.is(countDevices(cluster.stateMachine, cluster.now).states.failed, 1);
 });
 
 test('a clock that is audited without a lease counts as certified in the metric and the table, for three intervals', async (t) => {
@@ -50,7 +50,7 @@ test('a clock that is audited without a lease counts as certified in the metric 
     story.passDays(0);
     return [
       await story.colour('TIS-7.7.2-01', 'etsi-319-421'),
-      countDevices(cluster.authority, cluster.now).states.certified,
+      countDevices(cluster.stateMachine, cluster.now).states.certified,
     ];
   };
   t.deepEqual(await after(170n), ['green', 1]);

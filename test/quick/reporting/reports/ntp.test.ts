@@ -79,6 +79,6 @@ test('a report adds up the NTP days of its month by node, counts a repeated one 
   served(log, 'n1', '2026-12-05', late, summary(device, '2026-12-01', 4));
   const { first, last, bound } = late;
   t.deepEqual(await derive(), [[{ node: 'n1', days: 1, responses: 3, first, last, bound }, fromN2]]);
-  t.is(log.cluster.authority.reports().later.get('2026-11/s-1')?.leaf !== undefined, true);
+  t.is(log.cluster.stateMachine.reports().later.get('2026-11/s-1')?.leaf !== undefined, true);
   t.deepEqual(await derive(size), [[fromN2]], 'a confirming node derives the earlier report again');
 });

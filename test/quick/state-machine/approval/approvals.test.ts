@@ -71,7 +71,7 @@ test('an order waits for its second signature, and then does what it would have 
     act: 'restored',
   });
   t.is(step.leaf, cluster.leaves.length - 1, 'the answer is the record of the order');
-  t.false(cluster.authority.people().find(({ name }) => name === 'olga')?.suspended);
+  t.false(cluster.stateMachine.people().find(({ name }) => name === 'olga')?.suspended);
   t.is(approve('eve', waiting).reason, 'ORDER_NOT_WAITING', 'it is over');
 });
 
@@ -85,7 +85,7 @@ test('a restricting order never waits, and no order waits until the policy requi
   ]);
   const alone = new Cluster();
   t.deepEqual(typesOf(alone.order('ada', prefer)), ['sitePreference']);
-  t.deepEqual(cluster.authority.devices(), []);
+  t.deepEqual(cluster.stateMachine.devices(), []);
 });
 
 test('a vote by the wrong or an unknown person, or a repeated, late or pointless one, is refused with its reason', (t) => {
@@ -124,7 +124,7 @@ test('a waiting order ends by one rejection, by withdrawal, or when one of its s
   const step = four.by('ada', { command: 'suspendPerson', name: 'bob', reason: 'stolen token' });
   t.deepEqual(typesOf(step), ['person', 'orderLapsed']);
   t.is(four.approve('eve', doubted).reason, 'ORDER_NOT_WAITING');
-  t.is(cluster.authority.people().length, 6);
+  t.is(cluster.stateMachine.people().length, 6);
 });
 
 test('the holder of one key cannot become the only approver', (t) => {
@@ -174,7 +174,7 @@ test('a waiting registration keeps the client’s name in a detached body', (t) 
   const step = approve('ada', proposed.records[0]?.get('waiting') as Uint8Array);
   t.deepEqual(typesOf(step), ['orderVote', 'registration']);
   t.is(hex(proposed.bodies[1]?.bytes ?? text('')), hex(body), 'who approves it can read them');
-  t.truthy(cluster.authority.deviceByIdentity(`taa://${clusterId}/client/example-tsa`));
+  t.truthy(cluster.stateMachine.deviceByIdentity(`taa://${clusterId}/client/example-tsa`));
   const naming = cluster.leaves.filter((leaf) => Buffer.from(leaf).includes('example-tsa'));
   t.deepEqual(
     naming.map((leaf) => (decode(leaf) as CborMap).get('type')),
@@ -188,9 +188,9 @@ test('the number and size of waiting orders are limited', (t) => {
   for (let i = 0; i < MAX_WAITING_EACH; i++) t.true(by('ada', appoint(`o${i}`, 'operator')).accepted);
   t.is(by('ada', appoint('one-more', 'operator')).reason, 'TOO_MANY_WAITING');
   t.true(by('bob', appoint('another', 'operator')).accepted);
-  const before = hex(cluster.authority.snapshot());
+  const before = hex(cluster.stateMachine.snapshot());
   cluster.restart();
-  t.is(hex(cluster.authority.snapshot()), before);
+  t.is(hex(cluster.stateMachine.snapshot()), before);
   cluster.now += APPROVAL_TIMEOUT + 60n * S;
   const ended = cluster.propose('n1', { kind: 'checkpoint' });
   t.is(ended.records.filter((record) => record.get('type') === 'orderLapsed').length, MAX_WAITING_EACH + 1);
@@ -234,7 +234,7 @@ test('whoever votes in whatever order, an order takes effect exactly when three 
     t.is(by(name, given).accepted, isTaken, `step ${i}: ${name} would ${vote}`);
     if (isTaken && vote === 'approve') signers.add(name);
     if (isTaken && (vote !== 'approve' || signers.size === 3)) order.isOpen = false;
-    const isThere = cluster.authority.people().some((person) => person.name === order.name);
+    const isThere = cluster.stateMachine.people().some((person) => person.name === order.name);
     t.is(isThere, signers.size === 3);
     if (isThere && isTaken) done++;
     if (i % 100 === 0) cluster.restart();

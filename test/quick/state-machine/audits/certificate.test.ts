@@ -53,7 +53,7 @@ function realCluster(stateMachineVersion = SUPPORTED_VERSION) {
     };
   };
   const registered = cluster.propose('n1', signed(act));
-  const device = cluster.authority.deviceByIdentity(act.identity)?.id;
+  const device = cluster.stateMachine.deviceByIdentity(act.identity)?.id;
   if (!registered.accepted || device === undefined) throw new Error(registered.reason);
   cluster.propose('n1', { kind: 'sessionOpen', device, session: sessionId('tsa1'), software: 'sdk' });
   return { cluster, device, signed };
@@ -64,10 +64,10 @@ const realFacts = (device: string, offset: bigint): MeasurementFacts =>
   signedFacts(factsOf(device, 'tsa1', 1, offset), (said) => fixture.admin.signNow(said));
 
 function signedBy(cluster: Cluster, audit: Audit, node: string): Uint8Array {
-  const message = cluster.authority.toBeSigned(audit);
+  const message = cluster.stateMachine.toBeSigned(audit);
   const signer = fixture.issuing.get(node);
   if (message === null || signer === undefined) throw new Error('nothing to sign, or nobody');
-  return cluster.authority.assemble(audit, signer.signNow(message));
+  return cluster.stateMachine.assemble(audit, signer.signNow(message));
 }
 
 test('the committed certificate verifies offline and says what was committed', (t) => {
@@ -116,7 +116,7 @@ test('a node issues no certificate after its issuing certificate has expired', (
       signedFacts({ ...facts, anomaly: 'none', samples }, (said) => fixture.admin.signNow(said)),
     );
     cluster.confirm(cluster.audit(device, 1));
-    return cluster.authority.toBeSigned(cluster.audit(device, 1)) !== null;
+    return cluster.stateMachine.toBeSigned(cluster.audit(device, 1)) !== null;
   };
   // The issuing certificates of the fixture hold for two years from 100 s before the stories begin.
   const twoYears = 730n * 86_400n * S;
@@ -141,12 +141,16 @@ test('a node whose issuing certificate ends gets a new one by an order, and keep
   const certificate = issue({});
   t.is(renew(certificate, 'n9').reason, 'MEMBER_UNKNOWN');
   t.is(renew(certificate, 'n2').reason, 'MEMBER_NOT_ALLOWED', 'it is of another node');
-  const before = cluster.authority.checkpointPolicy(cluster.leaves.length);
+  const before = cluster.stateMachine.checkpointPolicy(cluster.leaves.length);
   t.true(renew(certificate).accepted);
   cluster.restart();
-  t.deepEqual(cluster.authority.checkpointPolicy(cluster.leaves.length), before, 'verifiers see no change');
-  t.deepEqual(cluster.authority.membershipSteps(cluster.leaves.length), []);
-  t.deepEqual(cluster.authority.membership().current.members[0]?.issuingCertificate, certificate);
+  t.deepEqual(
+    cluster.stateMachine.checkpointPolicy(cluster.leaves.length),
+    before,
+    'verifiers see no change',
+  );
+  t.deepEqual(cluster.stateMachine.membershipSteps(cluster.leaves.length), []);
+  t.deepEqual(cluster.stateMachine.membership().current.members[0]?.issuingCertificate, certificate);
   cluster.measure('n1', realFacts(device, 0n));
   cluster.confirm(cluster.audit(device, 1));
   const audit = cluster.audit(device, 1);
@@ -188,7 +192,7 @@ test('facts that contradict themselves are voided instead of signed', (t) => {
   cluster.measure('n1', realFacts(device, 0n));
   const audit = cluster.audit(device, 1);
   const absurd = { ...audit, judgement: { ...audit.judgement, low: durNs(9n * S), high: durNs(9n * S) } };
-  t.is(cluster.authority.toBeSigned(absurd), null);
+  t.is(cluster.stateMachine.toBeSigned(absurd), null);
 });
 
 test('the policy of a genesis has defaults, accepts its own values, and refuses invalid ones', (t) => {

@@ -56,11 +56,11 @@ test('an announcement holds at most four certificates, outlasts a restart, and r
   t.is(announce(encodeUnits([salt])), 'UNITS_INVALID');
   t.is(announce(encodeUnits([certificate]), new Uint8Array(32)), 'UNITS_INVALID');
   t.is(announce(encodeUnits([certificate])), 'unitReport');
-  const { unitReport, standing } = cluster.authority.device(device) ?? {};
+  const { unitReport, standing } = cluster.stateMachine.device(device) ?? {};
   t.like(unitReport, { at, signerProblem: 'expired' });
   t.falsy(standing?.units);
   cluster.restart();
-  t.deepEqual(cluster.authority.device(device)?.unitReport, unitReport);
+  t.deepEqual(cluster.stateMachine.device(device)?.unitReport, unitReport);
 });
 
 test('a device announces a certificate above 8 kB from version 11 on', (t) => {
@@ -79,5 +79,5 @@ test('twelve reports of a kind are recorded in an hour', (t) => {
   t.is(report(fault), 'tokenFault');
   cluster.now += 3_600n * S;
   report({ report: 'unitReport', at: cluster.now });
-  t.like(cluster.authority.device(device)?.unitReport, { count: 1 });
+  t.like(cluster.stateMachine.device(device)?.unitReport, { count: 1 });
 });

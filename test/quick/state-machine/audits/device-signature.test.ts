@@ -121,10 +121,10 @@ test('what a key signed just before its suspension is not certified', (t) => {
   t.true(cluster.measure('n1', factsOf(device, 'tsa1', 1, 0n)).accepted);
   t.true(cluster.measure('n1', byNext).accepted);
   cluster.order('ada', { command: 'suspendCredential', device, spki: keyOf('tsa1'), reason: 'stolen' });
-  const left = cluster.authority.pending('n1').map(({ sequence }) => sequence);
+  const left = cluster.stateMachine.pending('n1').map(({ sequence }) => sequence);
   t.deepEqual(left, [2]);
   cluster.order('ada', { command: 'suspendCredential', device, spki: next, reason: 'stolen' });
-  t.deepEqual(cluster.authority.pending('n1'), []);
+  t.deepEqual(cluster.stateMachine.pending('n1'), []);
 });
 
 for (const version of everyVersion)

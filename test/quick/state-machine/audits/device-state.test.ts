@@ -74,7 +74,7 @@ test('version 5 neither records nor keeps a device’s restrictions; counting be
   t.false(stop.records[0]?.has('restriction'));
   cluster.order('ada', { command: 'releaseClient', device, reason: 'over' });
   t.deepEqual(said(measure()), [undefined, undefined, undefined]);
-  t.is(cluster.authority.device(device)?.standing, undefined);
+  t.is(cluster.stateMachine.device(device)?.standing, undefined);
   for (const node of ['n1', 'n2', 'w1'])
     cluster.propose(node, { kind: 'nodeStarted', run: new Uint8Array(16), version: '1', supports: 6 });
   t.true(cluster.order('ada', { command: 'raiseVersion', version: 6 }).accepted);
@@ -132,7 +132,7 @@ test('a stop order that is valid for more than a day is not acted on, so all sto
     const act: Order = { command: 'stopClient', device, reason: 'no quorum' };
     const order = cluster.signed('olga', act, { expires: cluster.now + 3n * DAY });
     const happened = { earliest: taiNs(cluster.now), latest: taiNs(cluster.now) };
-    t.is(cluster.authority.orderedStop(order, happened) === null, version === 6);
+    t.is(cluster.stateMachine.orderedStop(order, happened) === null, version === 6);
     cluster.now += 3n * DAY + S;
     t.is(cluster.propose('n1', order, happened).reason, reason);
   }
@@ -155,14 +155,14 @@ test('a stop that one node carried out before another recorded it gets its earli
     cluster.restart();
     t.deepEqual(cluster.propose('n1', order, happened).records, [], 'once');
   }
-  t.is(cluster.authority.device(device)?.stop?.leaf ?? null, stop.leaf);
+  t.is(cluster.stateMachine.device(device)?.stop?.leaf ?? null, stop.leaf);
   t.deepEqual(said(measure()), [3, undefined, undefined]);
   const never = { earliest: taiNs(-(1n << 62n)), latest: taiNs(1n << 62n) };
   t.deepEqual(cluster.propose('n2', second, never).records, [], 'of a node that never knew the time');
   cluster.order('ada', { command: 'releaseClient', device, reason: 'over' });
   const earlier = { earliest: taiNs(happened.earliest - S), latest: happened.latest };
   t.is(cluster.propose('w1', second, earlier).records[0]?.get('restriction'), 5);
-  t.is(cluster.authority.device(device)?.stop, null, 'what was released stays released');
+  t.is(cluster.stateMachine.device(device)?.stop, null, 'what was released stays released');
 });
 
 test('a stolen key is refused for every device that has it', (t) => {
@@ -170,7 +170,7 @@ test('a stolen key is refused for every device that has it', (t) => {
   const spki = keyOf('tsa1');
   cluster.order('ada', registration('tsa0'));
   cluster.order('ada', { ...registration('tsa2'), spki });
-  const other = cluster.authority.deviceByIdentity('taa://taa.test/client/tsa2')?.id ?? '';
+  const other = cluster.stateMachine.deviceByIdentity('taa://taa.test/client/tsa2')?.id ?? '';
   cluster.restart();
   const revoked = cluster.order('sven', { command: 'revokeCredential', device, spki, reason: 'stolen' });
   const credentials = revoked.records.filter((record) => record.get('type') === 'credential');

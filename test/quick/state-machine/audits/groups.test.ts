@@ -16,7 +16,7 @@ const second = createUnit('Unit 2');
 
 const beside = ({ keyed }: AuditedDevice, name: string, subscriber?: string): AuditedDevice =>
   new AuditedDevice(SUPPORTED_VERSION, LEASE, keyed, name, subscriber);
-const groupOf = ({ cluster, device }: AuditedDevice) => cluster.authority.device(device)?.units?.group;
+const groupOf = ({ cluster, device }: AuditedDevice) => cluster.stateMachine.device(device)?.units?.group;
 const recordsOf = ({ cluster }: AuditedDevice): readonly CborMap[] =>
   cluster.leaves.flatMap((leaf) => recordOf(leaf) ?? []);
 
@@ -54,7 +54,7 @@ test('devices that shared a unit before version 8 become a group when a node ent
   const { cluster } = tsa;
   tsa.raiseVersion(8);
   const enter = ({ device }: AuditedDevice, body = encodeUnits([UNIT])): boolean => {
-    const hash = cluster.authority.device(device)?.standing?.units ?? new Uint8Array(0);
+    const hash = cluster.stateMachine.device(device)?.standing?.units ?? new Uint8Array(0);
     const list = cluster.steps.flatMap(({ bodies }) => bodies).find((one) => equalBytes(one.hash, hash));
     return cluster.propose('n1', { kind: 'enterUnits', device, salt: list?.salt ?? hash, body }).accepted;
   };

@@ -10,13 +10,13 @@ test('a measurement of any verdict states the checks of its own readings, and in
   const weaker = { checks: 'hostClock', probed: false, records: false } as const;
   const steps = [device.audit(GATE), device.audit(weaker, 5n * S)];
   device.cluster.restart();
-  t.deepEqual(device.cluster.authority.device(device.id)?.interlock, weaker);
+  t.deepEqual(device.cluster.stateMachine.device(device.id)?.interlock, weaker);
   steps.push(device.audit());
   t.deepEqual(
     steps.map((step) => interlockIn(recordIn(step, 'measurement'))),
     [GATE, weaker, null],
   );
-  t.is(device.cluster.authority.device(device.id)?.interlock, undefined);
+  t.is(device.cluster.stateMachine.device(device.id)?.interlock, undefined);
   t.is(device.audit({ ...GATE, checks: 'everything' as never }).reason, 'NOT_SIGNED_BY_DEVICE');
 });
 

@@ -27,7 +27,7 @@ test('a stop that a node applied in time is recorded up to a day after it expire
   const late = cluster.propose('n1', order, happened);
   t.true(late.accepted);
   t.is(late.records[0]?.get('delayed'), true);
-  t.truthy(cluster.authority.device(device)?.stop);
+  t.truthy(cluster.stateMachine.device(device)?.stop);
 });
 
 test('a late stop order that was carried out cannot be replayed, even after its nonce is forgotten', (t) => {
@@ -39,11 +39,11 @@ test('a late stop order that was carried out cannot be replayed, even after its 
   cluster.propose('n1', { kind: 'checkpoint' });
   cluster.restart();
   t.is(cluster.propose('n2', order, happened).leaf, first.leaf, 'the answer of before');
-  t.is(cluster.authority.device(device)?.stop, null);
+  t.is(cluster.stateMachine.device(device)?.stop, null);
   cluster.now += 61n * S;
   cluster.propose('n1', { kind: 'checkpoint' });
   t.is(cluster.propose('n2', order, happened).reason, 'EXPIRED');
-  t.is(cluster.authority.device(device)?.stop, null);
+  t.is(cluster.stateMachine.device(device)?.stop, null);
 });
 
 test('only a stop order may be recorded late, and no node may act on an expired order', (t) => {

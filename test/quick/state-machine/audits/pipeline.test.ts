@@ -37,7 +37,7 @@ test('a correct clock is measured, confirmed and certified, and the certificate 
   const done = cluster.audit(device, 1);
   t.deepEqual(done.outcome, { kind: 'certified', leaf: issued.leaf as number });
   t.deepEqual(issued.records[0]?.get('der'), done.certificate);
-  t.deepEqual(cluster.authority.pending('n1'), []);
+  t.deepEqual(cluster.stateMachine.pending('n1'), []);
 });
 
 test('a clock 700 ms off fails at once and is never certified', (t) => {
@@ -46,7 +46,7 @@ test('a clock 700 ms off fails at once and is never certified', (t) => {
   cluster.measure('n1', factsOf(device, 'tsa2', 1, 700n * MS));
   const audit = cluster.audit(device, 1);
   t.deepEqual(audit.outcome, { kind: 'failed' });
-  t.deepEqual(cluster.authority.pending('n1'), []);
+  t.deepEqual(cluster.stateMachine.pending('n1'), []);
   t.is(cluster.confirm(audit).reason, 'AUDIT_FINISHED');
   t.is(cluster.issue(audit).reason, 'AUDIT_FINISHED');
 });
@@ -65,7 +65,7 @@ test('a retried request leads to the same audit; with other facts it is refused 
   t.is(other.reason, 'REQUEST_REUSED');
   t.deepEqual(typesOf(other), ['refused']);
   t.is(cluster.measure('n2', facts).reason, 'REQUEST_REUSED', 'another node did not make this measurement');
-  t.is(cluster.authority.device(device)?.lastSequence, 1);
+  t.is(cluster.stateMachine.device(device)?.lastSequence, 1);
 });
 
 test('requests of a session count up, on whichever node it is opened again', (t) => {
@@ -109,7 +109,11 @@ test('a certificate is accepted only over the committed facts and by the key of 
   ];
   const better = { ...audit, judgement: { ...audit.judgement, low: durNs(0n), high: durNs(0n) } };
   const narrower = { ...audit.judgement, high: durNs(audit.judgement.high + 1n) };
-  t.is(cluster.authority.toBeSigned(better), null, 'a statement narrower than its legs cannot even be made');
+  t.is(
+    cluster.stateMachine.toBeSigned(better),
+    null,
+    'a statement narrower than its legs cannot even be made',
+  );
   cases.push([
     'other facts',
     cluster.certificate({ ...audit, judgement: narrower }, keyOf('n1')),
@@ -218,7 +222,7 @@ test('an audit is voided by its deadline, a clock fault, a restart, a stop, or i
       [[device, reason]],
       what,
     );
-    t.deepEqual(cluster.authority.pending('n1'), [], what);
+    t.deepEqual(cluster.stateMachine.pending('n1'), [], what);
   }
 });
 
@@ -242,7 +246,7 @@ test('an audit survives trouble at another node, and after confirmation also a r
     mayIssue: true,
   };
   t.like(
-    nextSteps(cluster.authority, 'n1', clock, () => false),
+    nextSteps(cluster.stateMachine, 'n1', clock, () => false),
     [{ kind: 'sign' }],
   );
   t.true(cluster.issue(cluster.audit(device, 1)).accepted);
@@ -262,7 +266,7 @@ test('next steps are derived from the state: confirm, void, sign, each once, old
     mayIssue: true,
   };
   const kinds = (changes: Partial<IssuingClock>, asked: readonly string[] = []) =>
-    nextSteps(cluster.authority, 'n1', { ...clock, ...changes }, (audit, kind) =>
+    nextSteps(cluster.stateMachine, 'n1', { ...clock, ...changes }, (audit, kind) =>
       asked.includes(`${audit.sequence} ${kind}`),
     ).map(({ audit, kind }) => `${audit.sequence} ${kind}`);
   t.deepEqual(kinds({}), ['1 confirm', '2 sign', '3 confirm']);
@@ -273,7 +277,7 @@ test('next steps are derived from the state: confirm, void, sign, each once, old
   t.deepEqual(kinds({ run: runOf('later') }), ['1 void', '2 sign', '3 void']);
   t.deepEqual(kinds({ mayIssue: false }), []);
   t.deepEqual(
-    nextSteps(cluster.authority, 'n2', clock, () => false),
+    nextSteps(cluster.stateMachine, 'n2', clock, () => false),
     [],
   );
 });
@@ -285,8 +289,8 @@ test('a device remembers its last finished audits, whatever order they finish in
   const last = REMEMBERED_AUDITS + 6;
   for (let request = 2; request <= last; request++)
     cluster.measure('n1', factsOf(device, 'tsa1', request, 700n * MS));
-  t.is(cluster.authority.audit(device, 6), undefined);
-  t.truthy(cluster.authority.audit(device, 7));
+  t.is(cluster.stateMachine.audit(device, 6), undefined);
+  t.truthy(cluster.stateMachine.audit(device, 7));
   t.is(cluster.audit(device, 1).outcome, null, 'what is under way is not forgotten');
   t.is(cluster.measure('n1', factsOf(device, 'tsa1', 3, 700n * MS)).reason, 'REQUEST_FORGOTTEN');
 });
@@ -359,6 +363,7 @@ test('a node voids a measurement that was recorded too late to verify, unless on
   cluster.now += 601n * S;
   cluster.measure('n1', factsOf(device, 'tsa', 0, 0n));
   const clock = { run: runOf('n1'), epoch: 1, samples: 11, peerRounds: 4, mayIssue: true };
-  const stepAt = (now: bigint) => nextSteps(cluster.authority, 'n1', { ...clock, now }, () => false)[0]?.kind;
+  const stepAt = (now: bigint) =>
+    nextSteps(cluster.stateMachine, 'n1', { ...clock, now }, () => false)[0]?.kind;
   t.deepEqual([stepAt(cluster.now), stepAt(measured)], ['void', 'confirm']);
 });

@@ -22,17 +22,17 @@ test('raising the version to 8 leaves less than 4 kB of a device and its audits 
   const cluster = bornAt(7);
   for (const node of ['n1', 'n2', 'w1'])
     cluster.propose(node, { kind: 'nodeStarted', run: runOf(node), version: '1', supports: 8 });
-  const before = cluster.authority.snapshot().length;
+  const before = cluster.stateMachine.snapshot().length;
   const device = certifiedDevice(cluster, REMEMBERED_AUDITS);
-  const growth = (): number => cluster.authority.snapshot().length - before;
+  const growth = (): number => cluster.stateMachine.snapshot().length - before;
   const { outcome, leaf, judgement } = cluster.audit(device, 1);
   t.true(growth() > 10_000);
   t.true(cluster.order('ada', { command: 'raiseVersion', version: 8 }).accepted);
   t.true(growth() < 4096, `${growth()} bytes`);
-  const summary = cluster.authority.audit(device, 1);
+  const summary = cluster.stateMachine.audit(device, 1);
   t.like(summary, { outcome, leaf, judgement });
   cluster.restart();
-  t.deepEqual(cluster.authority.audit(device, 1), summary);
+  t.deepEqual(cluster.stateMachine.audit(device, 1), summary);
 });
 
 for (const version of [7, 8])
@@ -48,7 +48,7 @@ for (const version of [7, 8])
     const der = cluster.certificate(audit, keyOf('n2'));
     t.is(cluster.propose('n1', { kind: 'issue', device, sequence: 1, der }).reason, 'AUDIT_FINISHED');
     t.is(cluster.confirm(audit).reason, 'AUDIT_FINISHED');
-    t.is(cluster.authority.device(device)?.lastSequence, 2);
+    t.is(cluster.stateMachine.device(device)?.lastSequence, 2);
   });
 
 test('a snapshot holds a change of a device that came after its last finished audit', (t) => {
@@ -56,7 +56,7 @@ test('a snapshot holds a change of a device that came after its last finished au
   const device = certifiedDevice(cluster, 1);
   cluster.measure('n1', factsOf(device, 'a', 2, 0n));
   cluster.restart();
-  t.is(cluster.authority.device(device)?.lastSequence, 2);
+  t.is(cluster.stateMachine.device(device)?.lastSequence, 2);
 });
 
 test('the summary of an audit by token schedules the next one as the whole audit does', (t) => {
@@ -66,10 +66,10 @@ test('the summary of an audit by token schedules the next one as the whole audit
   tsa.audit();
   cluster.restart();
   const whole = cluster.audit(device, 2);
-  const summary = cluster.authority.audit(device, 2) ?? whole;
+  const summary = cluster.stateMachine.audit(device, 2) ?? whole;
   t.false(isWhole(summary));
   t.is(dueIn(summary, 60n * S, cluster.now), dueIn(whole, 60n * S, cluster.now));
   t.deepEqual(summary.facts.tokenAudit?.unitKey, whole.facts.tokenAudit?.unitKey);
   t.deepEqual(summary.facts.tokenAudit?.tokens, []);
-  t.is(cluster.authority.audit(device, 1)?.facts.tokenAudit?.unitKey, undefined);
+  t.is(cluster.stateMachine.audit(device, 1)?.facts.tokenAudit?.unitKey, undefined);
 });

@@ -68,7 +68,7 @@ test('from version 11 on, a first hash of zeros marks a confirmed list and is no
   const read = (version: number, ...hashes: Uint8Array[]): string => {
     const device = ListingDevice.recording(bornAt(version));
     const list = listOf(device.list({ hashes: concat(hashes) }));
-    const total = device.cluster.authority.device(device.id)?.tokenLog?.count;
+    const total = device.cluster.stateMachine.device(device.id)?.tokenLog?.count;
     return [list && isConfirmedList(list), list?.count, total].join();
   };
   t.is(read(11, zeros, hashOf(1)), 'true,1,1');
@@ -88,7 +88,7 @@ test('a device that is audited by token gets no recording unit', (t) => {
     url: 'http://127.0.0.1/tsa',
     policy: {},
   });
-  const sampled = cluster.authority.deviceByIdentity(identity)?.id ?? '';
+  const sampled = cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
   t.is(registerUnits(cluster, sampled, [first]).reason, 'RECORDING_NOT_ALLOWED');
   t.is(registerUnits(cluster, sampled, [second], [second]).reason, 'RECORDING_NOT_ALLOWED');
   t.true(registerUnits(cluster, sampled, [second]).accepted);
@@ -99,7 +99,7 @@ test('a device with a recording unit passes only while it states that it records
   const verdictOf = (step: Step) => measurementIn(recordIn(step, 'measurement'))?.judgement.verdict;
   t.is(verdictOf(device.audit()), 'inconclusive');
   t.is(verdictOf(device.audit({ ...GATE, records: false })), 'inconclusive');
-  t.is(device.cluster.authority.evidenceGap(device.id), 'notRecording');
+  t.is(device.cluster.stateMachine.evidenceGap(device.id), 'notRecording');
   t.is(verdictOf(device.audit(undefined, 5n * S)), 'fail');
   t.is(verdictOf(device.audit(GATE)), 'pass');
   device.register([first]);
@@ -149,7 +149,7 @@ test('a list is recorded once, whole, and only as a recording device signed it',
   t.is(device.list({ latest: START - S }).reason, 'PERIOD_NOT_ALLOWED');
   for (const bytes of [0, 33, 257 * 32]) t.false(device.list({ hashes: new Uint8Array(bytes) }).accepted);
   t.true(concat(device.list({ hashes: FULL_LIST }).leaves).length < 256 * 34);
-  t.is(device.cluster.authority.device(device.id)?.tokenLog?.count, 257);
+  t.is(device.cluster.stateMachine.device(device.id)?.tokenLog?.count, 257);
 });
 
 test('bytes across two hashes of a list are no hash of it', (t) => {
@@ -184,7 +184,7 @@ test('lists are public only by an order of their own', (t) => {
   const isPublicAfter = (command: 'setCoverage' | 'setListPublication', choice: 'public' | 'private') => {
     t.true(cluster.order('olga', { command, device, choice, reason: '' }).accepted);
     cluster.restart();
-    return cluster.authority.device(device)?.tokenLog?.isPublic;
+    return cluster.stateMachine.device(device)?.tokenLog?.isPublic;
   };
   t.false(isPublicAfter('setCoverage', 'public'));
   t.true(isPublicAfter('setListPublication', 'public'));

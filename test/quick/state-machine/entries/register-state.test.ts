@@ -1,4 +1,4 @@
-/** The register in an image: nothing is lost, nothing is done twice, and only what was written is read. */
+/** The register in a snapshot: nothing is lost, nothing is done twice, and only what was written is read. */
 
 import test from 'ava';
 import { packEntries, unpackEntries } from '#state-machine/entries/entry-rows.js';
@@ -81,14 +81,14 @@ test('an unread register writes back the same snapshot, and a changed one a diff
   first.last = 7;
   first.entries.set(7, full);
   first.documents.set(hex(hash(1)), { hash: hash(1), leaf: 4 });
-  const imageOf = (register: RegisterState) => encode(register.snapshot() ?? {});
-  const second = decodeMap(imageOf(first), 'register', (image) => new RegisterState(image));
-  t.deepEqual(imageOf(second), imageOf(first));
+  const snapshotOf = (register: RegisterState) => encode(register.snapshot() ?? {});
+  const second = decodeMap(snapshotOf(first), 'register', (snapshot) => new RegisterState(snapshot));
+  t.deepEqual(snapshotOf(second), snapshotOf(first));
   for (const register of [second, first]) {
     register.last = 9;
     register.entries.set(9, bare);
     register.erased.set(hex(hash(2)), { hash: hash(2), leaf: 5 });
   }
-  t.deepEqual(imageOf(second), imageOf(first));
+  t.deepEqual(snapshotOf(second), snapshotOf(first));
   t.deepEqual([...second.entries.values()], [full, bare]);
 });

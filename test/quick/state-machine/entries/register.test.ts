@@ -24,18 +24,18 @@ import {
 } from '../../../support/state-machine/cluster.js';
 
 const DAY = 86_400n * S;
-const paper = (name: string): Uint8Array => sha256(text(name));
+const document = (name: string): Uint8Array => sha256(text(name));
 
 const open = (...entries: NewEntry[]): Order => ({ command: 'openEntry', entries });
 const building: NewEntry = {
   kind: 'fire-resistance',
-  fields: { sites: ['tokyo'], responsible: 'olga', until: 21_000, documents: [paper('plan')] },
+  fields: { sites: ['tokyo'], responsible: 'olga', until: 21_000, documents: [document('plan')] },
 };
 
 function registerOf(version = SUPPORTED_VERSION) {
   const cluster = new Cluster({ ...genesisOf(), stateMachineVersion: version });
   const entry = (number: number): Entry => {
-    const found = cluster.authority.register().entries.get(number);
+    const found = cluster.stateMachine.register().entries.get(number);
     if (found === undefined) throw new Error(`there is no entry ${number}`);
     return found;
   };
@@ -67,14 +67,14 @@ test('entries are numbered, change, and end; each step is a record with its sign
   t.like(entry(1), { kind: 'fire-resistance', stage: 'valid', readers: 'auditors', opened: opened.leaf });
   t.like(entry(2), { kind: 'training', sites: [], documents: [], closed: null });
   cluster.restart();
-  const changed = by('ada', change(1, { until: null, documents: [paper('new plan')] }));
+  const changed = by('ada', change(1, { until: null, documents: [document('new plan')] }));
   t.deepEqual(typesOf(changed), ['entryChanged']);
   t.like(entry(1), { until: null, responsible: 'olga', changed: changed.leaf, opened: opened.leaf });
   t.deepEqual(typesOf(by('olga', close(1))), ['entryClosed']);
   t.is(entry(1).closed, cluster.now);
   t.deepEqual(
-    [...cluster.authority.register().documents.keys()],
-    [hex(paper('plan')), hex(paper('new plan'))],
+    [...cluster.stateMachine.register().documents.keys()],
+    [hex(document('plan')), hex(document('new plan'))],
   );
 });
 
@@ -92,7 +92,7 @@ test('an invalid entry is refused with the reason, and the order leaves no trace
   }
   t.is(by('olga', open()).reason, 'ENTRY_NOT_ALLOWED');
   t.is(by('audrey', open(building)).reason, 'ROLE_NOT_ALLOWED');
-  t.is(cluster.authority.register().snapshot(), undefined);
+  t.is(cluster.stateMachine.register().snapshot(), undefined);
 });
 
 test('an entry cannot be changed or closed if it has changed since the signer saw it', (t) => {
@@ -119,7 +119,7 @@ test('the kind of an entry says how many must agree to a step', (t) => {
   t.deepEqual(typesOf(closing), ['orderProposed']);
   const waiting = closing.records[0]?.get('waiting') as Uint8Array;
   t.deepEqual(typesOf(by('ada', { command: 'approveOrder', waiting })), ['orderVote', 'entryClosed']);
-  t.not(cluster.authority.register().entries.get(1)?.closed, null);
+  t.not(cluster.stateMachine.register().entries.get(1)?.closed, null);
 });
 
 test('subscribers hear of an incident that concerns them: its beginning, the expected recovery, its end', (t) => {
@@ -143,7 +143,7 @@ test('a subscriber who is added to an incident is told of it, and cannot be take
   const told = ({ records }: Step) =>
     records.slice(1).map((notice) => [notice.get('kind'), notice.get('subscribers')]);
   cluster.device('a');
-  const other = cluster.authority.devices()[0]?.subscriber;
+  const other = cluster.stateMachine.devices()[0]?.subscriber;
   by('olga', open({ kind: 'incident', fields: { subscribers: ['x-1'] } }));
   t.deepEqual(told(by('olga', change(1, { subscribers: ['x-1', 'x-2'], expected: cluster.now + DAY }))), [
     ['incidentOpened', ['x-2']],
@@ -165,28 +165,28 @@ test('a closed entry leaves the state after more than a year; its documents stay
   const { cluster, close, by } = registerOf();
   by('olga', open(building, building));
   by('olga', close(1));
-  const numbers = (): readonly number[] => [...cluster.authority.register().entries.keys()];
+  const numbers = (): readonly number[] => [...cluster.stateMachine.register().entries.keys()];
   cluster.now += 399n * DAY;
   by('olga', open(building));
   t.deepEqual(numbers(), [1, 2, 3]);
   cluster.now += DAY;
   by('olga', open(building));
   t.deepEqual(numbers(), [2, 3, 4]);
-  t.is(cluster.authority.register().documents.size, 1);
+  t.is(cluster.stateMachine.register().documents.size, 1);
 });
 
 test('a document is erased for ever, unless somebody adds it anew', (t) => {
   const { cluster, change, by } = registerOf();
   by('olga', open(building));
-  const erase: Order = { command: 'eraseDocument', document: paper('plan'), reason: 'names a person' };
+  const erase: Order = { command: 'eraseDocument', document: document('plan'), reason: 'names a person' };
   t.is(by('olga', erase).reason, 'ROLE_NOT_ALLOWED');
   t.deepEqual(typesOf(by('sven', erase)), ['documentErased']);
   t.is(by('sven', erase).reason, 'DOCUMENT_UNKNOWN');
   cluster.restart();
-  const { documents, erased } = cluster.authority.register();
-  t.deepEqual([documents.size, [...erased.keys()]], [0, [hex(paper('plan'))]]);
-  t.true(by('olga', change(1, { documents: [paper('plan')] })).accepted);
-  const again = cluster.authority.register();
+  const { documents, erased } = cluster.stateMachine.register();
+  t.deepEqual([documents.size, [...erased.keys()]], [0, [hex(document('plan'))]]);
+  t.true(by('olga', change(1, { documents: [document('plan')] })).accepted);
+  const again = cluster.stateMachine.register();
   t.deepEqual([again.documents.size, again.erased.size], [1, 0]);
 });
 
@@ -231,9 +231,9 @@ test('entries and documents survive in the image of the state', (t) => {
   openIncident(turn, { cause: 'keyCompromised', leaf: 1 });
   for (const name of ['b', 'a']) registerDocument(turn, { hash: sha256(text(name)), leaf: 2 ** 33 });
   registerDocument(turn, { hash: sha256(text('a')), leaf: 7 });
-  const image = encodeState(state, clusterId);
-  const restored = decodeState(image, genesis);
-  t.deepEqual(encodeState(restored, clusterId), image);
+  const snapshot = encodeState(state, clusterId);
+  const restored = decodeState(snapshot, genesis);
+  t.deepEqual(encodeState(restored, clusterId), snapshot);
   t.deepEqual(restored.register.entries, state.register.entries);
   t.deepEqual(restored.register.documents, state.register.documents);
   t.deepEqual(
@@ -245,20 +245,20 @@ test('entries and documents survive in the image of the state', (t) => {
 test('an erased document is known after a restart, even if nothing else is in the register', (t) => {
   const { cluster } = registerOf();
   const hash = new Uint8Array(32).fill(7);
-  cluster.authority.register().erased.set('07'.repeat(32), { hash, leaf: 3 });
+  cluster.stateMachine.register().erased.set('07'.repeat(32), { hash, leaf: 3 });
   cluster.restart();
-  t.deepEqual([...cluster.authority.register().erased.keys()], ['07'.repeat(32)]);
+  t.deepEqual([...cluster.stateMachine.register().erased.keys()], ['07'.repeat(32)]);
 });
 
 test('there is one TAA policy, and every subscriber hears of each of its versions', (t) => {
   const { by, change, close } = registerOf();
-  const policy: NewEntry = { kind: 'taa-policy', fields: { documents: [paper('version 1')] } };
+  const policy: NewEntry = { kind: 'taa-policy', fields: { documents: [document('version 1')] } };
   const told = ({ records }: Step) => records.flatMap((record) => record.get('kind') ?? []);
   t.is(by('ada', open(policy, policy)).reason, 'ENTRY_NOT_ALLOWED');
   t.deepEqual(told(by('ada', open(policy))), ['disclosureChanged']);
   t.is(by('ada', open(policy)).reason, 'ENTRY_NOT_ALLOWED');
   t.deepEqual(told(by('ada', change(1, { responsible: 'olga' }))), []);
-  const documents = [paper('version 2'), paper('version 1')];
+  const documents = [document('version 2'), document('version 1')];
   t.deepEqual(told(by('ada', change(1, { documents }))), ['disclosureChanged']);
   t.deepEqual(told(by('ada', close(1))), []);
   t.deepEqual(told(by('ada', open(policy))), ['disclosureChanged']);

@@ -18,7 +18,7 @@ test('a copy of the keys is remembered through later backups without them, and t
   );
   t.deepEqual(said, [false, true, true]);
   const deps = { verifier: nodeVerifier, statements: statementCodec };
-  const backups = restoreStateMachine(cluster.authority.snapshot(), cluster.genesis, deps).backups();
+  const backups = restoreStateMachine(cluster.stateMachine.snapshot(), cluster.genesis, deps).backups();
   t.deepEqual([backups.get('n1')?.keysCopied, backups.has('n2')], [true, false]);
 });
 

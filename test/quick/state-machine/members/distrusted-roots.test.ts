@@ -87,7 +87,7 @@ test('no member and no issuing certificate rests on a distrusted root, also afte
   const cluster = renewed();
   const { leaf } = cluster.order('ada', distrust(first.rootDer));
   cluster.restart();
-  t.deepEqual(cluster.authority.distrustedRoots(), [{ key: rootKeyHash(first.rootDer), leaf }]);
+  t.deepEqual(cluster.stateMachine.distrustedRoots(), [{ key: rootKeyHash(first.rootDer), leaf }]);
   for (const order of [...renewals(first), { command: 'addNode', member: fixture.n5 } as const])
     t.is(cluster.order('ada', order).reason, 'MEMBER_NOT_ALLOWED');
 });
@@ -95,7 +95,7 @@ test('no member and no issuing certificate rests on a distrusted root, also afte
 test('version 6 cannot read the order to distrust a root', (t) => {
   const cluster = clusterAt(6);
   t.false(cluster.order('ada', distrust(second.rootDer)).accepted);
-  t.deepEqual(cluster.authority.distrustedRoots(), []);
+  t.deepEqual(cluster.stateMachine.distrustedRoots(), []);
 });
 
 test('a distrusted root concerns every subscriber, and puts nothing in doubt', (t) => {
@@ -105,7 +105,8 @@ test('a distrusted root concerns every subscriber, and puts nothing in doubt', (
   t.deepEqual(records.at(-1)?.get('facts'), new Map([['root', hexOf(rootKeyHash(first.rootDer))]]));
   const concerns = new ConcernLog('recorded');
   cluster.leaves.forEach((leaf, index) => concerns.add(index, recordOf(leaf) as CborMap));
-  const subscriber = cluster.authority.deviceByIdentity(`taa://${clusterId}/client/tsa1`)?.subscriber ?? '';
+  const subscriber =
+    cluster.stateMachine.deviceByIdentity(`taa://${clusterId}/client/tsa1`)?.subscriber ?? '';
   t.deepEqual(
     concerns.of(subscriber).map(({ kind, cause }) => `${kind} ${cause}`),
     ['keyCompromised rootKey', 'incident keyCompromised'],

@@ -67,10 +67,10 @@ function setUp(stateMachineVersion = SUPPORTED_VERSION, signatures = 1) {
     },
   );
   cluster.order('ada', { ...registration('tsa'), spki: tsaKey });
-  const list = () => cluster.authority.expiry().list();
+  const list = () => cluster.stateMachine.expiry().list();
   return {
     cluster,
-    device: cluster.authority.devices()[0]?.id ?? '',
+    device: cluster.stateMachine.devices()[0]?.id ?? '',
     list,
     present: (certificate: Uint8Array, node = 'n1') =>
       cluster.propose(node, { kind: 'tlsCertificate', certificate, presented: true }),
@@ -83,7 +83,7 @@ function setUp(stateMachineVersion = SUPPORTED_VERSION, signatures = 1) {
       )
         .map(warningLine)
         .join('\n'),
-    exported: (days: number) => cluster.authority.expiry().endingBefore(day(days)).bodies.length,
+    exported: (days: number) => cluster.stateMachine.expiry().endingBefore(day(days)).bodies.length,
     noticesOn: (days: number) => {
       cluster.now = BigInt(day(days) + 37) * S;
       cluster.restart();
@@ -250,7 +250,7 @@ test('the cluster warns before the places for public evidence run out, and raise
   const cluster = bornAt(11);
   const warnings = () =>
     warningsOf(
-      cluster.authority
+      cluster.stateMachine
         .expiry()
         .list()
         .filter(({ kind }) => kind === 'cap'),
@@ -317,7 +317,7 @@ test('a device’s NTP keys are due by the age of the oldest key, and a key of u
   t.deepEqual(since(), []);
   t.deepEqual(issue('n1', 100, true), [100]);
   t.deepEqual(
-    ['n1', 'n2'].map((node) => cluster.authority.expiry().ntpClientsOf(node)),
+    ['n1', 'n2'].map((node) => cluster.stateMachine.expiry().ntpClientsOf(node)),
     [[device], []],
   );
   t.deepEqual(issue('n2', 200, true), [100]);
@@ -339,7 +339,7 @@ test('a device’s NTP keys are due by the age of the oldest key, and a key of u
 test('the expiry of a leap-second list is shown only if the list expires before leap seconds are abolished', (t) => {
   const { cluster } = setUp();
   const listedEnds = (end: string): readonly number[] =>
-    cluster.authority
+    cluster.stateMachine
       .expiry()
       .list({ presentedUntil: () => undefined, leapListUntil: BigInt(Date.parse(end) / 1000) })
       .flatMap(({ kind, until }) => (kind === 'leapList' ? [until] : []));

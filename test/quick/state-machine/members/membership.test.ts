@@ -44,7 +44,7 @@ function withFour(): Cluster {
 }
 
 const names = (cluster: Cluster): readonly string[] =>
-  cluster.authority.membership().current.members.map(({ id }) => id);
+  cluster.stateMachine.membership().current.members.map(({ id }) => id);
 
 test('an added node can propose at once, and votes, cosigns and measures once consensus includes it', (t) => {
   const cluster = new Cluster();
@@ -52,7 +52,7 @@ test('an added node can propose at once, and votes, cosigns and measures once co
   const ordered = cluster.order('ada', addNode('n3'));
   t.deepEqual(typesOf(ordered), ['membershipOrder']);
   t.deepEqual(names(cluster), ['n1', 'n2', 'w1']);
-  t.true(cluster.authority.membership().pending);
+  t.true(cluster.stateMachine.membership().pending);
   t.true(
     cluster.propose('n3', { kind: 'nodeStarted', run: runOf('n3'), version: '1', supports: 1 }).accepted,
   );
@@ -70,12 +70,12 @@ test('an added node can propose at once, and votes, cosigns and measures once co
   t.true(completed.records[0]?.get('inForce'));
   t.is(completed.records[0]?.get('order'), ordered.leaf);
   t.deepEqual(names(cluster), ['n1', 'n2', 'w1', 'n3']);
-  t.is(cluster.authority.membership().current.quorum, 3);
+  t.is(cluster.stateMachine.membership().current.quorum, 3);
   t.true(cluster.measure('n3', factsOf(device, 'tsa1', 2, 0n, 'n3')).accepted);
 
   // Up to the record the first members publish; behind it, both memberships until it is attested.
-  const before = cluster.authority.checkpointPolicy(size);
-  const after = cluster.authority.checkpointPolicy(size + 1);
+  const before = cluster.stateMachine.checkpointPolicy(size);
+  const after = cluster.stateMachine.checkpointPolicy(size + 1);
   t.is(before.membership, null);
   t.is(after.membership?.version, 1);
   t.is(after.previous, before);
@@ -88,7 +88,7 @@ test('an attestation with signature lines of strangers is refused', (t) => {
   const good = cluster.checkpointBy(['n1', 'n2', 'n3']);
   const note = readCheckpoint(good)?.note;
   if (note === undefined) throw new Error('unreachable');
-  const { version } = cluster.authority.membership().current;
+  const { version } = cluster.stateMachine.membership().current;
   const padding = { name: 'nobody', keyId: '00000001', signature: new Uint8Array(1000) };
   const [line = padding] = note.signatures;
   for (const more of [padding, line]) {
@@ -123,7 +123,7 @@ test('a change is attested by a checkpoint that old and new members suffice for;
   const again = cluster.attest(['n1', 'n2', 'w1', 'n3']);
   t.is(again.leaf, attested.leaf, 'a second one makes no second record');
   t.deepEqual(again.records, []);
-  t.is(cluster.authority.checkpointPolicy(cluster.leaves.length).previous, null);
+  t.is(cluster.stateMachine.checkpointPolicy(cluster.leaves.length).previous, null);
   t.true(cluster.order('ada', addNode('n4')).accepted);
 });
 
@@ -133,16 +133,16 @@ test('an addition that never completes can be withdrawn, and leaves the members 
   cluster.configure(['n1', 'n2', 'w1'], ['n3:staging']);
   const withdrawn = cluster.order('ada', removeNode('n3'));
   t.is(withdrawn.records[0]?.get('withdraws'), ordered.leaf);
-  t.false(cluster.authority.membership().pending);
+  t.false(cluster.stateMachine.membership().pending);
   t.false(cluster.configure(['n1', 'n2', 'w1']).records[0]?.get('inForce'));
-  t.is(cluster.authority.membership().current.version, 0);
+  t.is(cluster.stateMachine.membership().current.version, 0);
   t.is(cluster.propose('n3', { kind: 'checkpoint' }).reason, 'NODE_UNKNOWN');
   t.true(cluster.order('ada', addNode('n4')).accepted, 'nothing stands in the way of the next');
 });
 
 test('if an addition is withdrawn midway, consensus completes and reverts it without an anomaly', (t) => {
   const cluster = raised();
-  const { version } = cluster.authority.membership().current;
+  const { version } = cluster.stateMachine.membership().current;
   const before = names(cluster);
   cluster.order('ada', addNode('n3'));
   cluster.configure(before, ['n3:staging']);
@@ -154,7 +154,7 @@ test('if an addition is withdrawn midway, consensus completes and reverts it wit
     cluster.configure(before),
   ];
   t.deepEqual(steps.flatMap(typesOf), Array(4).fill('membershipChanged'));
-  t.is(cluster.authority.membership().current.version, version, 'nobody became a member by it');
+  t.is(cluster.stateMachine.membership().current.version, version, 'nobody became a member by it');
   t.is(cluster.propose('n3', { kind: 'checkpoint' }).reason, 'NODE_UNKNOWN');
   t.deepEqual(typesOf(cluster.configure([...before, 'n3'])), ['membershipAnomaly'], 'it is over');
   cluster.order('ada', addNode('n4'));
@@ -166,7 +166,7 @@ test('if an addition is withdrawn midway, consensus completes and reverts it wit
 
 test('a withdrawn node stays known until consensus has removed it, also after a restore from a snapshot', (t) => {
   const withdrawn = (cluster: Cluster): readonly string[] =>
-    cluster.authority.membership().withdrawn.map(({ id }) => id);
+    cluster.stateMachine.membership().withdrawn.map(({ id }) => id);
   const cluster = raised();
   const before = names(cluster);
   cluster.order('ada', addNode('n3'));
@@ -322,14 +322,14 @@ test('an invalid membership order is refused with its reason, is recorded, and c
   ];
   for (const [story, signer, act, reason] of stories) {
     const cluster = new Cluster();
-    const before = hex(cluster.authority.snapshot());
+    const before = hex(cluster.stateMachine.snapshot());
     const step = cluster.order(signer, act);
     t.is(step.reason, reason, story);
     t.deepEqual(typesOf(step), ['refused'], story);
-    const { pending, current } = cluster.authority.membership();
+    const { pending, current } = cluster.stateMachine.membership();
     t.false(pending, story);
     t.is(current.version, 0, story);
-    t.not(hex(cluster.authority.snapshot()), before, 'the statement is used up');
+    t.not(hex(cluster.stateMachine.snapshot()), before, 'the statement is used up');
   }
 });
 
@@ -398,14 +398,14 @@ test('a replaced node’s open audits are voided, and its name and keys no longe
   t.is(cluster.order('ada', addNode('n2')).reason, 'NAME_OR_KEY_USED', 'names are used once');
   const reborn = { ...memberOf('n5', 'osaka'), logKey: memberOf('n2', 'x').logKey };
   t.is(cluster.order('ada', { command: 'addNode', member: reborn }).reason, 'NAME_OR_KEY_USED', 'and keys');
-  t.is(cluster.authority.member('n2')?.site, 'osaka', 'certificates that it signed still name it');
+  t.is(cluster.stateMachine.member('n2')?.site, 'osaka', 'certificates that it signed still name it');
 });
 
 test('a standby neither votes nor cosigns until it is promoted', (t) => {
   const cluster = new Cluster();
   cluster.order('ada', addNode('s1', 'sapporo', 'standby'));
   t.true(cluster.configure(['n1', 'n2', 'w1'], ['s1:standby']).records[0]?.get('inForce'));
-  const policy = cluster.authority.checkpointPolicy(cluster.leaves.length);
+  const policy = cluster.stateMachine.checkpointPolicy(cluster.leaves.length);
   t.deepEqual(
     policy.nodes.map(({ name }) => name),
     ['n1', 'n2', 'w1'],
@@ -416,7 +416,7 @@ test('a standby neither votes nor cosigns until it is promoted', (t) => {
   t.true(cluster.order('ada', { command: 'promoteNode', node: 's1' }).accepted);
   t.false(cluster.configure(['n1', 'n2', 'w1'], ['s1:staging']).records[0]?.get('inForce'));
   t.true(cluster.configure(['n1', 'n2', 'w1', 's1']).records[0]?.get('inForce'));
-  t.is(cluster.authority.membership().current.members.at(-1)?.kind, 'full');
+  t.is(cluster.stateMachine.membership().current.members.at(-1)?.kind, 'full');
 });
 
 test('a consensus change without an order is recorded as an anomaly, and makes nobody a member', (t) => {
@@ -445,10 +445,10 @@ test('a consensus change without an order is recorded as an anomaly, and makes n
 
 test('the first leader records the members’ data directories, without changing the membership', (t) => {
   const cluster = new Cluster();
-  t.is(cluster.authority.membership().configuration, null);
+  t.is(cluster.stateMachine.membership().configuration, null);
   const step = cluster.configure(['n1', 'n2', 'w1']);
   t.deepEqual(typesOf(step), ['membershipChanged']);
-  const { configuration, current } = cluster.authority.membership();
+  const { configuration, current } = cluster.stateMachine.membership();
   t.is(current.version, 0);
   t.is(configuration?.index, cluster.index);
   t.deepEqual(configuration?.incarnations.get('n2'), directoryOf('n2'));
@@ -483,9 +483,12 @@ test('a snapshot restores the same state at every step of a change, and an older
     step(straight);
     step(restarted);
     restarted.restart();
-    t.is(hex(restarted.authority.snapshot()), hex(straight.authority.snapshot()), `step ${i}`);
+    t.is(hex(restarted.stateMachine.snapshot()), hex(straight.stateMachine.snapshot()), `step ${i}`);
     for (let size = 1; size <= straight.leaves.length; size++) {
-      t.deepEqual(restarted.authority.checkpointPolicy(size), straight.authority.checkpointPolicy(size));
+      t.deepEqual(
+        restarted.stateMachine.checkpointPolicy(size),
+        straight.stateMachine.checkpointPolicy(size),
+      );
     }
   }
   t.deepEqual(restarted.leaves.map(hex), straight.leaves.map(hex));
@@ -502,22 +505,22 @@ test('a verifier who has only the genesis follows the same changes to the same p
   cluster.configure(['n1', 'n3', 'w1', 'n4']);
   const trust = membershipTrust(cluster.genesis);
   const size = cluster.leaves.length;
-  const joint = followMembership(cluster.authority.membershipSteps(size), trust, deps.verifier);
+  const joint = followMembership(cluster.stateMachine.membershipSteps(size), trust, deps.verifier);
   if (!joint.ok) throw new Error(joint.detail);
-  t.deepEqual(joint.policy, cluster.authority.checkpointPolicy(size));
+  t.deepEqual(joint.policy, cluster.stateMachine.checkpointPolicy(size));
   t.true(verifyCheckpoint(cluster.checkpointBy(['n1', 'n3', 'w1']), joint.policy, deps.verifier).ok);
   cluster.attest(['n1', 'n3', 'w1', 'n4']);
   const later = cluster.leaves.length;
-  const followed = followMembership(cluster.authority.membershipSteps(later), trust, deps.verifier);
+  const followed = followMembership(cluster.stateMachine.membershipSteps(later), trust, deps.verifier);
   if (!followed.ok) throw new Error(followed.detail);
-  t.deepEqual(followed.policy, cluster.authority.checkpointPolicy(later));
+  t.deepEqual(followed.policy, cluster.stateMachine.checkpointPolicy(later));
   t.deepEqual([...possibleMeasurers(followed.policy)].sort(), ['n1', 'n3', 'n4', 'w1']);
-  t.deepEqual(cluster.authority.membershipSteps(3), [], 'a checkpoint of before needs no step');
+  t.deepEqual(cluster.stateMachine.membershipSteps(3), [], 'a checkpoint of before needs no step');
 });
 
 test('a verifier does not follow membership orders that were refused or wrongly signed', (t) => {
   const cluster = withFour();
-  const steps = cluster.authority.membershipSteps(cluster.leaves.length);
+  const steps = cluster.stateMachine.membershipSteps(cluster.leaves.length);
   const [step] = steps;
   if (step === undefined) throw new Error('no step');
   const trust = membershipTrust(cluster.genesis);
@@ -565,7 +568,7 @@ test('a membership order has the same effect whichever node carried it', (t) => 
     const cluster = new Cluster();
     cluster.order('ada', addNode('n3'), { carrier });
     cluster.configure(['n1', 'n2', 'w1', 'n3']);
-    return cluster.authority.membership().current;
+    return cluster.stateMachine.membership().current;
   });
   t.deepEqual(made[0], made[1]);
   t.deepEqual(

@@ -55,11 +55,11 @@ class Outage {
   }
 
   get inForce(): readonly string[] {
-    return this.cluster.authority.doubts().doubts.map(inMinutes);
+    return this.cluster.stateMachine.doubts().doubts.map(inMinutes);
   }
 
   get proposed(): readonly string[] {
-    return (this.cluster.authority.doubts().proposed ?? []).map(inMinutes);
+    return (this.cluster.stateMachine.doubts().proposed ?? []).map(inMinutes);
   }
 }
 
@@ -214,7 +214,7 @@ test('a certificate of version 10 states the outage in its last extension, and v
     cluster.measure('n1', facts);
     cluster.confirm(cluster.audit(facts.device, 1));
     cluster.restart();
-    const content = cluster.authority.toBeSigned(cluster.audit(facts.device, 1)) ?? new Uint8Array(0);
+    const content = cluster.stateMachine.toBeSigned(cluster.audit(facts.device, 1)) ?? new Uint8Array(0);
     t.deepEqual(decodeStatement(content).outage, outage);
     const carrier =
       outage.standardPpb === undefined ? 'the oscillator' : 'a frequency standard within 100 ppb';

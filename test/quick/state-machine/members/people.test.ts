@@ -60,13 +60,13 @@ test('each person has one name, role and key, and cannot decide about themselves
     ['ROLE_NOT_ALLOWED', 'sven', rotate('ada', 'stolen')],
     ['SIGNER_SUSPENDED', 'olga', registration('tsa9')],
   ];
-  const before = cluster.authority.people();
+  const before = cluster.stateMachine.people();
   for (const [reason, signer, act, options = {}] of refusals) {
     const step = cluster.order(signer, act, options);
     t.is(step.reason, reason, `${signer}: ${act.command}`);
     t.deepEqual(typesOf(step), ['refused']);
   }
-  t.is(cluster.authority.people(), before);
+  t.is(cluster.stateMachine.people(), before);
 });
 
 test('a security officer suspends others, everybody themselves; only another administrator restores', (t) => {
@@ -101,7 +101,7 @@ test('a person or an administrator can replace that person’s key at once, and 
   t.true(cluster.order('ada', rotate('olaf', 'third')).accepted);
   t.true(cluster.order('olaf', registration('b'), { key: personKey('third') }).accepted);
   t.is(cluster.order('ada', rotate('olaf', 'olaf')).reason, 'KEY_USED');
-  t.is(personNamed(cluster.authority.people(), 'olaf')?.formerKeys.length, 2);
+  t.is(personNamed(cluster.stateMachine.people(), 'olaf')?.formerKeys.length, 2);
 });
 
 test('the refusal at the limit of administrators names a change of members as the remedy', (t) => {
@@ -118,14 +118,14 @@ test('the refusal at the limit of administrators names a change of members as th
 
 test('people survive a snapshot, and an older snapshot restores those of the genesis', (t) => {
   const cluster = raised();
-  const before = cluster.authority.snapshot();
+  const before = cluster.stateMachine.snapshot();
   cluster.order('ada', appoint('bob', 'admin'));
   cluster.order('ada', suspend('olga'));
-  const straight = hex(cluster.authority.snapshot());
+  const straight = hex(cluster.stateMachine.snapshot());
   cluster.restart();
-  t.is(hex(cluster.authority.snapshot()), straight);
+  t.is(hex(cluster.stateMachine.snapshot()), straight);
   t.is(cluster.order('olga', registration('x')).reason, 'SIGNER_SUSPENDED');
-  t.notDeepEqual(before, cluster.authority.snapshot());
+  t.notDeepEqual(before, cluster.stateMachine.snapshot());
 });
 
 test('a verifier follows a change of members that was ordered by a person appointed after the genesis', (t) => {
@@ -138,10 +138,10 @@ test('a verifier follows a change of members that was ordered by a person appoin
   cluster.attest(['n1', 'n2', 'n3']);
   cluster.restart();
   const trust = membershipTrust(cluster.genesis);
-  const steps = cluster.authority.membershipSteps(cluster.leaves.length);
+  const steps = cluster.stateMachine.membershipSteps(cluster.leaves.length);
   const followed = followMembership(steps, trust, deps.verifier);
   if (!followed.ok) throw new Error(followed.detail);
-  t.deepEqual(followed.policy, cluster.authority.checkpointPolicy(cluster.leaves.length));
+  t.deepEqual(followed.policy, cluster.stateMachine.checkpointPolicy(cluster.leaves.length));
   const [step] = steps;
   if (step?.people === undefined) throw new Error('no appointments');
   t.is(step.people.length, 2);
@@ -152,6 +152,6 @@ test('a verifier follows a change of members that was ordered by a person appoin
   }
   cluster.order('ada', { command: 'removeNode', node: 'n2', reason: 'moved' });
   cluster.configure(['n1', 'n3', 'w1']);
-  const later = cluster.authority.membershipSteps(cluster.leaves.length);
+  const later = cluster.stateMachine.membershipSteps(cluster.leaves.length);
   t.is(later[1]?.people, undefined, 'what a step before has said is not said again');
 });

@@ -9,7 +9,7 @@ const prefer = (site: string | null): Order => ({ command: 'preferSite', site })
 
 test('a site is preferred once a full member is in force there; the order is on record, and ends with another one', (t) => {
   const cluster = raised();
-  const preferred = (): string | null => cluster.authority.membership().preferredSite;
+  const preferred = (): string | null => cluster.stateMachine.membership().preferredSite;
   t.is(preferred(), null);
   for (const site of ['nagoya', 'fukuoka']) {
     const refused = cluster.order('ada', prefer(site));
@@ -46,7 +46,7 @@ test('the preference outlives the last member at its site, whether that was remo
     cluster.order('ada', prefer('osaka'));
     t.true(end(cluster).records[0]?.get('inForce'));
     cluster.restart();
-    const { current, preferredSite } = cluster.authority.membership();
+    const { current, preferredSite } = cluster.stateMachine.membership();
     t.false(current.members.some(({ site }) => site === 'osaka'));
     t.is(preferredSite, 'osaka');
   }

@@ -37,7 +37,7 @@ const compromised = (key: string | Uint8Array): Order => ({
 /** An audit of n1 that waits for its certificate. */
 function confirmedAudit(cluster: Cluster, device: string, request: number) {
   cluster.measure('n1', factsOf(device, 'tsa1', request, 3n * MS));
-  const { lastSequence } = cluster.authority.device(device) ?? { lastSequence: 0 };
+  const { lastSequence } = cluster.stateMachine.device(device) ?? { lastSequence: 0 };
   cluster.confirm(cluster.audit(device, lastSequence));
   return cluster.audit(device, lastSequence);
 }
@@ -56,7 +56,7 @@ const issuedWith = (cluster: Cluster, device: string, request: number, key: stri
 test('a node gets a new issuing key by an order, and the old one signs nothing from that entry on', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
-  const before = cluster.authority.checkpointPolicy(cluster.leaves.length);
+  const before = cluster.stateMachine.checkpointPolicy(cluster.leaves.length);
   t.is(issuedWith(cluster, device, 1, 'n1'), '');
   const renewed = cluster.order('ada', renewal('n1', 'n1 new'));
   t.deepEqual(renewed.records[0]?.get('replaces'), sha256(keyOf('n1')));
@@ -64,7 +64,11 @@ test('a node gets a new issuing key by an order, and the old one signs nothing f
   t.is(issuedWith(cluster, device, 3, 'n1 new'), '');
   cluster.restart();
   t.is(issuedWith(cluster, device, 4, 'n1 new'), '');
-  t.deepEqual(cluster.authority.checkpointPolicy(cluster.leaves.length), before, 'verifiers see no change');
+  t.deepEqual(
+    cluster.stateMachine.checkpointPolicy(cluster.leaves.length),
+    before,
+    'verifiers see no change',
+  );
 });
 
 test('a new issuing key must be unused, and a retired one cannot be reused', (t) => {
@@ -98,10 +102,10 @@ test('a node says once that it destroyed a key that was replaced', (t) => {
   t.deepEqual(destroyed('n1'), [], 'it signs with it');
   cluster.order('ada', renewal('n1', 'second'));
   cluster.restart();
-  t.deepEqual(cluster.authority.keysToDestroy('n1'), [hexOf(key)]);
+  t.deepEqual(cluster.stateMachine.keysToDestroy('n1'), [hexOf(key)]);
   t.deepEqual(destroyed('n2'), [], 'it never had it');
   t.deepEqual(destroyed('n1'), ['keyDestroyed']);
-  t.deepEqual(cluster.authority.keysToDestroy('n1'), []);
+  t.deepEqual(cluster.stateMachine.keysToDestroy('n1'), []);
   t.deepEqual(destroyed('n1'), []);
   t.regex(cluster.order('ada', renewal('n1', 'n1')).reason, /KEY_USED/, 'and it still never comes back');
 });
@@ -181,7 +185,7 @@ test('with a compromised issuing key nothing is certified any more, until the no
   const reported = cluster.order('sven', compromised('n1'));
   t.is(reported.records[0]?.get('holder'), 'n1');
   t.is(cluster.propose('n1', { kind: 'issue', device, sequence: 1, der }).reason, 'CERTIFICATE_WRONG');
-  t.is(cluster.authority.toBeSigned(audit), null);
+  t.is(cluster.stateMachine.toBeSigned(audit), null);
   t.is(
     cluster.order('ada', renewal('n1', 'n1')).reason,
     'KEY_COMPROMISED',
@@ -189,7 +193,7 @@ test('with a compromised issuing key nothing is certified any more, until the no
   );
   t.true(cluster.order('ada', renewal('n1', 'n1 new')).accepted);
   t.is(issuedWith(cluster, device, 2, 'n1 new'), '');
-  t.deepEqual(cluster.authority.keysToDestroy('n1'), [hexOf(sha256(keyOf('n1')))]);
+  t.deepEqual(cluster.stateMachine.keysToDestroy('n1'), [hexOf(sha256(keyOf('n1')))]);
 });
 
 test('a node with a stolen TLS key is shut out, unless too few nodes would remain for orders', (t) => {
@@ -200,13 +204,13 @@ test('a node with a stolen TLS key is shut out, unless too few nodes would remai
   ] as const) {
     const order = { command: 'replaceNode', node, member: memberOf(id, site), reason: 'old' } as const;
     t.true(cluster.order('ada', order).accepted);
-    cluster.configure(cluster.authority.membership().target.members.map((member) => member.id));
+    cluster.configure(cluster.stateMachine.membership().target.members.map((member) => member.id));
     t.true(cluster.attest(['n1', 'w1', 'n3', 'n4']).accepted);
   }
   const step = cluster.order('sven', compromised('tls n3'));
   t.deepEqual(typesOf(step), ['keyCompromised', 'incident']);
   t.is(step.records[0]?.get('holder'), 'n3');
-  t.true(cluster.authority.isKeyRetired(keyOf('tls n3')));
+  t.true(cluster.stateMachine.isKeyRetired(keyOf('tls n3')));
   t.is(cluster.order('sven', compromised('tls n4')).reason, 'TOO_FEW_REMAIN');
   t.deepEqual(typesOf(cluster.order('sven', compromised('n1'))), [
     'keyCompromised',
@@ -219,7 +223,7 @@ test('a node with a stolen TLS key is shut out, unless too few nodes would remai
 
 test('the log key of a member cannot be refused alone: the node is replaced', (t) => {
   const cluster = new Cluster();
-  const logKey = cluster.authority.membership().current.members[0]?.logKey ?? new Uint8Array(32);
+  const logKey = cluster.stateMachine.membership().current.members[0]?.logKey ?? new Uint8Array(32);
   t.is(cluster.order('sven', compromised(ed25519Spki(logKey))).reason, 'NAME_OR_KEY_USED');
 });
 
@@ -232,7 +236,7 @@ test('from version 8 a replaced key can be recorded as lost, and its node need n
   cluster.order('ada', renewal('n1', 'second'));
   t.deepEqual(typesOf(cluster.order('ada', loss)), ['keyLost']);
   cluster.restart();
-  t.deepEqual(cluster.authority.keysToDestroy('n1'), []);
+  t.deepEqual(cluster.stateMachine.keysToDestroy('n1'), []);
   t.deepEqual(typesOf(cluster.propose('n1', { kind: 'keyDestroyed', key: loss.key })), []);
   t.regex(cluster.order('ada', renewal('n1', 'n1')).reason, /KEY_USED/);
 });

@@ -24,8 +24,8 @@ const rotation = (spki: Uint8Array, name = 'olga'): Order => ({
   reason: '',
 });
 
-const admission = ({ authority }: Cluster, spki: Uint8Array): string =>
-  admissionRefusal(authority, { identity: `taa://${clusterId}/operator/olga`, role: 'operator', spki })
+const admission = ({ stateMachine }: Cluster, spki: Uint8Array): string =>
+  admissionRefusal(stateMachine, { identity: `taa://${clusterId}/operator/olga`, role: 'operator', spki })
     ?.reason ?? 'admitted';
 
 function withCard(): Cluster {
@@ -61,7 +61,7 @@ test('preparing the next card leaves the present TLS key in force, and a new TLS
     [admission(cluster, file), admission(cluster, nextFile)],
     ['CREDENTIAL_NOT_REGISTERED', 'admitted'],
   );
-  t.is(cluster.authority.tlsKeys().length, 1);
+  t.is(cluster.stateMachine.tlsKeys().length, 1);
 });
 
 test('a TLS key belongs to one person, never signs, and is refused once it is reported as compromised', (t) => {
@@ -80,5 +80,5 @@ test('a TLS key belongs to one person, never signs, and is refused once it is re
 test('version 6 cannot read the order that sets a TLS key', (t) => {
   const cluster = bornAt(6);
   t.false(cluster.order('olga', tlsKey(card, file)).accepted);
-  t.deepEqual(cluster.authority.tlsKeys(), []);
+  t.deepEqual(cluster.stateMachine.tlsKeys(), []);
 });

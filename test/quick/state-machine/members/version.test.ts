@@ -37,10 +37,10 @@ test('raising waits for the last member, names who is behind with which program,
   t.is(raise('olga').reason, 'ROLE_NOT_ALLOWED');
   const before = cluster.leaves.map(hex);
   t.deepEqual(typesOf(raise()), ['versionRaised']);
-  t.is(cluster.authority.stateMachineVersion(), NEXT);
+  t.is(cluster.stateMachine.stateMachineVersion(), NEXT);
   t.is(raise().reason, 'VERSION_NOT_ALLOWED');
   cluster.restart();
-  t.is(cluster.authority.stateMachineVersion(), NEXT);
+  t.is(cluster.stateMachine.stateMachineVersion(), NEXT);
   t.deepEqual(cluster.leaves.slice(0, before.length).map(hex), before);
 });
 
@@ -51,7 +51,7 @@ test('a program that is too old for what the cluster has raised stops with the r
     for (const node of ['n1', 'n2', 'w1']) started(cluster, node, next);
     cluster.order('ada', { command: 'raiseVersion', version });
   }
-  const before = hex(cluster.authority.snapshot());
+  const before = hex(cluster.stateMachine.snapshot());
   const error = t.throws(() => cluster.order('ada', { command: 'raiseVersion', version: next }), {
     instanceOf: StateMachineError,
   });
@@ -60,15 +60,15 @@ test('a program that is too old for what the cluster has raised stops with the r
     error.message,
     new RegExp(`version ${next}, which this program does not know; run the newer program`),
   );
-  t.is(hex(cluster.authority.snapshot()), before);
+  t.is(hex(cluster.stateMachine.snapshot()), before);
 });
 
 test('a cluster starts at the version in its genesis and records it, unless the program does not know that version', (t) => {
   const born = bornAt(SUPPORTED_VERSION);
-  t.is(born.authority.stateMachineVersion(), SUPPORTED_VERSION);
+  t.is(born.stateMachine.stateMachineVersion(), SUPPORTED_VERSION);
   t.is((decode(born.leaves[0] as Uint8Array) as CborMap).get('stateMachineVersion'), SUPPORTED_VERSION);
   born.restart();
-  t.is(born.authority.stateMachineVersion(), SUPPORTED_VERSION);
+  t.is(born.stateMachine.stateMachineVersion(), SUPPORTED_VERSION);
   const refusal = (stateMachineVersion: number) =>
     t.throws(() => bornAt(stateMachineVersion), { instanceOf: StateMachineError });
   t.is(refusal(SUPPORTED_VERSION + 1).code, 'STATE_NEWER');

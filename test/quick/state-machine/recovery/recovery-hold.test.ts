@@ -43,18 +43,18 @@ function recover(cluster: Cluster, later = DAY, signers = ['n1', 'n2']): Step {
   cluster.now = at;
   const file = recoveryFile(cluster, { signers });
   cluster.now = now;
-  const version = cluster.authority.stateMachineVersion();
+  const version = cluster.stateMachine.stateMachineVersion();
   const step = cluster.propose('n1', { kind: 'recovery', file, at: version < 7 ? undefined : at });
   cluster.configure(['n1']);
   return step;
 }
 
-const releaseOf = ({ authority }: Cluster, ...devices: string[]) =>
+const releaseOf = ({ stateMachine }: Cluster, ...devices: string[]) =>
   ({
     command: 'releaseHeld',
-    recoveredAt: authority.recoveries().at(-1)?.at ?? taiNs(0n),
+    recoveredAt: stateMachine.recoveries().at(-1)?.at ?? taiNs(0n),
     devices,
-    staff: activeStaff(authority.people()),
+    staff: activeStaff(stateMachine.people()),
     reason: 'checked',
   }) satisfies Order;
 
@@ -98,7 +98,7 @@ test('releasing a held device does not lift a stop that was ordered before or af
   t.true(cluster.order('olga', stopOf(b)).accepted);
   t.deepEqual(typesOf(cluster.order('ada', releaseOf(cluster, a, b))), ['holdRelease', 'doubtRoot']);
   for (const device of [a, b]) {
-    t.like(cluster.authority.device(device), { held: undefined, stop: { reason: 'contract ended' } });
+    t.like(cluster.stateMachine.device(device), { held: undefined, stop: { reason: 'contract ended' } });
     t.true(cluster.order('ada', { command: 'releaseClient', device, reason: 'renewed' }).accepted);
   }
 });
@@ -119,8 +119,8 @@ test('a hold outlasts the end of an interruption, and an ongoing interruption ou
   cluster.now += 20n * S;
   t.is(verdictOf(audit(cluster, a, 'a')), 'inconclusive');
   cluster.order('ada', releaseOf(cluster, a, b));
-  t.is(cluster.authority.device(a)?.stop, null);
-  t.like(cluster.authority.device(b)?.stop, { reason: 'power' });
+  t.is(cluster.stateMachine.device(a)?.stop, null);
+  t.like(cluster.stateMachine.device(b)?.stop, { reason: 'power' });
 });
 
 test('after a recovery, new devices are held until people first release a device, and a held device cannot be deregistered', (t) => {
@@ -174,17 +174,17 @@ for (const version of [6, 7]) {
       return cluster.signed('bob', { command: 'approveOrder', waiting }, { key: personKey('bob') });
     };
     const approval = propose({ command: 'releaseClient', device: a, reason: 'rejected in the lost records' });
-    t.false(cluster.authority.approvesEndedOrder(approval.statement));
+    t.false(cluster.stateMachine.approvesEndedOrder(approval.statement));
     const lapsed = recover(cluster).records.filter((record) => record.get('type') === 'orderLapsed');
-    t.deepEqual(cluster.authority.waitingOrders(), []);
-    if (version === 6) t.true(cluster.authority.approvesEndedOrder(approval.statement), 'nodes refuse it');
+    t.deepEqual(cluster.stateMachine.waitingOrders(), []);
+    if (version === 6) t.true(cluster.stateMachine.approvesEndedOrder(approval.statement), 'nodes refuse it');
     else {
       t.is(lapsed[0]?.get('reason'), 'RECOVERY');
       t.is(cluster.propose('n1', approval).reason, 'ORDER_NOT_WAITING');
     }
     const fresh = propose(version === 6 ? appoint('eve', 'admin') : releaseOf(cluster, a));
-    t.false(cluster.authority.approvesEndedOrder(fresh.statement));
-    t.is(cluster.authority.waitingOrders().length, 1, 'a release of a hold takes two signatures, too');
+    t.false(cluster.stateMachine.approvesEndedOrder(fresh.statement));
+    t.is(cluster.stateMachine.waitingOrders().length, 1, 'a release of a hold takes two signatures, too');
   });
 }
 
@@ -197,7 +197,7 @@ test('a recovery opens an incident and tells all subscribers which period is los
   t.false(notice?.has('subscribers'));
   const facts = Object.fromEntries(notice?.get('facts') as CborMap);
   t.deepEqual(facts, { incident: '1', since: cluster.now, until: cluster.now + DAY });
-  t.like(cluster.authority.recoveries(), [{ lostFrom: cluster.now, at: cluster.now + DAY, incident: 1 }]);
+  t.like(cluster.stateMachine.recoveries(), [{ lostFrom: cluster.now, at: cluster.now + DAY, incident: 1 }]);
 });
 
 test('a second restore of the same backup uses higher audit and notice numbers than the first restore', (t) => {
@@ -205,7 +205,7 @@ test('a second restore of the same backup uses higher audit and notice numbers t
     const { cluster, a } = backedUp();
     recover(cluster, later);
     cluster.order('ada', releaseOf(cluster, a));
-    const leaves = cluster.authority.mailbox('s-1').devices.map(({ leaf }) => leaf);
+    const leaves = cluster.stateMachine.mailbox('s-1').devices.map(({ leaf }) => leaf);
     const sequences = [
       audit(cluster, a, 'a'),
       audit(cluster, a, 'a'),
@@ -213,7 +213,7 @@ test('a second restore of the same backup uses higher audit and notice numbers t
     ];
     const [first = 0, ...next] = sequences.map((record) => record.get('sequence') as number);
     t.deepEqual(next, [first + 1, first], 'they count on, and a new device begins there as well');
-    return { audit: first, notice: cluster.authority.noticeNumber(leaves[0] as number) };
+    return { audit: first, notice: cluster.stateMachine.noticeNumber(leaves[0] as number) };
   };
   const [once, twice] = [firstAfter(DAY), firstAfter(DAY + 3_600n * S)];
   t.true(once.audit > 1 + 10 * 86_400, 'more than a device can be audited in the lost day');
@@ -233,16 +233,16 @@ test('a notice from before a recovery keeps its number, and a later notice is ac
   const { cluster, a } = backedUp();
   cluster.order('olga', stopOf(a));
   recover(cluster);
-  const owed = () => cluster.authority.mailbox('s-1').devices.map(({ leaf }) => leaf);
+  const owed = () => cluster.stateMachine.mailbox('s-1').devices.map(({ leaf }) => leaf);
   const [old = 0, lost = 0] = [owed()[0], owed().at(-1)];
-  t.is(cluster.authority.noticeNumber(old), old);
+  t.is(cluster.stateMachine.noticeNumber(old), old);
   const acknowledge = (notice: number): Step => {
     const statement = encode({ v: 1, cluster: clusterId, notice });
     const signature = sign(keyOf('a'), statement);
     return cluster.propose('n1', { kind: 'noticeAcknowledged', device: a, notice, statement, signature });
   };
   t.is(acknowledge(lost).reason, 'NOTICE_UNKNOWN', 'that number may have been used in the lost records');
-  const number = cluster.authority.noticeNumber(lost);
+  const number = cluster.stateMachine.noticeNumber(lost);
   const [record] = acknowledge(number).records;
   t.deepEqual([record?.get('notice'), record?.get('number')], [lost, number]);
   t.deepEqual(owed(), []);
@@ -264,8 +264,8 @@ test('before version 7, a recovery writes only its own record, and the fields an
   const file = recoveryFile(cluster);
   t.is(cluster.propose('n1', { kind: 'recovery', file, at: taiNs(cluster.now) }).reason, 'MALFORMED');
   t.deepEqual(typesOf(recover(cluster)), ['recovery']);
-  t.like(cluster.authority.recoveries(), [{ isEnforcedByApply: false, lostFrom: null }]);
-  t.is(cluster.authority.unenforcedRecovery(), cluster.leaves.length - 1);
+  t.like(cluster.stateMachine.recoveries(), [{ isEnforcedByApply: false, lostFrom: null }]);
+  t.is(cluster.stateMachine.unenforcedRecovery(), cluster.leaves.length - 1);
   t.is(cluster.order('ada', releaseOf(cluster, a)).reason, 'MALFORMED');
 });
 

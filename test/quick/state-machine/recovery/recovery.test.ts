@@ -25,7 +25,7 @@ const recover = (cluster: Cluster, options: Parameters<typeof recoveryFile>[1] =
   cluster.propose(carrier, recoveryCommand(cluster, options));
 
 const memberNames = (cluster: Cluster): readonly string[] =>
-  cluster.authority.membership().current.members.map(({ id }) => id);
+  cluster.stateMachine.membership().current.members.map(({ id }) => id);
 
 function recovered(): Cluster {
   const cluster = new Cluster();
@@ -46,8 +46,8 @@ test('after a recovery the survivor continues alone, voids the audits of lost no
   t.deepEqual(memberNames(cluster), ['n1', 'n2', 'w1'], 'in force only by the configuration behind it');
   t.deepEqual(typesOf(cluster.configure(['n1'])), ['membershipChanged']);
   t.deepEqual(memberNames(cluster), ['n1']);
-  t.is(cluster.authority.audit(device, 1)?.outcome?.kind, 'voided');
-  const { current } = cluster.authority.membership();
+  t.is(cluster.stateMachine.audit(device, 1)?.outcome?.kind, 'voided');
+  const { current } = cluster.stateMachine.membership();
   t.deepEqual([current.quorum, current.distinctSites], [1, 1]);
   t.true(cluster.attest(['n1']).accepted);
   for (const [id, site, quorum, sites] of [
@@ -57,7 +57,7 @@ test('after a recovery the survivor continues alone, voids the audits of lost no
     t.true(cluster.order('ada', { command: 'addNode', member: memberOf(id, site) }).accepted);
     cluster.configure([...memberNames(cluster), id]);
     t.true(cluster.attest(['n1', 'n4', 'n5']).accepted);
-    const after = cluster.authority.membership().current;
+    const after = cluster.stateMachine.membership().current;
     t.deepEqual([after.quorum, after.distinctSites], [quorum, sites]);
   }
   t.is(
@@ -105,7 +105,7 @@ test('a standby that is the only survivor becomes a voting member', (t) => {
     'its own key allows nothing',
   );
   cluster.configure(['s1']);
-  const [survivor] = cluster.authority.membership().current.members;
+  const [survivor] = cluster.stateMachine.membership().current.members;
   t.deepEqual([survivor?.id, survivor?.kind], ['s1', 'full']);
   t.true(cluster.propose('s1', { kind: 'checkpoint' }).accepted);
 });
@@ -135,7 +135,7 @@ test('a recovery works even while a change of members is unfinished or not yet a
   t.true(recover(unattested, { signers: ['n1', 'n2', 'n3'] }).accepted);
   unattested.configure(['n1']);
   unattested.attest(['n1']);
-  const steps = unattested.authority.membershipSteps(unattested.leaves.length);
+  const steps = unattested.stateMachine.membershipSteps(unattested.leaves.length);
   const followed = followMembership(steps, membershipTrust(unattested.genesis), deps.verifier);
   if (!followed.ok) throw new Error(followed.detail);
   t.deepEqual(
@@ -167,10 +167,10 @@ test('a verifier with only the genesis follows and reports a recovery, and refus
   cluster.attest(['n1', 'n4']);
   const size = cluster.leaves.length;
   const trust = membershipTrust(cluster.genesis);
-  const steps = cluster.authority.membershipSteps(size);
+  const steps = cluster.stateMachine.membershipSteps(size);
   const followed = followMembership(steps, trust, deps.verifier);
   if (!followed.ok) throw new Error(followed.detail);
-  t.deepEqual(followed.policy, cluster.authority.checkpointPolicy(size));
+  t.deepEqual(followed.policy, cluster.stateMachine.checkpointPolicy(size));
   t.true(verifyCheckpoint(cluster.checkpointBy(['n1', 'n4']), followed.policy, deps.verifier).ok);
   t.deepEqual(followed.recoveries, [
     {
@@ -204,15 +204,15 @@ test('a recovered cluster’s state survives a snapshot', (t) => {
   const straight = [() => recover(cluster), () => cluster.configure(['n1']), () => cluster.attest(['n1'])];
   for (const step of straight) {
     step();
-    const before = hex(cluster.authority.snapshot());
+    const before = hex(cluster.stateMachine.snapshot());
     cluster.restart();
-    t.is(hex(cluster.authority.snapshot()), before);
+    t.is(hex(cluster.stateMachine.snapshot()), before);
   }
 });
 
 test('a recovery file with too few signatures is reported with the number of keys and sites needed', (t) => {
   const cluster = new Cluster();
   const recovery = decodeRecovery(recoveryFile(cluster, { signers: ['n1'] }));
-  const policy = policyOfMembership(cluster.authority.membership().current);
+  const policy = policyOfMembership(cluster.stateMachine.membership().current);
   t.regex(String(recoverySignaturesFault(recovery, policy, deps.verifier)), /2 keys from 2 sites/);
 });

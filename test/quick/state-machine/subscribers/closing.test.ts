@@ -27,7 +27,7 @@ function missingFor(tsa: AuditedDevice): string {
   const { cluster } = tsa;
   const { statement, signer, body } = tsa.signed(CLOSE);
   const asked = { statement, signer, body, time: taiNs(cluster.now), logSize: cluster.leaves.length };
-  return cluster.authority.checkOrder(asked).refusal?.detail ?? '';
+  return cluster.stateMachine.checkOrder(asked).refusal?.detail ?? '';
 }
 
 function audited(version = SUPPORTED_VERSION): AuditedDevice {
@@ -65,7 +65,7 @@ test('a dry run lists everything that is missing, and the cluster closes once no
   t.is(missingFor(tsa), '');
   t.deepEqual(typesOf(give(tsa, CLOSE)), ['serviceClosed', 'notice', 'doubtRoot']);
   tsa.cluster.restart();
-  t.deepEqual(tsa.cluster.authority.closing(), { at: taiNs(tsa.cluster.now), successor: SUCCESSOR });
+  t.deepEqual(tsa.cluster.stateMachine.closing(), { at: taiNs(tsa.cluster.now), successor: SUCCESSOR });
 });
 
 test('the end of the service for one subscriber does not let the cluster close', (t) => {
@@ -111,7 +111,7 @@ test('a proposed doubt must be decided before the closing', async (t) => {
   tsa.sendReport({ report: 'tokenFault', at: now, from: now - 19n * DAY, until: now, offset: -2n * S });
   await prepareClosing(tsa);
   t.regex(missingFor(tsa), /^people must decide on each proposed doubt[^;]*$/);
-  for (const { id } of tsa.cluster.authority.doubts().proposed ?? [])
+  for (const { id } of tsa.cluster.stateMachine.doubts().proposed ?? [])
     tsa.order({ command: 'withdrawDoubt', doubt: id, reason: 'a false alarm' });
   t.is(missingFor(tsa), '');
 });
@@ -152,11 +152,11 @@ test('after the closing, only a new doubt brings a newer final root', async (t) 
   optIn(tsa);
   await close(tsa);
   const { cluster } = tsa;
-  const [final, closedAt] = [cluster.authority.doubts().lastRoot, cluster.now];
+  const [final, closedAt] = [cluster.stateMachine.doubts().lastRoot, cluster.now];
   pass(tsa, 400n * DAY);
   cluster.propose('n1', { kind: 'doubtRoot' });
-  t.is(cluster.authority.doubts().lastRoot, final);
-  t.is(cluster.authority.dueCoverage(), null);
+  t.is(cluster.stateMachine.doubts().lastRoot, final);
+  t.is(cluster.stateMachine.dueCoverage(), null);
   const root = give(tsa, doubtOn(tsa)).records.at(-1);
   t.is(root?.get('type'), 'doubtRoot');
   t.deepEqual(
@@ -179,7 +179,7 @@ test('a closed cluster still forgets a subscriber, and takes no new details', as
   );
   const { statement, signer, body } = tsa.signed({ ...change, details: SUCCESSOR });
   const asked = { statement, signer, body, time: taiNs(tsa.cluster.now), logSize: 0 };
-  t.is(tsa.cluster.authority.checkOrder(asked).refusal?.reason, 'CLUSTER_CLOSED');
+  t.is(tsa.cluster.stateMachine.checkOrder(asked).refusal?.reason, 'CLUSTER_CLOSED');
 });
 
 test('an auditor finds a forged final root, an early closing, and an audit after the closing', async (t) => {

@@ -36,21 +36,21 @@ test('a planned interruption is announced, stops devices when it begins, and let
 
   const planned = cluster.order('ada', suspension(cluster, everything, 8n * DAY, 9n * DAY));
   t.deepEqual(types(planned), ['serviceSuspended', 'notice']);
-  t.is(cluster.authority.device(device)?.stop, null);
-  t.is(cluster.authority.nextDeadline(), taiNs(cluster.now + 8n * DAY), 'a node sees to an entry then');
+  t.is(cluster.stateMachine.device(device)?.stop, null);
+  t.is(cluster.stateMachine.nextDeadline(), taiNs(cluster.now + 8n * DAY), 'a node sees to an entry then');
 
   cluster.now += 8n * DAY;
   t.deepEqual(types(tick(cluster)), ['doubtRoot', 'interruption', 'stopOrder']);
   cluster.restart();
-  t.is(cluster.authority.device(device)?.stop?.service, planned.leaf ?? undefined);
+  t.is(cluster.stateMachine.device(device)?.stop?.service, planned.leaf ?? undefined);
   const measured = cluster.measure('n1', factsOf(device, 'tsa1', 0, 0n));
   t.is(measured.records[0]?.get('type'), 'measurement');
-  t.is(cluster.authority.audit(device, 1)?.judgement.reason, 'CLIENT_STOPPED');
+  t.is(cluster.stateMachine.audit(device, 1)?.judgement.reason, 'CLIENT_STOPPED');
 
   cluster.now += DAY;
   t.deepEqual(types(tick(cluster)), ['doubtRoot', 'interruption', 'stopRelease', 'notice']);
-  t.is(cluster.authority.device(device)?.stop, null);
-  t.deepEqual(cluster.authority.interruptions(), []);
+  t.is(cluster.stateMachine.device(device)?.stop, null);
+  t.deepEqual(cluster.stateMachine.interruptions(), []);
 });
 
 test('an emergency begins at once, opens an incident, and voids what was measured', (t) => {
@@ -61,14 +61,14 @@ test('an emergency begins at once, opens an incident, and voids what was measure
   const order = { ...suspension(cluster, { of: 'device', name: device }, 0n), from: null };
   const emergency = cluster.order('olga', order);
   t.true(emergency.accepted, emergency.reason);
-  t.is(cluster.authority.audit(device, 1)?.outcome?.kind, 'voided');
+  t.is(cluster.stateMachine.audit(device, 1)?.outcome?.kind, 'voided');
   t.true(types(emergency).includes('incident'));
-  t.is(cluster.authority.device(other)?.stop, null);
+  t.is(cluster.stateMachine.device(other)?.stop, null);
 
   const back = { command: 'resumeService', service: emergency.leaf ?? 0, reason: 'repaired' } as const;
   t.is(cluster.order('olga', back).reason, 'ROLE_NOT_ALLOWED');
   t.true(cluster.order('ada', back).accepted);
-  t.is(cluster.authority.device(device)?.stop, null);
+  t.is(cluster.stateMachine.device(device)?.stop, null);
   t.is(cluster.order('ada', back).reason, 'NOT_INTERRUPTED');
 });
 
@@ -94,10 +94,10 @@ test('a device stays stopped after an interruption if it has its own stop or a s
   const one = emergency({ of: 'device', name: other });
   t.true(cluster.order('olga', { command: 'stopClient', device, reason: 'a stolen key' }).accepted);
   cluster.order('ada', { command: 'resumeService', service: all, reason: 'over' });
-  t.is(cluster.authority.device(device)?.stop?.reason, 'a stolen key');
-  t.is(cluster.authority.device(other)?.stop?.service, one);
+  t.is(cluster.stateMachine.device(device)?.stop?.reason, 'a stolen key');
+  t.is(cluster.stateMachine.device(other)?.stop?.service, one);
   cluster.order('ada', { command: 'resumeService', service: one, reason: 'over' });
-  t.is(cluster.authority.device(other)?.stop, null);
+  t.is(cluster.stateMachine.device(other)?.stop, null);
 });
 
 test('a release lifts no interruption', (t) => {
@@ -107,7 +107,7 @@ test('a release lifts no interruption', (t) => {
   cluster.order('olga', { command: 'stopClient', device, reason: 'a wrong clock' });
   const all = cluster.order('ada', { ...suspension(cluster, everything, 0n), from: null }).leaf ?? -1;
   t.true(release().accepted);
-  t.is(cluster.authority.device(device)?.stop?.service, all);
+  t.is(cluster.stateMachine.device(device)?.stop?.service, all);
   t.is(release().reason, 'NOT_STOPPED');
 });
 
@@ -126,9 +126,9 @@ test('a device that is registered during an interruption starts stopped', (t) =>
   cluster.device('tsa1');
   cluster.order('ada', { ...suspension(cluster, { of: 'subscriber', name: 's-1' }, 0n), from: null });
   cluster.order('ada', registration('tsa2'));
-  t.not(cluster.authority.deviceByIdentity('taa://taa.test/client/tsa2')?.stop, null);
+  t.not(cluster.stateMachine.deviceByIdentity('taa://taa.test/client/tsa2')?.stop, null);
   cluster.order('ada', { ...registration('tsa3'), subscriber: 's-2' });
-  t.is(cluster.authority.deviceByIdentity('taa://taa.test/client/tsa3')?.stop, null);
+  t.is(cluster.stateMachine.deviceByIdentity('taa://taa.test/client/tsa3')?.stop, null);
 });
 
 test('an interrupted site measures nothing, and the last site cannot be interrupted', (t) => {
@@ -155,7 +155,7 @@ test('a termination can be cancelled only before it takes effect', (t) => {
   const final = order();
   cluster.now += 92n * DAY;
   tick(cluster);
-  t.not(cluster.authority.device(device)?.stop, null);
+  t.not(cluster.stateMachine.device(device)?.stop, null);
   t.is(resume(final).reason, 'SERVICE_TERMINATED');
 });
 

@@ -36,15 +36,15 @@ test('a notice is a record with its own number, and stays pending across a snaps
   t.like(Object.fromEntries(record), { type: 'notice', kind: 'deviceStopped', about: 0 });
   t.deepEqual(record.get('subscribers'), ['s-1', 's-2']);
   t.deepEqual(turn.events, [{ kind: 'noticed', notice: 1, subscribers: ['s-1', 's-2'] }]);
-  const image = encodeState(turn.state, clusterId);
-  const back = decodeState(image, turn.genesis);
+  const snapshot = encodeState(turn.state, clusterId);
+  const back = decodeState(snapshot, turn.genesis);
   t.deepEqual(back.outbox, turn.state.outbox);
-  t.is(hex(encodeState(back, clusterId)), hex(image));
+  t.is(hex(encodeState(back, clusterId)), hex(snapshot));
 });
 
 test('an empty outbox is absent from the image, and a cluster at version 5 tells nobody', (t) => {
-  const image = decode(bornAt(6).authority.snapshot()) as CborMap;
-  t.false(image.has('outbox'));
+  const snapshot = decode(bornAt(6).stateMachine.snapshot()) as CborMap;
+  t.false(snapshot.has('outbox'));
   const turn = turnAt(5);
   notify(turn, { kind: 'deviceStopped', leaf: 0, subscribers: 'all', facts: { device: 'd-1' } });
   t.deepEqual([turn.leaves, turn.events, turn.state.outbox.notices.length], [[], [], 0]);

@@ -69,7 +69,7 @@ test('one node makes a report, and a node of another site confirms it', (t) => {
     'only now the subscriber hears of it',
   );
   t.is(derived(cluster, 'n2').leaf, confirmed.leaf, 'once is enough');
-  t.true(cluster.authority.register().documents.size === 1, 'every node keeps the file');
+  t.true(cluster.stateMachine.register().documents.size === 1, 'every node keeps the file');
 });
 
 test('a correction has the next number and names the report that it replaces', (t) => {
@@ -107,7 +107,7 @@ test('in a single-node cluster, a report needs no confirmation', (t) => {
   cluster.order('ada', registration('tsa'));
   cluster.now += 32n * DAY;
   const made = report(cluster, 'n1');
-  t.is([...cluster.authority.reports().made.values()][0]?.confirmed, made.leaf);
+  t.is([...cluster.stateMachine.reports().made.values()][0]?.confirmed, made.leaf);
 });
 
 test('a report is refused before its month ends, for an unknown subscriber, or for a month long ago', (t) => {
@@ -134,14 +134,14 @@ test('a later event that affects a reported month is noticed, also after a resta
   t.is(note.records[0]?.get('type'), 'reportNote');
   // Carried out in November by a node that was cut off.
   const then = (beginningOf(month + 1) - 3_600n) * S;
-  const device = cluster.authority.devices()[0]?.id ?? '';
+  const device = cluster.stateMachine.devices()[0]?.id ?? '';
   const stop = { command: 'stopClient', device, reason: 'key stolen' } as const;
   const stopped = cluster.propose('n2', cluster.signed('olga', stop, { expires: then + 60n * S }), {
     earliest: taiNs(then),
     latest: taiNs(then),
   });
   t.true(stopped.accepted, stopped.reason);
-  const later = [...cluster.authority.reports().later.values()].map(({ month: of, leaf }) => [
+  const later = [...cluster.stateMachine.reports().later.values()].map(({ month: of, leaf }) => [
     of - month,
     leaf,
   ]);
@@ -149,10 +149,10 @@ test('a later event that affects a reported month is noticed, also after a resta
     [0, stopped.leaf],
     [1, stopped.leaf],
   ]);
-  const before = hex(cluster.authority.snapshot());
+  const before = hex(cluster.stateMachine.snapshot());
   cluster.restart();
-  t.is(hex(cluster.authority.snapshot()), before);
-  t.is(cluster.authority.reports().made.size, 1);
+  t.is(hex(cluster.stateMachine.snapshot()), before);
+  t.is(cluster.stateMachine.reports().made.size, 1);
 });
 
 test('reports are forgotten by the state after two years; the log has them for good', (t) => {
@@ -162,7 +162,7 @@ test('reports are forgotten by the state after two years; the log has them for g
   cluster.now += 762n * DAY;
   t.true(report(cluster, 'n1', { month: month + 24 }).accepted);
   t.deepEqual(
-    [...cluster.authority.reports().made.values()].map((made) => made.month - month),
+    [...cluster.stateMachine.reports().made.values()].map((made) => made.month - month),
     [24],
   );
 });
@@ -173,7 +173,7 @@ test('a report whose file finds no room says so, and opens one incident for its 
   cluster.order('ada', { ...registration('other'), subscriber: 's-2' });
   cluster.now = START + 32n * DAY;
   const document = { hash: new Uint8Array(32), leaf: 1 };
-  const documents = cluster.authority.register().documents as Map<string, typeof document>;
+  const documents = cluster.stateMachine.register().documents as Map<string, typeof document>;
   for (let i = 0; i < 49_152; i++) documents.set(String(i), document);
   const records = ['s-1', 's-2'].flatMap((subscriber) => report(cluster, 'n1', { subscriber }).records);
   t.deepEqual(

@@ -27,7 +27,7 @@ test('a person of a subscriber stays with it through suspension, a new key and a
   ];
   for (const order of orders) t.true(cluster.order('ada', order).accepted);
   cluster.restart();
-  t.like(personNamed(cluster.authority.people(), name), {
+  t.like(personNamed(cluster.stateMachine.people(), name), {
     role: 'subscriber',
     subscriber: 's-1',
     suspended: false,
@@ -54,7 +54,7 @@ test('a subscriber’s person cannot give orders, approve them, or be responsibl
   cluster.order('ada', { command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, approvals } });
   const proposed = cluster.order('ada', admit('s-1-b'));
   t.deepEqual(typesOf(proposed), ['orderProposed']);
-  t.deepEqual(cluster.authority.waitingOrders()[0]?.approvers, ['bob']);
+  t.deepEqual(cluster.stateMachine.waitingOrders()[0]?.approvers, ['bob']);
   const orders: readonly Order[] = [
     { command: 'approveOrder', waiting: proposed.records[0]?.get('waiting') as Uint8Array },
     { command: 'stopClient', device: cluster.device('tsa'), reason: 'ours' },

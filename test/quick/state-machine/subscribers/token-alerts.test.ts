@@ -82,13 +82,13 @@ test('a subscriber is told once that its TSA has no valid unit, and again when i
   tsa.units([createUnit('Ending', { notBefore: 1_700_000_000, notAfter }).certificate]);
   t.notRegex(noticesAfter(tsa, 2), /evidenceMissing/);
   t.regex(noticesAfter(tsa, 3), /^evidenceMissing: .*Every registered time-stamping unit has expired/s);
-  t.is(tsa.cluster.authority.evidenceGap(tsa.device), 'noValidUnit');
+  t.is(tsa.cluster.stateMachine.evidenceGap(tsa.device), 'noValidUnit');
   tsa.cluster.restart();
   tsa.cluster.now += 2n * DAY;
   t.notRegex(noticesAfter(tsa), /evidenceMissing/);
   tsa.units([tsa.unit.certificate]);
   t.regex(noticesAfter(tsa), /^evidenceResumed: /);
-  t.is(tsa.cluster.authority.evidenceGap(tsa.device), null);
+  t.is(tsa.cluster.stateMachine.evidenceGap(tsa.device), null);
 });
 
 test('a subscriber is told that its TSA has no unit only after five minutes', (t) => {
@@ -112,7 +112,7 @@ for (const version of [7, 8])
       t.is(noticesAfter(tsa), '');
       tsa.audit({ offset: 490n * MS });
     }
-    t.is(tsa.cluster.authority.evidenceGap(tsa.device), 'inconclusive');
+    t.is(tsa.cluster.stateMachine.evidenceGap(tsa.device), 'inconclusive');
     t.regex(noticesAfter(tsa), version < 8 ? /^$/ : /^evidenceMissing: .*three audits were inconclusive/s);
   });
 

@@ -291,7 +291,7 @@ test('a subscriber learns of the theft of a key that the new TAA has removed, an
   const taa = tsa.taas.new;
   taa.registerUnit();
   const { subscriber, backend } = await taa.listen(t, root);
-  backend.doubts.known = () => taa.cluster.authority.doubts();
+  backend.doubts.known = () => taa.cluster.stateMachine.doubts();
   const stolen = /^6\n.*\n.* In doubt .* NEW +.*reported stolen/;
   t.regex((await check(subscriber, genesis.old, await evidence('old'), ['--save-proof'])).text, stolen);
   t.regex((await check(genesis.both)).text, stolen);

@@ -11,7 +11,7 @@ import { documentOf, fetchDocument, sendDocument } from '#operations/cluster-cli
 import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { signAndSubmit } from '#operations/operator/submit-order.js';
 import type { DiskEngine } from '#node/store/index.js';
-import { bodyKey, bundleKey, IMAGE_KEY } from '#node/store/ledger/values.js';
+import { bodyKey, bundleKey, SNAPSHOT_KEY } from '#node/store/ledger/values.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { recordsOf, statusOf } from '../../../support/cluster/one-node.js';
@@ -143,7 +143,7 @@ for (const engine of diskEngines) {
       const documents = join(cluster.dataDirectory('tokyo'), 'documents');
       for (const name of readdirSync(documents)) flipBit(join(documents, name), 3);
       await flip('osaka', 'tree', bundleKey(0), 'index');
-      await flip('fukuoka', 'index', IMAGE_KEY, 'footer');
+      await flip('fukuoka', 'index', SNAPSHOT_KEY, 'footer');
       cluster.launch('fukuoka');
       // This flip makes LevelDB abort, after which systemd would start the node again.
       await Promise.all([

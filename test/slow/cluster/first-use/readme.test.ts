@@ -106,7 +106,7 @@ scene('the sample PDF of the laboratory is vouched for', async (t) => {
 
 /** @returns its narration */
 async function pull(t: ExecutionContext, lever: LabControl): Promise<string> {
-  await until('the lever', async () => (await callConsole(useControl, { lever })).hindrance === null);
+  await until('the lever', async () => (await callConsole(useControl, { lever })).blocker === null);
   const story = async () => (await callConsole(labState, {})).stories[0];
   await until('its end', async () => (await story())?.ending !== 'watching');
   const told = (await story())?.sentences.map(({ en }) => en).join('\n') ?? '';

@@ -1,28 +1,29 @@
 /** A data directory of the first release, written on by this program: it goes back until the state machine is raised, and not after. */
 
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import test from 'ava';
 import { Ledger } from '#audit/ledger.js';
 import type { LedgerSnapshot } from '#audit/storage.js';
 import { encode } from '#base/cbor.js';
-import type * as StoreModule from '#node/store/data-directory.js';
 import { openDataDirectory, type DataDirectory } from '#node/store/data-directory.js';
 import { moveLedger } from '#node/store/ledger/move.js';
 import { asked, diskEngines, genesis, temporaryDirectory } from '../../../support/node/store/harness.js';
+import { directoryOpenerOf } from '../../../support/cluster/other-builds.js';
 import { releasedProgram } from '../../../support/cluster/released-program.js';
 
 const leafAt = (index: number): Uint8Array => Buffer.from(`record ${index} of the audited device`);
 
 /** Appends leaves up to this size, as a node does that carries out entries of this version of the state machine. */
 async function growTo({ ledger: store }: DataDirectory, size: number, version: number): Promise<void> {
-  const ledger = Ledger.restore(await asked<LedgerSnapshot | null>((done) => store.loadImage(done)), store);
+  const ledger = Ledger.restore(
+    await asked<LedgerSnapshot | null>((done) => store.loadSnapshot(done)),
+    store,
+  );
   while (ledger.size < size) {
     ledger.append(leafAt(ledger.size));
     if (ledger.size % 300 !== 0 && ledger.size !== size) continue;
     const parts = ledger.takeWrites();
-    const image = ledger.image(ledger.size, 1n, encode({ v: version, cluster: 'c1' }));
-    await asked((done) => store.write({ ...parts, bodies: [], checkpoints: [], image }, done));
+    const snapshot = ledger.snapshot(ledger.size, 1n, encode({ v: version, cluster: 'c1' }));
+    await asked((done) => store.write({ ...parts, bodies: [], checkpoints: [], snapshot }, done));
     ledger.written(parts);
   }
   await asked((done) => store.sync(done));
@@ -30,7 +31,10 @@ async function growTo({ ledger: store }: DataDirectory, size: number, version: n
 
 /** Every leaf, each checked against the tree. */
 async function leavesIn({ ledger: store }: DataDirectory): Promise<readonly Uint8Array[]> {
-  const ledger = Ledger.restore(await asked<LedgerSnapshot | null>((done) => store.loadImage(done)), store);
+  const ledger = Ledger.restore(
+    await asked<LedgerSnapshot | null>((done) => store.loadSnapshot(done)),
+    store,
+  );
   return asked((done) => ledger.leaves(0, ledger.size, done));
 }
 
@@ -42,9 +46,7 @@ const model = (size: number): readonly string[] =>
 for (const engine of diskEngines) {
   test(`${engine}: a directory of the first release is continued, read whole, and refused by it once it could misread it`, async (t) => {
     const { directory } = await releasedProgram();
-    const released = (await import(
-      pathToFileURL(join(directory, 'dist', 'src', 'store', 'data-directory.js')).href
-    )) as typeof StoreModule;
+    const openReleased = await directoryOpenerOf(directory);
     const options = {
       path: temporaryDirectory(),
       clusterId: 'c1',
@@ -63,17 +65,17 @@ for (const engine of diskEngines) {
         await node.close();
       }
     };
-    await within(released.openDataDirectory, (node) => growTo(node, 1000, 5));
+    await within(openReleased, (node) => growTo(node, 1000, 5));
     await within(openDataDirectory, (node) => growTo(node, 2000, 5));
-    t.deepEqual(texts(await within(released.openDataDirectory, leavesIn)), model(2000), 'the way back');
-    await within(released.openDataDirectory, (node) => growTo(node, 2500, 5));
+    t.deepEqual(texts(await within(openReleased, leavesIn)), model(2000), 'the way back');
+    await within(openReleased, (node) => growTo(node, 2500, 5));
 
     await within(openDataDirectory, (node) => growTo(node, 4000, 6));
     await within(openDataDirectory, async (node) => {
       t.deepEqual(texts(await leavesIn(node)), model(4000));
       await node.ledger.verifyAll();
     });
-    await t.throwsAsync(released.openDataDirectory(options), {
+    await t.throwsAsync(openReleased(options), {
       code: 'DIRECTORY_NEWER_VERSION',
       message: /has format version 4, this program understands 3\. Install the newer release/,
     });

@@ -56,7 +56,7 @@ test.serial(
     t.is(await releasedAnswer(tsa, { at: made }), 'yes');
     tsa.order({
       command: 'withdrawDoubt',
-      doubt: tsa.cluster.authority.doubts().doubts[0]?.id ?? 0,
+      doubt: tsa.cluster.stateMachine.doubts().doubts[0]?.id ?? 0,
       reason: 'found',
     });
     t.is(await releasedAnswer(tsa, { token }), 'yes');

@@ -9,7 +9,7 @@ import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { append } from '../../../support/cluster/appender.js';
 import { handLeadershipTo, leaderOf, statusOf } from '../../../support/cluster/one-node.js';
-import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/released-program.js';
+import { RELEASE_0_8, releasedProgram } from '../../../support/cluster/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 
 /** No random timer ends sooner: 1.5 s after a heartbeat that came up to 0.2 s before the silence. */
@@ -18,7 +18,7 @@ const ATTEMPTS = 10;
 
 /** @param released how many of the three nodes run the release */
 async function startCluster(t: ExecutionContext, released: number): Promise<LabCluster> {
-  const older = released === 0 ? {} : { program: (await releasedProgram(LAST_RELEASE)).taad };
+  const older = released === 0 ? {} : { program: (await releasedProgram(RELEASE_0_8)).taad };
   const directory = mkdtempSync(join(tmpdir(), 'taa-silent-leader-'));
   const cluster = await LabCluster.prepare({ directory, policy: LAB_POLICY });
   t.teardown(async () => {

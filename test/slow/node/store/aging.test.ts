@@ -66,7 +66,7 @@ for (const engine of diskEngines) {
     const restarted = await openNode(join(volume, 'data'), engine);
     t.teardown(() => restarted.close());
     const { ledger } = restarted;
-    t.like(await asked<LedgerSnapshot | null>((done) => ledger.loadImage(done)), {
+    t.like(await asked<LedgerSnapshot | null>((done) => ledger.loadSnapshot(done)), {
       size: 12 * 256,
       lastApplied: { index: 5000, term: 2 },
     });

@@ -115,10 +115,10 @@ for (const { name, make } of engines) {
         await close();
         ({ log, close } = await logs.open());
       }
-      const image = await loaded(log);
-      t.deepEqual(image.base, base, 'whole blocks only');
-      t.is(image.firstIndex, logIndex(28));
-      t.deepEqual(image.termRuns, [{ firstIndex: logIndex(28), term: term(2) }]);
+      const snapshot = await loaded(log);
+      t.deepEqual(snapshot.base, base, 'whole blocks only');
+      t.is(snapshot.firstIndex, logIndex(28));
+      t.deepEqual(snapshot.termRuns, [{ firstIndex: logIndex(28), term: term(2) }]);
       t.deepEqual(plain(await readEntries(log, 28, 60)), plain(model.slice(27)));
       await t.throwsAsync(readEntries(log, 27, 30), { instanceOf: RangeError });
       t.deepEqual(await log.verifyAll(), { firstIndex: logIndex(28), lastIndex: logIndex(60) });

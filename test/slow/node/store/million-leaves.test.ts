@@ -17,16 +17,16 @@ const leafAt = (index: number): Uint8Array => {
 
 async function fill(store: LedgerStore): Promise<Uint8Array> {
   const ledger = Ledger.restore(null, store);
-  const write = (image?: LedgerSnapshot): Promise<unknown> => {
+  const write = (snapshot?: LedgerSnapshot): Promise<unknown> => {
     const parts = ledger.takeWrites();
-    const writes = { ...parts, bodies: [], checkpoints: [], ...(image && { image }) };
+    const writes = { ...parts, bodies: [], checkpoints: [], ...(snapshot && { snapshot }) };
     return asked<undefined>((done) => store.write(writes, done)).then(() => ledger.written(parts));
   };
   while (ledger.size < SIZE) {
     ledger.append(leafAt(ledger.size));
     if (ledger.size % 4096 === 0) await write();
   }
-  await write(ledger.image(1, 1n, new Uint8Array()));
+  await write(ledger.snapshot(1, 1n, new Uint8Array()));
   await asked((done) => store.sync(done));
   return ledger.head().root;
 }
@@ -42,8 +42,8 @@ test('a million leaves on disk: a start reads only the image, and a proof at mos
   t.teardown(() => node.close());
   const tiles = mock.method(node.ledger, 'readTile').mock;
   const bundles = mock.method(node.ledger, 'readBundle').mock;
-  const image = await asked<LedgerSnapshot | null>((done) => node.ledger.loadImage(done));
-  const restored = Ledger.restore(image, node.ledger);
+  const snapshot = await asked<LedgerSnapshot | null>((done) => node.ledger.loadSnapshot(done));
+  const restored = Ledger.restore(snapshot, node.ledger);
   t.deepEqual(restored.head(), { size: SIZE, root });
   t.is(tiles.callCount(), 0);
 
@@ -51,7 +51,7 @@ test('a million leaves on disk: a start reads only the image, and a proof at mos
   const tilesPerProof: number[] = [];
   for (let i = 0; i < 200; i++) {
     const index = random.below(SIZE);
-    const withEmptyCache = Ledger.restore(image, node.ledger);
+    const withEmptyCache = Ledger.restore(snapshot, node.ledger);
     tiles.resetCalls();
     const proof = await asked<readonly Uint8Array[]>((done) =>
       withEmptyCache.inclusionProof(index, SIZE, done),

@@ -79,7 +79,7 @@ async function nodeWith(
   alter = (leaf: Uint8Array, _index: number) => leaf,
 ): Promise<RemoteLog> {
   const backup = await Backup.open(stage(audits));
-  const ledger = Ledger.restore(backup.head.image, backup.ledger);
+  const ledger = Ledger.restore(backup.head.snapshot, backup.ledger);
   const leaf = (index: number) => promisifyCall<Uint8Array>((done) => ledger.leaf(index, done));
   return {
     checkpoint: () =>
@@ -229,7 +229,10 @@ test.serial('a signed fork contradicts the state, which is kept as the proof', a
     for (const detail of details)
       tree.push(encode({ v: 1, type: 'clockAnomaly', index: 1, time: 0, detail }));
     const size = tree.leaves.length;
-    const note = fixture.note(cluster.authority.checkpointPolicy(size), size, tree.root(size), ['n1', 'n2']);
+    const note = fixture.note(cluster.stateMachine.checkpointPolicy(size), size, tree.root(size), [
+      'n1',
+      'n2',
+    ]);
     return {
       checkpoint: () => Promise.resolve({ note, size, members: new Uint8Array(0) }),
       leaves: async function* (start, end) {

@@ -101,7 +101,7 @@ export class KeptEvidenceCheck {
     );
     const primary = { node: 'n1', reader: log };
     const { findings } = await auditNode({ genesis: log.genesis, primary, others: [], earlier, threads: 0 });
-    const hasRecovered = world.cluster.authority.recoveries().length > 0;
+    const hasRecovered = world.cluster.stateMachine.recoveries().length > 0;
     for (const [i, { isLost }] of kept.entries()) {
       const finding = findings.find(({ where }) => where === `file ${i}`);
       this.counts['files given to audit verify'] += 1;
@@ -116,7 +116,7 @@ export class KeptEvidenceCheck {
 
   async #compareExport(world: World, log: LogCopy): Promise<void> {
     const { publicOnly, whole } = await exportedPools(world, log);
-    const awaitsReview = world.cluster.authority.recoveries().at(-1)?.isConfirmed === false;
+    const awaitsReview = world.cluster.stateMachine.recoveries().at(-1)?.isConfirmed === false;
     world.end();
     const oracle = new Oracle(world.facts, world.description, world.hosts);
     for (const made of world.facts.tokens) {

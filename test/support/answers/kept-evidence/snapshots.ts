@@ -24,7 +24,7 @@ export function* keepSnapshots({ time, cluster, description }: World, kept: Snap
   while (time.now < DURATIONS_WATCHED * description.duration) {
     for (const node of cluster.nodes.filter(({ isReady }) => isReady)) {
       const [published, last] = [node.core.publication.newest(), lastAsked.get(node) ?? 0];
-      const root = node.core.authority.doubts().lastRoot?.leaf ?? -1;
+      const root = node.core.stateMachine.doubts().lastRoot?.leaf ?? -1;
       if (published === null || published.size > node.core.ledger.size) continue;
       if (!(last <= root && root < published.size) && published.size < last + LEAVES_BETWEEN) continue;
       lastAsked.set(node, published.size);
@@ -56,14 +56,14 @@ function readLog(
 }
 
 const snapshotOf = (
-  { core: { authority } }: Node,
+  { core: { stateMachine } }: Node,
   note: Uint8Array,
   leaves: readonly Uint8Array[],
   bodies: readonly DetachedBody[],
 ): Snapshot => ({
   leaves,
   doubtsFiles: ({ genesis, genesisFile }) =>
-    doubtsFilesOf(copyOfLog({ leaves, note, bodies, authority, genesis, genesisFile })),
+    doubtsFilesOf(copyOfLog({ leaves, note, bodies, stateMachine, genesis, genesisFile })),
 });
 
 /** By device. */

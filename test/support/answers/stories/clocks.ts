@@ -86,7 +86,7 @@ export function* unprobedForDays(world: World): Story {
 
 function* confirmProposals({ cluster, facts, time }: World): Story {
   facts.proposalsDecidedAt = time.now;
-  for (const { id, since, until } of cluster.authority.doubts().proposed ?? [])
+  for (const { id, since, until } of cluster.stateMachine.doubts().proposed ?? [])
     yield* cluster.order({ command: 'correctDoubt', doubt: id, since, until, reason });
 }
 

@@ -73,7 +73,7 @@ function* correction(world: World): Story {
   switchOff(world, host);
   const until = taiNs(time.tai());
   yield S + world.intervals(0, 2);
-  const { doubts, proposed = [] } = cluster.authority.doubts();
+  const { doubts, proposed = [] } = cluster.stateMachine.doubts();
   const isOfHost = ({ source, devices }: (typeof doubts)[number]): boolean =>
     (source ?? devices[0]) === host.device;
   const later = [...doubts, ...proposed].filter((doubt) => isOfHost(doubt) && doubt.until > until);

@@ -74,7 +74,7 @@ export function* stopWithoutQuorum(world: World): Story {
   yield world.intervals(0, 2);
   mend();
   endObstacle();
-  yield* time.expect('the stop is recorded', () => cluster.authority.device(device)?.stop != null);
+  yield* time.expect('the stop is recorded', () => cluster.stateMachine.device(device)?.stop != null);
   yield S;
   yield* release(world, device);
 }

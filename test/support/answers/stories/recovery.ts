@@ -26,7 +26,7 @@ export function* recovery(world: World): Story {
   const [hasCopy, isReviewed] = [prng.chance(0.8), prng.chance(0.7)];
   const copiedAt = hasCopy ? time.now - 100 * MS : backupAt - S;
   const copy = hasCopy
-    ? [...listedDoubts(cluster.authority.doubts(), cluster.authority.stateMachineVersion())]
+    ? [...listedDoubts(cluster.stateMachine.doubts(), cluster.stateMachine.stateMachineVersion())]
     : [];
   for (const node of cluster.nodes) cluster.kill(node);
   const [destroyedAt, endObstacle] = [time.now, facts.obstruct('nodeDown', null)];
@@ -58,8 +58,8 @@ export function* recovery(world: World): Story {
 /** As `taactl recovery review` and `release` do. @param doubts from the newest doubts files that people have */
 function* review(world: World, doubts: readonly Doubt[]): Story {
   const { cluster, facts } = world;
-  const { authority } = cluster;
-  for (const lost of lostReports({ doubts, keys: [] }, { doubts: authority.doubts().doubts, keys: [] })) {
+  const { stateMachine } = cluster;
+  for (const lost of lostReports({ doubts, keys: [] }, { doubts: stateMachine.doubts().doubts, keys: [] })) {
     if (lost.kind === 'doubt') yield* cluster.order(lost.order);
     else
       for (const theft of facts.thefts)
@@ -72,9 +72,9 @@ function* review(world: World, doubts: readonly Doubt[]): Story {
   yield* cluster.order(
     {
       command: 'releaseHeld',
-      recoveredAt: authority.recoveries().at(-1)?.at ?? taiNs(0n),
+      recoveredAt: stateMachine.recoveries().at(-1)?.at ?? taiNs(0n),
       devices: world.devices,
-      staff: activeStaff(authority.people()),
+      staff: activeStaff(stateMachine.people()),
       reason,
     },
     { accepted },

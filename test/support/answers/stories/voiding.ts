@@ -61,7 +61,7 @@ export function* voidingByTsa(world: World): Story {
   // Another fault may have contributed to the doubt, which must then stand.
   if (world.description.faults.length > 1) world.disturb(ALWAYS);
   else {
-    const { doubts, proposed = [] } = cluster.authority.doubts();
+    const { doubts, proposed = [] } = cluster.stateMachine.doubts();
     for (const doubt of new Set([...doubts, ...proposed].map(({ id }) => id)))
       yield* cluster.order({ command: 'withdrawDoubt', doubt, reason });
   }

@@ -31,7 +31,7 @@ export class AnchoredCluster {
   }
 
   name(anchors: readonly string[]): void {
-    const basedOn = this.cluster.leader?.core?.authority.policy().version ?? 0;
+    const basedOn = this.cluster.leader?.core?.stateMachine.policy().version ?? 0;
     this.cluster.order({ command: 'setClusterPolicy', basedOn, change: { audit: {}, anchors } }, basedOn);
     this.cluster.run(4n * S);
   }
@@ -42,7 +42,7 @@ export class AnchoredCluster {
    */
   skip(url: string, after: bigint): void {
     const { scheduler, nodes, leader, reference } = this.cluster;
-    const last = leader?.core?.authority.anchorServices().find((service) => service.url === url);
+    const last = leader?.core?.stateMachine.anchorServices().find((service) => service.url === url);
     const time = (last?.attempted ?? 0n) + after - 3n * S - reference.now();
     for (const { life } of nodes) life.pausedUntil = scheduler.now + Number(time);
     scheduler.after(Number(time), () => undefined);

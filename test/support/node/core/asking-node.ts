@@ -27,7 +27,7 @@ export interface World {
   readonly origin?: LedgerOrigin;
   readonly repair?: LogRepairDeps;
   /** What its ledger begins with; empty if left out. */
-  readonly image?: LedgerSnapshot;
+  readonly snapshot?: LedgerSnapshot;
   /** Bytes a second that it pulls. */
   readonly rate?: number;
   /** How long the next answer takes. */
@@ -43,7 +43,7 @@ export function nodeIn(world: World) {
     answer,
     origin,
     repair,
-    image,
+    snapshot,
     rate,
     roundTripMs = () => ROUND_TRIP_MS,
     supportedBy = () => 0,
@@ -51,7 +51,7 @@ export function nodeIn(world: World) {
   const scheduler = new Scheduler();
   const timers = scheduler.timersFor(newLife(), 1);
   const store = new MemoryLedgerStore();
-  const ledger = Ledger.restore(image ?? null, store);
+  const ledger = Ledger.restore(snapshot ?? null, store);
   const state = {
     appliedIndex: 1000,
     asked: [] as SnapshotMessage[],

@@ -35,7 +35,7 @@ export interface Contents {
 export class PublishedLedger {
   readonly store = new MemoryLedgerStore();
   readonly ledger = Ledger.restore(null, this.store);
-  readonly image: LedgerSnapshot;
+  readonly snapshot: LedgerSnapshot;
   readonly recorded: RecordedState;
   readonly checkpoint: { readonly size: number; readonly note: Uint8Array };
   readonly #server: SnapshotServer;
@@ -46,18 +46,18 @@ export class PublishedLedger {
     const { beingFilled = false, term = 1 } = contents;
     const { ledger, store } = this;
     for (let index = 0; index < size; index++) ledger.append(text(`${words} ${index}`));
-    this.image = ledger.image(APPLIED, TIME, state);
+    this.snapshot = ledger.snapshot(APPLIED, TIME, state);
     const at = { index: APPLIED + 1, time: TIME, term };
     const leaf = encode({ v: 1, type: 'stateDigest', ...at, size, state: sha256(state) });
     const leafIndex = ledger.append(leaf);
-    this.recorded = { ...this.image, index: APPLIED, term: 1, leaf, leafIndex };
+    this.recorded = { ...this.snapshot, index: APPLIED, term: 1, leaf, leafIndex };
     for (let more = 0; more < 20; more++) ledger.append(text(`${words} later ${more}`));
     const note = signedNote({ origin: ORIGIN, ...ledger.head() }, signers, signers);
     this.checkpoint = { size: ledger.size, note };
     const full = beingFilled ? { bundles: [], tiles: [] } : ledger.takeWrites();
     store.write({ ...full, bodies, checkpoints: [this.checkpoint] }, () => undefined);
     this.#server = new SnapshotServer({
-      ledger: Ledger.restore(ledger.image(APPLIED + 1, TIME, state), store),
+      ledger: Ledger.restore(ledger.snapshot(APPLIED + 1, TIME, state), store),
       store,
       newest: () => this.checkpoint,
       members: () => [],

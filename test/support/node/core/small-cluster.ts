@@ -110,7 +110,7 @@ export class SmallCluster {
       logDurable: nothing,
       persisted: nothing,
       witnessSaved: nothing,
-      imageWritten: nothing,
+      snapshotWritten: nothing,
       wroteAfterFailure: nothing,
     };
     this.nodes = this.genesis.members.map(({ id }) => {
@@ -246,7 +246,7 @@ export class SmallCluster {
   /** Until there is a leader and the start of every node is on record. */
   begin(): void {
     const started = (): boolean =>
-      this.nodes.every(({ id }) => this.leader?.core?.authority.programOf(id) !== undefined);
+      this.nodes.every(({ id }) => this.leader?.core?.stateMachine.programOf(id) !== undefined);
     this.until(started, 30n * S, 'starts are on record');
   }
 

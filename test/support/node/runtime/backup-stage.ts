@@ -104,7 +104,7 @@ export async function backupStage(
 
   /** Over the tree as it is, or over another one. */
   const checkpoint = (signers = NAMES, head = ledger.head()): Uint8Array => {
-    const policy = cluster.authority.checkpointPolicy(head.size);
+    const policy = cluster.stateMachine.checkpointPolicy(head.size);
     const signed = { origin: policy.origin, ...head, membership: policy.membership };
     const seconds = Math.floor(Date.now() / 1000);
     const lines = nodesOf(policy).filter(({ name }) => signers.includes(name));
@@ -128,9 +128,9 @@ export async function backupStage(
     persisted = cluster.index;
     const note = checkpoint();
     const checkpoints = isPublished ? [{ size: ledger.size, note }] : [];
-    const image = ledger.image(cluster.index, cluster.now, cluster.authority.snapshot());
+    const snapshot = ledger.snapshot(cluster.index, cluster.now, cluster.stateMachine.snapshot());
     await promisifyCall((done) =>
-      node.ledger.write({ ...ledger.takeWrites(), bodies, checkpoints, image, ...kept }, done),
+      node.ledger.write({ ...ledger.takeWrites(), bodies, checkpoints, snapshot, ...kept }, done),
     );
     return note;
   };
@@ -171,7 +171,7 @@ export async function backupStage(
     /** The digest of the state goes on record, and the snapshot is kept with the next commit. */
     digest: (): void => {
       grow();
-      const before = ledger.image(cluster.index, 0n, cluster.authority.snapshot());
+      const before = ledger.snapshot(cluster.index, 0n, cluster.stateMachine.snapshot());
       const { leaves } = cluster.propose('tokyo', { kind: 'stateDigest' });
       const proof = { leaf: leaves.at(-1) as Uint8Array, leafIndex: cluster.leaves.length - 1 };
       kept = { kept: encodeKeptSnapshot({ ...before, index: before.appliedIndex, term: TERM, ...proof }) };

@@ -53,7 +53,7 @@ export async function ageLedger(ledger: LedgerStore, bundles: number): Promise<v
       checkpoints: [{ size, note: NOTE }],
       lastApplied: { index: size, term: 1 },
       ...(Number.isInteger(full) && bundleAt(full - 1)),
-      ...(sync % SYNCS_PER_DIGEST === 0 && { image: snapshotAfter(full), kept: STATE }),
+      ...(sync % SYNCS_PER_DIGEST === 0 && { snapshot: snapshotAfter(full), kept: STATE }),
     });
     await asked((done) => ledger.sync(done));
   }
@@ -84,7 +84,7 @@ export const treeTablesOf = (dataDirectory: string): readonly string[] =>
 /** Makes a data directory with one LevelDB table for each bundle, as release 0.3 left it. */
 export async function createFragmentedDirectory(path: string, bundles: number): Promise<void> {
   const node = await openNode(path, 'leveldb');
-  await write(node.ledger, { image: snapshotAfter(bundles) });
+  await write(node.ledger, { snapshot: snapshotAfter(bundles) });
   await node.close();
   await withStore(
     engineAt('leveldb', treeOf(path)),

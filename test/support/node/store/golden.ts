@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { LedgerSnapshot, LedgerOrigin } from '#audit/storage.js';
 import { encodeIdentity, type DirectoryIdentity } from '#node/store/directory-files.js';
 import { createGuard, openGuard, type GuardState } from '#node/store/raft-log/guard.js';
-import { encodeImage, encodeOrigin, IMAGE_KEY, ORIGIN_KEY } from '#node/store/ledger/values.js';
+import { encodeSnapshot, encodeOrigin, SNAPSHOT_KEY, ORIGIN_KEY } from '#node/store/ledger/values.js';
 import { encodeFileHead, encodeFrame, type JournalOperation } from '#node/store/journal/format.js';
 import { encodeBlock, NO_HASH } from '#node/store/raft-log/block.js';
 import {
@@ -35,7 +35,7 @@ export const goldenOutline: Outline = {
     { firstIndex: logIndex(4_000), term: term(7) },
   ],
 };
-export const goldenImage: LedgerSnapshot = {
+export const goldenSnapshot: LedgerSnapshot = {
   appliedIndex: 300,
   appliedTime: 1_790_000_000_123_456_789n,
   size: 257,
@@ -111,7 +111,7 @@ export async function golden(): Promise<ReadonlyMap<string, Uint8Array>> {
       ['raft-outline', encodeOutline(goldenOutline)],
       ['raft-marker', encodeMarker(goldenMarker)],
       ['ledger-origin', seal(ORIGIN_KEY, encodeOrigin(goldenOrigin))],
-      ['ledger-image', seal(IMAGE_KEY, encodeImage(goldenImage))],
+      ['ledger-image', seal(SNAPSHOT_KEY, encodeSnapshot(goldenSnapshot))],
       ['identity', encodeIdentity(goldenIdentity)],
       ['guard', Uint8Array.from(readFileSync(guard))],
       ['witness', Uint8Array.from(readFileSync(witness))],

@@ -23,7 +23,7 @@ const bundles = [0, 1].map((index) => ({
   leaves: Array.from({ length: 256 }, () => noise(random(40))),
 }));
 const tiles = [0, 1].map((index) => ({ level: 0, index, hashes: noise(8192) }));
-const image: LedgerSnapshot = {
+const snapshot: LedgerSnapshot = {
   appliedIndex: LOG_ENTRIES,
   appliedTime: 5n,
   size: 513,
@@ -53,7 +53,7 @@ export async function build(path: string, engine: DiskEngine): Promise<void> {
         {
           ...writes,
           tiles: tiles.slice(half, half + 1),
-          image: half === 1 ? image : { ...image, size: 1, appliedIndex: 9 },
+          snapshot: half === 1 ? snapshot : { ...snapshot, size: 1, appliedIndex: 9 },
         },
         done,
       ),
@@ -94,8 +94,8 @@ async function difference(node: DataDirectory): Promise<string | null> {
     const body = await asked<DetachedBody | null>((done) => node.ledger.readBody(of, done));
     if (body === null || !isDeepStrictEqual(bare(body.bytes), bare(bytes))) return 'a body differs';
   }
-  const found = await asked<LedgerSnapshot | null>((done) => node.ledger.loadImage(done));
-  if (!isDeepStrictEqual(bare(found), bare(image))) return 'the image differs';
+  const found = await asked<LedgerSnapshot | null>((done) => node.ledger.loadSnapshot(done));
+  if (!isDeepStrictEqual(bare(found), bare(snapshot))) return 'the image differs';
   const seen = await asked<WitnessState | null>((done) => node.witness.load(done));
   if (seen?.size !== witness.size || !Buffer.from(seen.root).equals(witness.root))
     return 'the witness differs';

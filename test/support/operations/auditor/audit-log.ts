@@ -91,11 +91,11 @@ class AuditLog {
     const genesis = { ...this.#fixture.genesis, stateMachineVersion: SUPPORTED_VERSION };
     this.#genesis = signGenesis(genesis, this.#fixture.base.admin);
     this.#write('genesis', this.#genesis);
-    const { authority, leaves } = bootstrapStateMachine(genesis, {
+    const { authority: stateMachine, leaves } = bootstrapStateMachine(genesis, {
       verifier: { verify: () => true },
       statements: { ...statementCodec, check: () => true },
     });
-    this.#stateMachine = authority;
+    this.#stateMachine = stateMachine;
     for (const leaf of leaves) this.#ledger.append(leaf);
     this.#tsas = Array.from({ length: TSAS }, (_, n) => this.#register(`tsa-${n}`));
   }
@@ -111,7 +111,7 @@ class AuditLog {
   /** Records the digest of the state, from which a verifier replays what follows. */
   trim(): void {
     const before = {
-      ...this.#ledger.image(this.#index, this.#now, this.#stateMachine.snapshot()),
+      ...this.#ledger.snapshot(this.#index, this.#now, this.#stateMachine.snapshot()),
       index: this.#index,
     };
     this.#entries = [];
@@ -127,8 +127,8 @@ class AuditLog {
     this.#write(join(name, 'genesis'), this.#genesis);
     for (const shared of ['tile', 'checkpoints', 'bodies'])
       symlinkSync(join('..', shared), join(this.#directory, name, shared));
-    const image = this.#ledger.image(this.#index, this.#now, this.#stateMachine.snapshot());
-    const head = { node: 'n1', checkpoint, image, kept: this.#kept, bodies: this.#bodies, documents: [] };
+    const snapshot = this.#ledger.snapshot(this.#index, this.#now, this.#stateMachine.snapshot());
+    const head = { node: 'n1', checkpoint, snapshot, kept: this.#kept, bodies: this.#bodies, documents: [] };
     this.#write(join(name, 'head'), encodeHead({ ...head, entries: this.#entries ?? [] }));
     this.#entries = null;
   }

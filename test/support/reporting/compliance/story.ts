@@ -71,14 +71,14 @@ export class Story {
       audit: {},
       approvals: { permits: { signatures: 2, roles: ['admin', 'security-officer'] } },
     } as const;
-    this.order({ command: 'setClusterPolicy', basedOn: this.cluster.authority.policy().version, change });
+    this.order({ command: 'setClusterPolicy', basedOn: this.cluster.stateMachine.policy().version, change });
   }
 
   /** A complete entry from today on. @returns its number */
   open(kind: EntryKind, fields: Partial<EntryFields> = {}): number {
     const whole = { responsible: 'olga', from: this.today, documents: [sha256(text(kind))], ...fields };
     this.order({ command: 'openEntry', entries: [{ kind, fields: whole }] });
-    return this.cluster.authority.register().last;
+    return this.cluster.stateMachine.register().last;
   }
 
   stage(entry: number, stage: string, change: Partial<EntryFields> = {}): void {
@@ -101,7 +101,7 @@ export class Story {
   drill(kind: EntryKind, outcome: 'passed' | 'failed' | 'killed', isMarked = true): number {
     const mark = isMarked ? { since: this.cluster.now } : {};
     this.order({ command: 'openEntry', entries: [{ kind, fields: { responsible: 'ada', ...mark } }] });
-    const entry = this.cluster.authority.register().last;
+    const entry = this.cluster.stateMachine.register().last;
     const change = { ...mark, documents: [sha256(text(`protocol of ${entry}`))] };
     if (outcome === 'failed') this.stage(entry, 'planned', change);
     if (outcome !== 'passed') return entry;
@@ -121,13 +121,13 @@ export class Story {
       until: taiNs(this.cluster.now),
       keys: true,
     };
-    const sharesVolume = this.cluster.authority.stateMachineVersion() < 7 ? undefined : false;
+    const sharesVolume = this.cluster.stateMachine.stateMachineVersion() < 7 ? undefined : false;
     for (const node of of) this.cluster.propose(node, { kind: 'backupMade', ...made, sharesVolume, ...more });
   }
 
   /** Every notice that waits for the first contact of a subscriber gets this answer. */
   send(subscriber: string, outcome: 'delivered' | 'refused'): void {
-    const { details, contacts } = this.cluster.authority.mailbox(subscriber);
+    const { details, contacts } = this.cluster.stateMachine.mailbox(subscriber);
     const sent = { subscriber, details: details ?? new Uint8Array(32), contact: 0, outcome, reply: '' };
     const results = (contacts[0] ?? []).map(({ leaf }) => ({ ...sent, notice: leaf }));
     if (results.length > 0) this.cluster.propose('n1', { kind: 'noticesSent', results });
@@ -137,7 +137,7 @@ export class Story {
     change: (report: NodeReport) => Partial<NodeReport> = () => ({}),
     of: readonly string[] = nodes,
   ): void {
-    const safeguards = this.cluster.authority.stateMachineVersion() < 7 ? undefined : sound;
+    const safeguards = this.cluster.stateMachine.stateMachineVersion() < 7 ? undefined : sound;
     const report = { ...sampleNodeReport(this.now), safeguards };
     for (const node of of)
       this.cluster.propose(node, { kind: 'nodeReport', report: { ...report, ...change(report) } });
@@ -160,7 +160,7 @@ export class Story {
     const contacts = [{ way: 'email', address }] as const;
     const [body, bodySalt] = [encodeDetails({ name: 'TSA', language: 'en', contacts }), new Uint8Array(16)];
     const details = sha256(concat([bodySalt, body]));
-    const { details: replaces } = this.cluster.authority.mailbox(subscriber);
+    const { details: replaces } = this.cluster.stateMachine.mailbox(subscriber);
     const order = { command: 'setSubscriber', subscriber, replaces, details, again } as const;
     this.cluster.order('ada', order, { body, bodySalt });
     return details;
@@ -180,7 +180,7 @@ export class Story {
           .filter(({ about }) => matchesFilter(about, filter))
           .slice(...(oldest === true ? [0, limit] : [-limit])),
       );
-    const facts = factsOf(this.cluster.authority, false, (hash) => this.sizes.get(hexOf(hash)) ?? 50_000);
+    const facts = factsOf(this.cluster.stateMachine, false, (hash) => this.sizes.get(hexOf(hash)) ?? 50_000);
     return Promise.resolve({ facts, find });
   };
 
@@ -208,7 +208,7 @@ export class Story {
   }
 
   #step(entry: number) {
-    const found = this.cluster.authority.register().entries.get(entry);
+    const found = this.cluster.stateMachine.register().entries.get(entry);
     if (found === undefined) throw new Error(`there is no entry ${entry}`);
     return { entry, kind: found.kind, after: found.changed };
   }

@@ -25,7 +25,7 @@ export const incident = (fields: Partial<EntryFields>): Order => ({
 
 /** Closes the entry that was opened last. */
 export function closing({ cluster }: MonthLog, outcome: 'done' | 'mistaken' = 'done'): Order {
-  const { entries, last } = cluster.authority.register();
+  const { entries, last } = cluster.stateMachine.register();
   const after = entries.get(last)?.changed ?? 0;
   return {
     command: 'closeEntry',
@@ -50,11 +50,11 @@ export function recover(log: MonthLog, label: string): void {
   cluster.configure(['n1']);
 }
 
-export const releasing = ({ cluster: { authority } }: MonthLog, ...devices: string[]): Order => ({
+export const releasing = ({ cluster: { stateMachine } }: MonthLog, ...devices: string[]): Order => ({
   command: 'releaseHeld',
-  recoveredAt: authority.recoveries().at(-1)?.at ?? taiNs(0n),
+  recoveredAt: stateMachine.recoveries().at(-1)?.at ?? taiNs(0n),
   devices,
-  staff: activeStaff(authority.people()),
+  staff: activeStaff(stateMachine.people()),
   reason: 'checked',
 });
 

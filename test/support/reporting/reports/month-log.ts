@@ -99,7 +99,7 @@ export class MonthLog {
   register(name: string, label: string, subscriber = 's-1'): string {
     this.#reach(label);
     this.cluster.order('ada', { ...registration(name), subscriber });
-    const device = this.cluster.authority.deviceByIdentity(`taa://${clusterId}/client/${name}`);
+    const device = this.cluster.stateMachine.deviceByIdentity(`taa://${clusterId}/client/${name}`);
     if (device === undefined) throw new Error(`${name} was not registered`);
     return device.id;
   }
@@ -122,7 +122,7 @@ export class MonthLog {
     this.cluster.now = start + S;
     const step = this.cluster.measure('n1', signed);
     if (!step.accepted) throw new Error(`the audit at ${label} was refused: ${step.reason}`);
-    const { lastSequence = 0 } = this.cluster.authority.device(device) ?? {};
+    const { lastSequence = 0 } = this.cluster.stateMachine.device(device) ?? {};
     const audit = this.cluster.audit(device, lastSequence);
     if (!issued || audit.outcome !== null) return;
     this.cluster.confirm(audit);

@@ -27,7 +27,7 @@ export class Convergence {
 
   /** The members that can take part. */
   get healthy(): readonly SimulatedNode[] {
-    const members = this.#world.leader()?.core?.authority.membership().current.members;
+    const members = this.#world.leader()?.core?.stateMachine.membership().current.members;
     const isMember = ({ id, isGone }: SimulatedNode): boolean =>
       !isGone && (members === undefined || members.some((member) => member.id === id));
     return this.#world.nodes.filter((node) => node.isCalled && !node.isLost && isMember(node));
@@ -99,7 +99,7 @@ export class Convergence {
       () => `a change of the members is unfinished`,
     );
     demand(this.#world.operator.isSettled, 'OrdersComeIntoForce', () => 'an order has had no consequence');
-    const members = this.#world.leader()?.core?.authority.membership().current.members ?? [];
+    const members = this.#world.leader()?.core?.stateMachine.membership().current.members ?? [];
     // Who was replaced meanwhile is told something else, and takes its leave.
     for (const node of this.#world.nodes.filter(({ id }) => members.some((member) => member.id === id))) {
       demand(!node.isWiped || !node.life.alive, 'WipedIsRefused', () => `${node.id} runs on an emptied disk`);
@@ -126,7 +126,7 @@ export class Convergence {
       () => `${first.id} applied ${applied}`,
     );
     const head = first.core.ledger.head();
-    const state = first.core.authority.snapshot();
+    const state = first.core.stateMachine.snapshot();
     for (const { id, core, disk } of others) {
       const their = core.ledger.head();
       const status = core.raft.status();
@@ -141,7 +141,7 @@ export class Convergence {
         () => `${id} has another tree than ${first.id} at ${their.size} and ${head.size}`,
       );
       demand(
-        equalBytes(core.authority.snapshot(), state),
+        equalBytes(core.stateMachine.snapshot(), state),
         'EqualAtTheEnd',
         () => `${id} and ${first.id} hold different states`,
       );

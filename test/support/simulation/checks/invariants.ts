@@ -47,7 +47,7 @@ export class Invariants {
   readonly #committed: Committed[] = [];
   readonly #log = new LogOracle();
   readonly #heads = new Map<number, { root: string; by: string }>();
-  readonly #images = new Map<number, { state: Uint8Array; size: number; by: string }>();
+  readonly #snapshots = new Map<number, { state: Uint8Array; size: number; by: string }>();
   readonly #witnesses = new Map<string, WitnessState>();
   readonly #outcomes = new Map<string, string>();
   readonly #lastSequence = new Map<string, number>();
@@ -112,7 +112,7 @@ export class Invariants {
     );
   }
 
-  /** A process started: it applies again from its image on. */
+  /** A process started: it applies again from its snapshot on. */
   born(node: string): void {
     this.#applied.delete(node);
   }
@@ -323,18 +323,18 @@ export class Invariants {
   }
 
   /** OneState: the replicated state after an entry is the same bytes on every node. */
-  image(
+  snapshot(
     node: string,
     { appliedIndex, state, size }: Pick<LedgerSnapshot, 'appliedIndex' | 'state' | 'size'>,
   ): void {
     this.checks += 1;
-    const known = this.#images.get(appliedIndex);
+    const known = this.#snapshots.get(appliedIndex);
     demand(
       known === undefined || (known.size === size && equalBytes(known.state, state)),
       'OneState',
       () => `${node} and ${String(known?.by)} hold different states after entry ${appliedIndex}`,
     );
-    if (known === undefined) this.#images.set(appliedIndex, { state, size, by: node });
+    if (known === undefined) this.#snapshots.set(appliedIndex, { state, size, by: node });
   }
 
   /** WitnessMonotone: a witness never goes back, and never signs two roots of one size. */

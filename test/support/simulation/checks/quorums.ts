@@ -85,7 +85,7 @@ export class Quorums {
       if (!node.isCalled || node.isLost) return true;
       const status = node.raft?.membership();
       // One that is ordered may leave fewer. Until it is attested, checkpoints need the lines of the members before it, too.
-      const ordered = node.raft === null ? undefined : node.core?.authority.membership();
+      const ordered = node.raft === null ? undefined : node.core?.stateMachine.membership();
       if (ordered?.pending === true || ordered?.attested === false) return false;
       return (
         status?.committed === true &&

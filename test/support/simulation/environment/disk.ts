@@ -69,7 +69,7 @@ export interface DiskListener {
   readonly persisted: () => void;
   readonly witnessBegun?: () => void;
   readonly witnessSaved: (state: WitnessState) => void;
-  readonly imageWritten: (image: LedgerSnapshot) => void;
+  readonly snapshotWritten: (snapshot: LedgerSnapshot) => void;
   /** A snapshot takes the place of what the ledger said up to the entry `before`: written, not yet synced. */
   readonly installed?: (origin: LedgerOrigin, before: number) => void;
   readonly ledgerSynced?: () => void;
@@ -97,7 +97,7 @@ export class SimulatedDisk {
   #witnessRotten = false;
   /** What was taken from this disk by a fault: until then it was held, and was counted on. */
   readonly taken: (readonly Entry[])[] = [];
-  /** The last entry that an image of the ledger on this disk ever held. */
+  /** The last entry that a snapshot of the ledger on this disk ever held. */
   ledgerReached = 0;
   /** The life in which the process heard of a failed write. */
   #failedIn = -1;
@@ -106,8 +106,8 @@ export class SimulatedDisk {
   /** What reads see of the ledger: the durable part and everything written since. */
   #ledger: LedgerContents = emptyLedger();
   #durable: LedgerContents = emptyLedger();
-  /** The image with which the ledger was synced last. */
-  #syncedImage: LedgerSnapshot | null = null;
+  /** The snapshot with which the ledger was synced last. */
+  #syncedSnapshot: LedgerSnapshot | null = null;
   /** Synced writes that have begun and not completed. */
   readonly #underWay = new Set<() => void>();
   /** Ends each sync that has begun, of any file: at its time, or when the disk is well again. */
@@ -150,7 +150,7 @@ export class SimulatedDisk {
     if (stored > 0) this.#rotten = this.#base.index + 1 + Math.floor(where * stored);
   }
 
-  /** The image of the ledger is damaged: found at the next start. */
+  /** The snapshot of the ledger is damaged: found at the next start. */
   rotLedger(): void {
     this.#ledgerRotten = true;
   }
@@ -161,13 +161,15 @@ export class SimulatedDisk {
 
   /** The ledger was lost, and the log no longer reaches back to what is left: only a snapshot of a peer can continue it. */
   get needsSnapshot(): boolean {
-    return (this.#durable.image?.appliedIndex ?? 0) < this.#base.index;
+    return (this.#durable.snapshot?.appliedIndex ?? 0) < this.#base.index;
   }
 
-  /** Nothing is missing below the image, also of what a snapshot left out. */
+  /** Nothing is missing below the snapshot, also of what an installed snapshot left out. */
   get isLedgerWhole(): boolean {
-    const { image, origin } = this.#ledger;
-    return (origin === null || origin.next === null) && (image === null || hasTree(this.#ledger, image.size));
+    const { snapshot, origin } = this.#ledger;
+    return (
+      (origin === null || origin.next === null) && (snapshot === null || hasTree(this.#ledger, snapshot.size))
+    );
   }
 
   hasBody(hash: Uint8Array): boolean {
@@ -218,7 +220,7 @@ export class SimulatedDisk {
       this.#settle({ bundles, tiles, bodies: [], checkpoints: [] });
     for (const writes of this.#unsynced.slice(0, index)) this.#settle({ ...writes, bundles: [], tiles: [] });
     this.#unsynced = [];
-    this.#durable.image = usableImage(this.#durable, this.#syncedImage);
+    this.#durable.snapshot = usableSnapshot(this.#durable, this.#syncedSnapshot);
     this.#ledger = copyOfLedger(this.#durable);
   }
 
@@ -243,17 +245,17 @@ export class SimulatedDisk {
     this.#ledgerRotten = false;
     this.#ledger = emptyLedger();
     this.#durable = emptyLedger();
-    this.#syncedImage = null;
+    this.#syncedSnapshot = null;
   }
 
   /** The ledger's directory stands somewhere else, until the returned function puts it back. */
   putLedgerAside(): () => void {
-    const aside = { ledger: this.#ledger, durable: this.#durable, image: this.#syncedImage };
+    const aside = { ledger: this.#ledger, durable: this.#durable, snapshot: this.#syncedSnapshot };
     this.loseLedger();
     return () => {
       this.#ledger = aside.ledger;
       this.#durable = aside.durable;
-      this.#syncedImage = aside.image;
+      this.#syncedSnapshot = aside.snapshot;
     };
   }
 
@@ -262,7 +264,7 @@ export class SimulatedDisk {
     return {
       load: (done) =>
         this.#later(number, life, 0, () => {
-          if (this.#rotten === null) done(null, this.#image());
+          if (this.#rotten === null) done(null, this.#snapshot());
           else done(new DiskFault(`record ${this.#rotten} is damaged`));
         }),
       persist: (batch, done) => {
@@ -276,7 +278,7 @@ export class SimulatedDisk {
         this.#synced(number, life, done, () => {
           const last = this.#entries[to - 1];
           if (last === undefined || to <= this.#base.index) return;
-          this.#listener.trimmed?.(to, this.#durable.image?.appliedIndex ?? 0);
+          this.#listener.trimmed?.(to, this.#durable.snapshot?.appliedIndex ?? 0);
           this.#begin({ index: to, term: last.term, time: last.time });
         });
       },
@@ -293,10 +295,10 @@ export class SimulatedDisk {
     const readBundle: LedgerStore['readBundle'] = (index, done) =>
       answer(() => done(null, this.#ledger.bundles.get(index) ?? null));
     return {
-      loadImage: (done) =>
+      loadSnapshot: (done) =>
         this.#later(number, life, 0, () => {
           if (this.#ledgerRotten) done(new DiskFault('the image of the ledger is damaged'));
-          else done(null, this.#ledger.image);
+          else done(null, this.#ledger.snapshot);
         }),
       loadOrigin: (done) => this.#later(number, life, 0, () => done(null, this.#ledger.origin)),
       loadKept: (done) => this.#later(number, life, 0, () => done(null, this.#ledger.kept)),
@@ -305,10 +307,10 @@ export class SimulatedDisk {
       write: (writes, done) => {
         // In order at once: what a later read sees; durable only after a sync.
         if (this.#life !== number || this.#refuses('ledger', number, life, done)) return;
-        if (writes.image !== undefined) {
-          this.#listener.imageWritten(writes.image);
+        if (writes.snapshot !== undefined) {
+          this.#listener.snapshotWritten(writes.snapshot);
           if (writes.origin !== undefined)
-            this.#listener.installed?.(writes.origin, this.#ledger.image?.appliedIndex ?? 0);
+            this.#listener.installed?.(writes.origin, this.#ledger.snapshot?.appliedIndex ?? 0);
         }
         if (writes.origin !== undefined) this.#demandDurable(writes.origin);
         applyWrites(this.#ledger, writes);
@@ -322,7 +324,7 @@ export class SimulatedDisk {
         const settle = (): void => {
           if (this.#ledgerFailedIn === number) return;
           for (const writes of this.#unsynced.splice(0, count)) this.#settle(writes);
-          this.#syncedImage = this.#durable.image;
+          this.#syncedSnapshot = this.#durable.snapshot;
           done(null);
           this.#listener.ledgerSynced?.();
         };
@@ -359,10 +361,10 @@ export class SimulatedDisk {
 
   #settle(writes: LedgerWrites): void {
     applyWrites(this.#durable, writes);
-    if (writes.image === undefined) return;
-    // A new image takes the place of a damaged one.
+    if (writes.snapshot === undefined) return;
+    // A new snapshot takes the place of a damaged one.
     this.#ledgerRotten = false;
-    this.ledgerReached = Math.max(this.ledgerReached, writes.image.appliedIndex);
+    this.ledgerReached = Math.max(this.ledgerReached, writes.snapshot.appliedIndex);
   }
 
   witnessStore(life: Life): WitnessStore {
@@ -491,7 +493,7 @@ export class SimulatedDisk {
     });
   }
 
-  #image(): StoredLog {
+  #snapshot(): StoredLog {
     const termRuns: { firstIndex: ReturnType<typeof logIndex>; term: Term }[] = [];
     for (const entry of this.#entries.slice(this.#base.index)) {
       if (termRuns.at(-1)?.term !== entry.term) termRuns.push({ firstIndex: entry.index, term: entry.term });
@@ -506,13 +508,13 @@ export class SimulatedDisk {
   }
 }
 
-/** What a start makes of it: as `usableImage` of src/node/store/ledger/check.ts. */
-function usableImage(ledger: LedgerContents, synced: LedgerSnapshot | null): LedgerSnapshot | null {
-  const { image, origin } = ledger;
-  if (image === null) return null;
+/** What a start makes of it: as `usableSnapshot` of src/node/store/ledger/check.ts. */
+function usableSnapshot(ledger: LedgerContents, synced: LedgerSnapshot | null): LedgerSnapshot | null {
+  const { snapshot, origin } = ledger;
+  if (snapshot === null) return null;
   if (origin !== null && origin.next !== null)
-    return synced !== null && synced.appliedIndex >= origin.appliedIndex ? synced : image;
-  return hasTree(ledger, image.size) ? image : synced;
+    return synced !== null && synced.appliedIndex >= origin.appliedIndex ? synced : snapshot;
+  return hasTree(ledger, snapshot.size) ? snapshot : synced;
 }
 
 function hasTree({ bundles, tiles }: LedgerContents, size: number): boolean {

@@ -22,7 +22,7 @@ import { demand } from '../violation.js';
 import { Site } from './site.js';
 
 /** Longer than a command may take, so that a slow answer counts as service. */
-const PATIENCE = 10 * S;
+const TIMEOUT = 10 * S;
 const REDIAL_AFTER = S;
 const INTERVAL = 3 * S;
 export const LEASE_S = 9;
@@ -127,7 +127,7 @@ export class MonitoredCluster {
             this.certifiedAt.set(site, this.now);
           },
         },
-        { name, cluster: CLUSTER, lies: 0, interval: INTERVAL, patience: PATIENCE, sign },
+        { name, cluster: CLUSTER, lies: 0, interval: INTERVAL, timeout: TIMEOUT, sign },
         0n,
       ).start();
     }

@@ -194,14 +194,14 @@ export class History {
 
 /** What the administrator, the holders of the log keys and `taad recover` do. */
 function recover({ genesis, prng, reference }: Surroundings, { node, entries }: Backup): Recovered {
-  const { authority, leaves } = bootstrapStateMachine(genesis, {
+  const { authority: stateMachine, leaves } = bootstrapStateMachine(genesis, {
     verifier: simulatedVerifier,
     statements: simulatedStatements,
   });
   let size = leaves.length;
   for (const entry of entries) {
     const given = toApplicableEntry(entry);
-    if (given !== null) size += authority.apply(given, size).leaves.length;
+    if (given !== null) size += stateMachine.apply(given, size).leaves.length;
   }
   const { index: lastIndex, term: lastTerm, time: lastTime } = entries.at(-1) as Entry;
   const now = reference.now();
@@ -210,13 +210,13 @@ function recover({ genesis, prng, reference }: Surroundings, { node, entries }: 
     { cluster: genesis.clusterId, nonce: prng.bytes(16), expires: taiNs(now + RECOVERY_VALID_FOR) },
     { command: 'recoverCluster', node, incarnation, lastIndex, lastTerm, reason: 'every site is lost' },
   );
-  const signatures = nodesOf(authority.checkpointPolicy(size)).map(({ name, spki }) => ({
+  const signatures = nodesOf(stateMachine.checkpointPolicy(size)).map(({ name, spki }) => ({
     node: name,
     signature: simulatedSign(spki, recoveryToBeSigned(statement)),
   }));
   const hardState = { term: term(lastTerm), vote: null, commit: logIndex(lastIndex) };
   const made = recoveryEntries(
-    { authority, size, lastIndex, lastTerm, lastTime, hardState },
+    { stateMachine, size, lastIndex, lastTerm, lastTime, hardState },
     encodeRecovery({ order: signedBy('administrator', statement), signatures }),
     { node, incarnation: incarnationOf(incarnation) },
     genesis,
@@ -226,6 +226,6 @@ function recover({ genesis, prng, reference }: Surroundings, { node, entries }: 
   return {
     entries: [...entries, ...made.entries],
     hardState: made.hardState,
-    version: authority.stateMachineVersion(),
+    version: stateMachine.stateMachineVersion(),
   };
 }

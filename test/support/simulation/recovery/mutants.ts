@@ -58,7 +58,7 @@ export const recoveryMutants: readonly RecoveryMutant[] = [
     'WaitingOrdersEnd',
     'before version 7 nodes pass on the approval of an old order',
     'node/core/node',
-    'this.authority.approvesEndedOrder(command.statement)',
+    'this.stateMachine.approvesEndedOrder(command.statement)',
     'false',
   ),
   mutant(

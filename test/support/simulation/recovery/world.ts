@@ -261,7 +261,7 @@ export class RecoveryWorld {
 
   #awaitMember({ id }: SimulatedNode, invariant: string): void {
     this.#await(invariant, () => {
-      const view = this.#history.leader?.core?.authority.membership();
+      const view = this.#history.leader?.core?.stateMachine.membership();
       return view?.attested === true && view.current.members.some((member) => member.id === id);
     });
   }
@@ -318,13 +318,13 @@ export class RecoveryWorld {
     if (this.#around.description.trims) this.#outgrowLog();
     this.#await(
       'OrdersComeIntoForce',
-      () => this.#history.leader?.core?.authority.membership().attested === true,
+      () => this.#history.leader?.core?.stateMachine.membership().attested === true,
     );
     this.#give({ command: 'addNode', member: memberNamed(id) });
     nodes.at(-1)?.call(true);
     nodes.at(-1)?.boot();
     this.#await('OrdersComeIntoForce', () => {
-      const view = this.#history.leader?.core?.authority.membership();
+      const view = this.#history.leader?.core?.stateMachine.membership();
       return view?.current.members.length === 2 && view.attested;
     });
   }
@@ -395,7 +395,7 @@ export class RecoveryWorld {
     this.#await('EqualAtTheEnd', () =>
       nodes.every(({ raft }) => raft?.status().appliedIndex === invariants.commits),
     );
-    const [first, ...others] = nodes.map(({ core }) => core?.authority.snapshot() ?? new Uint8Array(0));
+    const [first, ...others] = nodes.map(({ core }) => core?.stateMachine.snapshot() ?? new Uint8Array(0));
     demand(
       others.every((state) => equalBytes(state, first as Uint8Array)),
       'EqualAtTheEnd',
@@ -419,7 +419,7 @@ export class RecoveryWorld {
     if (version > SUPPORTED_VERSION || !this.#prng.chance(0.3)) return;
     this.#await('OrdersComeIntoForce', () =>
       this.#history.nodes.every(
-        ({ id }) => this.#history.leader?.core?.authority.programOf(id) !== undefined,
+        ({ id }) => this.#history.leader?.core?.stateMachine.programOf(id) !== undefined,
       ),
     );
     this.#give({ command: 'raiseVersion', version });
@@ -578,7 +578,9 @@ export class RecoveryWorld {
   #stateMachine(): StateMachine {
     const current = (): StateMachine | undefined => {
       const { leader, invariants } = this.#history;
-      return leader?.raft?.status().appliedIndex === invariants.commits ? leader.core?.authority : undefined;
+      return leader?.raft?.status().appliedIndex === invariants.commits
+        ? leader.core?.stateMachine
+        : undefined;
     };
     this.#await('LeaderAfterHealing', () => current() !== undefined);
     return current() as StateMachine;

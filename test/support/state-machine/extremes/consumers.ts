@@ -25,8 +25,8 @@ import { faultsInto } from '../../node/core/contained-faults.js';
 import { S, type Cluster } from '../cluster.js';
 
 /** A starting node also lists what expires. */
-export function restoreSnapshot({ authority, genesis, deps, now }: Cluster): void {
-  const snapshot = authority.snapshot();
+export function restoreSnapshot({ stateMachine, genesis, deps, now }: Cluster): void {
+  const snapshot = stateMachine.snapshot();
   const restored = restoreStateMachine(snapshot, genesis, deps);
   ok(equalBytes(restored.snapshot(), snapshot), 'the restored state is another');
   warningsOf(restored.expiry().list(), Number(now / S));
@@ -45,7 +45,7 @@ export function wordNotices(cluster: Cluster, from: number): readonly string[] {
   const renderer = new NoticeRenderer({
     cluster: cluster.genesis.clusterId,
     faults: faultsInto(faults),
-    authority: cluster.authority,
+    stateMachine: cluster.stateMachine,
     leaf: (index, done) => done(cluster.leaves[index] ?? null),
     body: (hash, done) => done(bodies.get(hexOf(hash)) ?? null),
     catchUp: () => ({ hasBodies: true, ledgerComplete: true }),
@@ -85,7 +85,7 @@ export function buildIndex(cluster: Cluster): Segment {
   const concerns = new ConcernLog('all');
   for (const [leaf, record] of recordsOf(cluster)) concerns.add(leaf, record);
   deepStrictEqual(stored.clocks(), built.clocks());
-  for (const { id: device, subscriber } of cluster.authority.devices()) {
+  for (const { id: device, subscriber } of cluster.stateMachine.devices()) {
     const query = { device, period: ALWAYS, from: 0, failed: false, limit: 1_000 };
     const answersOf = (segment: Segment) => [
       hexOf(encodePastAudits(segment.end, (found) => forEachAudit([segment], query, found))),
@@ -100,7 +100,7 @@ export function buildIndex(cluster: Cluster): Segment {
 
 /** @returns how many subscribers have a report on that month */
 export async function makeReports(
-  { leaves, authority }: Cluster,
+  { leaves, stateMachine }: Cluster,
   index: Segment,
   month: Month,
 ): Promise<number> {
@@ -115,7 +115,7 @@ export async function makeReports(
   );
   const deriver = new ReportDeriver();
   let count = 0;
-  for (const subscriber of new Set(authority.devices().map((device) => device.subscriber))) {
+  for (const subscriber of new Set(stateMachine.devices().map((device) => device.subscriber))) {
     const derived = await deriver.derive(log, { subscriber, month });
     if (typeof derived === 'string') continue;
     const [report, names] = [

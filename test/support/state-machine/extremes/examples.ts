@@ -68,7 +68,7 @@ const stories: Readonly<Record<string, () => Cluster>> = {
     other.propose(
       other.signed({ report: 'wrongTokens', at, from: at - S, until: at, offset: S, count: 1, clock }),
     );
-    const doubts = cluster.authority.doubts();
+    const doubts = cluster.stateMachine.doubts();
     const doubt = doubts.proposed?.[0]?.id ?? 0;
     const { since = null, until = 0n } = periodToConfirm(doubts, doubt) ?? {};
     cluster.order('ada', {
@@ -194,7 +194,7 @@ export function examples(most: number): readonly Example[] {
       ];
       const known = byName.get(name) ?? new Map<string, Example>();
       // Only a history with a device has a report.
-      if ((known.get(key)?.history.authority.devices().length ?? 0) === 0)
+      if ((known.get(key)?.history.stateMachine.devices().length ?? 0) === 0)
         byName.set(name, known.set(key, { name, title: `${title}, entry ${at + 1}`, history, at }));
     }
   return [...byName.values()].flatMap((known) =>

@@ -39,11 +39,11 @@ export async function followVariants(
   const [{ genesis, steps }, deps] = [history, trusting(history.deps)];
   const before = new Cluster(genesis, deps);
   replay(before, { entries: steps.slice(0, at) });
-  const [state, { payload, time }] = [before.authority.snapshot(), steps[at] as Step];
-  const variants = variantsOf(payload, before.authority.stateMachineVersion(), new Random(seed));
+  const [state, { payload, time }] = [before.stateMachine.snapshot(), steps[at] as Step];
+  const variants = variantsOf(payload, before.stateMachine.stateMachineVersion(), new Random(seed));
   for (let next = variants.next(); next.done !== true;) {
     const cluster = Object.assign(new Cluster(genesis, deps), {
-      ...{ authority: restoreStateMachine(state, genesis, deps), index: at, now: time },
+      ...{ stateMachine: restoreStateMachine(state, genesis, deps), index: at, now: time },
       ...{ leaves: [...before.leaves], steps: [...before.steps], random: new Random(~seed) },
     });
     let isSound = false;
@@ -52,8 +52,8 @@ export async function followVariants(
         restoreSnapshot(cluster);
         replay(cluster, { entries: steps.slice(at + 1, at + 1 + LATER_ENTRIES) });
         // A report needs a subscriber.
-        for (const { name } of cluster.authority.people())
-          if (cluster.authority.devices().length === 0) cluster.order(name, registration('reader'));
+        for (const { name } of cluster.stateMachine.people())
+          if (cluster.stateMachine.devices().length === 0) cluster.order(name, registration('reader'));
         // Cluster time is zero until the first stamp, and no report is older than the genesis.
         const month = monthOfTai(time === 0n ? genesis.createdAt : taiNs(time));
         passMonth(cluster);
@@ -77,7 +77,7 @@ export async function followVariants(
 /** Deadlines pass, and a clock dates the end of the month. */
 function passMonth(cluster: Cluster): void {
   const best = taiNs((cluster.now += 32n * DAY));
-  cluster.propose(cluster.authority.membership().current.members[0]?.id ?? '', {
+  cluster.propose(cluster.stateMachine.membership().current.members[0]?.id ?? '', {
     kind: 'clockTransition',
     from: 'holdover',
     to: 'synchronised',

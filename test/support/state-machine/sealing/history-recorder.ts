@@ -45,7 +45,7 @@ function replaysAlike(file: Uint8Array): boolean {
   const cluster = newbornOf(story, SUPPORTED_VERSION);
   replay(cluster, story);
   return (
-    equalBytes(cluster.authority.snapshot(), story.state) &&
+    equalBytes(cluster.stateMachine.snapshot(), story.state) &&
     isDeepStrictEqual(Buffer.concat(cluster.leaves), Buffer.concat(story.records))
   );
 }
@@ -60,8 +60,8 @@ Cluster.prototype.applyPayload = function (...given) {
 process.on('exit', () => {
   const candidates = [...clusters]
     .filter(
-      ({ authority, steps }) =>
-        authority.stateMachineVersion() === SUPPORTED_VERSION && steps.length <= MAX_ENTRIES,
+      ({ stateMachine, steps }) =>
+        stateMachine.stateMachineVersion() === SUPPORTED_VERSION && steps.length <= MAX_ENTRIES,
     )
     .sort((a, b) => a.steps.length - b.steps.length);
   if (candidates.length === 0) return;

@@ -139,8 +139,8 @@ export class MovedTsa {
     const taa = this.taas[side];
     const { cluster, device } = taa;
     cluster.propose('n1', { kind: 'doubtRoot' });
-    const [{ authority, leaves }, genesisFile] = [cluster, this.geneses[side]];
-    const log = { ...taa.log(), authority, published: leaves.length, genesisFile };
+    const [{ stateMachine, leaves }, genesisFile] = [cluster, this.geneses[side]];
+    const log = { ...taa.log(), stateMachine, published: leaves.length, genesisFile };
     const source = directorySource(log, { device, identity: device });
     try {
       return (await evidenceOfMoment(source, { token }, queryOfToken(read(token)).when)).files;

@@ -19,7 +19,7 @@ import {
 import { closeCommand, openingCommands, REPORT_NOW, RESTART } from '../remedies.js';
 import { evidenceOf } from './entry-evidence.js';
 import { dailyReportCheck, withoutSafeguards } from './node-reports.js';
-import { entriesAt, paperOf } from './register.js';
+import { entriesAt, documentOf } from './register.js';
 
 const RECONFIGURE = ['sudoedit /etc/taad/taad.yaml', RESTART];
 
@@ -128,7 +128,7 @@ function lineFinding(addresses: string, context: CheckContext, node: string): Fi
     : [`, which takes version ${since} of the state machine`, `（状態機械のバージョン ${since} が必要です）`];
   // No paper makes a laboratory's reference a line to NICT.
   return (
-    (laboratory ? undefined : paperOf(context, 'line-contract', site)) ??
+    (laboratory ? undefined : documentOf(context, 'line-contract', site)) ??
     amber(
       `nothing in the log shows that its reference (${addresses}) gives UTC(NICT); put the contract for that line into the register${en}`,
       `基準時刻源（${addresses}）が UTC(NICT) であることはログから確認できません。回線の契約書を台帳に登録してください${ja}`,

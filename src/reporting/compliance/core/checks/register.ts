@@ -16,7 +16,13 @@ import {
   type CheckContext,
   type RequiredEntry,
 } from '../finding.js';
-import { closeCommand, completionCommands, isPaper, needsSeveral, openingCommands } from '../remedies.js';
+import {
+  closeCommand,
+  completionCommands,
+  isDocumentKind,
+  needsSeveral,
+  openingCommands,
+} from '../remedies.js';
 import { documentFault } from './documents.js';
 import { drillFinding } from './drills.js';
 import { evidenceOf, entryRemedy, signersOf } from './entry-evidence.js';
@@ -58,7 +64,7 @@ export function entryFindings(context: CheckContext, kind: EntryKind, stage?: st
   const entries = entriesAt(context, kind, firstStage(kind));
   if (!entryKinds[kind].needed)
     return openCases(context, kind, entries).map((found) => named(kind, null, found));
-  const reached = stage ?? (isPaper(kind) ? firstStage(kind) : 'held');
+  const reached = stage ?? (isDocumentKind(kind) ? firstStage(kind) : 'held');
   const entriesFor = indexByRequirement(entries, kind);
   return requiredEntriesOf(context, kind).map((wanted) => {
     const best = bestOf(entriesFor(wanted).map((entry) => judge(context, entry, reached))) ?? missing(wanted);
@@ -67,9 +73,9 @@ export function entryFindings(context: CheckContext, kind: EntryKind, stage?: st
 }
 
 /** The best finding among a site's papers of a kind that only some sites need; undefined if the site has none. */
-export function paperOf(context: CheckContext, kind: EntryKind, site: string): Finding | undefined {
-  const papers = entriesAt(context, kind, firstStage(kind)).filter(({ sites }) => sites.includes(site));
-  const best = bestOf(papers.map((entry) => judge(context, entry, firstStage(kind))));
+export function documentOf(context: CheckContext, kind: EntryKind, site: string): Finding | undefined {
+  const documents = entriesAt(context, kind, firstStage(kind)).filter(({ sites }) => sites.includes(site));
+  const best = bestOf(documents.map((entry) => judge(context, entry, firstStage(kind))));
   return best && named(kind, site, best);
 }
 
@@ -103,7 +109,7 @@ const hasReached = ({ kind, stage }: EntryFacts, wanted: string): boolean =>
 
 /** A closed paper is no longer in force. Closed work still counts if its outcome is `done`. */
 const counts = ({ kind, closed, outcome }: EntryFacts): boolean =>
-  closed === null || (outcome === 'done' && !isPaper(kind));
+  closed === null || (outcome === 'done' && !isDocumentKind(kind));
 
 function named(kind: EntryKind, of: string | null, found: Finding): Finding {
   const { en, ja } = entryKinds[kind];
@@ -113,7 +119,7 @@ function named(kind: EntryKind, of: string | null, found: Finding): Finding {
 
 const missing = (wanted: RequiredEntry): Finding => ({
   ...red('not in the register', '台帳にありません', { remedy: openingCommands(wanted) }),
-  ...(isPaper(wanted.kind) && wanted.kind !== 'taa-policy' ? { paper: wanted } : {}),
+  ...(isDocumentKind(wanted.kind) && wanted.kind !== 'taa-policy' ? { missingDocument: wanted } : {}),
 });
 
 function judge(context: CheckContext, entry: EntryFacts, stage: string): Finding {
@@ -122,7 +128,7 @@ function judge(context: CheckContext, entry: EntryFacts, stage: string): Finding
   if (!hasReached(entry, stage)) return unfinishedFinding(context, entry, stage);
   const last = lastDay(entry);
   const date = dayText(last ?? 0);
-  const renewal = isPaper(kind)
+  const renewal = isDocumentKind(kind)
     ? entryRemedy(context, entry, renewalOptions(entry))
     : { ...evidenceOf(context, entry), remedy: openingCommands({ kind }) };
   const [en, ja] = datedBy(entry);
@@ -136,13 +142,13 @@ function judge(context: CheckContext, entry: EntryFacts, stage: string): Finding
     signatureFault(context, entry);
   if (fault !== null) return fault;
   // The due date is irrelevant for completed work.
-  if (isPaper(kind) && entry.due !== null && entry.due <= today + DUE_SOON_DAYS)
+  if (isDocumentKind(kind) && entry.due !== null && entry.due <= today + DUE_SOON_DAYS)
     return due(entry, today, entryRemedy(context, entry, '--due NEXT_DAY'));
   if (last !== null && last <= today + DUE_SOON_DAYS)
     return amber(`${en}expires on ${date}`, `${ja}${date} に期限が切れます`, renewal);
   if (last !== null)
     return green(`${en}valid until ${date}`, `${ja}${date} まで有効です`, evidenceOf(context, entry));
-  return isPaper(kind) || from === null
+  return isDocumentKind(kind) || from === null
     ? green('in force', '有効です', evidenceOf(context, entry))
     : green(`held on ${dayText(from)}`, `${dayText(from)} に実施しました`, evidenceOf(context, entry));
 }
@@ -161,14 +167,14 @@ function datedBy({ kind, from, filed = null }: EntryFacts): readonly [en: string
     return [`filed on ${dayText(filed)}, `, `${dayText(filed)} 登録、`];
   if (from === null) return ['', ''];
   const date = dayText(from);
-  return isPaper(kind) ? [`dated ${date}, `, `${date} 付、`] : [`held on ${date}, `, `${date} 実施、`];
+  return isDocumentKind(kind) ? [`dated ${date}, `, `${date} 付、`] : [`held on ${date}, `, `${date} 実施、`];
 }
 
 function dateFault(context: CheckContext, entry: EntryFacts): Finding | null {
   const { kind, from, documents } = entry;
   const dating = entryRemedy(context, entry, '--from DAY');
   if (from === null)
-    return !isPaper(kind) || (entryKinds[kind].days !== null && lastDay(entry) === null)
+    return !isDocumentKind(kind) || (entryKinds[kind].days !== null && lastDay(entry) === null)
       ? amber('it has no date, so its age is not known', '日付がなく、いつのものか分かりません', dating)
       : null;
   // One day of tolerance, because the local date east of Greenwich can be ahead of the UTC date.

@@ -13,7 +13,7 @@ import { newLife } from '../../../../support/simulation/scheduler.js';
 import { simulatedVerifier } from '../../../../support/simulation/environment/signatures.js';
 import { MS, S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';
 
-/** After so many entries an image of the ledger is due at once. */
+/** After so many entries a snapshot of the ledger is due at once. */
 const MANY = 4200;
 
 /** Asks the leader as a peer would. */
@@ -40,9 +40,9 @@ function snapshotFor(cluster: SmallCluster, least: number, have: number): readon
 const appliedBy = ({ core }: SmallNode): number => core?.raft.status().appliedIndex ?? 0;
 
 /** The entry up to which the ledger on its disk goes. */
-function imageOf(cluster: SmallCluster, { disk, life }: SmallNode): number {
+function snapshotOf(cluster: SmallCluster, { disk, life }: SmallNode): number {
   let applied = 0;
-  disk.ledger(life).loadImage((_, image) => (applied = image?.appliedIndex ?? 0));
+  disk.ledger(life).loadSnapshot((_, snapshot) => (applied = snapshot?.appliedIndex ?? 0));
   cluster.run(0n);
   return applied;
 }
@@ -76,7 +76,7 @@ for (const [what, records] of [
       catchUp.receive(members.peers()[0] as string, encodeSnapshotMessage(message));
     cluster.scheduler.goOn(node.life);
     cluster.run(20n * MS);
-    t.true(imageOf(cluster, node) > last);
+    t.true(snapshotOf(cluster, node) > last);
 
     const size = cluster.leader?.head.size ?? 0;
     const isWhole = (): boolean => node.head.size >= size && node.core?.catchUp.ledgerComplete === true;

@@ -22,13 +22,13 @@ const random = new Random(3);
 const large = new PublishedLedger({ size: 300, state: random.bytes(MIB) });
 
 /** The node has the first 100 records itself. */
-const ownImage = new PublishedLedger({ size: 100, state: text('earlier') }).image;
+const ownSnapshot = new PublishedLedger({ size: 100, state: text('earlier') }).snapshot;
 
 /** Compared by hand: a report of what differs would take seconds. */
 const isLarge = (installed: ProvenSnapshot | null): boolean =>
   installed !== null &&
-  installed.image.appliedIndex === APPLIED &&
-  equalBytes(installed.image.state, large.image.state);
+  installed.snapshot.appliedIndex === APPLIED &&
+  equalBytes(installed.snapshot.state, large.snapshot.state);
 
 const placesOf = (asked: readonly SnapshotMessage[]): readonly number[] =>
   asked.flatMap((message) => (message.kind === 'askPart' ? [message.at] : []));
@@ -37,7 +37,7 @@ const eachOnce = [0, MIB / 4, MIB / 2, (3 * MIB) / 4, MIB];
 test('a snapshot that a quorum did not publish is not installed; that of the next peer is', (t) => {
   const forged = new PublishedLedger({ size: 300, state: text('forged'), signers: ['tokyo'] });
   const { catchUp, state, run } = nodeIn({
-    image: ownImage,
+    snapshot: ownSnapshot,
     answer: (asked, peer) => (peer === 'n2' ? forged : large).answer(asked),
   });
   catchUp.requestSnapshot(APPLIED);
@@ -48,7 +48,7 @@ test('a snapshot that a quorum did not publish is not installed; that of the nex
 
 test('a new member gets the snapshot of a survivor that lacks the oldest tile', (t) => {
   const { catchUp, state, run } = nodeIn({
-    image: new PublishedLedger({ size: 1, state: text('genesis') }).image,
+    snapshot: new PublishedLedger({ size: 1, state: text('genesis') }).snapshot,
     answer: (asked) =>
       asked.kind === 'askSnapshot' && asked.have > 0 ? { kind: 'none', to: asked.kind } : large.answer(asked),
   });
@@ -60,7 +60,7 @@ test('a new member gets the snapshot of a survivor that lacks the oldest tile', 
 test('a peer cannot give an installed snapshot an earlier term', (t) => {
   const proven = new PublishedLedger({ size: 300, state: text('state'), term: 7 });
   const { catchUp, state, run } = nodeIn({
-    image: ownImage,
+    snapshot: ownSnapshot,
     answer: (asked) => {
       const answer = proven.answer(asked);
       return answer.kind === 'snapshot' ? { ...answer, term: 1 } : answer;
@@ -74,7 +74,7 @@ test('a peer cannot give an installed snapshot an earlier term', (t) => {
 
 test('a snapshot whose peer goes away is fetched on from another one, from where it had come to', (t) => {
   const { catchUp, state, run } = nodeIn({
-    image: ownImage,
+    snapshot: ownSnapshot,
     answer: (asked, peer) => {
       const isGone = peer === 'n2' && asked.kind === 'askPart' && asked.at >= MIB / 2;
       return isGone ? null : large.answer(asked);
@@ -95,7 +95,7 @@ test('after a lost answer a node goes on fetching the same snapshot', (t) => {
   const newer = new PublishedLedger({ size: 400, state: random.bytes(MIB) });
   let isLost = false;
   const { catchUp, state, run } = nodeIn({
-    image: ownImage,
+    snapshot: ownSnapshot,
     answer: (asked, peer) => {
       if (peer === 'n3')
         return asked.kind === 'askPart' ? { kind: 'none', to: asked.kind } : newer.answer(asked);
@@ -111,7 +111,7 @@ test('after a lost answer a node goes on fetching the same snapshot', (t) => {
 });
 
 test('the rest of a snapshot that logs no longer meet is not fetched', (t) => {
-  const { catchUp, state, run } = nodeIn({ image: ownImage, answer: (asked) => large.answer(asked) });
+  const { catchUp, state, run } = nodeIn({ snapshot: ownSnapshot, answer: (asked) => large.answer(asked) });
   catchUp.requestSnapshot(APPLIED);
   // The second part is on its way.
   run(0.15);
@@ -124,7 +124,7 @@ test('the rest of a snapshot that logs no longer meet is not fetched', (t) => {
 
 test('records that arrive from another leader while a snapshot comes in are no sign of another history', (t) => {
   const { catchUp, ledger, state, run } = nodeIn({
-    image: ownImage,
+    snapshot: ownSnapshot,
     answer: (asked) => {
       if (asked.kind === 'askPart' && asked.at === MIB / 2) ledger.append(text('record 100'));
       return large.answer(asked);
@@ -140,7 +140,7 @@ test('records that arrive from another leader while a snapshot comes in are no s
 test('a peer that still lacks records itself makes no node believe that its history is another one', (t) => {
   const beingFilled = new PublishedLedger({ size: 300, state: text('state'), beingFilled: true });
   const { catchUp, state, run } = nodeIn({
-    image: ownImage,
+    snapshot: ownSnapshot,
     answer: (asked, peer) => (peer === 'n2' ? beingFilled : large).answer(asked),
   });
   catchUp.requestSnapshot(APPLIED);
@@ -151,7 +151,7 @@ test('a peer that still lacks records itself makes no node believe that its hist
 
 test('a node pulls at the rate that its operator set', (t) => {
   const { catchUp, state, run } = nodeIn({
-    image: ownImage,
+    snapshot: ownSnapshot,
     rate: MIB / 8,
     answer: (asked) => large.answer(asked),
   });
@@ -174,7 +174,7 @@ const whole = new PublishedLedger({ size: 66_000, state: text('state'), bodies }
 
 /** A node that has just installed the snapshot of `whole`. */
 function fillingNode(answer: World['answer']) {
-  const { size } = whole.image;
+  const { size } = whole.snapshot;
   const origin = {
     appliedIndex: APPLIED,
     appliedTerm: 1,
@@ -183,14 +183,14 @@ function fillingNode(answer: World['answer']) {
     present: 0,
     next: fillStart(size, 0),
   };
-  return nodeIn({ image: whole.image, origin, answer });
+  return nodeIn({ snapshot: whole.snapshot, origin, answer });
 }
 
 /** Every record and every body is there, and is the one of `whole`. */
 function holdsAll({ ledger, store }: ReturnType<typeof nodeIn>): boolean {
   const read = (from: typeof ledger): readonly Uint8Array[] => {
     let found: readonly Uint8Array[] = [];
-    from.leaves(0, whole.image.size, (_error, leaves) => (found = leaves ?? []));
+    from.leaves(0, whole.snapshot.size, (_error, leaves) => (found = leaves ?? []));
     return found;
   };
   const theirs = read(whole.ledger);
@@ -200,7 +200,7 @@ function holdsAll({ ledger, store }: ReturnType<typeof nodeIn>): boolean {
   const hasBody = ({ hash, bytes }: DetachedBody): boolean =>
     kept.some((body) => equalBytes(body.hash, hash) && equalBytes(body.bytes, bytes));
   return (
-    ours.length === whole.image.size &&
+    ours.length === whole.snapshot.size &&
     ours.every((leaf, at) => equalBytes(leaf, theirs[at] as Uint8Array)) &&
     kept.length === bodies.length &&
     bodies.every(hasBody)
@@ -276,7 +276,7 @@ test('whoever can say that there are no more bodies is enough when the others ca
 });
 
 test('a ledger becomes whole although one peer repeats the same bodies', (t) => {
-  const first = whole.answer({ kind: 'askBodies', after: new Uint8Array(32), size: whole.image.size });
+  const first = whole.answer({ kind: 'askBodies', after: new Uint8Array(32), size: whole.snapshot.size });
   const node = fillingNode((asked, peer) =>
     peer === 'n2' && asked.kind === 'askBodies' && first.kind === 'bodies'
       ? { ...first, after: asked.after }
@@ -298,7 +298,7 @@ test('a node has every body before it asks for an old record', (t) => {
 });
 
 test('the stored position never tells an older program that only bodies are missing while records are', (t) => {
-  const { size } = whole.image;
+  const { size } = whole.snapshot;
   const origin = {
     appliedIndex: APPLIED,
     appliedTerm: 1,
@@ -309,7 +309,7 @@ test('the stored position never tells an older program that only bodies are miss
   };
   const answer: World['answer'] = (asked) => (asked.kind === 'askBodies' ? whole.answer(asked) : null);
   // At this rate a position is saved after each answer.
-  const node = nodeIn({ image: whole.image, origin, answer, rate: 100_000 });
+  const node = nodeIn({ snapshot: whole.snapshot, origin, answer, rate: 100_000 });
   node.run(15);
   node.store.loadOrigin((_error, stored) => t.deepEqual(stored?.next, origin.next));
   t.plan(1);
@@ -317,7 +317,7 @@ test('the stored position never tells an older program that only bodies are miss
 
 for (const [what, bundles, present] of [
   ['the bundles that it has fetched', 100, 100 * 256],
-  ['a ledger that it has completed since its start', Infinity, whole.image.size],
+  ['a ledger that it has completed since its start', Infinity, whole.snapshot.size],
 ] as const) {
   test(`a node that needs a second snapshot keeps ${what}`, (t) => {
     t.plan(1);
@@ -326,8 +326,13 @@ for (const [what, bundles, present] of [
     );
     node.run(10);
     node.catchUp.stop();
-    const { image, recorded, checkpoint } = whole;
-    const second = { image: { ...image, size: image.size + 1000 }, term: 1, kept: recorded, checkpoint };
+    const { snapshot, recorded, checkpoint } = whole;
+    const second = {
+      snapshot: { ...snapshot, size: snapshot.size + 1000 },
+      term: 1,
+      kept: recorded,
+      checkpoint,
+    };
     node.catchUp.write(second, () =>
       node.store.loadOrigin((_error, origin) => t.is(origin?.present, present)),
     );

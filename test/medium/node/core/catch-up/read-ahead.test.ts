@@ -17,10 +17,10 @@ const honest: World['answer'] = (asked) => whole.answer(asked);
 
 /** A node that has just installed the snapshot of `whole`. Unless the world says otherwise, its peers serve compressed bundles. */
 function fillingNode(world: Partial<World>) {
-  const { size } = whole.image;
+  const { size } = whole.snapshot;
   const next = fillStart(size, 0);
   const origin = { appliedIndex: APPLIED, appliedTerm: 1, time: 0n, size, present: 0, next };
-  return nodeIn({ image: whole.image, origin, answer: honest, supportedBy: () => 10, ...world });
+  return nodeIn({ snapshot: whole.snapshot, origin, answer: honest, supportedBy: () => 10, ...world });
 }
 
 function bundleIn({ store }: Pick<PublishedLedger, 'store'>, index: number): Uint8Array {

@@ -98,7 +98,7 @@ test('a voter finds the approved leap-second list before the record of its appro
     early.order({ command: 'approveLeapTable', details, source: 'IERS' }, 9, { body, bodySalt });
   });
   const core = coreOf(fetching);
-  const list = readApprovedList(core, core.authority.leap().table as ApprovedLeapTable);
+  const list = readApprovedList(core, core.stateMachine.leap().table as ApprovedLeapTable);
   cluster.run(S / 100n);
   t.is((await list).hash, withInsertion.hash);
 });

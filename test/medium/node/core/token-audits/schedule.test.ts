@@ -63,10 +63,10 @@ function audited({
   for (const order of tsa.registration({ interval: durNs(interval) }))
     cluster.leader?.core?.submitSigned(order, () => undefined);
   const certificates = (count: number): readonly CborMap[] => {
-    const device = () => cluster.leader?.core?.authority.device(tsa.device);
+    const device = () => cluster.leader?.core?.stateMachine.device(tsa.device);
     const last = (device()?.lastSequence ?? 0) + count;
     const isIssued = () =>
-      cluster.leader?.core?.authority.audit(tsa.device, last)?.outcome?.kind === 'certified';
+      cluster.leader?.core?.stateMachine.audit(tsa.device, last)?.outcome?.kind === 'certified';
     cluster.until(isIssued, BigInt(count) * 3n * interval, 'the TSA is certified');
     return cluster.records('certificate').slice(-count);
   };
@@ -222,7 +222,7 @@ test('an audit by token that throws is abandoned, ends no node, and is repeated 
   const { cluster, tsa, certificates } = audited();
   certificates(1);
   cluster.hasPlantedBug = true;
-  const authorities = cluster.nodes.flatMap(({ core }) => core?.authority ?? []);
+  const authorities = cluster.nodes.flatMap(({ core }) => core?.stateMachine ?? []);
   for (const stateMachine of authorities) stateMachine.unitsInForce = planted;
   const before = tsa.requests;
   cluster.run(3n * INTERVAL);

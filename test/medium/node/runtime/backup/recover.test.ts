@@ -188,12 +188,16 @@ test('a recovery appends its record and the new membership to the log in a new t
   const store = await open('tokyo');
   t.is(store.suspect, null, 'guard and log agree');
   const entries = await new Promise<readonly Entry[]>((resolve, reject) => {
-    store.log.load((failed, image) => {
-      if (failed !== null || image === undefined) {
+    store.log.load((failed, snapshot) => {
+      if (failed !== null || snapshot === undefined) {
         reject(failed ?? new Error('no image'));
         return;
       }
-      t.deepEqual([image.lastIndex, image.hardState.term, image.hardState.vote], [7, 4, 'tokyo'] as never);
+      t.deepEqual([snapshot.lastIndex, snapshot.hardState.term, snapshot.hardState.vote], [
+        7,
+        4,
+        'tokyo',
+      ] as never);
       store.log.read(logIndex(6), logIndex(7), 1 << 20, (error, read) => {
         if (error === null) resolve(read ?? []);
         else reject(error);
@@ -219,7 +223,7 @@ test('`taad recover` refuses a recovery that verifiers would reject, at versions
     order({ command: 'replaceNode', node: 'n2', member: fixture.n4, reason: 'lost' });
     cluster.configure(['n1', 'n3', 'n4']);
     const incarnation = directoryOf('n1');
-    const { index: lastIndex, authority } = cluster;
+    const { index: lastIndex, stateMachine } = cluster;
     const statement = encodeRecoveryOrder(
       { cluster: genesis.clusterId, nonce: new Uint8Array(16), expires: taiNs(0n) },
       { command: 'recoverCluster', node: 'n1', incarnation, lastIndex, lastTerm: 1, reason: 'fire' },
@@ -231,7 +235,7 @@ test('`taad recover` refuses a recovery that verifiers would reject, at versions
     }));
     const hardState = { term: term(1), vote: null, commit: logIndex(lastIndex) };
     const made = recoveryEntries(
-      { authority, size: cluster.leaves.length, lastIndex, lastTerm: 1, lastTime: cluster.now, hardState },
+      { stateMachine, size: cluster.leaves.length, lastIndex, lastTerm: 1, lastTime: cluster.now, hardState },
       encodeRecovery({ order: fixture.sign(statement), signatures }),
       { node: 'n1', incarnation: incarnationOf(incarnation) },
       genesis,

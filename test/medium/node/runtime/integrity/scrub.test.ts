@@ -68,7 +68,7 @@ async function scrubbedNode(t: ExecutionContext, version = SUPPORTED_VERSION) {
   const documents = await DocumentFiles.open(store.directory.documents);
   const core = {
     ledger,
-    authority: cluster.authority,
+    stateMachine: cluster.stateMachine,
     options: { node: 'tokyo', environment: { transport: { send }, documents, verifier: nodeVerifier } },
     members: { peers: () => ['osaka', 'fukuoka'] },
     nodeCommands: { storageDamage },
@@ -182,7 +182,7 @@ test('a node asks for a rebuild after three processes have crashed in a read; be
 
 test('damage of a document goes on record even if the file has been replaced already', async (t) => {
   const { runOnDay, suspicions, cluster, recorded } = await scrubbedNode(t);
-  for (const hash of cluster.authority.register().documents.keys())
+  for (const hash of cluster.stateMachine.register().documents.keys())
     suspicions.add({ kind: 'document', hash });
   t.is((await runOnDay(1)).impairment, null);
   t.deepEqual(recorded, ['found', 'repaired']);
@@ -208,7 +208,7 @@ test('the scrub reads the details of a registration that waits for approval', as
   });
   register('waiting');
   await commit();
-  t.is(cluster.authority.devices().length, 1);
+  t.is(cluster.stateMachine.devices().length, 1);
   const details = cluster.steps.at(-1)?.bodies[1]?.hash as Uint8Array;
   await damage('index', bodyKey(details));
   t.regex((await runOnDay(31)).impairment?.detail ?? '', new RegExp(`damage in body ${hexOf(details)}`));

@@ -80,9 +80,9 @@ test('a damaged or missing block in the middle is repaired in place, over any nu
     let node = await openSuspect(path, engine, {});
     t.regex(node.suspect?.error.code ?? '', /^LOG_(RECORD_DAMAGED|HOLE)$/);
     t.is(node.suspect?.repair?.until, 90 as never);
-    const image = await loaded(node.log);
-    t.is(Number(image.lastIndex), 39, 'what is left is right');
-    t.deepEqual([image.hardState.term, image.hardState.vote], [2 as never, 'n2' as never]);
+    const storedLog = await loaded(node.log);
+    t.is(Number(storedLog.lastIndex), 39, 'what is left is right');
+    t.deepEqual([storedLog.hardState.term, storedLog.hardState.vote], [2 as never, 'n2' as never]);
     await persist(node.log, { entries: entries(40, 60, 2) });
     await node.close();
     node = await openSuspect(path, engine, {});
@@ -108,9 +108,9 @@ test('a damaged hard state is restored from the guard, which had the vote before
   const node = await openSuspect(path, engine, {});
   t.is(node.suspect?.error.code, 'LOG_RECORD_DAMAGED');
   t.is(node.suspect?.repair?.until, 90 as never);
-  const image = await loaded(node.log);
-  t.deepEqual(image.hardState, hardState(2, 'n2', 0));
-  t.is(Number(image.lastIndex), 90);
+  const storedLog = await loaded(node.log);
+  t.deepEqual(storedLog.hardState, hardState(2, 'n2', 0));
+  t.is(Number(storedLog.lastIndex), 90);
   await node.close();
 });
 

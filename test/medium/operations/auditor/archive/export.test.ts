@@ -248,15 +248,15 @@ test('the archive of a young cluster knows its version, although its first recor
   const log = new ArchivedLog();
   const untimed = encode({ v: 1, type: 'labItem', time: 0 });
   log.tsa.cluster.leaves.splice(1, 0, ...Array.from({ length: 8 }, () => untimed));
-  const { authority } = await openArchiveLog(await log.exported(t));
-  t.is(authority.stateMachineVersion(), 7);
+  const { stateMachine } = await openArchiveLog(await log.exported(t));
+  t.is(stateMachine.stateMachineVersion(), 7);
 });
 
 test('an archive knows which devices are audited by token, and their present units', async (t) => {
   const log = new ArchivedLog().audit(1);
   const { device } = new TokenAuditedDevice(log.tsa.keyed);
   const { devices } = await openArchiveLog(await log.exported(t));
-  const units = log.tsa.cluster.authority.device(device)?.standing?.units;
+  const units = log.tsa.cluster.stateMachine.device(device)?.standing?.units;
   t.truthy(units);
   t.like(devices, [
     { device: log.tsa.device, byToken: false, units: null },

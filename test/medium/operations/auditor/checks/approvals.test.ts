@@ -202,7 +202,7 @@ test('the auditor accepts every sequence of orders and votes that the state mach
       }
       for (const record of cluster.steps.at(-1)?.records ?? [])
         seen.add(record.get('reason')).add(record.get('act')).add(record.get('unconfirmed'));
-      for (const { name: holder, spki } of cluster.authority.people()) {
+      for (const { name: holder, spki } of cluster.stateMachine.people()) {
         const held = made.get(hexOf(spki));
         if (held !== undefined && keys.has(holder)) keys.set(holder, held);
       }

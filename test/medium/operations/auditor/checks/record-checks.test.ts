@@ -110,7 +110,7 @@ function auditedLog(version = SUPPORTED_VERSION) {
   const identity = `taa://${clusterId}/client/tsa1`;
   const terms = { subscriber: 's-1', identity, spki: admin.spki, policy: {}, details: null };
   order({ command: 'registerClient', ...terms });
-  const device = cluster.authority.deviceByIdentity(identity)?.id ?? '';
+  const device = cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
   cluster.propose('n1', { kind: 'sessionOpen', device, session: sessionId('tsa1'), software: 'sdk' });
   const measure = (sequence: number): void => {
     const facts = factsOf(device, 'tsa1', sequence, 0n);
@@ -122,8 +122,8 @@ function auditedLog(version = SUPPORTED_VERSION) {
   /** The certificate that a key makes now. */
   const signed = (sequence: number, key = issuing.get('n1')): Uint8Array => {
     const audit = cluster.audit(device, sequence);
-    const message = cluster.authority.toBeSigned(audit) ?? new Uint8Array(0);
-    return cluster.authority.assemble(audit, key?.signNow(message) ?? new Uint8Array(0));
+    const message = cluster.stateMachine.toBeSigned(audit) ?? new Uint8Array(0);
+    return cluster.stateMachine.assemble(audit, key?.signNow(message) ?? new Uint8Array(0));
   };
   const certify = (sequence: number, key = issuing.get('n1')): void => {
     cluster.confirm(cluster.audit(device, sequence));
@@ -155,7 +155,7 @@ test('the auditor finds a certificate that is signed with a replaced or compromi
   measure(1);
   certify(1);
   measure(2);
-  cluster.confirm(cluster.audit(cluster.authority.devices()[0]?.id ?? '', 2));
+  cluster.confirm(cluster.audit(cluster.stateMachine.devices()[0]?.id ?? '', 2));
   const withOldKey = signed(2);
   order({ command: 'renewIssuer', node: 'n1', certificate });
   certify(2, next);
@@ -170,11 +170,11 @@ test('the auditor finds a certificate that is signed with a replaced or compromi
   ]);
   cluster.leaves[leaf] = encode(honest);
   measure(3);
-  cluster.confirm(cluster.audit(cluster.authority.devices()[0]?.id ?? '', 3));
+  cluster.confirm(cluster.audit(cluster.stateMachine.devices()[0]?.id ?? '', 3));
   const withLostKey = signed(3, next);
   order({ command: 'compromiseKey', spki: next.spki, since: null, reason: 'stolen' });
   const later = encode(new Map([...honest, ['der', withLostKey], ['sequence', 3]]));
-  const measurement = cluster.audit(cluster.authority.devices()[0]?.id ?? '', 3).leaf;
+  const measurement = cluster.audit(cluster.stateMachine.devices()[0]?.id ?? '', 3).leaf;
   cluster.leaves.push(encode(new Map([...(decode(later) as CborMap), ['measurement', measurement]])));
   t.deepEqual(findings(), [
     'the certificate is signed with a key of n1 that had been reported as compromised',
@@ -235,6 +235,6 @@ test('the auditor accepts the TLS key of a person who moves to a card', (t) => {
   const card = softwareSigner(generateKey('ecdsa-p256')).spki;
   const { spki } = fixture.base.admin;
   order({ command: 'setPersonTlsKey', name: 'root-admin', signingKey: sha256(card), spki, reason: '' });
-  t.is(cluster.authority.tlsKeys().length, 1);
+  t.is(cluster.stateMachine.tlsKeys().length, 1);
   t.deepEqual(findings(), []);
 });

@@ -118,7 +118,7 @@ test('the others are notified of an entry whose responsible person has left, unt
   const remedy = [`taactl register change ${entry} --responsible NAME`];
   t.like(watch.last?.due, [{ entry, responsible: '', finding: { remedy } }]);
   t.throws(() => story.open('staff-roles'), { message: /ENTRY_NOT_ALLOWED/ });
-  const after = story.cluster.authority.register().entries.get(entry)?.changed ?? 0;
+  const after = story.cluster.stateMachine.register().entries.get(entry)?.changed ?? 0;
   const change = { responsible: 'ada' };
   story.order({ command: 'changeEntry', entry, kind: 'training', after, stage: null, change });
   await watch.refresh();
@@ -188,7 +188,7 @@ test('the policy says when a drill is due again, whatever its entry says, and wh
   const change = (drillDays: DrillDays) =>
     story.order({
       command: 'setClusterPolicy',
-      basedOn: story.cluster.authority.policy().version,
+      basedOn: story.cluster.stateMachine.policy().version,
       change: { audit: {}, drillDays },
     });
   const drill = async (id: string, title: string) =>
@@ -292,7 +292,7 @@ test('changed files are red until a change of software is installed after the la
 test('the TAA policy counts as nodes have examined its registered version', async (t) => {
   const story = new Story();
   story.open('taa-policy');
-  const step = story.cluster.authority.register().entries.get(1)?.changed ?? 0;
+  const step = story.cluster.stateMachine.register().entries.get(1)?.changed ?? 0;
   const whole = { step, version: 1, outdated: [], page: 'registered' } as const;
   const seen = [];
   for (const change of [
@@ -402,7 +402,7 @@ test('a subscriber whose devices have been stopped for three months is owed no r
     reason: 'the contract has ended',
   });
   const isAsked = async (): Promise<boolean> =>
-    (await story.row('O1 H')).findings.some(({ paper }) => paper?.kind === 'contract');
+    (await story.row('O1 H')).findings.some(({ missingDocument }) => missingDocument?.kind === 'contract');
   story.passDays(89);
   t.true(await isAsked());
   story.passDays(2);

@@ -92,7 +92,7 @@ test('a peer cannot raise the term of a node that repairs its log', (t) => {
   });
   run(10);
   t.true(state.repaired);
-  repair.store.load((_error, image) => t.is(image?.hardState.term, term(1)));
+  repair.store.load((_error, snapshot) => t.is(snapshot?.hardState.term, term(1)));
 });
 
 test('what a snapshot left out is fetched on when another snapshot turned out not to be needed', (t) => {

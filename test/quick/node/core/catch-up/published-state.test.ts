@@ -16,13 +16,13 @@ test('a snapshot is proven only by a checkpoint that covers the record of its di
   const ledger = Ledger.restore(null, store);
   for (const leaf of cluster.leaves) ledger.append(leaf);
   const { index } = cluster;
-  const image = ledger.image(index, cluster.now, cluster.authority.snapshot());
+  const snapshot = ledger.snapshot(index, cluster.now, cluster.stateMachine.snapshot());
 
   const before = await tsa.log().checkpoint(0);
   const [leaf = new Uint8Array(0)] = cluster.propose('n1', { kind: 'stateDigest' }).leaves;
   const after = await tsa.log().checkpoint(0);
 
-  const kept: RecordedState = { ...image, index, term: 1, leaf, leafIndex: image.size };
+  const kept: RecordedState = { ...snapshot, index, term: 1, leaf, leafIndex: snapshot.size };
   const provenBy = (checkpoint: Uint8Array) =>
     provePublished({ kept, entries: cluster.entries.slice(index), checkpoint }, genesis, store, {
       verifier: nodeVerifier,

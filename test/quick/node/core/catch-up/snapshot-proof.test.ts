@@ -55,8 +55,8 @@ const withoutPrefix: Given = { ...right, proof: { leaf, leafIndex, publication }
 
 test('a snapshot whose state is recorded in a published log that continues the node’s own is believed', (t) => {
   const verdict = verdictOf(right);
-  const { image, checkpoint } = published;
-  t.deepEqual(verdict, { ok: true, image, term: 1, publishedSize: checkpoint.size });
+  const { snapshot, checkpoint } = published;
+  t.deepEqual(verdict, { ok: true, snapshot, term: 1, publishedSize: checkpoint.size });
   t.true(verdictOf({ ...withoutPrefix, own: headOf(0) }).ok, 'an empty tree is continued by any');
 });
 

@@ -44,7 +44,7 @@ function stage(node: string, cluster = new Cluster()) {
         lastIndex: logIndex(seen.lastIndex),
       }) as ReturnType<Participants['status']>,
     membership: () => {
-      const { configuration } = cluster.authority.membership();
+      const { configuration } = cluster.stateMachine.membership();
       const membership = decodeMembership(configuration?.payload ?? new Uint8Array(0));
       const index = logIndex(seen.newestAt ?? configuration?.index ?? 0);
       return { index, committed: true, membership, stable: { index, membership } };
@@ -78,7 +78,7 @@ function stage(node: string, cluster = new Cluster()) {
       removed: (detail) => seen.removed.push(detail),
       emptied: (detail) => seen.emptied.push(detail),
     },
-    cluster.authority,
+    cluster.stateMachine,
     raft,
     { membershipAttested: (version) => seen.attested.push(version) },
   );
@@ -184,7 +184,7 @@ test('a replacement that was withdrawn too late comes into force when it is orde
     [[nodeId('n1'), nodeId('w1'), nodeId('n4')]],
   );
   cluster.configure(['n1', 'w1', 'n4']);
-  t.false(cluster.authority.membership().pending);
+  t.false(cluster.stateMachine.membership().pending);
 });
 
 test('a node that is withdrawn after consensus added it is heard until consensus removes it, also after a restart', (t) => {
@@ -273,7 +273,7 @@ function history(story: (cluster: Cluster) => void): Uint8Array {
   const cluster = new Cluster();
   cluster.configure(['n1', 'n2', 'w1']);
   story(cluster);
-  return historyOf(cluster.authority.membershipSteps(Infinity));
+  return historyOf(cluster.stateMachine.membershipSteps(Infinity));
 }
 
 const replaceN2 = (cluster: Cluster): void => {
@@ -320,7 +320,7 @@ test('an order that no administrator signed, or that this node’s log went past
       const member = memberOf('n4', 'osaka');
       cluster.order('ada', { command: 'addNode', member });
       cluster.configure(['n1', 'n2', 'w1', 'n4']);
-      const [step] = cluster.authority.membershipSteps(Infinity) as [MembershipStep];
+      const [step] = cluster.stateMachine.membershipSteps(Infinity) as [MembershipStep];
       step.order.signature.fill(1);
     }),
   );
@@ -362,7 +362,7 @@ test('a lost node that returns after a recovery stops on the proof of one peer, 
   add(went);
   went.configure(['n1', 'n2', 'w1', 'n3']);
   went.attest(['n1', 'n2', 'w1']);
-  const second = historyOf(went.authority.membershipSteps(Infinity));
+  const second = historyOf(went.stateMachine.membershipSteps(Infinity));
   const joined = stage('n3', went);
   joined.show('n1', history(recovered));
   t.regex(joined.seen.removed[0] ?? '', /recovered without n3/);

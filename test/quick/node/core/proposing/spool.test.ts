@@ -69,7 +69,7 @@ class FakeCluster {
       happened: () => ({ earliest: taiNs(1000n), latest: taiNs(2000n) }),
       hasLeader: () => this.leader,
       mustWait: ({ kind }) => kind === this.held,
-      submit: (_nonce, payload, _patience, done) => {
+      submit: (_nonce, payload, _timeout, done) => {
         if (this.inFlight !== null)
           this.inFlight.push({
             commit: () => done(this.#commit(payload)),

@@ -24,7 +24,7 @@ const device: Device = {
 
 /** Parts of a node that stand in for those that a session has anyway. */
 type Replaced = {
-  readonly [part in 'env' | 'authority' | 'nodeCommands' | 'outcomes' | 'arrivals' | 'moves']?: Partial<
+  readonly [part in 'env' | 'stateMachine' | 'nodeCommands' | 'outcomes' | 'arrivals' | 'moves']?: Partial<
     SessionNode[part]
   >;
 };
@@ -70,7 +70,7 @@ function liveSession(
       verifier: { verify: unused },
       ...replaced.env,
     },
-    authority: {
+    stateMachine: {
       device: () => device,
       member: () => undefined,
       audit: () => undefined,
@@ -78,7 +78,7 @@ function liveSession(
       policy: () => ({ confirmBy: 'reference' }) as never,
       stateMachineVersion: () => 9,
       policyFor: () => ({ maxDelay: 100_000_000n }) as never,
-      ...replaced.authority,
+      ...replaced.stateMachine,
     },
     nodeCommands: {
       sessionOpen: (_device, _session, _software, _address, done) =>
@@ -206,7 +206,7 @@ test('a stop is acknowledged through consensus once, however often the device sa
   const { session, ended } = liveSession(
     { taiMinusUtc: 37, epoch: 1 },
     {
-      authority: { device: () => stopped },
+      stateMachine: { device: () => stopped },
       env: { verifier: { verify: () => true } },
       nodeCommands: {
         stopAcknowledged: (...args) =>
@@ -302,7 +302,7 @@ function impatientClient() {
   const live = liveSession(
     { taiMinusUtc: 37, epoch: 1 },
     {
-      authority: { auditOfRequest: () => state.audit },
+      stateMachine: { auditOfRequest: () => state.audit },
       outcomes: { tell: (...asked) => outcomes.tell(...asked) },
     },
   );
@@ -348,7 +348,7 @@ for (const [what, found, reason] of [
     const { said, ended } = liveSession(
       { taiMinusUtc: 37, epoch: 1 },
       {
-        authority: { device: () => (isChanged ? found : device) },
+        stateMachine: { device: () => (isChanged ? found : device) },
         arrivals: {
           enter: (enter) => {
             begin = enter;
@@ -383,7 +383,7 @@ for (const [verdict, isIn] of [
           },
         },
         env: { verifier: { verify: () => true } },
-        authority: { auditOfRequest: () => (isMeasured ? audit : undefined) },
+        stateMachine: { auditOfRequest: () => (isMeasured ? audit : undefined) },
         nodeCommands: {
           measure: (_facts, done) => {
             isMeasured = true;
@@ -448,8 +448,13 @@ test('a client that answers slowly for a moment gets more probes', (t) => {
 for (const follows of [true, false])
   test(`a client that ${follows ? 'follows' : 'does not follow'} the cluster is told of members and policy accordingly`, (t) => {
     let interval = 60n;
-    const authority = { policyFor: () => ({ interval }) as never };
-    const { session, said } = liveSession({ taiMinusUtc: 37, epoch: 1 }, { authority }, new Map(), follows);
+    const stateMachine = { policyFor: () => ({ interval }) as never };
+    const { session, said } = liveSession(
+      { taiMinusUtc: 37, epoch: 1 },
+      { stateMachine },
+      new Map(),
+      follows,
+    );
     session.applied({ kind: 'membershipChanged' });
     interval = 10n;
     session.applied({ kind: 'deviceChanged', device: { ...device, id: 'another' } });
@@ -499,7 +504,7 @@ for (const [who, last, interval, state, queue] of [
     const { said } = liveSession(clock, {
       arrivals: entrance('arrivals'),
       moves: entrance('moves'),
-      authority: { audit: () => last as never, policyFor: () => ({ interval }) as never },
+      stateMachine: { audit: () => last as never, policyFor: () => ({ interval }) as never },
       nodeCommands: {
         sessionOpen: (_device, _session, _software, _address, done) => {
           commit = () => done({ status: 'accepted', leaf: 1, raftIndex: 1 });

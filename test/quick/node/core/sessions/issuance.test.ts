@@ -46,7 +46,7 @@ test('an audit that was voided while its certificate was being signed, or makes 
     } as unknown as Environment;
     const nodeCommands = { issue: () => (issued += 1) } as unknown as NodeCommands;
     const listener = { mayIssue: () => true, isOwn: () => true, step: () => undefined };
-    new Issuance(environment, cluster.authority, 'n1', runOf('n1'), nodeCommands, listener).advance();
+    new Issuance(environment, cluster.stateMachine, 'n1', runOf('n1'), nodeCommands, listener).advance();
     t.is(signed.length, 1);
     meanwhile(cluster, device);
     for (const done of signed) done();
@@ -85,7 +85,14 @@ test('nothing is signed while the addresses of the reference vote on the clock',
       signer: { issue: () => (signatures += 1) },
     } as unknown as Environment;
     const listener = { mayIssue: () => true, isOwn: () => true, step: () => undefined };
-    new Issuance(environment, cluster.authority, 'n1', runOf('n1'), {} as NodeCommands, listener).advance();
+    new Issuance(
+      environment,
+      cluster.stateMachine,
+      'n1',
+      runOf('n1'),
+      {} as NodeCommands,
+      listener,
+    ).advance();
     return signatures;
   };
   t.deepEqual([signaturesWith({}), signaturesWith({ isQuestioned: true })], [1, 0]);

@@ -20,10 +20,10 @@ function node(
   const device = (id: string) => ({ id, stop: state.stop, lastSequence: 9 }) as Device;
   const reported = new ReportedStops({ notify: ({ severity }) => state.alarms.push(severity) });
   const gate = new RecoveryGate({
-    authority: {
+    stateMachine: {
       recoveries: () => [],
       device: (id: string) => (id === 'removed' ? undefined : device(id)),
-    } as unknown as GateDeps['authority'],
+    } as unknown as GateDeps['stateMachine'],
     ledger: {
       get size() {
         return state.size;

@@ -27,7 +27,7 @@ test('a node remembers its measurement until the audit ends, or for a day if it 
 
 test('a node forgets a measurement that was refused', (t) => {
   const measured = new OwnMeasurements(() => monoNs(0n));
-  const submit: Proposals['submit'] = (_nonce, _payload, _patience, done) => done(result);
+  const submit: Proposals['submit'] = (_nonce, _payload, _timeout, done) => done(result);
   const submitBatched: SignedProposals['submitBatched'] = (group) => {
     for (const { done } of group) done(result);
   };

@@ -23,7 +23,7 @@ import { faultsInto } from '../../../../support/node/core/contained-faults.js';
 function logOf(outcome: AuditOutcome | null): LogBackend {
   const core = {
     options: { genesis: { lab: false }, environment: {} },
-    authority: { audit: () => ({ outcome }) },
+    stateMachine: { audit: () => ({ outcome }) },
     receipts: {
       of: (_audit: unknown, done: (error: null, receipt: Uint8Array) => void) => done(null, Uint8Array.of(1)),
     },

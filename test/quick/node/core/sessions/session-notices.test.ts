@@ -22,7 +22,7 @@ function stage(leaves: number[], unfetched = new Set<number>()) {
       verifier: { verify: () => true },
     },
     cluster: 'c',
-    authority: {
+    stateMachine: {
       device: () => ({ subscriber: 's-1' }),
       noticeNumber: (leaf: number) => leaf,
       mailbox: () => ({

@@ -18,7 +18,7 @@ test('the units of a device include neither the authorities of their chain nor a
   tsa.units(list);
   const readBody = (_hash: Uint8Array, done: (error: null, body: object) => void): void =>
     done(null, { bytes: encodeUnits(list) });
-  const node = { authority: tsa.cluster.authority, env: { storage: { ledger: { readBody } } } };
+  const node = { stateMachine: tsa.cluster.stateMachine, env: { storage: { ledger: { readBody } } } };
   const positions: number[][] = [];
   const reports = new SessionReports(node as unknown as ReportsNode, tsa.device, (message) => {
     if (message.kind === 'deviceState')
@@ -37,7 +37,7 @@ test('a device hears when its service will end, that the order was cancelled, an
   const [device, other] = [cluster.device('tsa'), cluster.device('other')];
   const heard: (readonly [bigint | undefined, boolean | undefined])[] = [];
   const reports = new SessionReports(
-    { authority: cluster.authority } as unknown as ReportsNode,
+    { stateMachine: cluster.stateMachine } as unknown as ReportsNode,
     device,
     (message) => {
       if (message.kind === 'deviceState') heard.push([message.serviceEnd, message.serviceEnded]);

@@ -21,7 +21,7 @@ function listing() {
   const node: ReportsNode = {
     env: { clockReading: () => ({ earliest: cluster.now }), verifier: deps.verifier } as ReportsNode['env'],
     cluster: clusterId,
-    authority: cluster.authority,
+    stateMachine: cluster.stateMachine,
     nodeCommands: {
       deviceReport: (_device, signed, done) =>
         proposals.push(() => done({ status: 'accepted', leaf: device.propose(signed).leaf, raftIndex: 1 })),

@@ -15,7 +15,7 @@ function crowdedNode(t: ExecutionContext) {
     isCrowded: true,
     options: { node: 'n1', genesis: { clusterId } },
     impairments: () => [],
-    authority: {
+    stateMachine: {
       stateMachineVersion: () => 9,
       expiry: () => ({
         list: () => [],

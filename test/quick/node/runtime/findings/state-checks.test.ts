@@ -20,7 +20,11 @@ test('the finding about a member ends once it is no member, but only at a node t
     checks.close();
     return board.active('MEMBER_SUSPECT').map(({ about }) => about);
   };
-  const behind = { authority: core.authority, options: core.options, impairments: () => ['CATCHING_UP'] };
+  const behind = {
+    stateMachine: core.stateMachine,
+    options: core.options,
+    impairments: () => ['CATCHING_UP'],
+  };
   t.deepEqual(suspectsAfterCheck(behind as unknown as NodeCore), ['n2', 'replaced']);
   t.deepEqual(suspectsAfterCheck(core), ['n2']);
   t.like(doorsOf(leader, board).admin.status(), { impairments: [], warningSubjects: ['MEMBER_SUSPECT'] });

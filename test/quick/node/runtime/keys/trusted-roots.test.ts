@@ -17,7 +17,7 @@ function notesOf(
   const core = {
     options: { genesis: { trustAnchors, lab } },
     raft: { status: () => ({ role }) },
-    authority: {
+    stateMachine: {
       distrustedRoots: () => distrusted.map((der) => ({ key: sha256(parseCertificate(der).spki) })),
     },
   };

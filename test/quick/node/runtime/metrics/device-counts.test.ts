@@ -18,7 +18,7 @@ test('TSAs are counted by whether they may issue', (t) => {
     cluster.device(name),
   ) as [string, string, string, string];
   cluster.device('never');
-  t.deepEqual(countDevices(cluster.authority, cluster.now), {
+  t.deepEqual(countDevices(cluster.stateMachine, cluster.now), {
     states: { certified: 0, expired: 0, failed: 0, stopped: 0, new: 5 },
     recordedTokens: {},
     oldestCertificate: null,
@@ -29,18 +29,18 @@ test('TSAs are counted by whether they may issue', (t) => {
   audited(cluster, 'wrong', wrong, 2, 700n * MS);
   audited(cluster, 'stopped', stopped, 1, 0n);
   cluster.order('ada', { command: 'stopClient', device: stopped, reason: 'maintenance' });
-  const { spki } = cluster.authority.device(keyless)?.credentials[0] ?? { spki: new Uint8Array(0) };
+  const { spki } = cluster.stateMachine.device(keyless)?.credentials[0] ?? { spki: new Uint8Array(0) };
   cluster.order('ada', { command: 'suspendCredential', device: keyless, spki, reason: 'stolen' });
   // One that is under way says nothing yet.
   cluster.measure('n1', factsOf(right, 'right', 2, 0n));
 
   const { lease } = cluster.audit(right, 1).policy;
-  t.deepEqual(countDevices(cluster.authority, cluster.now + 61n * S), {
+  t.deepEqual(countDevices(cluster.stateMachine, cluster.now + 61n * S), {
     states: { certified: 1, expired: 0, failed: 1, stopped: 2, new: 1 },
     recordedTokens: {},
     oldestCertificate: 61n * S,
   });
-  t.deepEqual(countDevices(cluster.authority, cluster.now + lease + 1n), {
+  t.deepEqual(countDevices(cluster.stateMachine, cluster.now + lease + 1n), {
     states: { certified: 0, expired: 1, failed: 1, stopped: 2, new: 1 },
     recordedTokens: {},
     oldestCertificate: null,
@@ -51,5 +51,5 @@ test('recorded tokens are counted for each TSA that has had a recording unit', (
   const tsa = ListingDevice.recording();
   tsa.cluster.device('other');
   tsa.list({ hashes: FULL_LIST });
-  t.deepEqual(countDevices(tsa.cluster.authority, tsa.cluster.now).recordedTokens, { [tsa.id]: 256 });
+  t.deepEqual(countDevices(tsa.cluster.stateMachine, tsa.cluster.now).recordedTokens, { [tsa.id]: 256 });
 });

@@ -24,7 +24,7 @@ function gapsOf(
 ): string {
   const made = Object.entries({ tokyo: true, fukuoka: true, ...keysCopied });
   const backups = () => new Map(made.map(([name, is]) => [name, { keysCopied: is }]));
-  const stateMachine = { membership: () => ({ current }), backups } as unknown as NodeCore['authority'];
+  const stateMachine = { membership: () => ({ current }), backups } as unknown as NodeCore['stateMachine'];
   const { warnings, notes } = ownBackupGaps(stateMachine, node, safe, hasHistory);
   return [...warnings, ...notes.map((note) => `note ${note}`)].join();
 }

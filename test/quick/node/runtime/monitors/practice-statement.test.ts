@@ -28,7 +28,7 @@ async function watching(t: ExecutionContext, timeout: number) {
   const told: string[] = [];
   const watch = new PracticeMonitor(
     {
-      authority: () => cluster.authority,
+      stateMachine: () => cluster.stateMachine,
       identity: terms,
       documents: {
         get: (hash, done) => {
@@ -54,7 +54,7 @@ async function watching(t: ExecutionContext, timeout: number) {
   const publish = (): void => {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
     const page = stored(bytesOf(PAGE));
-    const stated = new Map([['limit', String(cluster.authority.policy().audit.limit)]]);
+    const stated = new Map([['limit', String(cluster.stateMachine.policy().audit.limit)]]);
     const version = { ...nextVersion(null, { ...said, url }, written, terms), stated, page, before: null };
     register([stored(encodeVersion(version)), page]);
   };
@@ -87,7 +87,11 @@ test('a page that was only just published is a warning, and a limit that changes
   publish();
   await page('unreachable');
   const change = { audit: { limit: durNs(400_000_000n) } };
-  cluster.order('ada', { command: 'setClusterPolicy', basedOn: cluster.authority.policy().version, change });
+  cluster.order('ada', {
+    command: 'setClusterPolicy',
+    basedOn: cluster.stateMachine.policy().version,
+    change,
+  });
   await until(() => told.length > 1);
   t.deepEqual(told, ['warning PRACTICE_PAGE', 'warning PRACTICE_OUTDATED']);
   t.deepEqual(watch.examined?.outdated, ['limit']);

@@ -20,7 +20,7 @@ function watch(t: ExecutionContext) {
   const impairments: string[] = [];
   let mono = 0n;
   const core = {
-    authority: cluster.authority,
+    stateMachine: cluster.stateMachine,
     clusterTimeNow: cluster.now,
     impairments: () => impairments,
     options: { environment: { mono: () => mono } },

@@ -21,7 +21,7 @@ const current = {
 const statusWarnings = (copied: readonly string[]): readonly string[] =>
   recoverabilityWarnings({
     signer: { status: () => [{ key: 'log' }] },
-    authority: {
+    stateMachine: {
       membership: () => ({ current }),
       backups: () => new Map(copied.map((node) => [node, { keysCopied: true }])),
     },
@@ -44,7 +44,7 @@ test('after the first backup, each voting node without a copy of its keys warns 
     const stateMachine = {
       membership: () => ({ current }),
       backups: () => new Map(Object.entries(keysCopied).map(([node, is]) => [node, { keysCopied: is }])),
-    } as unknown as NodeCore['authority'];
+    } as unknown as NodeCore['stateMachine'];
     return current.members.flatMap(({ id }) =>
       missingKeysProblem(stateMachine, id, null, true) === null ? [] : id,
     );

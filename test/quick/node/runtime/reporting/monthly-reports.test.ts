@@ -39,7 +39,7 @@ async function reporting(
   const core = {
     ...{ clusterTimeNow: now, impairments: () => [], catchUp: { ledgerComplete: true } },
     ledger: emptyLog,
-    authority: {
+    stateMachine: {
       ...{
         stateMachineVersion: () => SUPPORTED_VERSION,
         closing: () => null,

@@ -30,7 +30,10 @@ function told(events: readonly ClockEvent[], state = 'synchronised') {
         clockAnomaly: (code: string) => records.push(code),
         leapCheck: ({ phase }: { readonly phase: string }) => records.push(phase),
       },
-      authority: { stateMachineVersion: () => 9, policy: () => ({ version: 1, taaAlarm: 5n, taaStop: 8n }) },
+      stateMachine: {
+        stateMachineVersion: () => 9,
+        policy: () => ({ version: 1, taaAlarm: 5n, taaStop: 8n }),
+      },
       impairments: () => [],
       onGrowth: silent,
       fail: (error: Error) => fatal.push(error),

@@ -21,7 +21,7 @@ function audited() {
     policy: {},
     details: null,
   });
-  const device = cluster.authority.deviceByIdentity(identity)?.id ?? '';
+  const device = cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
   cluster.propose('n1', { kind: 'sessionOpen', device, session: sessionId('tsa1'), software: 'sdk' });
   let request = 0;
   const measure = (signer = key): void => {
@@ -65,7 +65,7 @@ test('a measurement that its device did not sign is found, and who said so is na
     t.deepEqual(findings(forged('measurement', fields)), [
       `${device} did not sign the readings that n1 says it measured`,
     ]);
-  t.is(cluster.authority.device(device)?.lastSequence, 3);
+  t.is(cluster.stateMachine.device(device)?.lastSequence, 3);
 });
 
 test('the auditor finds a signature by a key that was already suspended', (t) => {
@@ -82,7 +82,7 @@ test('the auditor finds a signature by a key that was already suspended', (t) =>
 test('a stop that its device did not acknowledge is found', (t) => {
   const { cluster, device, key, order, findings, forged } = audited();
   order({ command: 'stopClient', device, reason: 'drill' });
-  const leaf = cluster.authority.device(device)?.stop?.leaf ?? 0;
+  const leaf = cluster.stateMachine.device(device)?.stop?.leaf ?? 0;
   const statement = stopStatement(clusterId, leaf, null);
   const signature = key.signNow(statement);
   cluster.propose('n1', { kind: 'stopAcknowledged', device, order: leaf, statement, signature });
@@ -97,7 +97,7 @@ test('a stop that its device did not acknowledge is found', (t) => {
 test('a notice that its device did not acknowledge is found', (t) => {
   const { cluster, device, key, order, findings, forged } = audited();
   order({ command: 'stopClient', device, reason: 'drill' });
-  const notice = cluster.authority.notices(null, 1)[0]?.leaf ?? 0;
+  const notice = cluster.stateMachine.notices(null, 1)[0]?.leaf ?? 0;
   const statement = encode({ v: 1, cluster: clusterId, notice });
   const signature = key.signNow(statement);
   t.true(

@@ -93,7 +93,7 @@ test('doubts from version 6 are found in the log, and one order enters all of th
     ],
   );
   world.order(order);
-  t.like(world.cluster.authority.doubts(), { doubts: order.doubts, unknownUntil: null });
+  t.like(world.cluster.stateMachine.doubts(), { doubts: order.doubts, unknownUntil: null });
   t.deepEqual(findings(world), []);
   t.is(orderToEnter(await readLog(world), world.cluster.leaves.length), null);
 });
@@ -132,7 +132,7 @@ test('a stolen key that an older taactl reported is no fault in the log, and its
   world.order(report(unit));
   t.deepEqual(findings(world), []);
   world.order(await nextOrder(world));
-  t.like(world.cluster.authority.doubts(), {
+  t.like(world.cluster.stateMachine.doubts(), {
     doubts: [{ cause: 'unitKey', devices: [world.device] }],
     unknownUntil: null,
   });
@@ -157,9 +157,9 @@ test('200 earlier doubts are entered in two orders, and only the second makes th
   }
   raise(world);
   world.order(await nextOrder(world));
-  t.not(world.cluster.authority.doubts().unknownUntil, null);
+  t.not(world.cluster.stateMachine.doubts().unknownUntil, null);
   world.order(await nextOrder(world));
-  const { doubts, unknownUntil } = world.cluster.authority.doubts();
+  const { doubts, unknownUntil } = world.cluster.stateMachine.doubts();
   t.deepEqual([doubts.length, unknownUntil], [200, null]);
 });
 

@@ -41,20 +41,20 @@ test('the verdict, the policy and the steps of an audit must follow from the log
 
 test('each term of a certificate must follow from its measurement', (t) => {
   const { cluster, genesis, records, leafOf } = auditedOnce();
-  const { authority, leaves } = cluster;
+  const { stateMachine, leaves } = cluster;
   const terms = precheck(leaves, genesis, { keys: new Map(), policies: [] })[leafOf('certificate')]
     ?.certificate?.terms;
   if (terms === undefined) throw new Error('the certificate does not verify');
   const faultWith = (change: object): string | null => {
     const judgements = new JudgementsInLog();
     records.forEach((record, at) =>
-      judgements.inspect(at, record.get('type') as string, record, authority.policy()),
+      judgements.inspect(at, record.get('type') as string, record, stateMachine.policy()),
     );
     return judgements.certify(
       leafOf('measurement'),
       'n1',
       { ...terms, ...change },
-      authority.membership().current,
+      stateMachine.membership().current,
     );
   };
   t.is(faultWith({}), null);

@@ -18,7 +18,7 @@ test('a membership order stays valid if its signer got a new key before it took 
     [],
   );
   const size = cluster.leaves.length;
-  t.deepEqual(checks.policyAt(size), cluster.authority.checkpointPolicy(size));
+  t.deepEqual(checks.policyAt(size), cluster.stateMachine.checkpointPolicy(size));
 });
 
 test('the auditor finds a change of members that follows an unattested one', (t) => {

@@ -20,7 +20,7 @@ function ordered() {
   const { genesis, cluster, order, signed, newToken } = keyedCluster(SUPPORTED_VERSION - 1);
   const spki = newKey();
   order({ command: 'registerClient', subscriber: 's-1', identity, spki, policy: {}, details: null });
-  const device = cluster.authority.deviceByIdentity(identity)?.id ?? '';
+  const device = cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
   const acts: readonly Order[] = [
     { command: 'setDevicePolicy', device, policy: {} },
     { command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, sourceName: 'UTC(NICT)' } },
@@ -46,7 +46,7 @@ function ordered() {
     policy: {},
     details: null,
   });
-  const second = cluster.authority.deviceByIdentity(mistaken)?.id ?? '';
+  const second = cluster.stateMachine.deviceByIdentity(mistaken)?.id ?? '';
   order({ command: 'deregisterClient', device: second, reason: 'a mistake' });
   order({ command: 'registerUnits', device, replaces: null, details: null });
   order({ command: 'setSubscriber', subscriber: 's-1', replaces: null, details: null, again: null });

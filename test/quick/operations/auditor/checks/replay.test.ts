@@ -18,8 +18,8 @@ function trimmed(): ReplayOptions & { readonly kept: RecordedState } {
     for (const leaf of cluster.leaves.slice(0, size)) edge.append(leafHash(leaf), () => undefined);
     return edge;
   };
-  const { index, authority } = cluster;
-  const [state, size] = [authority.snapshot(), cluster.leaves.length];
+  const { index, stateMachine } = cluster;
+  const [state, size] = [stateMachine.snapshot(), cluster.leaves.length];
   cluster.propose('n1', { kind: 'stateDigest' });
   const kept = {
     index,
@@ -39,13 +39,13 @@ function trimmed(): ReplayOptions & { readonly kept: RecordedState } {
     published: stored.size,
     kept: { ...kept, leaf, leafIndex: size },
     witness: stored,
-    image: {
+    snapshot: {
       appliedIndex: cluster.index,
       appliedTime: taiNs(cluster.now),
       size: stored.size,
       edge: [],
       tail: [],
-      state: authority.snapshot(),
+      state: stateMachine.snapshot(),
     },
     leaf: () => undefined,
     store: { readCheckpoint: (_size, done) => done(null, null) },
@@ -68,8 +68,8 @@ test('a trimmed log is replayed from the published snapshot, and checked like a 
   t.deepEqual(whole.findings, []);
   t.deepEqual(whole.head, node.stored);
   t.is(whole.beganAfter, node.kept.index);
-  const image = { ...node.image, state: node.kept.state } as ReplayOptions['image'];
-  t.like((await replayLog({ ...node, image })).findings, [{ code: 'imageDamaged' }]);
+  const snapshot = { ...node.snapshot, state: node.kept.state } as ReplayOptions['snapshot'];
+  t.like((await replayLog({ ...node, snapshot })).findings, [{ code: 'imageDamaged' }]);
   const stored = { ...node.stored, root: new Uint8Array(32) };
   t.like((await replayLog({ ...node, stored })).findings, [{ code: 'ledgerMismatch' }]);
 });

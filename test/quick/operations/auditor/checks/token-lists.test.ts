@@ -31,7 +31,7 @@ function faultWith(type = '', field = '', value?: CborValue): string {
   const faults = records.map((record, leaf) => {
     const kind = record.get('type') as string;
     return (
-      histories.inspect(kind, record) ?? judgements.inspect(leaf, kind, record, cluster.authority.policy())
+      histories.inspect(kind, record) ?? judgements.inspect(leaf, kind, record, cluster.stateMachine.policy())
     );
   });
   return faults.find((fault) => fault !== null) ?? '';

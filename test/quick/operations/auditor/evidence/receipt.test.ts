@@ -19,7 +19,7 @@ function longLog() {
   const { admin } = fixture.base;
   const { spki } = admin;
   order({ command: 'registerClient', subscriber: 's-1', identity, spki, policy: {}, details: null });
-  const device = cluster.authority.deviceByIdentity(identity)?.id ?? '';
+  const device = cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
   cluster.propose('n1', { kind: 'sessionOpen', device, session: sessionId('tsa1'), software: 'sdk' });
   for (let sequence = 1; sequence <= AUDITS; sequence++) {
     const facts = factsOf(device, 'tsa1', sequence, 3n * MS);
@@ -33,16 +33,16 @@ function longLog() {
     }
     cluster.confirm(cluster.audit(device, sequence));
     const audit = cluster.audit(device, sequence);
-    const message = cluster.authority.toBeSigned(audit) ?? new Uint8Array(0);
+    const message = cluster.stateMachine.toBeSigned(audit) ?? new Uint8Array(0);
     const signature = fixture.issuing.get('n1')?.signNow(message) ?? new Uint8Array(0);
-    const der = cluster.authority.assemble(audit, signature);
+    const der = cluster.stateMachine.assemble(audit, signature);
     const issued = cluster.propose('n1', { kind: 'issue', device, sequence, der });
     if (!issued.accepted) throw new Error(issued.reason);
   }
   const tree = new NaiveTree();
   for (const leaf of cluster.leaves) tree.push(leaf);
   const size = tree.leaves.length;
-  const policy = cluster.authority.checkpointPolicy(size);
+  const policy = cluster.stateMachine.checkpointPolicy(size);
   const noteAt = (of: number): Uint8Array => fixture.note(policy, of, tree.root(of), ['n1', 'n2']);
   const note = noteAt(size);
   let read = 0;
@@ -62,7 +62,7 @@ function longLog() {
 
 test('the receipt of an audit that nodes have forgotten is found without reading the whole log', async (t) => {
   const { genesis, cluster, device, reader, size, read } = longLog();
-  t.is(cluster.authority.audit(device, 1), undefined, 'nodes have forgotten it');
+  t.is(cluster.stateMachine.audit(device, 1), undefined, 'nodes have forgotten it');
   for (const sequence of [1, 2, 35, AUDITS]) {
     const before = read();
     const receipt = await receiptOf(reader, device, sequence);

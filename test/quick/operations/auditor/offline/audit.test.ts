@@ -82,14 +82,14 @@ test('a new node that is still fetching the record of its own addition is incomp
   const ledger = Ledger.restore(null, node.ledger);
   for (const leaf of cluster.leaves) ledger.append(leaf);
   const { size, root } = ledger.head();
-  const policy = cluster.authority.checkpointPolicy(size);
+  const policy = cluster.stateMachine.checkpointPolicy(size);
   const at = { appliedIndex: cluster.index, appliedTerm: 1, time: cluster.now };
   const writes = {
     tiles: ledger.takeWrites().tiles,
     bundles: [],
     bodies: [],
     checkpoints: [{ size, note: fixture.note(policy, size, root, ['n1', 'n3', 'n4']) }],
-    image: ledger.image(cluster.index, cluster.now, cluster.authority.snapshot()),
+    snapshot: ledger.snapshot(cluster.index, cluster.now, cluster.stateMachine.snapshot()),
     origin: { ...at, size, present: 0, next: { kind: 'bundle', index: 0 } as const },
   };
   await asked((done) => node.ledger.write(writes, done));

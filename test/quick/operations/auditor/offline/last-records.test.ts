@@ -22,7 +22,7 @@ const empty: LedgerReader = {
 function killed() {
   const { genesis, cluster } = keyedCluster();
   cluster.configure(['n1', 'n2', 'n3']);
-  const [state, appliedIndex, size] = [cluster.authority.snapshot(), cluster.index, cluster.leaves.length];
+  const [state, appliedIndex, size] = [cluster.stateMachine.snapshot(), cluster.index, cluster.leaves.length];
   for (let i = 0; i < 5; i++)
     cluster.propose('n1', { kind: 'clockAnomaly', code: 'c', source: '', detail: '' });
   cluster.propose('n1', { kind: 'forkEvidence', detail: 'n2', evidence: Uint8Array.of(7) });
@@ -44,7 +44,7 @@ function killed() {
   };
   const written = (): LedgerState => ({
     ledger: ledgerOf(cluster.leaves.slice(0, size)),
-    authority: restoreStateMachine(state, genesis, { verifier: nodeVerifier, statements: statementCodec }),
+    stateMachine: restoreStateMachine(state, genesis, { verifier: nodeVerifier, statements: statementCodec }),
     appliedIndex,
   });
   return {

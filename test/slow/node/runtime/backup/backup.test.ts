@@ -52,14 +52,14 @@ function spoil(file: string): void {
 async function backedUp(t: ExecutionContext) {
   const stage = await backupStage(t);
   stage.register('tsa');
-  const document = stage.document('the plan of Taro');
+  const plan = stage.document('the plan of Taro');
   stage.records(600);
   await stage.commit();
   stage.digest();
   stage.records(3);
   await stage.commit();
   await stage.backUp();
-  return { ...stage, paper: document };
+  return { ...stage, plan };
 }
 
 test.serial(
@@ -141,7 +141,7 @@ test.serial(
   'an erased document leaves the backup, also if its erasure is published only while the run begins',
   async (t) => {
     const stage = await backedUp(t);
-    stage.paper.erase();
+    stage.plan.erase();
     await stage.commit(false);
     const running = stage.backUp();
     while (!existsSync(join(stage.data, 'backup/ledger/tree'))) await nextTurn();
@@ -171,7 +171,7 @@ test.serial('a forged head with a valid checksum is not restored', async (t) => 
   const kept = decodeKeptSnapshot(head.kept as Uint8Array) as NonNullable<
     ReturnType<typeof decodeKeptSnapshot>
   >;
-  const { state } = head.image;
+  const { state } = head.snapshot;
   const forgedRecord = Buffer.from(kept.leaf);
   forgedRecord.set(sha256(state), forgedRecord.indexOf(sha256(kept.state)));
   const atTheEnd = Buffer.from(stage.cluster.propose('tokyo', { kind: 'stateDigest' }).leaves.at(-1) ?? []);
@@ -183,7 +183,12 @@ test.serial('a forged head with a valid checksum is not restored', async (t) => 
     ],
     [
       {
-        kept: encodeKeptSnapshot({ ...kept, ...head.image, index: head.image.appliedIndex, leaf: atTheEnd }),
+        kept: encodeKeptSnapshot({
+          ...kept,
+          ...head.snapshot,
+          index: head.snapshot.appliedIndex,
+          leaf: atTheEnd,
+        }),
         entries: [],
       },
       /no published record has the digest/,
@@ -283,7 +288,7 @@ test.serial(
     await t.throwsAsync(recoveryOutline(file), { code: 'RECOVERY_NO_DIRECTORY' });
     await stage.restore(file);
     await requireIntact(t, stage, data);
-    t.is(readFileSync(join(data, stage.paper.name), 'utf8'), 'the plan of Taro');
+    t.is(readFileSync(join(data, stage.plan.name), 'utf8'), 'the plan of Taro');
   },
 );
 
@@ -436,7 +441,7 @@ test.serial('the node proposes the record of a backup until the state machine ha
   const backupMade = (made: BackupMade, done: (result: CommandResult) => void): void =>
     done({ status: proposed.push(made) === 1 ? 'unknown' : 'accepted' } as CommandResult);
   const records = new BackupRecorder(stage.data, {
-    authority: stage.cluster.authority,
+    stateMachine: stage.cluster.stateMachine,
     nodeCommands: { backupMade },
   });
   t.teardown(() => records.close());

@@ -54,13 +54,13 @@ async function longBackup(t: ExecutionContext, records: number, detail = '') {
   t.timeout(240_000);
   const stage = await backupStage(t);
   stage.register('tsa');
-  const paper = stage.document('the plan');
+  const plan = stage.document('the plan');
   stage.records(records, detail);
   await stage.commit();
   stage.digest();
   await stage.commit();
   await stage.backUp(onDay(0));
-  return { ...stage, paper };
+  return { ...stage, plan };
 }
 
 test.serial(
@@ -86,7 +86,7 @@ test.serial(
     for (const file of damaged) flipBit(join(stage.to, file));
     rmSync(join(stage.to, entriesPath(20)));
     writeFileSync(join(stage.to, entriesPath(21)), '');
-    stage.paper.erase();
+    stage.plan.erase();
     stage.records(300);
     await stage.commit();
     const { said, warned } = await stage.backUp(onDay(1));

@@ -38,13 +38,13 @@ async function backedUp(t: ExecutionContext, engine: DiskEngine) {
   t.timeout(600_000);
   const stage = await backupStage(t, { engine });
   stage.register('tsa');
-  const paper = stage.document('the plan');
+  const plan = stage.document('the plan');
   stage.records(520);
   await stage.commit();
   stage.digest();
   await stage.commit();
   await stage.backUp();
-  return { ...stage, paper };
+  return { ...stage, plan };
 }
 
 type Stage = Awaited<ReturnType<typeof backedUp>>;
@@ -96,10 +96,10 @@ async function startDespite(
 async function hasAllRecords({ ledger }: DataDirectory, { cluster }: Stage): Promise<boolean> {
   const read = (index: number): Promise<readonly Uint8Array[] | null> =>
     promisifyCall<readonly Uint8Array[] | null>((done) => ledger.readBundle(index, done)).catch(() => null);
-  const image = await promisifyCall<{ size: number } | null>((done) => ledger.loadImage(done));
+  const snapshot = await promisifyCall<{ size: number } | null>((done) => ledger.loadSnapshot(done));
   const leaves = [...((await read(0)) ?? []), ...((await read(1)) ?? [])];
   return (
-    image?.size === cluster.leaves.length &&
+    snapshot?.size === cluster.leaves.length &&
     Buffer.concat(leaves).equals(Buffer.concat(cluster.leaves.slice(0, 512)))
   );
 }
@@ -143,7 +143,7 @@ for (const engine of diskEngines) {
             );
           else t.regex(name, /^raft/);
           await node.close();
-          if (name !== stage.paper.name) continue;
+          if (name !== stage.plan.name) continue;
           const documents = await DocumentFiles.open(node.directory.documents);
           const hash = Buffer.from(name.slice('documents/'.length), 'hex');
           t.is(await promisifyCall((done) => documents.get(hash, done)), null, title);
@@ -180,7 +180,7 @@ for (const engine of diskEngines) {
           t.is(existsSync(join(data, 'VERSION')), !/^(tile\/entries|bodies)/.test(name), title);
           if (alone.includes('--also-from')) t.regex(await restore(second), /taken from .*second$/, title);
           t.is(await requireIntact(t, stage, data), stage.ledger.size, title);
-          t.is(readFileSync(join(data, stage.paper.name), 'utf8'), 'the plan', title);
+          t.is(readFileSync(join(data, stage.plan.name), 'utf8'), 'the plan', title);
           t.true((await stage.backUp()).warned.includes(name), title);
           t.deepEqual(readFileSync(join(to, name)), readFileSync(join(second, name)), title);
         }

@@ -21,7 +21,7 @@ async function backedUpTwice(t: ExecutionContext, records = 600) {
   t.timeout(300_000);
   const stage = await backupStage(t);
   stage.register('tsa');
-  const paper = stage.document('the plan');
+  const plan = stage.document('the plan');
   stage.records(records);
   await stage.commit();
   const firstSize = stage.ledger.size;
@@ -31,7 +31,7 @@ async function backedUpTwice(t: ExecutionContext, records = 600) {
   const second = stage.at('second');
   cpSync(stage.to, second, { recursive: true });
   return {
-    ...{ ...stage, paper, firstSize, second, again: stage.configuration('again') },
+    ...{ ...stage, plan, firstSize, second, again: stage.configuration('again') },
     flip: (...names: string[]): void => names.forEach((name) => flipBit(join(stage.to, name), 40)),
     remove: (...names: string[]): void => names.forEach((name) => rmSync(join(stage.to, name))),
   };
@@ -90,9 +90,9 @@ test.serial(
   async (t) => {
     const { to, second, again, ...stage } = await backedUpTwice(t);
     const [body = ''] = filesIn(to).filter((name) => name.startsWith('bodies/'));
-    const lost = ['tile/entries/000', 'tile/0/001', 'tile/entries/001', body, stage.paper.name];
+    const lost = ['tile/entries/000', 'tile/0/001', 'tile/entries/001', body, stage.plan.name];
     const foreign = (await backedUpTwice(t, 610)).to;
-    for (const name of [body, stage.paper.name]) writeFileSync(join(foreign, name), 'something else');
+    for (const name of [body, stage.plan.name]) writeFileSync(join(foreign, name), 'something else');
     stage.remove(...lost, PACK);
     const { message } = await t.throwsAsync(stage.restore(again.file, [], to, [foreign]), {
       code: 'BACKUP_DAMAGED',
@@ -104,7 +104,7 @@ test.serial(
     writeFileSync(join(foreign, PACK), encodePack([{ size: 9, note }]));
     await stage.restore(again.file, [], to, [foreign, second]);
     t.like(await stage.audit(again.data), { verdict: 'intact', checkpoints: 2 });
-    t.is(readFileSync(join(again.data, stage.paper.name), 'utf8'), 'the plan');
+    t.is(readFileSync(join(again.data, stage.plan.name), 'utf8'), 'the plan');
   },
 );
 
@@ -118,19 +118,19 @@ test.serial('a restore takes records and bodies from an archive', async (t) => {
 });
 
 test.serial('a restore takes no erased document from an older backup', async (t) => {
-  const { to, second, paper, ...stage } = await backedUpTwice(t);
-  paper.erase();
+  const { to, second, plan, ...stage } = await backedUpTwice(t);
+  plan.erase();
   await stage.commit();
   await stage.backUp();
   const restore = async (name: string, from: string, further: readonly string[]): Promise<string> => {
     const { file, data } = stage.configuration(name);
     const { warned } = await stage.restore(file, [], from, further);
-    t.false(existsSync(join(data, paper.name)), name);
+    t.false(existsSync(join(data, plan.name)), name);
     return warned;
   };
   t.is(await restore('newest', to, [second]), '');
   cpSync(second, stage.at('third'), { recursive: true });
-  rmSync(stage.at('third', paper.name));
+  rmSync(stage.at('third', plan.name));
   t.regex(await restore('older', stage.at('third'), [second, to]), /more records, which are NOT restored/);
   // An earlier release leaves the copy of the head as it was.
   cpSync(join(second, 'head.copy'), join(to, 'head.copy'));

@@ -188,8 +188,8 @@ onVolume(
 /** As a program does that cannot read RocksDB. */
 const openWithLevel = (path: string): Promise<DataDirectory> =>
   openDataDirectory({ path, clusterId: 'c1', nodeId: 'n1', engine: 'leveldb' });
-const imageOf = ({ ledger }: DataDirectory): Promise<LedgerSnapshot | null> =>
-  asked((done) => ledger.loadImage(done));
+const snapshotOf = ({ ledger }: DataDirectory): Promise<LedgerSnapshot | null> =>
+  asked((done) => ledger.loadSnapshot(done));
 
 withBoth(
   `a log that was never trimmed makes an unreadable ledger again; the old one stays until it is removed${noRocksdb}`,
@@ -197,7 +197,7 @@ withBoth(
     const path = await known('rocksdb');
     const node = await openWithLevel(path);
     t.true(node.ledgerRebuilt);
-    t.is(await imageOf(node), null);
+    t.is(await snapshotOf(node), null);
     t.deepEqual(ledgers(path), ['ledger', 'ledger.rocksdb']);
     t.is(await recordedEngine(path), 'leveldb');
     await node.close();
@@ -216,15 +216,15 @@ withBoth(`behind a trimmed log nothing changes before somebody has the records${
   const path = await known('rocksdb');
   const before = await openNode(path, 'rocksdb');
   await asked((done) => before.log.compact(logIndex(100), done));
-  const image = await imageOf(before);
+  const snapshot = await snapshotOf(before);
   await before.close();
   const waiting = await openWithLevel(path);
-  t.is(await imageOf(waiting), null);
+  t.is(await snapshotOf(waiting), null);
   t.not(waiting.ledger.former?.leave, null);
   t.deepEqual(ledgers(path), ['ledger']);
   await waiting.close();
   const back = await openNode(path, 'rocksdb');
-  t.deepEqual(await imageOf(back), image, 'the way back is open');
+  t.deepEqual(await snapshotOf(back), snapshot, 'the way back is open');
   await back.close();
 
   const leaving = await openWithLevel(path);
@@ -246,7 +246,7 @@ const nothing = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
 
 /** A snapshot has come, and older records are still fetched. */
 async function beginFetching({ ledger }: DataDirectory): Promise<void> {
-  const image: LedgerSnapshot = {
+  const snapshot: LedgerSnapshot = {
     appliedIndex: 300,
     appliedTime: 9n,
     size: 600,
@@ -256,7 +256,7 @@ async function beginFetching({ ledger }: DataDirectory): Promise<void> {
   };
   const next = { kind: 'bundle', index: 0 } as const;
   const origin = { appliedIndex: 300, appliedTerm: 3, time: 9n, size: 600, present: 0, next };
-  await asked((done) => ledger.write({ ...nothing, image, origin }, done));
+  await asked((done) => ledger.write({ ...nothing, snapshot, origin }, done));
   await asked((done) => ledger.sync(done));
 }
 
@@ -267,7 +267,7 @@ withBoth(
     const move = (to: DiskEngine) => moveLedger(path, to, () => undefined);
     const before = await openNode(path, 'rocksdb');
     await asked((done) => before.log.compact(logIndex(100), done));
-    const image = await imageOf(before);
+    const snapshot = await snapshotOf(before);
     await before.close();
     const leaving = await openWithLevel(path);
     await asked((done) => leaving.ledger.former?.leave?.(done));
@@ -282,7 +282,7 @@ withBoth(
     t.deepEqual(await move('rocksdb'), { how: 'returned', from: 'leveldb' });
     t.deepEqual(ledgers(path), ['ledger', 'ledger.leveldb']);
     const back = await openNode(path, 'rocksdb');
-    t.deepEqual(await imageOf(back), image);
+    t.deepEqual(await snapshotOf(back), snapshot);
     t.is((await back.ledger.verifyAll()).values > 10, true);
     t.is(back.ledger.former?.leave, null, 'the node removes the other one when nothing is missing');
     await back.close();
@@ -291,7 +291,7 @@ withBoth(
     cpSync(path, again, { recursive: true });
     const trying = await openWithLevel(again);
     await asked((done) => trying.ledger.former?.leave?.(done));
-    t.is(await imageOf(trying), null, 'it begins anew');
+    t.is(await snapshotOf(trying), null, 'it begins anew');
     t.deepEqual(ledgers(again), ['ledger', 'ledger.rocksdb']);
     await trying.close();
 

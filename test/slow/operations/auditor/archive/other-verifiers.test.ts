@@ -131,7 +131,7 @@ withPython(`both verifiers of an archive name the closing of its cluster${withou
   const log = new ArchivedLog(new AuditedDevice(11)).audit(1);
   await close(log.tsa);
   const path = await log.exported(t);
-  t.like(await python(path), { code: 0, closed: String(log.tsa.cluster.authority.closing()?.at) });
+  t.like(await python(path), { code: 0, closed: String(log.tsa.cluster.stateMachine.closing()?.at) });
   t.like(await verified(path), { code: 0, closed: { successor: 'ab'.repeat(32) } });
 });
 
@@ -470,7 +470,7 @@ withPython(
     tsa.recordTokens([makeToken(unitKey)]);
     tsa.sendReport({ report: 'wrongTokens', at, from: at - S, until: at, offset: S, count: 3 });
     tsa.sendReport({ report: 'tokenFault', at, from: at - DAY, until: at, offset: S });
-    const doubt = cluster.authority.doubts().doubts[0]?.id ?? 0;
+    const doubt = cluster.stateMachine.doubts().doubts[0]?.id ?? 0;
     tsa.order({ command: 'confirmDoubt', doubt, since: taiNs(at - DAY), until: taiNs(at), reason: 'seen' });
     tsa.order({ command: 'setTokenQuota', device, rate: 5, burst: 50 });
     tsa.order({ command: 'setListPublication', device, choice: 'public', reason: 'asked' });

@@ -35,11 +35,11 @@ function ledgerOf(size: number, published: readonly number[]) {
   };
   const noteOf = (at: number, plain = ['tokyo', 'osaka']): Uint8Array =>
     signedNote({ origin: ORIGIN, ...headOf(at) }, plain, ['osaka', 'tokyo']);
-  const image = ledger.image(9, 1n, new Uint8Array());
+  const snapshot = ledger.snapshot(9, 1n, new Uint8Array());
   const checkpoints = published.map((at) => ({ size: at, note: noteOf(at) }));
-  store.write({ ...ledger.takeWrites(), bodies: [], checkpoints, image }, () => undefined);
+  store.write({ ...ledger.takeWrites(), bodies: [], checkpoints, snapshot }, () => undefined);
   const calls = {
-    loadImage: store.loadImage.bind(store),
+    loadSnapshot: store.loadSnapshot.bind(store),
     readBundle: store.readBundle.bind(store),
     readTile: store.readTile.bind(store),
     readCheckpoint: store.readCheckpoint.bind(store),
@@ -51,13 +51,13 @@ function ledgerOf(size: number, published: readonly number[]) {
     heads: [headOf(300)],
   };
   return {
-    ...{ size, published, leaves, image, headOf, noteOf },
+    ...{ size, published, leaves, snapshot, headOf, noteOf },
     verify: (
       changed: Partial<LedgerStore> = {},
       expectations: Partial<LedgerExpectations> = {},
     ): Promise<LedgerReport> => verifyLedger({ ...calls, ...changed }, { ...trusting, ...expectations }),
-    imageAs: (change: Partial<LedgerSnapshot>): Partial<LedgerStore> => ({
-      loadImage: (done) => done(null, { ...image, ...change }),
+    snapshotAs: (change: Partial<LedgerSnapshot>): Partial<LedgerStore> => ({
+      loadSnapshot: (done) => done(null, { ...snapshot, ...change }),
     }),
     tileAs: (
       level: number,
@@ -91,7 +91,7 @@ function ledgerOf(size: number, published: readonly number[]) {
 const large = ledgerOf(66_100, [1, 200, 256, 257, 700, 65_536, 65_999, 66_100]);
 const LEAVES = 5_000;
 const usual = ledgerOf(LEAVES, [1, 200, 256, 257, 700, LEAVES]);
-const { leaves, image, headOf, noteOf, verify, imageAs, tileAs, bundleAs, checkpointAs } = usual;
+const { leaves, snapshot, headOf, noteOf, verify, snapshotAs, tileAs, bundleAs, checkpointAs } = usual;
 
 test('an untouched ledger is intact: every leaf, tile, checkpoint, the image, the witness and foreign heads', async (t) => {
   let inspected = 0;
@@ -137,7 +137,7 @@ test('damage in and below a full tile of level 1 is found, named and placed', as
 
 test('every kind of damage is found, named and placed', async (t) => {
   const otherHead = { size: LEAVES, root: headOf(700).root };
-  const edge = image.edge.map((hashes) => [...hashes]);
+  const edge = snapshot.edge.map((hashes) => [...hashes]);
   edge[1] = (edge[1] ?? []).map((hash, i) => (i === 0 ? flipped(hash, 3) : hash));
   const stories: readonly (readonly [
     string,
@@ -158,11 +158,11 @@ test('every kind of damage is found, named and placed', async (t) => {
     ['a missing level-0 tile', tileAs(0, 7, () => null), {}, [['tileMissing', 'tile/0/007']]],
     [
       'a leaf of the tail',
-      imageAs({ tail: image.tail.map((leaf, i) => (i === 1 ? flipped(leaf, 0) : leaf)) }),
+      snapshotAs({ tail: snapshot.tail.map((leaf, i) => (i === 1 ? flipped(leaf, 0) : leaf)) }),
       {},
       [['imageDamaged', 'image']],
     ],
-    ['a hash of the upper edge', imageAs({ edge }), {}, [['imageDamaged', 'image']]],
+    ['a hash of the upper edge', snapshotAs({ edge }), {}, [['imageDamaged', 'image']]],
     [
       'a checkpoint below quorum',
       checkpointAs(700, noteOf(700, ['tokyo'])),
@@ -209,7 +209,7 @@ test('every kind of damage is found, named and placed', async (t) => {
 
 test('unreadable parts and unreadable checkpoints are findings, not exceptions', async (t) => {
   const failing = (done: (error: Error) => void): void => done(new Error('EIO'));
-  t.is((await verify({ loadImage: failing })).findings[0]?.code, 'unreadable');
+  t.is((await verify({ loadSnapshot: failing })).findings[0]?.code, 'unreadable');
   t.is((await verify({ readCheckpoint: (_size, done) => failing(done) })).findings[0]?.code, 'unreadable');
   t.true(
     (await verify({ readTile: (_level, _index, done) => failing(done) })).findings.some(
@@ -231,17 +231,17 @@ test('unreadable parts and unreadable checkpoints are findings, not exceptions',
 test('a ledger that its node would replay further is incomplete, not damaged', async (t) => {
   const early = Ledger.restore(null, new MemoryLedgerStore());
   for (const leaf of leaves.slice(0, 1000)) early.append(leaf);
-  const old = early.image(1, 1n, new Uint8Array());
-  const behindImage = await verify({ loadImage: (done) => done(null, old) });
-  t.is(behindImage.verdict, 'incomplete');
+  const old = early.snapshot(1, 1n, new Uint8Array());
+  const behindSnapshot = await verify({ loadSnapshot: (done) => done(null, old) });
+  t.is(behindSnapshot.verdict, 'incomplete');
   t.deepEqual(
-    behindImage.findings.map(({ code }) => code),
+    behindSnapshot.findings.map(({ code }) => code),
     ['behindWitness', 'behindCheckpoint'],
   );
-  t.is(behindImage.head.size, 4_864, 'all full bundles are verified all the same');
+  t.is(behindSnapshot.head.size, 4_864, 'all full bundles are verified all the same');
 
   const empty: Partial<LedgerStore> = {
-    loadImage: (done) => done(null, null),
+    loadSnapshot: (done) => done(null, null),
     readBundle: (_index, done) => done(null, null),
     readTile: (_level, _index, done) => done(null, null),
     readCheckpoint: (_size, done) => done(null, null),
@@ -310,8 +310,8 @@ test('300 random bit flips in anything stored are found, or change nothing that 
       const note = flipped(small.noteOf(256), 20 + random.below(300));
       changed = { readCheckpoint: (size, done) => done(null, size <= 256 ? note : null) };
     } else {
-      const tail = small.image.tail.map((leaf, n) => (n === at ? flipped(leaf, 0) : leaf));
-      changed = small.imageAs({ tail });
+      const tail = small.snapshot.tail.map((leaf, n) => (n === at ? flipped(leaf, 0) : leaf));
+      changed = small.snapshotAs({ tail });
     }
     const report = await small.verify(changed, { witness: null, heads: [] });
     // The key id is not signed. A line with an altered id looks like one of an unknown key, and the other lines are enough.
