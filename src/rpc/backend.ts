@@ -33,6 +33,7 @@ import type {
   ReportedStop,
 } from '#platform/wire/node-types.js';
 import type { RenderedNotice } from '#reporting/notices/index.js';
+import type { Retirement } from '#state-machine/subscribers/retirement.js';
 
 /**
  * A message type in which every field is required, so that the compiler finds senders that miss a field newly added to proto/. `Output` is
@@ -150,7 +151,7 @@ export interface IssuedNtpKey {
   readonly key: Uint8Array;
 }
 
-export interface ClientView {
+export interface ClientView extends Partial<Retirement> {
   readonly device: Device;
   /** In force for this device: the cluster's with the device's own overrides. */
   readonly policy: AuditPolicy;

@@ -97,6 +97,7 @@ async function fetchFacts(connection: Connection, clients: readonly Client__Outp
     devices: clients.map((client) => ({
       ...conditionFactsIn(client),
       id: client.device,
+      retired: client.retired,
       subscriber: client.subscriber,
       limit: BigInt(client.policy?.limitNs ?? 0),
       lease: BigInt(client.policy?.leaseNs ?? 0),

@@ -7,6 +7,8 @@ export interface Device {
   readonly name: string;
   readonly subscriber: string;
   readonly state: DeviceCondition;
+  /** Its service has ended, or it awaits that end with all keys suspended. Its state then needs no attention. */
+  readonly retired: boolean;
   /** Why its tokens would get no Yes, whatever its state. */
   readonly evidenceGap: EvidenceGap | null;
   /** It is audited by its time-stamp tokens, and so has no interlock and no lease. */

@@ -32,7 +32,8 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
     name: nameOf(client),
     subscriber: client.subscriber,
     state,
-    evidenceGap: asEvidenceGap(client.evidenceGap),
+    retired: client.retired,
+    evidenceGap: client.retired ? null : asEvidenceGap(client.evidenceGap),
     byToken: client.tokenAudit != null,
     auditAgeS: audited === null ? null : seconds(now - audited),
     certificate:

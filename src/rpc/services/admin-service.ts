@@ -236,6 +236,8 @@ export function clientToProto(view: ClientView): Client {
     ...device.interlock,
     ...tokenLogToProto(device),
     evidenceGap: view.evidenceGap ?? '',
+    serviceEndTaiNs: String(view.serviceEnd ?? 0n),
+    retired: view.retired ?? false,
     ownPolicy: Object.keys(device.policy),
     failed: lastResults?.failed ?? false,
     held,

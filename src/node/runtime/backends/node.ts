@@ -53,6 +53,7 @@ import { recoveryState } from './recovery-state.js';
 import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
 import { maxTokensFor } from '#state-machine/policy.js';
+import { retirementsIn } from '#state-machine/subscribers/retirement.js';
 
 const CLOSED_NOTE =
   'CLUSTER_CLOSED: the cluster is closed, and accepts only anchors, erasures and new doubts (docs/guides/ending.md)';
@@ -303,8 +304,9 @@ export class NodeBackendAdapter {
         const waiting = core.stateMachine.waitingAfter(command.statement);
         return { leaf: result.leaf ?? 0, raftIndex: result.raftIndex, waiting };
       },
-      clients: (id) =>
-        core.stateMachine
+      clients: (id) => {
+        const retirementOf = retirementsIn(core.stateMachine.interruptions());
+        return core.stateMachine
           .devices()
           .filter((device) => id === null || device.id === id)
           .map((device) => ({
@@ -317,7 +319,9 @@ export class NodeBackendAdapter {
             maxTokens: maxTokensFor(core.stateMachine.policy(), device),
             held: core.isHeld(device.id),
             reportedStop: core.reportedStop(device.id),
-          })),
+            ...retirementOf(device),
+          }));
+      },
       checkOrder: (order) => core.stateMachine.checkOrder(order),
       policy: () => core.stateMachine.policy(),
       people: () => core.stateMachine.people(),

@@ -160,7 +160,7 @@ export class ServiceMonitor {
       severity: 'warning',
       code: 'SERVICE_LOSS_DISMISSED',
       message:
-        'a person has dismissed SERVICE_LOST, but most of those TSAs still have no lease; stop the devices that are gone for good',
+        'a person has dismissed SERVICE_LOST, but most of those TSAs still have no lease; end the service of each TSA that is gone for good with taactl client retire',
       data: [String(this.#now())],
     });
   }

@@ -11,6 +11,7 @@ import type { DrillDays } from '#state-machine/register/drills.js';
 import type { Day, Entry } from '#state-machine/register/entry.js';
 import type { BrokenLink } from '#evidence/members/membership.js';
 import { policyValue } from '#state-machine/policy.js';
+import { retirementsIn } from '#state-machine/subscribers/retirement.js';
 
 export interface ClusterFacts {
   readonly cluster: string;
@@ -64,6 +65,7 @@ export interface PersonFacts {
 export interface DeviceFacts extends ConditionFacts {
   readonly id: string;
   readonly subscriber: string;
+  readonly retired: boolean;
   /** The limit and lease of the device's audit policy. Unit: ns. */
   readonly limit: bigint;
   readonly lease: bigint;
@@ -97,6 +99,7 @@ export function factsOf(
   const policy = stateMachine.policy();
   const suspension = policyValue(policy, 'suspensionNotice');
   const termination = policyValue(policy, 'terminationNotice');
+  const retirementOf = retirementsIn(stateMachine.interruptions());
   return {
     cluster: current.clusterId,
     laboratory,
@@ -121,6 +124,7 @@ export function factsOf(
       return {
         ...conditionFactsOf(stateMachine, device),
         id: device.id,
+        retired: retirementOf(device).retired,
         subscriber: device.subscriber,
         limit,
         lease,
@@ -139,6 +143,10 @@ export function factsOf(
     })),
   };
 }
+
+/** A retired device needs no audits and no drills. Its subscriber is still owed the notice of the end, and the last reports. */
+export const servedDevices = ({ devices }: ClusterFacts): readonly DeviceFacts[] =>
+  devices.filter(({ retired }) => !retired);
 
 /** The subscribers that own a device, sorted. */
 export const subscribersOf = ({ devices }: ClusterFacts): readonly string[] =>

@@ -77,18 +77,18 @@ export function tableOf(scheme: Scheme, given: ClusterFacts, past: PastRecords):
   };
 }
 
-/** How long a device must be stopped to count as retired. By then the report on its last month is complete. */
-const RETIRED_AFTER = 90 * DAY_S;
+/** How long a device must be stopped to count as gone. By then the report on its last month is complete. */
+const GONE_AFTER = 90 * DAY_S;
 const STOPS = 256;
 
-/** Leaves out retired devices, which need no drill or contract. A device that was ever measured stays registered for ever. */
+/** Leaves out devices that are gone, which need no drill or contract. A device that was ever measured stays registered for ever. */
 function inService({
   facts: { devices },
   past,
   now,
 }: Pick<CheckContext, 'facts' | 'past' | 'now'>): ClusterFacts['devices'] {
   if (!devices.some(({ stopped }) => stopped)) return devices;
-  const recent = past.records({ type: 'stopOrder' }, STOPS).filter(({ time }) => now - time < RETIRED_AFTER);
+  const recent = past.records({ type: 'stopOrder' }, STOPS).filter(({ time }) => now - time < GONE_AFTER);
   const lately = new Set(recent.map(({ fields }) => fields('measurement').device));
   // If the query hit its limit, recent stops may be missing, so all devices are kept.
   return recent.length === STOPS

@@ -4,7 +4,7 @@ import { conditionOf, isCertified } from '#state-machine/audits/device-condition
 import { FINAL_LIST_DAYS, taiFromDate } from '#base/time/leap-table.js';
 import { NS_PER_S, HOUR_S, DAY_S } from '#base/time/types.js';
 import { MAX_INTERVALS_APART } from '#evidence/moment/audits.js';
-import type { DeviceFacts } from '../cluster-facts.js';
+import { servedDevices, type DeviceFacts } from '../cluster-facts.js';
 import {
   amber,
   dateOf,
@@ -179,14 +179,16 @@ export const leapSecondsChecked = perNodeCheck((context, { id }) => {
 
 // ---- audited clocks ------------------------------------------------------------------------------------------------
 
-const noDevice = red('no device is registered', '対象機器が登録されていません', {
+const noDevice = red('no device is in service', '運用中の対象機器がありません', {
   remedy: ['taactl client register --client-cert TSA_CERTIFICATE --subscriber ID'],
 });
 
 const withDevices =
   (check: Check): Check =>
-  (context) =>
-    context.facts.devices.length === 0 ? [noDevice] : check(context);
+  (context) => {
+    const devices = servedDevices(context.facts);
+    return devices.length === 0 ? [noDevice] : check({ ...context, facts: { ...context.facts, devices } });
+  };
 
 const recentRecordCheck = (type: 'measurement' | 'certificate', en: string, ja: string): Check =>
   withDevices(({ past, now }) => {
@@ -202,7 +204,7 @@ const recentRecordCheck = (type: 'measurement' | 'certificate', en: string, ja: 
 const anyMeasured = recentRecordCheck('measurement', 'measurement of a device', '対象機器の計測');
 
 /** Checks every device, because one measured device does not show that the others are served. */
-export const devicesMeasured: Check = (context) => {
+export const devicesMeasured = withDevices((context) => {
   const { facts, past, now } = context;
   const found = anyMeasured(context);
   if (found.some(({ colour }) => colour !== 'green')) return found;
@@ -230,7 +232,7 @@ export const devicesMeasured: Check = (context) => {
       },
     ),
   ];
-};
+});
 
 export const certificatesIssued = recentRecordCheck('certificate', 'certificate', '時刻差証明書の発行');
 

@@ -7,6 +7,7 @@ import { DUE_SOON_DAYS } from '#state-machine/register/entry-status.js';
 import { dayOf, lastStepOf, type EntryHistory, type Step } from '../entry-history.js';
 import { amber, dateOf, dayText, green, red, type Finding, type CheckContext } from '../finding.js';
 import { evidenceOf } from './entry-evidence.js';
+import { servedDevices } from '../cluster-facts.js';
 
 const commands: Readonly<Record<DrillKind, string>> = {
   'drill-restore': 'taactl drill restore --from BACKUP_DIR',
@@ -16,8 +17,12 @@ const commands: Readonly<Record<DrillKind, string>> = {
 };
 
 /** Fills in the device id if there is only one device, so that the command matches that device's own finding. */
-const drillCommand = ({ facts }: CheckContext, kind: DrillKind): string =>
-  commands[kind].replace('DEVICE', (facts.devices.length === 1 && facts.devices[0]?.id) || 'DEVICE');
+function drillCommand({ facts }: CheckContext, kind: DrillKind): string {
+  const [only, another] = servedDevices(facts);
+  return only === undefined || another !== undefined
+    ? commands[kind]
+    : commands[kind].replace('DEVICE', only.id);
+}
 
 interface Attempt {
   readonly entry: number;

@@ -168,7 +168,7 @@ const recoveryReported = sinceVersion6((context) => {
 });
 
 const noneHeld: Check = ({ facts, past }) => {
-  const held = facts.devices.flatMap(({ id, held: isHeld }) => (isHeld ? [id] : []));
+  const held = facts.devices.flatMap(({ id, held: isHeld, retired }) => (isHeld && !retired ? [id] : []));
   if (held.length === 0) return [];
   return [
     amber(

@@ -153,6 +153,14 @@ export interface Client {
    * Its subscriber agrees that its token lists are published.
    */
   'publishesLists'?: (boolean);
+  /**
+   * When an ordered termination ends its service, or has ended it. Unit: TAI ns; 0 if none is ordered.
+   */
+  'serviceEndTaiNs'?: (number | string | Long);
+  /**
+   * Its service has ended, or it awaits that end with all keys suspended.
+   */
+  'retired'?: (boolean);
 }
 
 export interface Client__Output {
@@ -301,4 +309,12 @@ export interface Client__Output {
    * Its subscriber agrees that its token lists are published.
    */
   'publishesLists': (boolean);
+  /**
+   * When an ordered termination ends its service, or has ended it. Unit: TAI ns; 0 if none is ordered.
+   */
+  'serviceEndTaiNs': (string);
+  /**
+   * Its service has ended, or it awaits that end with all keys suspended.
+   */
+  'retired': (boolean);
 }
