@@ -37,15 +37,21 @@ export interface SourceLink {
 
 const RESOLVE_AGAIN_MS = 3_600_000;
 const RESOLVE_RETRY_MS = 5_000;
+/** After so many requests in a row without an answer, the server may have moved. Waiting for each address would wait for excluded ones too. */
+const SILENCES_TO_RESOLVE = 3;
+const RESOLVE_IN_SILENCE_MS = 60_000;
 /** A request is forgotten this long after its window at the latest. */
 const GRACE_MS = 100;
 
-/** Resolves a source's names, periodically. All of their addresses are used. */
+/** Resolves a source's names, periodically and while the source is silent. All of their addresses are used. */
 export class AddressResolver {
   readonly #source: string;
   readonly #host: LinkHost;
   /** Incremented with each new set of names. Results of earlier lookups are ignored. */
   #generation = 0;
+  #followed: readonly string[] = [];
+  #silences = 0;
+  #hasResolvedForSilence = false;
 
   constructor(source: string, host: LinkHost) {
     this.#source = source;
@@ -54,7 +60,17 @@ export class AddressResolver {
 
   follow(...names: readonly string[]): void {
     this.#generation++;
+    this.#followed = names;
     void this.#resolve(names, this.#generation);
+  }
+
+  /** Takes the outcome of a request to an address of the followed names. */
+  requestEnded(isAnswered: boolean): void {
+    this.#silences = isAnswered ? 0 : this.#silences + 1;
+    if (this.#silences < SILENCES_TO_RESOLVE || this.#hasResolvedForSilence) return;
+    this.#hasResolvedForSilence = true;
+    this.#host.later(RESOLVE_IN_SILENCE_MS, () => (this.#hasResolvedForSilence = false));
+    this.follow(...this.#followed);
   }
 
   /**
@@ -112,17 +128,20 @@ export class PendingRequests {
     this.#host = host;
   }
 
-  ask(address: string, port: number, protect: Protect, onSilence: () => void = () => undefined): void {
+  ask(address: string, port: number, protect: Protect, onEnd?: (isAnswered: boolean) => void): void {
     const source = this.#source;
     const fail = (kind: 'noAnswer' | 'notSent'): void => {
       this.#open.delete(abandon);
       this.#host.handle({ kind, source, address });
-      onSilence();
+      onEnd?.(false);
     };
     const abandon = sendNtpRequest(
       { address, family: address.includes(':') ? 6 : 4, port, protect, windowMs: this.#windowMs },
       {
-        onAnswer: (exchange) => this.#host.handle({ kind: 'answer', source, address, exchange }),
+        onAnswer: (exchange) => {
+          this.#host.handle({ kind: 'answer', source, address, exchange });
+          onEnd?.(true);
+        },
         onSilence: () => fail('noAnswer'),
         onNotSent: () => fail('notSent'),
       },
@@ -172,7 +191,9 @@ export class NtpLink implements SourceLink {
   }
 
   ask(address: string): void {
-    this.#requests.ask(address, this.#transport.port, this.#protect);
+    this.#requests.ask(address, this.#transport.port, this.#protect, (isAnswered) =>
+      this.#addresses.requestEnded(isAnswered),
+    );
   }
 
   close(): void {

@@ -13,6 +13,8 @@ export interface ClockProfile {
   readonly pollNs: bigint;
   /** Polling interval of one address while there are too few samples. */
   readonly startPollNs: bigint;
+  /** Whether these intervals can exceed the rate that a server allows (./sources/rate-limit.ts). */
+  readonly mayMeetRateLimit: boolean;
   /** Jitter of each interval, parts per thousand of it, so that nodes do not poll at the same instants. */
   readonly jitterPermille: number;
   /** Average number of requests an hour to one source, over all of its addresses. */
@@ -52,6 +54,7 @@ const publicNict: ClockProfile = {
   // refill is the other 438. This interval leaves part of the refill for following up doubtful samples.
   pollNs: 240n * NS_PER_S,
   startPollNs: 16n * NS_PER_S,
+  mayMeetRateLimit: false,
   jitterPermille: 50,
   budgetPerHour: 16,
   budgetBurst: 54,
@@ -76,6 +79,7 @@ const leased: ClockProfile = {
   name: 'leased',
   pollNs: 16n * NS_PER_S,
   startPollNs: 2n * NS_PER_S,
+  mayMeetRateLimit: true,
   budgetPerHour: 400,
   budgetBurst: 60,
   budgetStartShare: 20,
@@ -124,7 +128,7 @@ export function monitorProfile(profile: ClockProfile): ClockProfile {
 
 /** A frequency standard is the site's own, on its network. The bound grows by a quarter of a millisecond between two readings. */
 export function standardProfile(profile: ClockProfile): ClockProfile {
-  return profile.name === 'lab' ? profile : { ...leased, budgetPerHour: 4000 };
+  return profile.name === 'lab' ? profile : { ...leased, budgetPerHour: 4000, mayMeetRateLimit: false };
 }
 
 /** For a site's own appliance. Its budget grows with its pace, and it counts as silent no sooner than before. */
@@ -146,6 +150,7 @@ export function hostProfile(profile: ClockProfile): ClockProfile {
     ...profile,
     pollNs: least(profile.pollNs, 4n * NS_PER_S),
     startPollNs: least(profile.startPollNs, NS_PER_S / 2n),
+    mayMeetRateLimit: false,
     budgetPerHour: 40_000,
     budgetBurst: 1000,
     budgetStartShare: 100,

@@ -41,8 +41,8 @@ export class NtsLink implements SourceLink {
       this.#establish();
       return;
     }
-    this.#requests.ask(address, this.#port, this.#session.protect, () => {
-      if (this.#session.unanswered()) this.#establish();
+    this.#requests.ask(address, this.#port, this.#session.protect, (isAnswered) => {
+      if (!isAnswered && this.#session.unanswered()) this.#establish();
     });
   }
 

@@ -1,6 +1,9 @@
 /** How the addresses of a source are found: all of a name, again after a while, and trouble told when there is none. */
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import test from 'ava';
-import { AddressResolver } from '#clock/source-link.js';
+import { profiles } from '#clock/core/profile.js';
+import { AddressResolver, NtpLink } from '#clock/source-link.js';
 import type { LinkHost } from '#clock/source-link.js';
 
 interface Heard {
@@ -77,4 +80,33 @@ test('an NTS source keeps one address, of the family that gave its keys', async 
   book.pin('a'.repeat(300), '::1');
   await untilLater(heard, 1);
   t.is(heard.later[0]?.ms, 5_000);
+});
+
+test('a silent server is looked up again, once a minute', async (t) => {
+  const server = createSocket('udp4').bind(0, '127.0.0.1');
+  t.teardown(() => void server.close());
+  await once(server, 'listening');
+  const heard = listening();
+  const transport = { kind: 'ntp', hosts: ['127.0.0.1'], port: server.address().port, key: null } as const;
+  const link = new NtpLink('own', transport, { ...profiles.leased, windowNs: 1_000_000n }, heard.host);
+  const count = (wanted: string): number => heard.inputs.filter(({ kind }) => kind === wanted).length;
+  const lookUpsAfter = async (requests: number): Promise<number> => {
+    const expected = count('noAnswer') + requests;
+    for (let sent = 0; sent < requests; sent++) link.ask('127.0.0.1');
+    while (count('noAnswer') < expected) await new Promise((resolve) => setTimeout(resolve, 2));
+    return count('addresses');
+  };
+  link.start();
+  t.is(await lookUpsAfter(2), 1);
+  t.is(await lookUpsAfter(1), 2);
+  t.is(await lookUpsAfter(5), 2);
+  heard.later.find(({ ms }) => ms === 60_000)?.task();
+  t.is(await lookUpsAfter(1), 3);
+});
+
+test('a server that loses some requests is not looked up again', (t) => {
+  const heard = listening();
+  const book = new AddressResolver('own', heard.host);
+  for (let request = 0; request < 30; request++) book.requestEnded(request % 3 === 0);
+  t.deepEqual(heard.later, []);
 });

@@ -9,6 +9,8 @@
  * | starts                      | at the interval of a start                                | nothing                     |
  * | starts, and nobody answers  | each address once, and then more and more slowly          | the requests of one start   |
  *
+ * A fast poll slows down while its server is silent, because the poll itself may be the cause (./rate-limit.ts).
+ *
  * Invariant: two requests to one address are at least the interval of a start apart, also as the server sees them.
  */
 
@@ -37,6 +39,7 @@ import type { SourceMemory } from '../memory.js';
 import { tuning, type ClockProfile } from '../profile.js';
 import type { SampleDoubt } from '../tracker.js';
 import { AddressRotation } from './address-rotation.js';
+import { PAUSE_NS, RATE_LIMITED_POLL_NS, RateLimitDetector } from './rate-limit.js';
 
 /** Pause before a request that need not wait for a polling interval: the first one, one to another route, or one of `askAtOnce`. */
 const SHORT_PAUSE_NS = 100_000_000n;
@@ -65,6 +68,7 @@ const sooner = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 export class SourcePolling {
   readonly #profile: ClockProfile;
   readonly #rotation: AddressRotation;
+  readonly #rateLimit = new RateLimitDetector();
   #budget: Budget;
   #backOff: BackOff;
   #nextMono: bigint;
@@ -126,6 +130,11 @@ export class SourcePolling {
 
   get isBudgetLow(): boolean {
     return isLow(this.#budget, this.#profile);
+  }
+
+  /** The server seems to drop requests at the configured interval, and is asked more slowly. */
+  get isRateLimited(): boolean {
+    return this.#paced(this.#profile.pollNs) > this.#profile.pollNs;
   }
 
   get backOff(): BackOff {
@@ -210,6 +219,13 @@ export class SourcePolling {
     this.#unanswered++;
   }
 
+  /** There was no response at all. */
+  timedOut(address: string, mono: bigint, wallNs: bigint): void {
+    this.unanswered(address);
+    if (this.#profile.mayMeetRateLimit && this.#rateLimit.timedOut(this.answering(wallNs).length === 0))
+      this.#nextMono = later(this.#nextMono, mono + PAUSE_NS);
+  }
+
   /** The server responded with a sample. */
   answered(address: string): void {
     const { updatedWallNs } = this.#budget;
@@ -218,6 +234,7 @@ export class SourcePolling {
     this.#rotation.answered(address, this.#askable(updatedWallNs));
     this.#unanswered = 0;
     this.#hasAnswered = true;
+    this.#rateLimit.answered();
     if (!this.isOnTrial(address)) this.#retests = 0;
     if (this.#startedMono !== null) this.#cutPauseShort(updatedWallNs);
     this.#responsesSinceRate++;
@@ -248,7 +265,7 @@ export class SourcePolling {
    * would then grow too wide to serve.
    */
   #interval(isRefilling = this.#canWait && this.isBudgetLow): bigint {
-    const interval = this.#profile.pollNs * BigInt(this.#backOff.pollFactor);
+    const interval = this.#paced(this.#profile.pollNs * BigInt(this.#backOff.pollFactor));
     return isRefilling ? (interval * 5n) / 4n : interval;
   }
 
@@ -260,7 +277,11 @@ export class SourcePolling {
     if (this.#backOff.pollFactor > 1) return this.#interval();
     const { startPollNs, addressesNeeded } = this.#profile;
     const rotation = this.#rotation.inRotation(this.#askable(wallNs), this.#wanted).length;
-    return startPollNs / BigInt(Math.max(1, Math.min(rotation, addressesNeeded)));
+    return this.#paced(startPollNs) / BigInt(Math.max(1, Math.min(rotation, addressesNeeded)));
+  }
+
+  #paced(intervalNs: bigint): bigint {
+    return this.#rateLimit.isLimited ? later(intervalNs, RATE_LIMITED_POLL_NS) : intervalNs;
   }
 
   /**
@@ -386,7 +407,7 @@ export class SourcePolling {
     }
     if (this.#followUps >= maxFollowUps[cause]) return false;
     if (!this.#canSpare(wallNs, cause === 'late' ? KEPT_FROM_LATE_SAMPLES : 0)) return false;
-    this.#nextMono = sooner(this.#nextMono, mono + this.#profile.startPollNs);
+    this.#nextMono = sooner(this.#nextMono, mono + this.#paced(this.#profile.startPollNs));
     this.#isFollowUp = true;
     return true;
   }
@@ -447,7 +468,8 @@ export class SourcePolling {
     const { requests, unknown, isAnyHeard } = this.#costOf(samples, wallNs);
     // Without an address that is known to answer, a silent source has to try each of them at the slow pace.
     const isSearching = !isAnyHeard && this.#unanswered > 0;
-    const search = isSearching ? BigInt(unknown) * this.#silentInterval(HOUR, wallNs) : 0n;
+    const pause = this.#profile.mayMeetRateLimit ? windowNs + PAUSE_NS : 0n;
+    const search = isSearching ? BigInt(unknown) * later(pause, this.#silentInterval(HOUR, wallNs)) : 0n;
     const interval = this.#backOff.pollFactor > 1 ? this.#interval(true) : this.#startInterval(wallNs);
     const first = later(this.#nextMono - mono, this.#waitFor(this.#neededToAsk(wallNs), wallNs));
     const paced = ((search + BigInt(requests - 1) * interval) * BigInt(1000 + jitterPermille)) / 1000n;

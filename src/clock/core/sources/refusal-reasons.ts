@@ -17,7 +17,7 @@ export const refusalReasons: Readonly<Record<RejectionTest, Reason>> = {
   answered: {
     what: 'no answer',
     remedy:
-      'check that it runs, that the firewalls let UDP through in both directions, and that it has any configured key as an AES-CMAC key',
+      'check that it runs, that firewalls pass UDP both ways, that its rate limit allows the poll, and that it has any key as an AES-CMAC key',
   },
   wellFormed: { what: 'not an NTP answer', remedy: notNtp },
   originMatches: { what: 'answer to another question', remedy: notNtp },

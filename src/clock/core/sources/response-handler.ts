@@ -123,7 +123,7 @@ export class ResponseHandler {
     const source = this.#sources.get(name);
     if (source === undefined) return;
     const { mono, wallNs } = this.#time.now;
-    source.polling.unanswered(address);
+    source.polling.timedOut(address, mono, wallNs);
     // Otherwise every lost packet, and every retry of an address without a route, would let the bound grow for a second interval.
     if (source.role !== 'monitor') source.polling.scheduleFollowUp('unanswered', mono, wallNs);
     // Only a serving clock can tell whether an excluded address is right again.

@@ -42,6 +42,18 @@ export function budgetWarning(
   return { isWaiting: !serves, message };
 }
 
+const RATE_LIMITED =
+  'the server seems to limit its rate, and is asked only every 8 s; exempt this host from the limit (ntpd: "restrict" without "limited"), or set pollSeconds to 8';
+
+/** Why sources give a wider bound than their configuration asks for. */
+export const sourceNotes = ({
+  sources,
+  kernelStamps,
+}: Pick<ClockStatus, 'sources' | 'kernelStamps'>): readonly string[] => [
+  ...(kernelStamps ?? []).flatMap(({ source, note }) => (note === null ? [] : `${source}: ${note}`)),
+  ...sources.flatMap(({ name, isRateLimited }) => (isRateLimited === true ? `${name}: ${RATE_LIMITED}` : [])),
+];
+
 export class ClockWarnings {
   readonly #clock: Pick<ClockService, 'status' | 'reading'>;
   readonly #logger: Logger;
@@ -52,7 +64,7 @@ export class ClockWarnings {
   /** By source, why it cannot be asked at all, and since when. */
   readonly #faults = new Map<string, Pick<AnomalyEvent, 'detail' | 'mono'>>();
   #budget: BudgetWarning | null = null;
-  #stampNotes: readonly string[] = [];
+  #sourceNotes: readonly string[] = [];
 
   constructor(clock: Pick<ClockService, 'status' | 'reading'>, logger: Logger) {
     this.#clock = clock;
@@ -67,9 +79,9 @@ export class ClockWarnings {
     return [...budget, ...[...this.#refused, ...faults].map(([source, detail]) => `${source}: ${detail}`)];
   }
 
-  /** A budget that only a restart would have to wait for refills by itself. Without the kernel's time stamps, the clock is as right as with them. */
+  /** A budget that only a restart would have to wait for refills by itself. A clock with a wider bound is as right as before. */
   get notes(): readonly string[] {
-    return [...(this.#budget?.isWaiting === false ? [this.#budget.message] : []), ...this.#stampNotes];
+    return [...(this.#budget?.isWaiting === false ? [this.#budget.message] : []), ...this.#sourceNotes];
   }
 
   onAnomaly({ code, source, detail, mono }: AnomalyEvent): void {
@@ -89,9 +101,7 @@ export class ClockWarnings {
     for (const { name, lastMono } of status.sources)
       if (lastMono !== null && lastMono > (this.#faults.get(name)?.mono ?? lastMono))
         this.#faults.delete(name);
-    this.#stampNotes = (status.kernelStamps ?? []).flatMap(({ source, note }) =>
-      note === null ? [] : `${source}: ${note}`,
-    );
+    this.#sourceNotes = sourceNotes(status);
     const before = this.#budget;
     this.#budget = budgetWarning(status, state === 'synchronised' || state === 'holdover');
     if (this.#budget?.isWaiting !== true || before?.isWaiting === true) return;
