@@ -1,73 +1,156 @@
-/**
- * The connections of a listener. grpc-js (pinned to 1.14.7) does not limit them, leaves errors of `accept` unhandled and, with
- * channelz disabled, does not close the remaining ones in a forced shutdown. All this is done here, through its private fields. If
- * these change, the functions do nothing, and test/quick/rpc/connections.test.ts fails.
- */
+/** The connections of a listener. We accept, limit and authenticate them ourselves, and gRPC gets only those that have passed. */
 
-import type { Server } from '@grpc/grpc-js';
-import type { Http2Session } from 'node:http2';
-import type { Server as NetServer, Socket } from 'node:net';
+import { promises as dns } from 'node:dns';
+import { once } from 'node:events';
+import { createServer, type AddressInfo, type Server as NetServer, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { TLSSocket } from 'node:tls';
+import {
+  createServer as createTlsServer,
+  type SecureContextOptions,
+  type Server as TlsServer,
+  type TLSSocket,
+} from 'node:tls';
+import type { HostPort } from '#platform/wire/host-port.js';
 import type { ListenerName } from './access.js';
 import { HandshakePacer } from './handshake-pace.js';
 import { ConcurrencyLimit } from './limits.js';
+import type { PeerVerifier } from './peers/member-credentials.js';
 
 /** A listener cannot accept connections. Called at most once a minute for each. */
 export type AcceptErrorListener = (listener: ListenerName | 'metrics', error: Error) => void;
 
-interface Sessions {
-  readonly sessions: ReadonlySet<Http2Session>;
+export interface TlsListenerOptions {
+  readonly context: SecureContextOptions;
+  readonly maxTotal: number;
+  readonly maxPerCertificate: number;
+  /** Decides about a peer that the TLS library did not authorise. With null, every such peer is refused. */
+  readonly verifyPeer: PeerVerifier | null;
+  readonly accept: (socket: TLSSocket) => void;
 }
 
-const netServersOf = (server: Server): ReadonlyMap<NetServer, Sessions> => {
-  const { http2Servers } = server as unknown as { readonly http2Servers?: ReadonlyMap<NetServer, Sessions> };
-  return http2Servers ?? new Map<NetServer, Sessions>();
-};
+/** Until its handshake ends, a connection holds a file descriptor of the node. Node's default is two minutes. */
+const HANDSHAKE_TIMEOUT_MS = 5_000;
 
-/**
- * Closes connections beyond the limits as soon as they are opened. To be called once the server is bound.
- * @param createPacer makes the handshake pacer for each listening socket
- */
-export function limitConnections(
-  server: Server,
-  maxTotal: number,
-  maxPerCertificate: number,
-  createPacer = (): HandshakePacer => new HandshakePacer(),
-): void {
-  for (const listener of netServersOf(server).keys()) {
-    listener.maxConnections = maxTotal;
-    paceHandshakes(listener, createPacer());
-    const slots = new ConcurrencyLimit(maxPerCertificate, maxTotal);
-    listener.on('secureConnection', (socket: TLSSocket) => {
-      const release = slots.take(socket.getPeerX509Certificate()?.fingerprint256 ?? '');
-      if (release === null) socket.destroy();
-      else socket.once('close', release);
+export class TlsListener {
+  readonly #options: TlsListenerOptions;
+  /** One for each address of the host name. */
+  readonly #tcp: NetServer[] = [];
+  /** Listens on no port, and only makes the handshakes. */
+  readonly #tls: TlsServer;
+  readonly #slots: ConcurrencyLimit;
+  /** Every connection, also before its handshake has ended. */
+  readonly #connected = new Set<Socket>();
+  readonly #admitted = new Set<TLSSocket>();
+  #isClosed = false;
+
+  constructor(options: TlsListenerOptions) {
+    this.#options = options;
+    this.#slots = new ConcurrencyLimit(options.maxPerCertificate, options.maxTotal);
+    this.#tls = createTlsServer({
+      ...options.context,
+      ALPNProtocols: ['h2'],
+      requestCert: true,
+      rejectUnauthorized: options.verifyPeer === null,
+      handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     });
+    // Node only reports a handshake that has timed out.
+    this.#tls.on('tlsClientError', (_error, socket) => socket.destroy());
+    this.#tls.on('secureConnection', (socket) => this.#admit(socket));
+  }
+
+  #admit(socket: TLSSocket): void {
+    const { verifyPeer, accept } = this.#options;
+    socket.on('error', () => undefined);
+    const isAccepted = !this.#isClosed && (socket.authorized || verifyPeer?.(socket) === null);
+    const release = isAccepted
+      ? this.#slots.take(socket.getPeerX509Certificate()?.fingerprint256 ?? '')
+      : null;
+    if (release === null) {
+      socket.destroy();
+      return;
+    }
+    // Without this flag, grpc-js hides the certificate of an expired member from the auth interceptor.
+    socket.authorized = true;
+    keepWhileOpen(this.#admitted, socket.once('close', release));
+    accept(socket);
+  }
+
+  /**
+   * Listens on every address of the host name that can be opened. For example, `localhost` may name `::1` on a machine without IPv6.
+   * @returns the port
+   * @throws the error of the first address, if none can be opened
+   */
+  async listen({ host, port }: HostPort, onAcceptError: (error: Error) => void): Promise<number> {
+    const handshake = paced(new HandshakePacer(), (socket) => this.#tls.emit('connection', socket));
+    const failures: unknown[] = [];
+    let opened = port;
+    for (const { address } of await dns.lookup(host, { all: true })) {
+      const tcp = createServer(handshake).on('connection', (socket) =>
+        keepWhileOpen(this.#connected, socket),
+      );
+      tcp.maxConnections = this.#options.maxTotal;
+      try {
+        await once(tcp.listen(opened, address), 'listening');
+      } catch (error) {
+        failures.push(error);
+        continue;
+      }
+      tolerateAcceptErrors(tcp, onAcceptError);
+      this.#tcp.push(tcp);
+      opened = (tcp.address() as AddressInfo).port;
+    }
+    if (this.#tcp.length === 0) throw failures[0];
+    return opened;
+  }
+
+  /** New connections get the new certificate; those that are open keep theirs. */
+  renew(context: SecureContextOptions): void {
+    this.#tls.setSecureContext(context);
+  }
+
+  /**
+   * Closes the open connections whose certificate is no longer accepted. It checks one in each turn of the event loop, because a thousand
+   * signatures at once would delay the heartbeats.
+   * @param isAccepted gets the caller's certificate in DER
+   */
+  async review(isAccepted: (certificate: Uint8Array) => boolean): Promise<void> {
+    for (const socket of [...this.#admitted]) {
+      await nextTurn();
+      // Null for a connection that has been closed.
+      const shown = socket.getPeerCertificate() as { readonly raw?: Buffer } | null;
+      if (shown?.raw === undefined || !isAccepted(shown.raw)) socket.destroy();
+    }
+  }
+
+  /** Admits no further connection. Resolves when the last one has closed. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all(this.#tcp.map((tcp) => new Promise((resolve) => tcp.close(resolve))));
+  }
+
+  destroyConnections(): void {
+    for (const socket of [...this.#admitted, ...this.#connected]) socket.destroy();
   }
 }
 
-/** Node's own `connection` listener starts the handshake, so it is called only when the pacer allows (./handshake-pace.ts). */
-function paceHandshakes(listener: NetServer, pacer: HandshakePacer): void {
-  const handshakeStarters = listener.listeners('connection') as ((socket: Socket) => void)[];
-  listener.removeAllListeners('connection');
-  listener.on('connection', (socket: Socket) => {
-    // Until the handshake begins, nobody else listens for its errors.
-    const ignore = (): void => undefined;
-    socket.on('error', ignore);
+function keepWhileOpen<Kind extends Socket>(sockets: Set<Kind>, socket: Kind): void {
+  sockets.add(socket.once('close', () => sockets.delete(socket)));
+}
+
+/** Calls `begin` for each connection when the pacer allows, unless its client has given up. */
+export const paced =
+  (pacer: HandshakePacer, begin: (socket: Socket) => void) =>
+  (socket: Socket): void => {
+    socket.on('error', () => undefined);
     let hasGivenUp = (): boolean => socket.destroyed;
     const hasBegun = pacer.add(() => {
-      socket.off('error', ignore);
-      if (hasGivenUp()) {
-        socket.destroy();
-        return false;
-      }
-      for (const begin of handshakeStarters) begin.call(listener, socket);
-      return true;
+      const isWanted = !hasGivenUp();
+      if (isWanted) begin(socket);
+      else socket.destroy();
+      return isWanted;
     });
     if (!hasBegun) hasGivenUp = watchForEnd(socket);
-  });
-}
+  };
 
 /**
  * Detects that a waiting client has disconnected. No `end` event fires while its first message is unread, but `readable` fires without any
@@ -88,11 +171,6 @@ function watchForEnd(socket: Socket): () => boolean {
   };
 }
 
-/** Applies `tolerateAcceptErrors` to a gRPC server. To be called once the server is bound. */
-export function keepAccepting(server: Server, report: (error: Error) => void): void {
-  for (const listener of netServersOf(server).keys()) tolerateAcceptErrors(listener, report);
-}
-
 /** While the system is out of file descriptors or memory, `accept` fails in every iteration of the event loop. */
 const REPORT_INTERVAL_MS = 60_000;
 
@@ -105,27 +183,4 @@ export function tolerateAcceptErrors(listener: NetServer, report: (error: Error)
     reportedAt = now;
     report(error);
   });
-}
-
-export function destroyConnections(server: Server): void {
-  for (const { sessions } of netServersOf(server).values())
-    for (const session of [...sessions]) session.destroy();
-}
-
-/**
- * Closes the open connections whose certificate is no longer accepted. It checks one in each turn of the event loop, because a thousand
- * signatures at once would delay the heartbeats.
- * @param isAccepted gets the caller's certificate in DER
- */
-export async function reviewConnections(
-  server: Server,
-  isAccepted: (certificate: Uint8Array) => boolean,
-): Promise<void> {
-  for (const session of [...netServersOf(server).values()].flatMap(({ sessions }) => [...sessions])) {
-    await nextTurn();
-    if (session.destroyed) continue;
-    // Undefined for a connection that is being closed.
-    const shown = (session.socket as TLSSocket).getPeerCertificate() as { readonly raw?: Buffer } | null;
-    if (shown?.raw === undefined || !isAccepted(shown.raw)) session.destroy();
-  }
 }

@@ -6,7 +6,7 @@ const causes: readonly (readonly [RegExp, string])[] = [
   [/EADDRINUSE/, 'the port is in use; stop the other program or choose another port'],
   [/EADDRNOTAVAIL/, 'this machine does not have the address; choose one of its own addresses'],
   [/EACCES|EPERM/, 'this user may not open the port; choose one above 1023'],
-  [/ENOTFOUND|EAI_AGAIN|Name resolution/i, 'the host name is not known; use an IP address'],
+  [/ENOTFOUND|EAI_AGAIN/, 'the host name is not known; use an IP address'],
 ];
 
 export class ListenError extends Error {

@@ -3,20 +3,20 @@
  * HTTP listener for operations. If one cannot be opened, none stays open.
  */
 
-import { logVerbosity, Server, setLogVerbosity, type UntypedServiceImplementation } from '@grpc/grpc-js';
+import {
+  logVerbosity,
+  Server,
+  ServerCredentials,
+  setLogVerbosity,
+  type UntypedServiceImplementation,
+} from '@grpc/grpc-js';
 import type { MethodDefinition } from '@grpc/proto-loader';
-import type { TlsMaterial } from '#platform/pki/tls.js';
+import { secureContextOptions, type TlsMaterial } from '#platform/pki/tls.js';
 import { serviceDefinition, type ServiceName } from '#platform/wire/descriptor.js';
-import { addressText, type HostPort } from '#platform/wire/host-port.js';
+import type { HostPort } from '#platform/wire/host-port.js';
 import { adminHandlers } from './services/admin-service.js';
 import { listenerNames, type ListenerName } from './access.js';
-import {
-  destroyConnections,
-  keepAccepting,
-  limitConnections,
-  reviewConnections,
-  type AcceptErrorListener,
-} from './connections.js';
+import { TlsListener, type AcceptErrorListener } from './connections.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { isIssuedUnder } from '#evidence/roots.js';
 import { SeenCertificates } from './seen-certificates.js';
@@ -36,7 +36,6 @@ import { labHandlers } from './services/lab-service.js';
 import { defaultLimits, type RpcLimits } from './limits.js';
 import { ListenError } from './listen-error.js';
 import { logHandlers } from './services/log-service.js';
-import { installPeerVerifier, RenewableServerCredentials } from './peers/member-credentials.js';
 import type { PeerTransport, SubscribeCall } from './peers/peers.js';
 import { addReflection } from './services/reflection.js';
 import { reportHandlers } from './services/report-service.js';
@@ -80,7 +79,7 @@ export interface RunningServers {
 interface Listener {
   readonly name: ListenerName;
   readonly server: Server;
-  readonly credentials: RenewableServerCredentials;
+  readonly connections: TlsListener;
   readonly health: Health;
 }
 
@@ -94,20 +93,17 @@ export async function startServers(options: ServersOptions): Promise<RunningServ
   let operations: OperationsListener | null = null;
   try {
     const ports = { peers: 0, clients: 0, administration: 0 };
-    for (const listener of listeners) {
-      const { name, server } = listener;
-      ports[name] = await bind(listener, options.listen[name], limits);
-      if (name === 'peers') installPeerVerifier(server, (caller) => options.peers.refusalOf(caller));
-      keepAccepting(server, (error) => options.onAcceptError?.(name, error));
-    }
+    for (const { name, connections } of listeners)
+      ports[name] = await connections
+        .listen(options.listen[name], (error) => options.onAcceptError?.(name, error))
+        .catch((error: unknown) =>
+          Promise.reject(new ListenError(name, options.listen[name], error as Error)),
+        );
     const { metrics } = options.listen;
     if (metrics) operations = await startOperationsListener({ ...options, listen: metrics });
     return toRunningServers(listeners, operations, ports, certificates);
   } catch (error) {
-    for (const { server, health } of listeners) {
-      health.close();
-      server.forceShutdown();
-    }
+    await Promise.all(listeners.map((listener) => shutdown(listener, 0)));
     throw error;
   }
 }
@@ -121,14 +117,14 @@ function toRunningServers(
   return {
     ports: { ...ports, metrics: operations?.port ?? null },
     renew: (tls) => {
-      for (const { credentials } of listeners) credentials.renew(tls);
+      for (const { connections } of listeners) connections.renew(secureContextOptions(tls));
       certificates.own = tls.chain;
     },
     closeUntrusted: (roots) => {
       const isAccepted = (der: Uint8Array): boolean =>
         isIssuedUnder([der], roots, Date.now() / 1000, nodeVerifier);
-      for (const { name, server } of listeners)
-        if (name !== 'clients') void reviewConnections(server, isAccepted);
+      for (const { name, connections } of listeners)
+        if (name !== 'clients') void connections.review(isAccepted);
     },
     close: async (graceMs) => {
       await Promise.all([operations?.close(), ...listeners.map((listener) => shutdown(listener, graceMs))]);
@@ -136,15 +132,16 @@ function toRunningServers(
   };
 }
 
-function shutdown({ server, health }: Listener, graceMs: number): Promise<void> {
+function shutdown({ server, connections, health }: Listener, graceMs: number): Promise<void> {
   health.close();
   return new Promise((resolve) => {
     const timer = setTimeout(() => {
-      destroyConnections(server);
+      connections.destroyConnections();
       server.forceShutdown();
       resolve();
     }, graceMs);
-    server.tryShutdown(() => {
+    server.tryShutdown(() => undefined);
+    void connections.close().then(() => {
       clearTimeout(timer);
       resolve();
     });
@@ -242,7 +239,16 @@ function createListener(
       break;
   }
   if (backend.lab !== null) addReflection(server, ['grpc.health.v1.Health', ...served[name]]);
-  return { name, server, credentials: new RenewableServerCredentials(tls), health };
+  // The connections are encrypted and authenticated already.
+  const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
+  const connections = new TlsListener({
+    context: secureContextOptions(tls),
+    maxTotal: limits.connections[name],
+    maxPerCertificate: limits.connectionsPerCertificate,
+    verifyPeer: name === 'peers' ? (caller) => options.peers.refusalOf(caller) : null,
+    accept: (socket) => injector.injectConnection(socket),
+  });
+  return { name, server, connections, health };
 }
 
 const consensusHandlers = (peers: PeerTransport, auth: AuthInterceptor) => ({
@@ -255,19 +261,3 @@ const consensusHandlers = (peers: PeerTransport, auth: AuthInterceptor) => ({
     }
   },
 });
-
-function bind(
-  { name, server, credentials }: Listener,
-  address: HostPort,
-  { connections, connectionsPerCertificate }: RpcLimits,
-): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.bindAsync(addressText(address), credentials, (error, port) => {
-      if (error) reject(new ListenError(name, address, error));
-      else {
-        limitConnections(server, connections[name], connectionsPerCertificate);
-        resolve(port);
-      }
-    });
-  });
-}

@@ -5,7 +5,7 @@
 
 import { constants } from 'node:crypto';
 import { createSecureContext, type PeerCertificate, type SecureContextOptions } from 'node:tls';
-import { ServerCredentials, credentials, type ChannelCredentials } from '@grpc/grpc-js';
+import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { chainToPresent } from '../files/certificate-chain.js';
 import type { Identity } from '#evidence/identity.js';
 import {
@@ -40,32 +40,6 @@ export function secureContextOptions(material: TlsMaterial): SecureContextOption
     key,
     ca: trustAnchors.map(pem),
   };
-}
-
-/**
- * A connection without a client certificate is closed after this time: until then it holds a file descriptor of the node, and
- * Node's default is two minutes.
- */
-const HANDSHAKE_TIMEOUT_MS = 5_000;
-
-/** Server side of gRPC. A client certificate of the cluster's root is required before anything is answered. */
-export class Tls13ServerCredentials extends ServerCredentials {
-  constructor(material: TlsMaterial) {
-    const options = secureContextOptions(material);
-    super(
-      {
-        ...options,
-        requestCert: true,
-        rejectUnauthorized: true,
-        handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
-      },
-      options,
-    );
-  }
-
-  override _equals(other: ServerCredentials): boolean {
-    return this === other;
-  }
 }
 
 /** Client side of gRPC, towards one expected server (or any of its role). */

@@ -1,52 +1,16 @@
 /**
  * TLS credentials that can be renewed while the node runs, and that let ./member-certificates.ts decide about peers that the TLS library
  * did not authorise.
- *
- * grpc-js (pinned to 1.14.7) renews a running server's credentials through `updateSecureContextOptions`. To admit an expired member, its
- * TLS listener is reached through a private field. If that field changes, expired members are refused, and
- * test/medium/rpc/expired-members.test.ts fails.
  */
 
 import type { Socket } from 'node:net';
-import { createSecureContext, TLSSocket, type Server as TlsServer } from 'node:tls';
-import { ChannelCredentials, credentials, type Server } from '@grpc/grpc-js';
-import {
-  identityCheck,
-  secureContextOptions,
-  Tls13ServerCredentials,
-  type TlsMaterial,
-} from '#platform/pki/tls.js';
+import { createSecureContext, TLSSocket } from 'node:tls';
+import { ChannelCredentials, credentials } from '@grpc/grpc-js';
+import { identityCheck, secureContextOptions, type TlsMaterial } from '#platform/pki/tls.js';
 import { PeerRefusedError, serverRefusal, type ExpectedPeer } from '#evidence/peer.js';
 
 /** Why a peer is refused that the TLS library did not authorise; null if it is accepted all the same. */
 export type PeerVerifier = (socket: TLSSocket) => Error | null;
-
-export class RenewableServerCredentials extends Tls13ServerCredentials {
-  /** New connections get the new certificate; those that are open keep theirs. */
-  renew(material: TlsMaterial): void {
-    this.updateSecureContextOptions(secureContextOptions(material));
-  }
-}
-
-/** To be called once the server is bound. Until then, and if the private fields have changed, the TLS library alone decides. */
-export function installPeerVerifier(server: Server, verifyPeer: PeerVerifier): void {
-  const { http2Servers } = server as unknown as { readonly http2Servers?: ReadonlyMap<TlsServer, unknown> };
-  for (const listener of http2Servers?.keys() ?? []) {
-    const accepting = listener.listeners('secureConnection');
-    listener.removeAllListeners('secureConnection');
-    listener.on('secureConnection', (socket) => {
-      if (!socket.authorized && verifyPeer(socket) !== null) {
-        socket.destroy();
-        return;
-      }
-      // Without this flag, grpc-js hides the connection's certificate from the auth interceptor.
-      socket.authorized = true;
-      for (const accept of accepting) Reflect.apply(accept, listener, [socket]);
-    });
-    // Node reads this at each connection. It is switched off only now that the listener above does the refusing.
-    Object.assign(listener, { rejectUnauthorized: false });
-  }
-}
 
 type SecureConnector = ReturnType<ChannelCredentials['_createSecureConnector']>;
 type ConnectorArguments = Parameters<ChannelCredentials['_createSecureConnector']>;

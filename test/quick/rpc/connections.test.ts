@@ -1,13 +1,13 @@
 /** Connections that nobody needs leave the node its files, and none outlives its listener. */
 
+import { promises as dns } from 'node:dns';
 import { once } from 'node:events';
 import { Server as NetServer, connect } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { Server } from '@grpc/grpc-js';
 import test from 'ava';
 import { secureContextOptions } from '#platform/pki/tls.js';
-import { limitConnections } from '#rpc/connections.js';
+import { paced, TlsListener } from '#rpc/connections.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { HandshakePacer } from '#rpc/handshake-pace.js';
 import { cluster, endOf, startFake, until } from '../../support/rpc/fake-node.js';
@@ -65,7 +65,7 @@ test('a connection that cannot be accepted is reported once, and the node goes o
     ._getActiveHandles()
     .filter((handle) => handle instanceof NetServer);
   for (const [name, port] of Object.entries(servers.ports)) {
-    const server = listening.find((one) => (one.address() as AddressInfo).port === port);
+    const server = listening.find((one) => (one.address() as AddressInfo | null)?.port === port);
     // As Node does it. While the host is short of files, this happens thousands of times a second.
     for (let i = 0; i < 3; i += 1) server?.emit('error', new Error('accept ENFILE'));
     t.is(told.pop(), `${name}: accept ENFILE`);
@@ -113,21 +113,20 @@ test('only a peer may answer a ping late, because a window of data can be ahead 
 test('no handshake is begun for a client that has given up', async (t) => {
   const listener = new NetServer({ allowHalfOpen: true });
   const begun: number[] = [];
-  listener.on('connection', (socket) => {
+  const begin = (socket: Socket): void => {
     begun.push(socket.remotePort ?? 0);
     socket.resume();
     // As a handshake does, so that those behind it wait.
     const until = performance.now() + 20;
     while (performance.now() < until);
-  });
-  const server = { http2Servers: new Map([[listener, { sessions: new Set() }]]) } as unknown as Server;
+  };
   // No quiet time, however long the machine does something else: what comes after the first sixteen has to wait.
   const clock = {
     now: () => 0,
     afterTurn: (task: () => void) => void setImmediate(task),
     after: (_ms: number, task: () => void) => void setTimeout(task, 20),
   };
-  limitConnections(server, 100, 100, () => new HandshakePacer(clock));
+  listener.on('connection', paced(new HandshakePacer(clock), begin));
   listener.listen(0, '127.0.0.1');
   await once(listener, 'listening');
   t.teardown(() => listener.close());
@@ -148,3 +147,32 @@ test('no handshake is begun for a client that has given up', async (t) => {
   await until(() => begun.length >= patient.length && gone.every(({ closed }) => closed), 'all to be done');
   t.deepEqual([...begun].sort(), patient.map((socket) => ports.get(socket) ?? 0).sort());
 });
+
+test.serial(
+  'a listener opens every address of its host name on one port, and closes connections that made no handshake',
+  async (t) => {
+    const { lookup } = dns;
+    t.teardown(() => void Object.assign(dns, { lookup }));
+    // The second cannot be opened, because the first has its port. Only Linux has a second loopback address of IPv4.
+    const addresses = ['127.0.0.1', '127.0.0.1', process.platform === 'linux' ? '127.0.0.2' : '::1'];
+    Object.assign(dns, { lookup: () => Promise.resolve(addresses.map((address) => ({ address }))) });
+    const listener = new TlsListener({
+      context: secureContextOptions(cluster.material('node', 'n1')),
+      maxTotal: 10,
+      maxPerCertificate: 10,
+      verifyPeer: null,
+      accept: () => t.fail('nobody has made a handshake'),
+    });
+    const port = await listener.listen({ host: 'localhost', port: 0 }, () => undefined);
+    const sockets = addresses.map((address) =>
+      connect(port, address)
+        .on('error', () => undefined)
+        .resume(),
+    );
+    await t.notThrowsAsync(Promise.all(sockets.map((socket) => once(socket, 'connect'))));
+    const closed = listener.close();
+    listener.destroyConnections();
+    await closed;
+    await until(() => sockets.every(({ destroyed }) => destroyed), 'the end of every connection');
+  },
+);

@@ -11,7 +11,8 @@ import { Server } from '@grpc/grpc-js';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { Tls13ServerCredentials } from '#platform/pki/tls.js';
+import { secureContextOptions } from '#platform/pki/tls.js';
+import { serveWithTls } from '../../support/rpc/tls-server.js';
 import {
   CertificateStore,
   InterlockClosedError,
@@ -478,8 +479,8 @@ test.serial('an unknown message of a newer node does not end the session', async
       },
     },
   );
-  const credentials = new Tls13ServerCredentials(cluster.material('node', 'n1'));
-  const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', credentials);
+  const { port, close } = await serveWithTls(server, secureContextOptions(cluster.material('node', 'n1')));
+  t.teardown(close);
   const client = open(t, { ...options, endpoints: [{ node: 'n1', address: `127.0.0.1:${port}` }] });
   await until(() => closedBecause(client) === 'STOPPED', 'the next message');
   t.deepEqual(client.errors, []);

@@ -13,7 +13,6 @@ import {
 import * as grpc from '@grpc/grpc-js';
 import test from 'ava';
 import {
-  Tls13ServerCredentials,
   callerOf,
   channelOptions,
   clientCredentials,
@@ -25,6 +24,7 @@ import { pemContents } from '#platform/pki/pem.js';
 import { credentialsFor, openCredential, pemOf } from '#sdk/tls.js';
 import { peerOf, PeerRefusedError } from '#evidence/peer.js';
 import { clusterId, nowSeconds, testCluster } from '../../../support/platform/pki/material.js';
+import { serveWithTls } from '../../../support/rpc/tls-server.js';
 
 const cluster = testCluster();
 const foreign = testCluster();
@@ -240,9 +240,7 @@ const echo = {
   responseDeserialize: (value: Buffer) => value,
 };
 
-async function grpcServer(
-  credentials: Tls13ServerCredentials,
-): Promise<{ server: grpc.Server; port: number }> {
+function grpcServer(context: SecureContextOptions) {
   const server = new grpc.Server();
   server.addService(
     { echo },
@@ -252,13 +250,7 @@ async function grpcServer(
       },
     },
   );
-  const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync('127.0.0.1:0', credentials, (error, bound) => {
-      if (error) reject(error);
-      else resolve(bound);
-    });
-  });
-  return { server, port };
+  return serveWithTls(server, context);
 }
 
 function call(port: number, credentials: grpc.ChannelCredentials, name = 'n1'): Promise<string> {
@@ -283,17 +275,17 @@ function call(port: number, credentials: grpc.ChannelCredentials, name = 'n1'): 
 }
 
 test('a gRPC server knows its caller, and the caller its server', async (t) => {
-  const { server, port } = await grpcServer(new Tls13ServerCredentials(node));
+  const { close, port } = await grpcServer(secureContextOptions(node));
   try {
     t.is(await call(port, clientCredentials(client, expected)), 'taa://taa.test/client/tsa-1');
   } finally {
-    server.forceShutdown();
+    close();
   }
 });
 
 test('a gRPC call without a certificate reaches no service', async (t) => {
-  const { server, port } = await grpcServer(new Tls13ServerCredentials(node));
-  t.teardown(() => server.forceShutdown());
+  const { close, port } = await grpcServer(secureContextOptions(node));
+  t.teardown(() => close());
   const anonymous = grpc.credentials.createFromSecureContext(createSecureContext({ ca: ours(client).ca }), {
     checkServerIdentity: identityCheck(expected),
   });
@@ -301,31 +293,31 @@ test('a gRPC call without a certificate reaches no service', async (t) => {
 });
 
 test('a gRPC client refuses an unexpected node, unless it accepts any', async (t) => {
-  const { server, port } = await grpcServer(new Tls13ServerCredentials(cluster.material('node', 'n2')));
+  const { close, port } = await grpcServer(secureContextOptions(cluster.material('node', 'n2')));
   try {
     const refusal = await t.throwsAsync(call(port, clientCredentials(client, expected)));
     t.regex(refusal.message, /the server is taa:\/\/taa\.test\/node\/n2/);
     const anyNode = { clusterId, role: 'node' } as const;
     t.is(await call(port, clientCredentials(client, anyNode), 'n2'), 'taa://taa.test/client/tsa-1');
   } finally {
-    server.forceShutdown();
+    close();
   }
 });
 
 test('a connection without a certificate is closed within seconds, to free its file descriptor', async (t) => {
-  const { server, port } = await grpcServer(new Tls13ServerCredentials(node));
+  const { close, port } = await grpcServer(secureContextOptions(node));
   const silent = connectTcp(port, '127.0.0.1');
   try {
     const closed = once(silent, 'close').then(() => 'closed');
     t.is(await Promise.race([closed, delay(60_000, 'still open', { ref: false })]), 'closed');
   } finally {
     silent.destroy();
-    server.forceShutdown();
+    close();
   }
 });
 
 test('gRPC on both sides keeps to the profile', async (t) => {
-  const { server, port } = await grpcServer(new Tls13ServerCredentials(node));
+  const { close, port } = await grpcServer(secureContextOptions(node));
   try {
     for (const [, change] of deviations) {
       const outcome = await new Promise<string>((resolve) => {
@@ -351,7 +343,7 @@ test('gRPC on both sides keeps to the profile', async (t) => {
     );
     await t.throwsAsync(call(port, grpc.credentials.createInsecure()));
   } finally {
-    server.forceShutdown();
+    close();
   }
 });
 
@@ -362,17 +354,9 @@ function credentialsOfSdk(): grpc.ChannelCredentials {
   return credentialsFor(openCredential(tls, clusterId, client.trustAnchors), n1, () => undefined);
 }
 
-/** A gRPC server that does not follow the profile. */
-class DeviatingServerCredentials extends Tls13ServerCredentials {
-  constructor(change: SecureContextOptions) {
-    super(node);
-    this.updateSecureContextOptions(withOnly(node, change));
-  }
-}
-
 for (const [what, change] of deviations) {
   test(`a gRPC client of ours refuses a server that ${what}, which one configured alike would accept`, async (t) => {
-    const { server, port } = await grpcServer(new DeviatingServerCredentials(change));
+    const { close, port } = await grpcServer(withOnly(node, change));
     try {
       const alike = grpc.credentials.createFromSecureContext(createSecureContext(withOnly(client, change)), {
         checkServerIdentity: identityCheck(expected),
@@ -384,7 +368,7 @@ for (const [what, change] of deviations) {
         t.regex(refusal.details, /alert|handshake|protocol version|SSL/i);
       }
     } finally {
-      server.forceShutdown();
+      close();
     }
   });
 }
