@@ -2,13 +2,12 @@
 // hundreds of modules takes longer than a status call, and would be half of a node's start-up time. The separate modules remain for rare
 // commands and workers, libraries and tests.
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
+import protobuf from 'protobufjs';
 
 const root = join(import.meta.dirname, '..');
-const packages = ['yargs', 'yaml', '@grpc/grpc-js', 'prom-client', '@noble/post-quantum'];
-const loader = createRequire(import.meta.url).resolve('@grpc/proto-loader');
+const packages = ['yargs', 'yaml', '@grpc/grpc-js', 'prom-client', 'protobufjs', '@noble/post-quantum'];
 
 /** Plugin that keeps `import.meta` pointing at a module's original location, except in the URLs of bundled workers. */
 const ownPlaces = (folder, workers, workerFolder = folder) => ({
@@ -65,7 +64,7 @@ const builtinsOnDemand = {
   },
 };
 
-const { Root, Service, Type } = createRequire(loader)('protobufjs');
+const { Root, Service, Type } = protobuf;
 
 /** @returns the message's full name, and a schema with only the types that it depends on */
 function messageOf(message) {
@@ -125,7 +124,7 @@ const parsedDefinitions = {
         contents: `import { Root } from 'protobufjs/light';
           import { servicesOf } from ${JSON.stringify(join(root, 'scripts', 'joined-services.js'))};
           export const loadDefinitions = (conversion) => servicesOf(${JSON.stringify(services)}, Root, conversion);`,
-        resolveDir: dirname(loader),
+        resolveDir: root,
       };
     });
   },

@@ -8,8 +8,7 @@ import { write } from './tools.js';
 
 /** The SDK's protobuf definitions as JSON, because a bundle has no .proto files beside it. */
 function definitions() {
-  const loader = createRequire(import.meta.url).resolve('@grpc/proto-loader');
-  const { Root } = createRequire(loader)('protobufjs');
+  const { Root } = createRequire(import.meta.url)('protobufjs');
   const all = new Root();
   all.resolvePath = (_origin, name) => join(root, 'proto', name);
   return JSON.stringify(

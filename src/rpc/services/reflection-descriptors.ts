@@ -26,10 +26,9 @@ interface FileCodec {
   encode(file: FileDescriptor): { finish(): Uint8Array };
 }
 
-/** From the protobufjs that the reflection library uses. */
+/** Loaded on demand, because only a laboratory offers reflection. */
 export function fileDescriptorCodec(): FileCodec {
-  const library = createRequire(import.meta.url).resolve('@grpc/reflection');
-  return (createRequire(library)('protobufjs/ext/descriptor') as { FileDescriptorProto: FileCodec })
+  return (createRequire(import.meta.url)('protobufjs/ext/descriptor') as { FileDescriptorProto: FileCodec })
     .FileDescriptorProto;
 }
 

@@ -4,7 +4,14 @@
  * from clients.
  */
 
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import {
+  collectDefaultMetrics,
+  Counter,
+  Gauge,
+  Histogram,
+  Registry,
+  type HistogramConfiguration,
+} from 'prom-client';
 import type { AdmissionCounts } from '../../core/sessions/admission-queue.js';
 import type { NodeCore, Observer } from '../../core/node.js';
 import type { TokenKeyStatus } from '../../core/signing/supervised-signer.js';
@@ -328,6 +335,7 @@ export interface MetricInfo {
 
 export class Metrics implements Observer {
   readonly #registry = new Registry();
+  readonly #declared: MetricInfo[] = [];
   readonly #pulled: readonly ((snapshot: MetricsSnapshot) => void)[];
   readonly #calls: Histogram;
   readonly #streams: Histogram;
@@ -340,66 +348,74 @@ export class Metrics implements Observer {
   readonly #tokenRequests: Counter;
 
   constructor() {
-    const registers = [this.#registry];
     // The default, 10 ms, wakes an idle node a hundred times a second.
     collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: 100 });
     this.#pulled = Object.entries(pulled).map((metric) => this.#pull(metric));
-    this.#calls = new Histogram({
-      name: 'taa_rpc_call_duration_seconds',
-      help: 'Duration of unary calls, by method and gRPC status.',
-      labelNames: ['listener', 'method', 'status'],
-      buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5],
-      registers,
-    });
-    this.#streams = new Histogram({
-      name: 'taa_rpc_stream_duration_seconds',
-      help: 'Duration of streams that have ended, by method and gRPC status.',
-      labelNames: ['listener', 'method', 'status'],
-      buckets: [0.1, 1, 10, 60, 600, 3_600, 86_400],
-      registers,
-    });
-    this.#denials = new Counter({
-      name: 'taa_rpc_denials_total',
-      help: 'Calls refused by authentication or authorisation, by reason.',
-      labelNames: ['listener', 'reason'],
-      registers,
-    });
-    this.#syncs = new Histogram({
-      name: 'taa_storage_sync_duration_seconds',
-      help: 'Duration of a synced write to the Raft log.',
-      buckets: [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1],
-      registers,
-    });
-    this.#commits = new Histogram({
-      name: 'taa_raft_commit_duration_seconds',
-      help: 'Time from the proposal of a command on this node until it is applied here.',
-      buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5],
-      registers,
-    });
-    this.#tokenAudits = new Counter({
-      name: 'taa_audit_by_token_total',
-      help: 'Audits by token on this node, by outcome: pass, fail, abandoned, or the reason why it was inconclusive.',
-      labelNames: ['outcome'],
-      registers,
-    });
+    this.#calls = new Histogram(
+      this.#declare('histogram', {
+        name: 'taa_rpc_call_duration_seconds',
+        help: 'Duration of unary calls, by method and gRPC status.',
+        labelNames: ['listener', 'method', 'status'],
+        buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5],
+      }),
+    );
+    this.#streams = new Histogram(
+      this.#declare('histogram', {
+        name: 'taa_rpc_stream_duration_seconds',
+        help: 'Duration of streams that have ended, by method and gRPC status.',
+        labelNames: ['listener', 'method', 'status'],
+        buckets: [0.1, 1, 10, 60, 600, 3_600, 86_400],
+      }),
+    );
+    this.#denials = new Counter(
+      this.#declare('counter', {
+        name: 'taa_rpc_denials_total',
+        help: 'Calls refused by authentication or authorisation, by reason.',
+        labelNames: ['listener', 'reason'],
+      }),
+    );
+    this.#syncs = new Histogram(
+      this.#declare('histogram', {
+        name: 'taa_storage_sync_duration_seconds',
+        help: 'Duration of a synced write to the Raft log.',
+        buckets: [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1],
+      }),
+    );
+    this.#commits = new Histogram(
+      this.#declare('histogram', {
+        name: 'taa_raft_commit_duration_seconds',
+        help: 'Time from the proposal of a command on this node until it is applied here.',
+        buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5],
+      }),
+    );
+    this.#tokenAudits = new Counter(
+      this.#declare('counter', {
+        name: 'taa_audit_by_token_total',
+        help: 'Audits by token on this node, by outcome: pass, fail, abandoned, or the reason why it was inconclusive.',
+        labelNames: ['outcome'],
+      }),
+    );
     // `increase` does not see the first value of a series, so those that alerts watch begin at 0.
     for (const outcome of ['pass', ...tsaFailures]) this.#tokenAudits.inc({ outcome }, 0);
-    this.#tokenRequests = new Counter({
-      name: 'taa_audit_token_requests_total',
-      help: 'Time-stamp requests that this node sent to audited TSAs, which may charge for each.',
-      registers,
-    });
-    this.#anchorsOverdue = new Gauge({
-      name: 'taa_node_anchors_overdue',
-      help: 'Outside services of the policy that have given no valid time-stamp on a checkpoint for 30 hours.',
-      registers,
-    });
-    this.#certificates = new Histogram({
-      name: 'taa_audit_certificate_duration_seconds',
-      help: 'Time from the first probe of an audit until its certificate and receipt are sent.',
-      buckets: [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30],
-      registers,
-    });
+    this.#tokenRequests = new Counter(
+      this.#declare('counter', {
+        name: 'taa_audit_token_requests_total',
+        help: 'Time-stamp requests that this node sent to audited TSAs, which may charge for each.',
+      }),
+    );
+    this.#anchorsOverdue = new Gauge(
+      this.#declare('gauge', {
+        name: 'taa_node_anchors_overdue',
+        help: 'Outside services of the policy that have given no valid time-stamp on a checkpoint for 30 hours.',
+      }),
+    );
+    this.#certificates = new Histogram(
+      this.#declare('histogram', {
+        name: 'taa_audit_certificate_duration_seconds',
+        help: 'Time from the first probe of an audit until its certificate and receipt are sent.',
+        buckets: [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30],
+      }),
+    );
   }
 
   readonly onCall = (event: CallEvent): void => {
@@ -426,16 +442,13 @@ export class Metrics implements Observer {
 
   /** Every metric of our own: name, type, labels, meaning. */
   list(): readonly MetricInfo[] {
-    return this.#registry
-      .getMetricsAsArray()
-      .filter(({ name }) => name.startsWith('taa_'))
-      .map((metric) => {
-        // All types of metrics keep their constructor's arguments in these fields.
-        const { name, help, type, labelNames } = metric as unknown as Omit<MetricInfo, 'labels'> & {
-          readonly labelNames: readonly string[];
-        };
-        return { name, help, type, labels: labelNames };
-      });
+    return this.#declared;
+  }
+
+  /** Enters a metric in the list. @returns its configuration for this registry */
+  #declare(type: string, metric: HistogramConfiguration<string>): Omit<typeof metric, 'collect'> {
+    this.#declared.push({ name: metric.name, help: metric.help, type, labels: metric.labelNames ?? [] });
+    return { ...metric, registers: [this.#registry] };
   }
 
   /** The text exposition format. */
@@ -448,19 +461,19 @@ export class Metrics implements Observer {
   #pull([name, [help, read, labels = []]]: [string, PulledMetrics<MetricsSnapshot>[string]]): (
     snapshot: MetricsSnapshot,
   ) => void {
-    const common = { name, help, labelNames: [...labels], registers: [this.#registry] };
+    const common = { name, help, labelNames: [...labels] };
     const samples = (snapshot: MetricsSnapshot): readonly Sample[] => {
       const value = read(snapshot);
       return typeof value === 'number' ? [[{}, value]] : value;
     };
     if (name.endsWith('_total')) {
-      const counter = new Counter(common);
+      const counter = new Counter(this.#declare('counter', common));
       return (snapshot) => {
         counter.reset();
         for (const [of, value] of samples(snapshot)) counter.inc(of, value);
       };
     }
-    const gauge = new Gauge(common);
+    const gauge = new Gauge(this.#declare('gauge', common));
     return (snapshot) => {
       // Without labels, `reset` would leave the value 0 instead of none.
       if (labels.length === 0) gauge.remove();
