@@ -8,11 +8,12 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  rmSync,
   statSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { changedSince, SOURCES } from './changed-files.js';
 import { removeInstallScript } from './koffi-package.js';
 import { compileOnlyOnRequest } from './rocksdb-package.js';
@@ -108,7 +109,22 @@ function buildPrograms() {
   copyPages();
 }
 
+/**
+ * A user's compiler with `moduleResolution: node10` cannot follow `#`, and would silently take the types behind such an import for `any`.
+ * So the declaration files get relative imports.
+ */
+function resolveSubpathsInDeclarations() {
+  for (const path of changedSince(0, ['dist/src']).filter((each) => each.endsWith('.d.ts'))) {
+    const text = readFileSync(join(root, path), 'utf8');
+    const top = posix.relative(posix.dirname(path), 'dist/src');
+    const resolved = text.replaceAll(/\b((?:from |import[ (])['"])#/g, `$1${top}/`);
+    if (resolved !== text) writeFileSync(join(root, path), resolved);
+  }
+}
+
 function install() {
+  // A build of 0.9.0 or earlier has other folders, which would be packed, and in which a wrong path would find an old module.
+  if (existsSync(join(dist, 'src', 'host'))) rmSync(dist, { recursive: true });
   // --no-global: this may run inside `npm install --global`, whose setting every nested npm inherits.
   if (installIsStale()) run('npm', ['ci', '--no-global', '--ignore-scripts', '--no-audit', '--no-fund']);
   // This is also needed after a manual `npm ci`.
@@ -131,6 +147,7 @@ export function checkTypes() {
     // Browser code has different globals, so it is a separate TypeScript project.
     for (const project of [root, join(root, 'src', 'console', 'browser')])
       tsc(project, '--emitDeclarationOnly');
+    resolveSubpathsInDeclarations();
   });
 }
 
