@@ -76,7 +76,7 @@ async function questions({ history }: MonthDirectory, { device, from, to }: Mont
   };
 }
 
-/** The table of the criteria, with all that it asks of the log. ./register.ts has what the command takes around that. */
+/** The table of the criteria, with all that it asks of the log. */
 async function compliance({ find }: MonthDirectory, { facts }: MonthOrder) {
   const times: number[] = [];
   for (let asked = 0; asked < QUESTIONS; asked++) {

@@ -1,9 +1,9 @@
 // The lint rule for the import boundaries between the modules. A module may import itself and the modules listed here.
-import { posix, relative, sep } from 'node:path';
+import { onImports } from './imports.js';
 
 const foundation = ['base/time', 'base', 'evidence'];
 
-/** Module → modules that it may import. Each is a folder of `src`. Arrows point one way; see docs/internals/architecture.md. */
+/** Module → modules that it may import. Each is an entry of `src`, or a folder in one. Arrows point one way; see docs/internals/architecture.md. */
 const modules = {
   'base/time': [],
   base: ['base/time'],
@@ -12,7 +12,7 @@ const modules = {
   // The entry of `taa/verify`. No module imports it, so it opens no way to `documents`.
   verifier: [...foundation, 'verifier/documents'],
   'platform/files': foundation,
-  raft: foundation,
+  raft: ['base/time', 'base'],
   'reporting/diagnosis': foundation,
   clock: [...foundation, 'platform/files'],
   'clock/ntp-server': [...foundation, 'clock'],
@@ -197,11 +197,11 @@ const forPrograms = [
 
 /** The agent's program, and the code that it shares with the others, stay as free of a node as its module is. */
 const forParts = {
-  'cmd/taa-agent': ['cmd/shared', 'agent', ...modules['agent']],
+  'cmd/taa-agent': ['cmd/shared', 'agent', ...modules.agent],
   'cmd/shared': forPrograms.filter((name) => name !== 'node/runtime' && name !== 'node/store'),
 };
 
-/** `raft` for src/raft/log.ts; `cmd/taad` for cmd/taad.ts and for cmd/taad/run.ts. */
+/** `raft` for src/raft/log.ts; `node/core` for src/node/core/node.ts; `cmd/taad` for cmd/taad.ts and for cmd/taad/run.ts. */
 function moduleOf(file) {
   const [top, name = '', part] = file.replace(/\.[jt]s$/, '').split('/');
   if (top !== 'src') return `${top}/${name}`;
@@ -209,19 +209,14 @@ function moduleOf(file) {
 }
 
 export const boundaries = {
-  create(context) {
-    const file = relative(context.cwd, context.filename).replaceAll(sep, '/');
-    const own = moduleOf(file);
-    const allowed = forParts[own] ?? (own.startsWith('cmd/') ? forPrograms : (modules[own] ?? []));
-    const check = (node) => {
-      const specifier = node.source?.value;
-      if (typeof specifier !== 'string' || !/^[.#]/.test(specifier)) return;
-      const other = moduleOf(
-        specifier.startsWith('#') ? `src/${specifier.slice(1)}` : posix.join(posix.dirname(file), specifier),
-      );
+  create: (context) =>
+    onImports(context, ({ source, file, target }) => {
+      const [own, other] = [moduleOf(file), moduleOf(target)];
+      const allowed = forParts[own] ?? (own.startsWith('cmd/') ? forPrograms : (modules[own] ?? []));
       if (other !== own && !allowed.includes(other))
-        context.report({ node, message: `${own} may not import ${other}, only: ${allowed.join(', ')}` });
-    };
-    return { 'ImportDeclaration, ImportExpression, ExportNamedDeclaration, ExportAllDeclaration': check };
-  },
+        context.report({
+          node: source,
+          message: `${own} may not import ${other}, only: ${allowed.join(', ')}`,
+        });
+    }),
 };

@@ -1,6 +1,7 @@
 // The project's own lint rules. .oxlintrc.json says to which files each applies, and test/slow/lint/rules.test.ts plants a violation
 // of each kind.
 import { boundaries } from './boundaries.js';
+import { subpathImports } from './subpath-imports.js';
 
 /** @param messages for each forbidden syntax, by its selector */
 const forbidding = (messages) => ({
@@ -22,6 +23,7 @@ export default {
   meta: { name: 'taa' },
   rules: {
     boundaries,
+    'subpath-imports': subpathImports,
     'pure-syntax': forbidding({ ...impureSyntax, AwaitExpression: 'pure code is synchronous' }),
     'pure-syntax-with-await': forbidding(impureSyntax),
     'no-top-level-await': forbidding({

@@ -1,4 +1,4 @@
-/** The decoder of the CBOR profile (./cbor.ts). */
+/** The decoder of the CBOR profile (../cbor.ts). */
 
 import { shortAsciiText } from '../bytes.js';
 import {

@@ -1,4 +1,4 @@
-/** The encoder of the CBOR profile (./cbor.ts). */
+/** The encoder of the CBOR profile (../cbor.ts). */
 
 import { concat } from '../bytes.js';
 import {

@@ -1,41 +1,60 @@
-/** The first section of the architecture document is where a newcomer starts, so its names must lead to today's code. */
+/** The architecture document is where a newcomer starts, so its names must lead to today's code. */
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import test from 'ava';
 
 const read = (path: string): string => readFileSync(path, 'utf8');
-const [, core = ''] = read('docs/internals/architecture.md').split(/^## /m);
+const sections = read('docs/internals/architecture.md').split(/^## /m);
+const section = (title: string): string => sections.find((text) => text.startsWith(title)) ?? '';
 
-/** The modules in each row of the table. */
-const parts = [...core.matchAll(/^\| [^|]+ \| (`[^|]+) \|/gm)].map(
-  ([, cell = '']) => cell.match(/[a-z-]+/g) ?? [],
-);
+const entries = [...section('The entries').matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name = '']) => name);
 
-function importsOf(module: string): string[] {
-  const files = readdirSync(join('src', module), { recursive: true, encoding: 'utf8' });
-  return files
-    .filter((file) => file.endsWith('.ts'))
-    .map((file) => posix.join('src', module, file))
+/** The entries that an entry names in imports of values and types, in dynamic imports, and as workers. */
+function importsOf(entry: string): string[] {
+  return readdirSync(join('src', entry), { recursive: true, encoding: 'utf8' })
+    .filter((file) => /\.[jt]s$/.test(file))
+    .map((file) => posix.join('src', entry, file))
     .flatMap((file) =>
-      [...read(file).matchAll(/from '(\.[^']+)'/g)].map(
-        ([, path = '']) => posix.join(posix.dirname(file), path).split('/')[1] ?? '',
+      [...read(file).matchAll(/(?:from |import[ (]|new URL\()'([.#][^']+\.js)'/g)].map(([, path = '']) =>
+        path.startsWith('#') ? path.replace('#', 'src/') : posix.join(posix.dirname(file), path),
       ),
-    );
+    )
+    .flatMap((path) => /^src\/([^/]+)/.exec(path)?.[1] ?? []);
 }
 
-test('the table of the core places every module once', (t) => {
-  t.deepEqual(parts.flat().sort(), readdirSync('src').sort());
+test('the table of the entries names every folder of src once', (t) => {
+  t.deepEqual(entries.toSorted(), readdirSync('src').sort());
 });
 
-test('the second row of that table names exactly the other modules that the core imports', (t) => {
-  const [needed = [], foundations = []] = parts;
-  t.deepEqual([...new Set(needed.flatMap(importsOf))].sort(), [...needed, ...foundations].sort());
+test('each entry imports only from the rows below its own', (t) => {
+  t.true(importsOf('node').includes('raft'));
+  for (const [row, entry] of entries.entries())
+    t.deepEqual(
+      importsOf(entry).filter((other) => entries.indexOf(other) < row),
+      [],
+      entry,
+    );
+});
+
+test('the table of features names folders that exist', (t) => {
+  const cells = section('Features')
+    .split('\n')
+    .slice(6)
+    .map((row) => row.split('|')[2])
+    .join();
+  const folders = [...cells.matchAll(/`([^`]+)`/g)].map(([, folder = '']) => folder);
+  t.true(folders.includes('node/core/sessions'));
+  t.deepEqual(
+    folders.filter((folder) => !existsSync(join('src', folder))),
+    [],
+  );
 });
 
 test('each step of an audit links the file that declares the class or function of that step', (t) => {
-  const steps = [...core.matchAll(/\[`(\w+)`]\(\.\.\/\.\.\/(src\/[^)]+)\)/g)];
-  t.is(steps.length, core.match(/^\d+\. /gm)?.length ?? -1);
+  const path = section('The path of one audit');
+  const steps = [...path.matchAll(/\[`(\w+)`]\(\.\.\/\.\.\/(src\/[^)]+)\)/g)];
+  t.is(steps.length, path.match(/^\d+\. /gm)?.length ?? -1);
   for (const [, name = '', file = ''] of steps)
     t.regex(read(file), new RegExp(`^export (class|function) ${name}\\b`, 'm'), file);
 });

@@ -1,7 +1,14 @@
 /** What the seal of the code notices, and what it lets pass. ./seal.test.ts holds the product against that seal. */
 
 import test from 'ava';
-import { adviceOn, readCodeSeal, resealed, unsealed } from '../../support/state-machine/sealing/code-seal.js';
+import {
+  adviceOn,
+  codeOfApply,
+  readBuilt,
+  readCodeSeal,
+  resealed,
+  unsealed,
+} from '../../support/state-machine/sealing/code-seal.js';
 import { reachableCode } from '../../support/state-machine/sealing/reachable-code.js';
 
 const program: Readonly<Record<string, string>> = {
@@ -78,6 +85,11 @@ test('the seal covers the verifier, the codec of statements, and ML-DSA with its
   const sealed = Object.keys(readCodeSeal());
   const wanted = ['src/base/crypto.ts', 'src/evidence/certificate/signed-statement.ts'];
   for (const name of [...wanted, '@noble/post-quantum', '@noble/hashes']) t.true(sealed.includes(name), name);
+});
+
+test('the seal fails if it cannot follow an import', (t) => {
+  const read = (file: string): string => readBuilt(file).replaceAll("'#base/", "'~base/");
+  t.throws(() => codeOfApply(read), { message: /the import of ~base cannot be followed/ });
 });
 
 const seal = { 'a.ts': { is: '1', reason: 'earlier' }, 'b.ts': { is: '2' }, 'gone.ts': { is: '3' } };

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import test from 'ava';
 
 const root = process.cwd();
@@ -39,46 +39,72 @@ function plant(file: string, code: string, rule: string | null): void {
 /** Another name in the same folder, so that each case has a file to itself. */
 const beside = (file: string): string => file.replace(/(?<!^cmd\/\w+)\.ts$/, `-${planted.size}.ts`);
 
-const importViolations: readonly (readonly [file: string, code: string])[] = [
-  ['src/raft/types.ts', "export type { ClockReading } from '../clock/core/reading.js';"],
-  [
-    'src/raft/types.ts',
-    "import type { StateMachine } from '../state-machine/api.js'; export type A = StateMachine;",
-  ],
-  ['src/audit/types.ts', "import { term } from '../raft/types.js'; export const t = term(1);"],
-  ['src/state-machine/model.ts', "import type { Raft } from '../raft/driver-api.js'; export type R = Raft;"],
-  ['src/state-machine/model.ts', "export { checkDocuments } from '../documents/check.js';"],
-  ['src/state-machine/model.ts', "export { checkDocuments } from '../verify-package/index.js';"],
-  ['src/verify/genesis.ts', "export { checkDocuments } from '../documents/check.js';"],
-  ['src/sdk/index.ts', "import { createCa } from '../pki/ca.js'; export const c = createCa;"],
-  ['src/time/types.ts', "import { sha256 } from '../base/crypto.js'; export const h = sha256;"],
-  ['src/base/cbor.ts', "import { oidOf } from '../verify/genesis.js'; export const o = oidOf;"],
-  ['src/clock/nts/link.ts', "import type { Raft } from '../../raft/driver-api.js'; export type R = Raft;"],
-  [
-    'cmd/shared/output/table.ts',
-    "import type { Raft } from '../../../src/raft/driver-api.js'; export type R = Raft;",
-  ],
-  ['src/client/connection.ts', "export { print } from '../../cmd/taactl/cli/settings.js';"],
-  ['src/client/connection.ts', "export const later = () => import('../host/serve.js');"],
-  ['src/sdk/index.ts', "export * from '../../src/pki/ca.js';"],
-  ['src/agent/agent.ts', "import '../host/serve.js';"],
-  ['cmd/taa-agent/run.ts', "import '../../src/host/serve.js';"],
-  ['cmd/shared/outcome.ts', "import '../../src/host/serve.js';"],
+/** Both spellings of an import of `target`, which is a path below `src`. */
+const spellings = (file: string, target: string): string[] => [
+  `#${target}`,
+  posix.relative(posix.dirname(file), `src/${target}`).replace(/^(?!\.)/, './'),
+];
+
+const forbiddenImports: readonly (readonly [file: string, target: string])[] = [
+  ['src/raft/types.ts', 'clock/core/reading.js'],
+  ['src/raft/types.ts', 'state-machine/api.js'],
+  ['src/audit/types.ts', 'raft/types.js'],
+  ['src/state-machine/model.ts', 'raft/driver-api.js'],
+  ['src/state-machine/model.ts', 'verifier/documents/check.js'],
+  ['src/state-machine/model.ts', 'verifier/index.js'],
+  ['src/evidence/genesis.ts', 'verifier/documents/check.js'],
+  ['src/sdk/index.ts', 'platform/pki/ca.js'],
+  ['src/base/time/types.ts', 'base/crypto.js'],
+  ['src/base/cbor.ts', 'evidence/genesis.js'],
+  ['src/clock/nts/link.ts', 'raft/driver-api.js'],
+  ['src/node/core/node.ts', 'node/store/index.js'],
+  ['src/rpc/backend.ts', 'node/core/node-api.js'],
+  ['src/operations/cluster-client/connection.ts', 'operations/operator/issuing.js'],
+  ['src/agent/agent.ts', 'node/runtime/serve.js'],
+  ['cmd/shared/output/table.ts', 'raft/driver-api.js'],
+  ['cmd/shared/outcome.ts', 'node/runtime/serve.js'],
+  ['cmd/taa-agent/run.ts', 'node/runtime/serve.js'],
+];
+
+for (const [file, target] of forbiddenImports)
+  for (const path of spellings(file, target)) plant(beside(file), `import '${path}';`, 'taa(boundaries)');
+
+for (const [file, code] of [
+  ['src/sdk/index.ts', "import type { Raft } from '#raft/driver-api.js'; export type R = Raft;"],
+  ['src/sdk/index.ts', "export type { Raft } from '#raft/driver-api.js';"],
+  ['src/sdk/index.ts', "export type R = import('#raft/driver-api.js').Raft;"],
+  ['src/sdk/index.ts', "export const later = () => import('#node/runtime/serve.js');"],
+  ['src/sdk/index.ts', "export * from '../../src/platform/pki/ca.js';"],
+  ['src/console/server.ts', "export { print } from '../../cmd/taactl/cli/settings.js';"],
   ['cmd/taad.ts', "export { command } from './taactl/cli/options.js';"],
   ['cmd/shared/options.ts', "export { command } from '../taactl/cli/options.js';"],
-];
+] as const)
+  plant(beside(file), code, 'taa(boundaries)');
 
-const impureImports: typeof importViolations = [
-  ['src/state-machine/model.ts', "import { hash } from 'node:crypto'; export const h = hash;"],
-  [
-    'src/clock/core/reading.ts',
-    "import { syncDirectory } from '../../files/atomic-file.js'; export const s = syncDirectory;",
-  ],
-  ['src/base/cbor.ts', "import forge from 'node-forge'; export const f = forge;"],
-];
+for (const [file, right, wrong] of [
+  ['src/sdk/index.ts', '#evidence/genesis.js', '../evidence/genesis.js'],
+  ['src/node/runtime/serve.ts', '../core/node.js', '#node/core/node.js'],
+  ['src/console/view/page.ts', '../../base/safe-text.js', '#base/safe-text.js'],
+  ['cmd/taad/run.ts', '#base/cbor.js', '../../src/base/cbor.js'],
+  ['test/quick/cbor.ts', '#base/cbor.js', '../../src/base/cbor.js'],
+] as const) {
+  plant(beside(file), `import '${right}';`, null);
+  plant(beside(file), `import '${wrong}';`, 'taa(subpath-imports)');
+}
 
-for (const [file, code] of importViolations) plant(beside(file), code, 'taa(boundaries)');
-for (const [file, code] of impureImports) plant(beside(file), code, 'eslint(no-restricted-imports)');
+const pureFile = 'src/clock/core/reading.ts';
+for (const path of ['node:crypto', 'node-forge', ...spellings(pureFile, 'platform/files/atomic-file.js')])
+  plant(beside(pureFile), `export { any } from '${path}';`, 'eslint(no-restricted-imports)');
+
+const pureFolders = [
+  ...['base', 'base/time', 'raft', 'evidence', 'audit', 'clock/core', 'state-machine/register'],
+  ...['verifier/documents', 'sdk/core', 'agent/core', 'node/core'],
+  ...['history', 'notices', 'diagnosis', 'practice', 'reports/core', 'compliance/core'].map(
+    (name) => `reporting/${name}`,
+  ),
+];
+for (const folder of pureFolders)
+  plant(`src/${folder}/timer.ts`, 'setTimeout(() => undefined, 1);', 'eslint(no-restricted-globals)');
 
 plant('src/base/first.ts', "export { third } from './second.js'; export type First = 1;", 'import(no-cycle)');
 plant('src/base/second.ts', "export { third } from './third.js';", 'import(no-cycle)');
@@ -105,6 +131,10 @@ const impurities: readonly (readonly [code: string, rule: string])[] = [
 for (const [code, rule] of impurities) plant(beside('src/state-machine/model.ts'), code, rule);
 
 plant('src/base/crypto.ts', "export { createHash } from 'node:crypto';", null);
-plant('src/host/clock.ts', "export { one } from '../base/typed.js'; export const at = Date.now();", null);
+plant(
+  'src/node/runtime/clock.ts',
+  "export { one } from '#base/typed.js'; export const at = Date.now();",
+  null,
+);
 plant('test/quick/late.test.ts', 'export const x = await Promise.resolve(1);', 'taa(no-top-level-await)');
 plant('test/quick/early.test.ts', 'export const f = async () => await Promise.resolve(1);', null);

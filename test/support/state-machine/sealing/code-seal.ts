@@ -28,7 +28,7 @@ export type CodeSeal = Readonly<Record<string, { readonly is: string; readonly r
 export const codeSealFile = fixture('state-machine-code-seal.json');
 export const readCodeSeal = (): CodeSeal => JSON.parse(readFileSync(codeSealFile, 'utf8')) as CodeSeal;
 
-const readBuilt = (file: string): string =>
+export const readBuilt = (file: string): string =>
   readFileSync(new URL(`../../../../${file}`, import.meta.url), 'utf8');
 
 /** The versions of the packages and of their own dependencies, each at the place where npm installs it. */
@@ -41,7 +41,13 @@ function versionsOf(names: Iterable<string>): [string, string][] {
       const nested = `${place}/node_modules/${name}`;
       places.add(nested in packages ? nested : `node_modules/${name}`);
     }
-  return [...places].map((place) => [place.replace('node_modules/', ''), packages[place]?.version ?? '']);
+  return [...places].map((place) => {
+    const [name, version] = [place.replace('node_modules/', ''), packages[place]?.version];
+    // Otherwise the code behind the import would be outside the seal.
+    if (version === undefined)
+      throw new Error(`the import of ${name} cannot be followed: no such package is locked`);
+    return [name, version];
+  });
 }
 
 /** What apply reaches now, by source file or npm package. */
