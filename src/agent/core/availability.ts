@@ -6,12 +6,14 @@
  *                                                                    └──────────────── every 2 s ─────────────┘
  *
  * Invariant: the TSA is down only if a request of the agent's own has failed since the last token. So no client can take a host out of
- * service, and neither can a load under which the TSA still issues.
+ * service, and neither can a load under which the TSA still issues. Once a probe has got a token, only a token ends an outage.
  */
 
 import { readTimeStampResponse } from '#evidence/token/response.js';
 
 const QUIET_MS = 3_000;
+/** A TSA that limits its rate refuses every request between two tokens, and each token that the agent gets is lost to a client. */
+const QUIET_FOR_REFUSAL_MS = 10_000;
 const REPEAT_MS = 2_000;
 
 /** The HTTP response of the TSA, or why there is none. */
@@ -24,6 +26,8 @@ export type Symptom = Failure | 'delay';
 /** The hardest for a client to provoke comes first. */
 const SYMPTOMS: readonly Symptom[] = ['noConnection', 'noResponse', 'delay', 'refusal'];
 const REFUSALS: readonly string[] = ['systemFailure', 'timeNotAvailable'];
+/** What an application server answers while the TSA is not deployed in it. */
+const NO_TSA_HERE: readonly number[] = [404, 405, 410];
 
 /** Null for a token, and for an objection to the request, such as `badAlg` or HTTP status 401. */
 export function failureOf(result: TsaResult): Failure | null {
@@ -35,7 +39,8 @@ export function failureOf(result: TsaResult): Failure | null {
   const response = readTimeStampResponse(result.body);
   if (response?.status === 'granted') return null;
   const isRefused = response?.reasons.some((reason) => REFUSALS.includes(reason)) === true;
-  return isRefused || result.status >= 500 ? 'refusal' : null;
+  const isOtherPage = response === null && (result.status < 400 || NO_TSA_HERE.includes(result.status));
+  return isRefused || isOtherPage || result.status >= 500 ? 'refusal' : null;
 }
 
 export class TsaAvailability {
@@ -48,8 +53,9 @@ export class TsaAvailability {
   #waitingSinceMs = 0;
   #lastTokenMs = -Infinity;
   #askedMs = -Infinity;
-  #mustRepeat = false;
-  /** How the agent's last request has failed; null if a token has come since. */
+  /** How the agent's last request has failed, even if a client has got a token since. */
+  #ownFailure: Failure | null = null;
+  /** The same for people; null if a token has come since, or the failure proves nothing yet. */
   #cause: string | null = null;
 
   /** @param nowMs monotonic */
@@ -59,21 +65,29 @@ export class TsaAvailability {
 
   /** Why the TSA is down; null if it is not. */
   get outage(): string | null {
-    return this.#isQuiet ? this.#cause : null;
+    return this.#isQuiet() ? this.#cause : null;
   }
 
   /** Why the agent should ask the TSA now; null if it need not. */
   get reasonToAsk(): Symptom | 'repeat' | null {
     const nowMs = this.#nowMs();
     if (nowMs - this.#askedMs < REPEAT_MS) return null;
-    if (this.#mustRepeat) return 'repeat';
-    if (!this.#isQuiet) return null;
+    if (this.#ownFailure !== null && this.#counts(this.#ownFailure)) return 'repeat';
+    if (!this.#isQuiet()) return null;
     const isDelayed = this.#waitingClients > 0 && nowMs - this.#waitingSinceMs >= QUIET_MS;
-    return SYMPTOMS.find((one) => (one === 'delay' ? isDelayed : this.#symptoms.has(one))) ?? null;
+    return (
+      SYMPTOMS.find((one) => (one === 'delay' ? isDelayed : this.#symptoms.has(one) && this.#counts(one))) ??
+      null
+    );
   }
 
-  get #isQuiet(): boolean {
-    return this.#nowMs() - this.#lastTokenMs >= QUIET_MS;
+  #isQuiet(forMs = QUIET_MS): boolean {
+    return this.#nowMs() - this.#lastTokenMs >= forMs;
+  }
+
+  /** A refusal soon after a token begins no outage. */
+  #counts(failure: Failure): boolean {
+    return failure !== 'refusal' || this.#cause !== null || this.#isQuiet(QUIET_FOR_REFUSAL_MS);
   }
 
   clientAsked(): void {
@@ -95,16 +109,17 @@ export class TsaAvailability {
 
   agentGotToken(): void {
     this.hasGrantedProbe = true;
-    this.#mustRepeat = false;
+    this.#ownFailure = null;
     this.#waitingSinceMs = this.#nowMs();
     this.#tokenIssued();
   }
 
   /** @param cause for people @returns whether the request counts as failed */
-  agentGotNoToken(failure: Failure | null, cause: string): boolean {
+  agentGotNoToken(found: Failure | null, cause: string): boolean {
+    const failure = found ?? (this.#cause === null ? null : 'refusal');
     const hasFailed = failure !== null && (failure !== 'refusal' || this.hasGrantedProbe);
-    this.#mustRepeat = hasFailed;
-    this.#cause = hasFailed ? cause : null;
+    this.#ownFailure = hasFailed ? failure : null;
+    this.#cause = hasFailed && this.#counts(failure) ? cause : null;
     this.#symptoms.clear();
     return hasFailed;
   }

@@ -16,7 +16,14 @@ const KILLED: Mishap = {
   result: Object.assign(new Error('connect ECONNREFUSED 127.0.0.1:8080'), { code: 'ECONNREFUSED' }),
 };
 const HUNG: Mishap = { afterMs: 10_000, result: new UpstreamTimeout('no response within 10000 ms') };
-const REFUSALS = [answer(503), answer(200, SYSTEM_FAILURE), answer(200, TIME_NOT_AVAILABLE)];
+const REFUSALS = [
+  answer(503),
+  answer(404),
+  answer(302),
+  answer(200, Buffer.from('<h1>Maintenance</h1>')),
+  answer(200, SYSTEM_FAILURE),
+  answer(200, TIME_NOT_AVAILABLE),
+];
 
 /** Its first round is over, and the next is 50 s away. */
 function servingGate(): SimulatedAgent {
@@ -35,17 +42,47 @@ function serve(agent: SimulatedAgent, seconds: number): number | null {
   return null;
 }
 
-test('a TSA that fails is down 3 s after its last token, and is back within 3 s without any client', (t) => {
+test('a TSA that is killed is down 3 s after its last token, one that refuses after 10 s, and each is back within 3 s without any client', (t) => {
   for (const mishap of [KILLED, ...REFUSALS]) {
     const agent = servingGate();
     serve(agent, 5);
     agent.mishap = () => mishap;
-    t.is(serve(agent, 30), 3);
+    t.is(serve(agent, 30), mishap === KILLED ? 3 : 10);
     t.deepEqual([agent.health, agent.isTsaRunning], ['TSA_DOWN', true]);
     t.like(agent.stored?.findings?.[0], { level: 'problem', code: 'TSA_DOWN' });
     agent.mishap = () => null;
     agent.run(3);
     t.deepEqual([agent.health, agent.stored?.findings], ['OPEN', []]);
+  }
+});
+
+test('only a token ends an outage, whatever a restarting TSA answers', (t) => {
+  for (const mishap of [...REFUSALS, answer(401), answer(429)]) {
+    const agent = servingGate();
+    serve(agent, 5);
+    agent.mishap = () => KILLED;
+    serve(agent, 30);
+    agent.mishap = () => mishap;
+    for (let second = 0; second < 70; second++, agent.run(1)) t.is(agent.health, 'TSA_DOWN');
+    agent.mishap = () => null;
+    agent.run(3);
+    t.is(agent.health, 'OPEN');
+  }
+});
+
+test('a TSA that grants one token in 5 s stays in service, and its clients get most tokens', (t) => {
+  for (const status of [503, 429]) {
+    const [agent, tokens] = [servingGate(), { agent: 0, client: 0 }];
+    let grantedMs = 0;
+    agent.mishap = (sender) => {
+      if (agent.ms - grantedMs < 5_000) return answer(status);
+      grantedMs = agent.ms;
+      tokens[sender] += 1;
+      return null;
+    };
+    t.is(serve(agent, 300), null);
+    t.true(tokens.client >= 50, JSON.stringify(tokens));
+    for (let tenth = 0; tenth < 1_200; tenth++, agent.run(0.1)) t.is(agent.health, 'OPEN', 'without clients');
   }
 });
 

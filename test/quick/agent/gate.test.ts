@@ -217,6 +217,8 @@ test('a failed request of a client makes the agent ask, and never declares the T
     [(response) => response.writeHead(500).end(), 'refusal'],
     [(response) => response.end(SYSTEM_FAILURE), 'refusal'],
     [(response) => response.end(TIME_NOT_AVAILABLE), 'refusal'],
+    [(response) => response.writeHead(404).end(), 'refusal'],
+    [(response) => response.end('<h1>Maintenance</h1>'), 'refusal'],
     [(response) => response.destroy(), 'noResponse'],
     [(response) => response.writeHead(401).end(), null],
     [(response) => response.end(Buffer.alloc(20_000)), null],
