@@ -1,6 +1,6 @@
 /**
- * Logs in to the mail server once a day, and sends nothing. Only the leader sends mail, and weeks may pass without a notice, so a changed
- * password would otherwise be found by the notice of a stop or of a stolen key.
+ * Tries the login and an envelope at the mail server once a day, and sends nothing. Only the leader sends mail, and weeks may pass without a
+ * notice, so a changed password or a relay that has forgotten this node would otherwise be found by the notice of a stop or of a stolen key.
  */
 
 import type { Logger } from '../../core/environment.js';
@@ -9,7 +9,7 @@ import { HOUR_MS } from '#base/time/types.js';
 import { senderAddress, type SmtpConfig } from '../config/notices.js';
 import { DailyJob } from '../reporting/daily-job.js';
 import { SmtpClient } from './smtp-client.js';
-import { classifySmtpError } from './smtp-errors.js';
+import { classifySmtpError, mayConcernOnlyRecipient } from './smtp-errors.js';
 
 /** Servers lock an account after many wrong passwords, and all nodes may share one. */
 const RETRY_MS = HOUR_MS;
@@ -25,16 +25,23 @@ export class MailAccountCheck {
     this.#alarm = new CheckAlarm('MAIL_ACCOUNT_FAILS', logger, 'warning');
   }
 
-  /** Never rejects. @returns whether the login has succeeded */
+  /** Never rejects. @returns whether the server would take mail from this node */
   async check(): Promise<boolean> {
     try {
-      await new SmtpClient(this.#smtp).logIn();
+      await new SmtpClient(this.#smtp).tryEnvelope().catch((error: unknown) => {
+        // A sender's address often has no mailbox.
+        if (!mayConcernOnlyRecipient(error)) throw error;
+      });
       this.passed();
       return true;
     } catch (error) {
       const failure = classifySmtpError(error, this.#smtp, senderAddress(this.#smtp.sender));
       // One failure may be a restart of the server.
-      if (this.#hasFailed || (failure.kind === 'unavailable' && failure.isPermanent))
+      if (
+        this.#hasFailed ||
+        failure.kind === 'blocked' ||
+        (failure.kind === 'unavailable' && failure.isPermanent)
+      )
         this.#alarm.update(`this node could not send a notice: ${failure.cause}`);
       this.#hasFailed = true;
       return false;

@@ -2,6 +2,7 @@
 
 import { createRequire } from 'node:module';
 import { hostname } from 'node:os';
+import { Readable } from 'node:stream';
 import type * as Nodemailer from 'nodemailer';
 import type { XOAuth2ProvisionCallback } from 'nodemailer/lib/xoauth2';
 import { senderAddress, senderName, type OAuth2Config, type SmtpConfig } from '../config/notices.js';
@@ -64,10 +65,24 @@ export class SmtpClient {
     }
   }
 
-  /** Connects, authenticates and quits. Rejects like `send`. */
-  async logIn(): Promise<void> {
-    const mailer = createMailer(this.#config, this.#variables);
-    await mailer.verify().finally(() => mailer.close());
+  /**
+   * Begins a message to the sender's own address, and hangs up when the server asks for the content. Nodemailer cannot stop earlier, and a
+   * server delivers nothing without the final dot. Rejects like `send`.
+   */
+  async tryEnvelope(): Promise<void> {
+    const [mailer, accepted] = [createMailer(this.#config, this.#variables), new AbortController()];
+    const own = { name: '', address: senderAddress(this.#config.sender) };
+    mailer.use('stream', ({ message }, done) => {
+      message.processFunc(() => new Readable({ read: () => accepted.abort() }));
+      done();
+    });
+    try {
+      await mailer.sendMail({ from: own, to: own, signal: accepted.signal });
+    } catch (error) {
+      if (!accepted.signal.aborted) throw error;
+    } finally {
+      mailer.close();
+    }
   }
 
   /** Ends the connections once their messages are sent. A later message reads the files again, and gets a new access token. */

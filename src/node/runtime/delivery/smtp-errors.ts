@@ -47,6 +47,18 @@ function isBadRecipient(response: string): boolean {
   return code === undefined ? UNKNOWN_RECIPIENT.test(text) : BAD_RECIPIENT.includes(code);
 }
 
+const RELAY_DENIED =
+  /\brelay(ing)? (access )?(denied|not (permitted|allowed))|(unable to|credentials for) relay|client host rejected/i;
+
+/** Postfix and Exim answer RCPT TO also for the client and the sender, and then say so. Greylisting may use the same words. */
+export function mayConcernOnlyRecipient(error: unknown): boolean {
+  const { command, response = '', responseCode = 0 } = error as SmtpError;
+  if (command !== 'RCPT TO' || responseCode === 421) return false;
+  const text = withoutAddresses(response);
+  if (responseCode < 500) return !/relay access denied/i.test(text);
+  return !RELAY_DENIED.test(text) && !/\bsender\b|authenticat/i.test(text);
+}
+
 /** The sending limit, no right to send as that address, and failed authentication: a smaller message would fare no better. */
 const ACCOUNT_FAULTS = ['5.4.5', '5.2.252', '5.7.8', '5.7.30', '5.7.57', '5.7.60', '5.7.139'];
 
@@ -57,9 +69,18 @@ export function isContentRejected(error: unknown): boolean {
 }
 
 /** The first match names the remedy. */
-const remedies: readonly (readonly [RegExp, string])[] = [
+const remediesFor = ({ oauth2 }: SmtpConfig): readonly (readonly [RegExp, string])[] => [
   [/token endpoint/, 'check notices.smtp.oauth2, and whether the client secret has expired'],
-  [/\b5\.7\.(30|139)\b/, 'this server may no longer accept passwords; see notices.smtp.oauth2'],
+  [
+    /SmtpClientAuthentication is disabled/i,
+    'have SMTP AUTH ("Authenticated SMTP") switched on for this mailbox',
+  ],
+  [
+    /\b5\.7\.(30|139)\b/,
+    oauth2 === null
+      ? 'this server may no longer accept passwords; see notices.smtp.oauth2'
+      : 'have SMTP AUTH allowed for the mailbox in notices.smtp.oauth2.user, also in the policies for signing in',
+  ],
   [/^unknown CA/, 'if a private CA issued its certificate, name that CA in notices.smtp.ca'],
   [/^certificate/, 'notices.smtp.server must be a name in a valid certificate of the server'],
   [
@@ -69,18 +90,22 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/to (EHLO|HELO)/, 'set notices.smtp.greeting to a name that the server accepts'],
   [/\b5\.4\.5\b/, 'the mail account has reached its sending limit'],
   [/to AUTH|^530|\b5\.7\.57\b/, 'check the account in notices.smtp.accountFile or notices.smtp.oauth2'],
+  [
+    RELAY_DENIED,
+    "have the relay admit this node's IP address or mail account, and the domain of notices.smtp.sender",
+  ],
   [/^5/, 'check that the mail account may send as notices.smtp.sender, and to other domains'],
 ];
 
-function describe(error: unknown, { server }: SmtpConfig, recipient: string): string {
+function describe(error: unknown, config: SmtpConfig, recipient: string): string {
   const { command, response } = error as SmtpError;
   const stage = command === 'CONN' ? '' : ` to ${command ?? ''}`;
   // The address is redacted, because it can be erased from the cluster but not from log output.
   const quoted = errorText((response ?? errorText(error)).replaceAll(recipient, '…'));
   const what = response === undefined ? `cannot be used (${quoted})` : `answers "${quoted}"${stage}`;
   const summary = response === undefined ? networkErrorSummary(error) : statusCodes(response);
-  const remedy = remedies.find(([pattern]) => pattern.test(`${summary} ${what}`))?.[1];
-  return `the mail server ${addressText(server)} ${what}${remedy === undefined ? '' : `; ${remedy}`}`;
+  const remedy = remediesFor(config).find(([pattern]) => pattern.test(`${summary} ${what}`))?.[1];
+  return `the mail server ${addressText(config.server)} ${what}${remedy === undefined ? '' : `; ${remedy}`}`;
 }
 
 export function classifySmtpError(

@@ -25,8 +25,8 @@ const waitsForRelease: Texts = {
   ja: '隔離中、または食い違いが未解決の時計があります。各拠点の基準時刻源を比べ、誤っているものを直してください。それでも `taactl clock status` が not by itself と表示する場合は、[時計を解除](#時計)します。',
 };
 const source: Texts = {
-  en: 'A time source or the clock of the host needs attention. Follow the message; `taactl clock sources` shows each source.',
-  ja: '時刻源またはホストの時計について、確認が必要です。メッセージに従ってください。各時刻源の状態は `taactl clock sources` で確認できます。',
+  en: 'A time source or the clock of the host needs attention. Check the servers in `taactl clock sources`, and `chronyc tracking`.',
+  ja: '時刻源またはホストの時計について、確認が必要です。`taactl clock sources` に使えない時刻源があれば、そのサーバの稼働と同期、名前解決、UDP の疎通、鍵、レート制限を点検してください。ホストの時計は `chronyc tracking` で同期を確かめ、chronyd の設定を付属の `chrony.conf` に合わせます。起動を繰り返して問い合わせ回数を使い切った場合は、再起動せずに待ちます。',
 };
 
 export const clocks = inArea('clocks', {
@@ -86,8 +86,8 @@ export const clocks = inArea('clocks', {
   CLOCK_SOURCE: problem(status, source),
   HOST_CLOCK: problem(alarm, source),
   sourceUnusable: problem(status, {
-    en: 'A time source gives no usable answer. Check the server and the firewall, and see `taactl clock sources`.',
-    ja: '使用できる応答を返さない時刻源があります。サーバとファイアウォールを点検し、`taactl clock sources` を確認してください。',
+    en: 'A time source gives no usable answer. Check its server, key, rate limit and firewall; see `taactl clock sources`.',
+    ja: '使用できる応答を返さない時刻源があります。`taactl clock sources` で該当する時刻源を調べ、サーバの稼働と同期、ファイアウォール（UDP の往復）、AES-CMAC の鍵を点検してください。サーバにレート制限があれば、ノードを対象から外します。',
   }),
   sourceUntried: notChecked(status, {
     code: 'untried',
@@ -96,7 +96,7 @@ export const clocks = inArea('clocks', {
   }),
   CLOCK_MONITOR_SILENT: problem(check, {
     en: 'A monitor has given no time for an hour. `taactl clock sources` says why.',
-    ja: '監視用時刻源から 1 時間、時刻が得られていません。理由は `taactl clock sources` で確認できます。',
+    ja: '監視用時刻源から 1 時間、時刻が得られていません。`taactl clock sources` で該当する時刻源を調べ、サーバの稼働、名前解決、ファイアウォール、鍵または NTS の証明書を点検してください。復旧しなければ、`clock.sources` で別のサーバを指定します。',
   }),
   fewMonitors: note(setUp, {
     en: 'A false reference would not stop a clock. Add authenticated [monitors](time-sources.md#monitors) of two organisations to `clock.sources`, each with its `operator`.',

@@ -15,8 +15,8 @@ import {
 
 const notices: Texts = {
   alerts: ['TaaNoticeWaits', 'TaaNoticesBlocked'],
-  en: 'Notices may not reach the subscribers. Remove [the cause](notices.md#when-a-notice-does-not-arrive) that the message names.',
-  ja: '加入者に通知が届かないおそれがあります。メッセージが示す[原因](notices.md#通知が届かないとき)を取り除いてください。',
+  en: 'Notices may not reach the subscribers. Run `taactl notice test` and `taactl subscriber show ID`, and [repair](notices.md#when-a-notice-does-not-arrive) the server or the contact.',
+  ja: '加入者に通知が届かないおそれがあります。`taactl notice test` が失敗する場合は、メールサーバへの接続と `notices.smtp` の設定を直してください。成功する場合は、`taactl subscriber show ID` で通知がたまっている連絡先を調べ、加入者に[復旧](notices.md#通知が届かないとき)を依頼します。',
 };
 const ntp: Texts = {
   alerts: ['TaaCheckFails'],
@@ -64,12 +64,12 @@ export const service = inArea('service', {
     ja: 'メールアカウントのパスワードが平文で送られています。`notices.smtp.tls` を `starttls` か `implicit` にしてノードを再起動し、パスワードを変更してください。',
   }),
   MAIL_ACCOUNT_FAILS: problem(check, {
-    en: 'A node cannot log in to its mail server. Remove the named cause, and run `taactl notice test`.',
-    ja: 'ノードがメールサーバにログインできません。表示された原因を取り除き、`taactl notice test` を実行してください。',
+    en: 'A node cannot send mail. Check `notices.smtp`, and that the server admits the account and the node. Then run `taactl notice test`.',
+    ja: 'ノードがメールサーバに接続できないか、送信を拒否されています。`notices.smtp` の接続先と、パスワードまたはクライアントシークレットの期限を確認してください。サーバ側では、SMTP AUTH、ノードの IP アドレスからの中継、差出人アドレスの使用が許可されている必要があります。直したら `taactl notice test` を実行します。',
   }),
   STAFF_MAIL_FAILED: problem(check, {
     en: 'Mail to the staff cannot be sent. Repair the mail account, and try it with `taactl notice test`.',
-    ja: '担当者へのメールを送信できません。メールアカウントを直し、`taactl notice test` で確認してください。',
+    ja: '担当者へのメールを送信できません。`notices.smtp` の接続先とアカウント、担当者のメールアドレスを見直し、`taactl notice test` で確認してください。',
   }),
   INTERNAL_ERROR: problem(hours(24), {
     en: 'A node has met a bug in one session, query or job, and goes on with the others. The message names the device or the job, and what was left undone. Send the output of `journalctl -u taad -g INTERNAL_ERROR` to the maintainers.',

@@ -6,9 +6,11 @@ import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { MailAccountCheck } from '#node/runtime/delivery/account-check.js';
 import { sendTestMail } from '#node/runtime/delivery/mail-test.js';
 import type { EnvironmentVariables } from '#node/runtime/delivery/proxy.js';
 import { greetingOf, SmtpClient } from '#node/runtime/delivery/smtp-client.js';
+import { classifySmtpError } from '#node/runtime/delivery/smtp-errors.js';
 import { MAX_ATTACHED_BYTES, SmtpTransport } from '#node/runtime/delivery/smtp.js';
 import type { Attachment, DeliveryAttempt, Envelope } from '#node/runtime/delivery/transport.js';
 import type { SmtpConfig } from '#node/runtime/config/notices.js';
@@ -431,4 +433,50 @@ test('a bug in one e-mail is not taken for an outage of the mail server', async 
   const { transport } = await mailServer(t);
   const letter = Object.defineProperty({ ...envelope.letter }, 'text', { get: planted });
   await t.throwsAsync(transport().send({ ...envelope, letter }), { message: 'planted' });
+});
+
+/** What two daily checks in a row report. */
+async function warningsOfChecks(config: SmtpConfig): Promise<string> {
+  const warnings: string[] = [];
+  const account = new MailAccountCheck(config, { notify: ({ message }) => void warnings.push(message) });
+  account.close();
+  await account.check();
+  await account.check();
+  return warnings.join();
+}
+
+for (const [stage, reply, warning] of [
+  ['RCPT', '250 2.1.5 OK', null],
+  ['RCPT', '550 5.1.1 User unknown in relay recipient table', null],
+  ['RCPT', '550 Unrouteable address', null],
+  ['RCPT', '450 4.7.1 Client host rejected: greylisted', null],
+  ['MAIL', '550 5.7.0 Mail relay denied', /to MAIL FROM; have the relay admit/],
+  ['RCPT', '454 4.7.1 Relay access denied', /have the relay admit/],
+  ['RCPT', '550 relay not permitted', /have the relay admit/],
+  ['RCPT', '553 5.7.1 Sender address rejected: not owned by user', /may send as/],
+  ['RCPT', '530 5.7.0 Authentication required', /check the account/],
+  ['DATA', '550 5.4.5 Daily limit exceeded', /sending limit/],
+] as const)
+  test(`the daily check ${warning ? 'warns' : 'passes'} after "${reply}" to ${stage}, and sends nothing`, async (t) => {
+    const { server, config } = await mailServer(t);
+    server.replies[stage] = () => reply;
+    t.regex(await warningsOfChecks(config), warning ?? /^$/);
+    t.true(server.commands.includes('MAIL FROM:<notices@taa.example>'));
+    t.deepEqual(server.received, []);
+  });
+
+test('a node that uses OAuth is told to have SMTP AUTH allowed, and nothing about passwords', async (t) => {
+  const { config } = await mailServer(t);
+  const oauth2 = {} as NonNullable<SmtpConfig['oauth2']>;
+  for (const text of ['SmtpClientAuthentication is disabled for the Tenant', 'the criteria were not met']) {
+    const error = {
+      command: 'AUTH XOAUTH2',
+      responseCode: 535,
+      response: `535 5.7.139 Authentication unsuccessful, ${text}`,
+    };
+    t.regex(
+      classifySmtpError(error, { ...config, oauth2 }, envelope.address).cause,
+      /; have SMTP AUTH [^;]*$/,
+    );
+  }
 });

@@ -30,11 +30,16 @@ import { readMail } from '../../../../support/node/runtime/read-mail.js';
       values: {},
     } as const;
     const envelope = { letter, subscriber: 's-1', details: '01', language: 'ja', files: [] } as const;
+    await new SmtpClient({ ...config, sender: 'ops@yamada.example' }, {}).tryEnvelope();
+    await t.throwsAsync(new SmtpClient({ ...config, sender: 'ops@other.example' }, {}).tryEnvelope(), {
+      message: /relay not permitted/,
+    });
     const outcomes = [];
     for (const mailbox of ['ops', 'gone', 'grey'])
       outcomes.push((await transport.send({ ...envelope, address: `${mailbox}@yamada.example` })).kind);
     t.deepEqual(outcomes, ['delivered', 'refused', 'deferred']);
-    const [received = ''] = await exim.letters('ops');
+    const [received = '', ...others] = await exim.letters('ops');
+    t.deepEqual(others, [], 'the daily check delivers nothing');
     t.is(readMail(received).text.trim(), letter.text.trim());
   },
 );
