@@ -68,6 +68,10 @@ export const agentMetrics: PulledMetrics<Sources> = {
     "Tokens whose record in the TAA's log the agent has verified; absent unless the gate records.",
     ({ snapshot }) => snapshot.tokens?.recording?.recorded ?? [],
   ],
+  taa_agent_tokens_unconfirmed_total: [
+    'Those of the recorded tokens whose time is not confirmed. Their Yes rests on the audits.',
+    ({ snapshot: { tokens } }) => (tokens?.recording ? (tokens.recording.unconfirmed ?? 0) : []),
+  ],
   taa_agent_tokens_waiting: [
     "Tokens that are on the agent's disk, and not yet in the TAA's log.",
     ({ snapshot }) => snapshot.tokens?.recording?.waiting ?? [],

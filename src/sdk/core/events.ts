@@ -13,7 +13,7 @@ import type {
 } from '#platform/wire/messages.js';
 import type { InterlockStatus, LocalClocks, Stop } from './interlock.js';
 import type { TimeExchange } from './time-bound.js';
-import type { TokenEntry } from './tokens/token-entry.js';
+import type { TokenEntry, TokenNote } from './tokens/token-entry.js';
 import type { AcceptedTokens } from './tokens/token-log.js';
 
 /** A reading of the clock from which this TSA takes the time of its tokens. */
@@ -160,6 +160,8 @@ export type ClientEvent =
       readonly segments: ReadonlyMap<number, readonly TokenEntry[]>;
       /** The hashes of `markTokens`, in hexadecimal. */
       readonly marked: ReadonlySet<string>;
+      /** The last `noteTokens` about each token, by its hash in hexadecimal. */
+      readonly notes: ReadonlyMap<string, TokenNote>;
     }
   /** Answered by the notification `tokensAccepted`. */
   | { readonly kind: 'recordTokens'; readonly request: number; readonly tokens: readonly TokenEntry[] }
@@ -222,6 +224,13 @@ export type ClientEffect =
   | { readonly kind: 'storeFaults'; readonly faults: readonly TokenFault[] }
   /** Appends to a segment of the journal. Answered by `tokensAppended` once that is durable, or has failed. */
   | { readonly kind: 'appendTokens'; readonly segment: number; readonly tokens: readonly TokenEntry[] }
+  /** Never answered. The `dropTokens` of the segment removes its notes too. */
+  | {
+      readonly kind: 'noteTokens';
+      readonly note: TokenNote;
+      readonly segment: number;
+      readonly tokens: readonly TokenEntry[];
+    }
   /** Comes before the `dropTokens` of their segments. */
   | { readonly kind: 'listExpired'; readonly tokens: readonly TokenEntry[] }
   /** For ../records/record-check.ts, like the next. Both come before the `dropTokens` of their segments. `time` is that of the record. */

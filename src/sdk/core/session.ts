@@ -283,7 +283,7 @@ export class ClientSession {
         break;
       case 'journalRead':
         this.#ownClock.unconfirmed.inherit(
-          this.#tokens.restore(event.segments, event.marked, now).map(({ time }) => time),
+          this.#tokens.restore(event.segments, event.marked, event.notes, now).map(({ time }) => time),
         );
         break;
       case 'recordTokens':
@@ -296,6 +296,7 @@ export class ClientSession {
       case 'drain':
         this.#interlock.finish();
         this.#isDraining = true;
+        this.#tokens.drain(now);
         this.#sendLists(now);
         break;
       case 'close':

@@ -11,7 +11,7 @@ import { FailureStore, failureOf } from './failure-store.js';
 import { FaultStore } from './fault-store.js';
 import type { TokenFault } from '#evidence/device-reports.js';
 import { TokenJournal } from './token-journal.js';
-import type { TokenEntry } from '../core/tokens/token-entry.js';
+import type { TokenEntry, TokenNote } from '../core/tokens/token-entry.js';
 import { DirectoryStore } from './directory-store.js';
 import { StoreLockHolder } from './store-lock-holder.js';
 import type { CheckedOptions } from '../options.js';
@@ -77,7 +77,8 @@ export class ClientStore {
 
   async #restoreJournal(): Promise<void> {
     const { segments, faults } = await this.#journal.read();
-    this.#listener.handle({ kind: 'journalRead', segments, marked: await this.#journal.readMarks(segments) });
+    const [marked, notes] = await Promise.all([this.#journal.readMarks(segments), this.#journal.readNotes()]);
+    this.#listener.handle({ kind: 'journalRead', segments, marked, notes });
     for (const fault of faults) this.#listener.error(new SdkError('TOKENS_EXPIRED', fault));
   }
 
@@ -113,6 +114,13 @@ export class ClientStore {
       (cause) => done(`${this.#journal.directory} cannot be written: ${messageOf(cause)}`),
       () => done(null),
     );
+  }
+
+  noteTokens(note: TokenNote, segment: number, tokens: readonly TokenEntry[]): void {
+    this.#write(this.#journal.note(note, segment, tokens), (cause) => {
+      const detail = `the comparison of ${tokens.length} tokens could not be stored, so a crash would leave them unconfirmed: ${messageOf(cause)}`;
+      this.#reportUnusable(detail, { cause, retryable: true });
+    });
   }
 
   listExpired(tokens: readonly TokenEntry[]): void {

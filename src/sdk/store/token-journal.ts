@@ -2,10 +2,12 @@
  * The files of the journal of tokens: `tokens/<segment>.v1`, each a series of entries of a hash (32 bytes), a time (8) and a CRC-32 of both
  * (4). Entries have one size, so a damaged one costs no other. ../core/tokens/journal-writer.ts decides what is written and deleted.
  * The file `CONTRADICTED` beside that folder has the same entries, for the tokens that the next run must not record.
+ * `<segment>.confirmed` and `<segment>.tolerated` repeat the entries of the tokens with that note. They are files of their own, because
+ * earlier releases take every entry of a segment for a token.
  */
 
 import { appendFileSync, rmSync, statSync, truncateSync } from 'node:fs';
-import { constants, open, readFile, readdir, rm, type FileHandle } from 'node:fs/promises';
+import { appendFile, constants, open, readFile, readdir, rm, type FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { hexOf } from '#base/bytes.js';
@@ -15,11 +17,13 @@ import { builtinLeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import { HASH_BYTES } from '#evidence/log/merkle.js';
-import { EXPIRED_FILE, type TokenEntry } from '../core/tokens/token-entry.js';
+import { EXPIRED_FILE, tokenNotes, type TokenEntry, type TokenNote } from '../core/tokens/token-entry.js';
 import { isMissing, nullIfMissing } from './durable-file.js';
 
 const CHECKSUM_AT = HASH_BYTES + 8;
 const ENTRY_BYTES = CHECKSUM_AT + 4;
+/** After a power cut, a file can show the blocks of another. Entries from there must not pass for notes. */
+const CHECKSUM_SEEDS: Readonly<Record<TokenNote, number>> = { tolerated: 1, confirmed: 2 };
 
 /** A write with O_DSYNC saves each token a trip to the thread pool. Windows lacks the flag, and on macOS it does not flush the disk. */
 const HAS_SYNCED_WRITES = process.platform === 'linux';
@@ -41,6 +45,8 @@ export class TokenJournal {
   /** Settles when the last expired tokens are listed and the last marks are synced, or could not be. */
   #listing: Promise<unknown> = Promise.resolve();
   #hasListingFailed = false;
+  /** Settles when the last note is synced, or could not be. One at a time, so that `append` always finds a free thread. */
+  #noting: Promise<unknown> = Promise.resolve();
   readonly #marksFile: string;
   /** Counts the calls of `mark`. */
   #markings = 0;
@@ -93,6 +99,36 @@ export class TokenJournal {
     if (!HAS_SYNCED_WRITES) await file.datasync();
   }
 
+  /** Resolves when the note is durable, or its segment is dropped. */
+  note(note: TokenNote, segment: number, tokens: readonly TokenEntry[]): Promise<void> {
+    const noted = this.#noting.then(async () => {
+      if (!this.#own.has(segment)) return;
+      const file = this.#fileOf(segment, note);
+      await appendFile(file, encodeEntries(tokens, CHECKSUM_SEEDS[note]), { mode: 0o600 });
+      await syncFile(file);
+    });
+    this.#noting = noted.catch(() => undefined);
+    return noted;
+  }
+
+  /**
+   * The notes by hash, in hexadecimal. A note that cannot be read counts as never made. Removes the notes whose segment is gone, as after a
+   * run of an earlier release. Never rejects.
+   */
+  async readNotes(): Promise<ReadonlyMap<string, TokenNote>> {
+    const notes = new Map<string, TokenNote>();
+    const names = await readdir(this.directory).catch((): string[] => []);
+    for (const note of tokenNotes)
+      for (const name of names.filter((one) => one === `${parseInt(one, 10)}.${note}`)) {
+        const file = join(this.directory, name);
+        if (!names.includes(name.replace(note, 'v1'))) await rm(file).catch(() => undefined);
+        const bytes = await readFile(file).catch(() => Buffer.alloc(0));
+        for (const { hash } of decodeEntries(bytes, CHECKSUM_SEEDS[note]).tokens)
+          notes.set(hexOf(hash), note);
+      }
+    return notes;
+  }
+
   /** Appends the tokens to a file for people, who must have their documents stamped again. */
   listExpired(tokens: readonly TokenEntry[]): Promise<void> {
     const listed = this.#listing.then(() => appendExpired(dirname(this.directory), tokens));
@@ -143,6 +179,8 @@ export class TokenJournal {
     // Otherwise a crash could leave an expired token in neither file.
     await this.#listing;
     await rm(this.#fileOf(segment), { force: true });
+    await this.#noting;
+    for (const note of tokenNotes) await rm(this.#fileOf(segment, note), { force: true });
   }
 
   /** Never rejects, since all that was acknowledged is synced. */
@@ -160,8 +198,8 @@ export class TokenJournal {
     return file;
   }
 
-  #fileOf(segment: number): string {
-    return join(this.directory, `${segment}.v1`);
+  #fileOf(segment: number, extension: TokenNote | 'v1' = 'v1'): string {
+    return join(this.directory, `${segment}.${extension}`);
   }
 }
 
@@ -200,24 +238,27 @@ async function appendExpired(store: string, tokens: readonly TokenEntry[]): Prom
   }
 }
 
-function encodeEntries(tokens: readonly TokenEntry[]): Buffer {
+function encodeEntries(tokens: readonly TokenEntry[], seed = 0): Buffer {
   const bytes = Buffer.alloc(tokens.length * ENTRY_BYTES);
   tokens.forEach(({ hash, time }, index) => {
     const at = index * ENTRY_BYTES;
     bytes.set(hash, at);
     bytes.writeBigInt64BE(time, at + HASH_BYTES);
-    bytes.writeUInt32BE(crc32(bytes.subarray(at, at + CHECKSUM_AT)), at + CHECKSUM_AT);
+    bytes.writeUInt32BE(crc32(bytes.subarray(at, at + CHECKSUM_AT), seed), at + CHECKSUM_AT);
   });
   return bytes;
 }
 
 /** A write that a power cut interrupted leaves a short entry or zeros at the end. That is no damage, because its tokens never left. */
-function decodeEntries(bytes: Buffer): { readonly tokens: readonly TokenEntry[]; readonly damaged: number } {
+function decodeEntries(
+  bytes: Buffer,
+  seed = 0,
+): { readonly tokens: readonly TokenEntry[]; readonly damaged: number } {
   const tokens: TokenEntry[] = [];
   const written = bytes.findLastIndex((byte) => byte !== 0) + 1;
   let damaged = 0;
   for (let at = 0; at + ENTRY_BYTES <= bytes.length; at += ENTRY_BYTES) {
-    if (crc32(bytes.subarray(at, at + CHECKSUM_AT)) === bytes.readUInt32BE(at + CHECKSUM_AT)) {
+    if (crc32(bytes.subarray(at, at + CHECKSUM_AT), seed) === bytes.readUInt32BE(at + CHECKSUM_AT)) {
       const hash = new Uint8Array(bytes.buffer, bytes.byteOffset + at, HASH_BYTES);
       tokens.push({ hash, time: bytes.readBigInt64BE(at + HASH_BYTES) });
     } else if (at + CHECKSUM_AT < written) damaged += 1;

@@ -21,6 +21,12 @@ const worlds: Readonly<Record<string, Traits>> = {
     faults: ['pause'],
   },
   'a paused host reaches one site, and its agent is restarted': { ...CONTRADICTED, interval: 2 * S },
+  'the host of a recording gate loses its power': {
+    method: 'agent',
+    interval: 5 * S,
+    records: true,
+    changes: ['restart'],
+  },
   'the TAA is down for three days': { method: 'agent', interval: S, records: true, hasLongOutage: true },
   'a TSA that is audited by token goes wrong, and is stopped': {
     method: 'byToken',
@@ -67,4 +73,17 @@ test('a run fails if fewer than 99 % of the tokens of recording gates get a plai
     failuresOf({ ...emptySummary(), ofRecordingGates: { yes: 99, 'not plain: yes': others } });
   t.deepEqual(failuresWith(1), []);
   t.regex(failuresWith(2).join(), /fewer than 99 % of the tokens of recording gates get a plain Yes/);
+});
+
+test('any 100 worlds have a sound recording gate that is restarted', (t) => {
+  for (const from of [1, 777, 930_000_001]) {
+    const sound = Array.from({ length: 100 }, (_, at) => describeSeed(from + at)).filter(
+      ({ faults, moves, hasLongOutage }) => faults.length + moves.length === 0 && !hasLongOutage,
+    );
+    t.true(
+      sound.some(
+        ({ method, records, changes }) => method === 'agent' && records && changes.includes('restart'),
+      ),
+    );
+  }
 });

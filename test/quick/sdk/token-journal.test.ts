@@ -1,6 +1,14 @@
 /** The files in which tokens and faults wait for their record, and the check that a token must pass first. */
 
-import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { answerTimeStampRequest, rejection } from '#lab/rfc3161/responder.js';
@@ -45,6 +53,58 @@ test('tokens that missed their record are listed for people before their segment
     readFileSync(join(store, 'expired-tokens.csv'), 'utf8'),
     /^genTime,SHA-256 of TSTInfo\n2027-01-15T08:00:01[.0]*Z,(01){32}\n2027-01-15T08:00:02[.0]*Z,(02){32}\n$/,
   );
+});
+
+/** Of the tokens 1 to 4 in segment 1, the first two are confirmed, and the third waits for a second site. */
+async function notedJournal(store: string): Promise<TokenJournal> {
+  const journal = new TokenJournal(store);
+  await journal.append(1, [1, 2, 3, 4].map(entry));
+  await journal.note('tolerated', 1, [2, 3].map(entry));
+  for (const number of [1, 2]) await journal.note('confirmed', 1, [entry(number)]);
+  await journal.close();
+  return journal;
+}
+
+const notesIn = async (store: string): Promise<string> =>
+  [...(await new TokenJournal(store).readNotes())]
+    .map(([hash, note]) => `${hash[1]} ${note}`)
+    .sort()
+    .join();
+
+test('the notes about tokens are read back, and end with their segment', async (t) => {
+  const store = directoryFor(t);
+  const journal = await notedJournal(store);
+  t.is(await notesIn(store), '1 confirmed,2 confirmed,3 tolerated');
+  t.regex(readFileSync(join(store, 'tokens/1.confirmed'), 'hex'), /^(01){32}0{15}18f8069b8(02){32}/);
+  await Promise.all([journal.note('confirmed', 1, [entry(3)]), journal.drop(1)]);
+  t.deepEqual(readdirSync(journal.directory), []);
+});
+
+test('a damaged confirmation leaves its token in the journal, and unconfirmed', async (t) => {
+  const store = directoryFor(t);
+  const { directory } = await notedJournal(store);
+  const file = join(directory, '1.confirmed');
+  const sound = readFileSync(file);
+  for (const [bytes, notes] of [
+    [sound.with(35, 9), '2 confirmed,3 tolerated'],
+    [sound.subarray(0, 80), '1 confirmed,2 tolerated,3 tolerated'],
+    [readFileSync(join(directory, '1.v1')), '2 tolerated,3 tolerated'],
+    [readFileSync(join(directory, '1.tolerated')), '2 tolerated,3 tolerated'],
+  ] as const) {
+    writeFileSync(file, bytes);
+    t.is(await notesIn(store), notes);
+    t.deepEqual(await new TokenJournal(store).read(), {
+      segments: new Map([[1, [1, 2, 3, 4].map(entry)]]),
+      faults: [],
+    });
+  }
+});
+
+test('the notes of a segment that an earlier release has deleted are removed', async (t) => {
+  const store = directoryFor(t);
+  const { directory } = await notedJournal(store);
+  rmSync(join(directory, '1.v1'));
+  t.deepEqual([await notesIn(store), readdirSync(directory)], ['', []]);
 });
 
 test('a mark is in its file when the call returns, and only marks from before are cleared', async (t) => {

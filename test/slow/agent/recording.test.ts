@@ -1,7 +1,7 @@
 /** Every token that a client has received from a recording gate is in the log of a real cluster, whatever happened to the agent. */
 
 import { createHash, randomBytes } from 'node:crypto';
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,14 +15,14 @@ import { startTimeStampServer } from '#lab/rfc3161/server.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
 import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
 import { NS_PER_S, durNs } from '#base/time/types.js';
-import { tokenListIn, type TokenListRecord } from '#evidence/token-lists.js';
+import { isConfirmedList, tokenListIn, type TokenListRecord } from '#evidence/token-lists.js';
 import { openEnvelope } from '#evidence/token/envelope.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { readTstInfo } from '#evidence/token/tst-info.js';
 import { AgentProcess, post, writeAgentFiles } from '../../support/agent/setup.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { PowerCutDisks } from '../../support/cluster/power-cut.js';
-import { RELEASES, releasedProgram } from '../../support/cluster/released-program.js';
+import { LAST_RELEASE, RELEASES, releasedProgram } from '../../support/cluster/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
 
@@ -54,12 +54,15 @@ async function operator(...args: string[]): Promise<void> {
 }
 
 /** @param tokens the TSTInfo of each */
-async function countUnrecorded(tokens: readonly Uint8Array[]): Promise<number> {
+async function countUnrecorded(
+  tokens: readonly Uint8Array[],
+  counts: (list: TokenListRecord) => boolean = () => true,
+): Promise<number> {
   await cluster.operator.askNewest();
   const [log, lists] = [new LogReader(cluster.operator), [] as TokenListRecord[]];
   for await (const { leaf } of log.leaves(1, await log.size())) {
     const list = tokenListIn(decode(leaf) as CborMap);
-    if (list !== null) lists.push(list);
+    if (list !== null && counts(list)) lists.push(list);
   }
   return tokens.filter((info) => {
     const hash = createHash('sha256').update(info).digest();
@@ -161,6 +164,51 @@ test.serial(
     await tsa.underLoad(() => released.kill());
     await tsa.start();
     await tsa.assertAllRecorded();
+  },
+);
+
+test.serial(
+  'confirmed tokens stay confirmed through kill -9, and the last release records them from the same store',
+  async (t) => {
+    const { directory } = await releasedProgram(LAST_RELEASE);
+    const tsa = await recordingTsa(t, 'confirmed', 60n);
+    const journal = join(base, 'confirmed', 'store', 'tokens');
+    const bytesIn = (extension: string): number =>
+      readdirSync(journal)
+        .filter((name) => name.endsWith(extension))
+        .reduce((sum, name) => sum + statSync(join(journal, name)).size, 0);
+    const killOnceConfirmed = async (agent: AgentProcess): Promise<void> => {
+      await tsa.untilAnswered('token');
+      await until('the confirmations', () => bytesIn('.confirmed') === bytesIn('.v1'));
+      await agent.kill();
+      t.true((await countUnrecorded(tsa.received)) > 0);
+    };
+    await killOnceConfirmed(await tsa.start());
+    const restarted = await tsa.start();
+    await tsa.assertAllRecorded();
+    t.is(await countUnrecorded(tsa.received.splice(0), isConfirmedList), 0);
+    t.regex(await tsa.get('/metrics'), /^taa_agent_tokens_unconfirmed_total 0$/m);
+
+    await killOnceConfirmed(restarted);
+    const released = await tsa.start({
+      command: [process.execPath, join(directory, 'dist', 'cmd', 'taa-agent.js')],
+    });
+    await tsa.assertAllRecorded();
+    t.regex(
+      await tsa.get('/metrics'),
+      new RegExp(`^taa_agent_tokens_recorded_total ${tsa.received.length}$`, 'm'),
+    );
+    t.deepEqual(
+      released.events.filter(({ code }) => /^(TOKENS|STORE)_/.test(code)),
+      [],
+    );
+
+    await tsa.untilAnswered('token');
+    await released.kill();
+    await tsa.start();
+    await tsa.assertAllRecorded();
+    t.regex(await tsa.get('/metrics'), /^taa_agent_tokens_unconfirmed_total [1-9]/m);
+    await until('an empty folder', () => readdirSync(journal).length === 0);
   },
 );
 

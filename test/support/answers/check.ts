@@ -215,10 +215,12 @@ class WorldCheck {
         'useful',
         `${describe(token)} gets "${summarise(judged)}", but nothing kept it from being recorded`,
       );
-    const { faults, moves, changes, hasLongOutage, method } = this.#world.description;
+    const { faults, moves, hasLongOutage, method } = this.#world.description;
     const isFaultless = faults.length + moves.length === 0 && !hasLongOutage;
-    // The tokens around a restart of their host may stay unconfirmed, and in a world of half a minute they are more than 1 %.
-    if (isFaultless && changes.length === 0 && method === 'agent' && token.unit.records)
+    const isCutShort = this.#world.hosts.some(
+      (host) => host === token.host && host.stoppedBeforeConfirming(token),
+    );
+    if (isFaultless && !isCutShort && method === 'agent' && token.unit.records)
       count(this.#summary.ofRecordingGates, isPlain ? 'yes' : `not plain: ${summarise(judged)}`);
     if (!this.#oracle.isUndisturbed(token)) return;
     const answer = isFinalYes(judged) ? 'yes' : summarise(judged);

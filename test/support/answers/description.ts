@@ -160,7 +160,13 @@ export interface Description extends TokenProfile {
 /** Narrows worlds down to one kind. The seed decides the rest. */
 export type Traits = Partial<Description>;
 
-export function describeSeed(seed: number, given: Traits = {}): Description {
+/** Free draws give a sound recording gate too rarely for every run to measure one. So two seeds in a hundred are set aside. */
+function reservedTraits(seed: number): Traits {
+  if (seed % 50 !== 0) return {};
+  return { method: 'agent', records: true, faults: [], ...(seed % 100 === 0 && { changes: ['restart'] }) };
+}
+
+export function describeSeed(seed: number, given: Traits = reservedTraits(seed)): Description {
   const traits = { ...drawAccident(seed, given), ...given };
   const world = describeTsa(seed, traits);
   const overlaps = given.overlaps ?? (given.faults === undefined ? drawOverlaps(world) : []);

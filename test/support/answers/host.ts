@@ -1,6 +1,7 @@
 /** One machine of a TSA: its clocks, its unit, and the SDK or agent that runs on it. */
 
 import type { OwnReading } from '#sdk/core/events.js';
+import { hexOf } from '#base/bytes.js';
 import { NS_PER_MS } from '#base/time/types.js';
 import { MS, S, US } from '../simulation/units.js';
 import { clusterId } from '../evidence/genesis-fixture.js';
@@ -20,6 +21,9 @@ import { newKey } from './signatures.js';
 import type { Story } from './timeline.js';
 import { CLIENT_REQUEST, respond, type Unit } from './tokens.js';
 import type { World } from './world.js';
+
+/** The next comparison is at most a second away, unless an audit delays it. */
+const CONFIRMED_WITHIN = 1.5 * S;
 
 interface Use {
   readonly since: number;
@@ -44,6 +48,7 @@ export class Host implements AgentHost, Machine {
   /** What a cache between gate and TSA answers. */
   cached: Token | null = null;
   #cutOffs = 0;
+  readonly #stoppedAt: number[] = [];
   readonly #world: World;
   readonly #units: [Use, ...Use[]];
   /** The error of its clock while that is sound. */
@@ -78,6 +83,7 @@ export class Host implements AgentHost, Machine {
         journal: new Map(),
         expired: new Set(),
         marked: new Set(),
+        notes: new Map(),
         logBase: null,
         newestReceipt: null,
         agent: null,
@@ -156,8 +162,17 @@ export class Host implements AgentHost, Machine {
     if (fault?.pausedAt !== undefined && this.installation.ownClock === null) fault.to = this.#world.time.now;
     this.installation.clock.resume();
     this.sdk?.kill();
+    this.#stoppedAt.push(this.#world.time.now);
     this.sdk = this.#agent = null;
     this.#endDowntime ??= this.#world.facts.obstruct('hostDown', this);
+  }
+
+  /** Whether it stopped so soon after the token that the confirmation was not on its disk yet. */
+  stoppedBeforeConfirming({ hash, madeAt }: Token): boolean {
+    const { isSlow, signingTime } = this.#world.description;
+    const dueAt = madeAt + (isSlow ? signingTime : 0) + CONFIRMED_WITHIN;
+    const isDurable = this.installation.disk.notes.get(hexOf(hash)) === 'confirmed';
+    return !isDurable && this.#stoppedAt.some((at) => madeAt <= at && at < dueAt);
   }
 
   /** A client's request. @returns null if it is refused */

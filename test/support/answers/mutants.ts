@@ -486,4 +486,13 @@ export const answerMutants: readonly AnswerMutant[] = [
     find: 'isConfirmed !== true',
     replace: 'false',
   },
+  {
+    id: 'forgotten-confirmation',
+    bug: 'a crash turns confirmed tokens into plain ones',
+    property: 'useful',
+    traits: { ...PLAIN, method: 'agent', records: true, changes: ['restart'], interval: 5 * S },
+    file: 'src/sdk/core/session.js',
+    find: 'event.notes',
+    replace: 'new Map()',
+  },
 ];

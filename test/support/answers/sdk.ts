@@ -14,7 +14,7 @@ import {
 import { LogWatch, viewOf, type LogView, type LogWatchPorts } from '#sdk/core/log-watch.js';
 import { verifyClaim } from '#sdk/core/receipts.js';
 import { ClientSession } from '#sdk/core/session.js';
-import { entryOfFreshToken, type TokenEntry } from '#sdk/core/tokens/token-entry.js';
+import { entryOfFreshToken, type TokenEntry, type TokenNote } from '#sdk/core/tokens/token-entry.js';
 import { TICK_MS } from '#sdk/ticks.js';
 import { durNs } from '#base/time/types.js';
 import { encodeDeviceReport, type TokenFault } from '#evidence/device-reports.js';
@@ -52,6 +52,7 @@ export interface Installation {
     /** The hashes of the tokens that were refuted or came too late, in hexadecimal. */
     readonly expired: Set<string>;
     readonly marked: Set<string>;
+    readonly notes: Map<string, TokenNote>;
     logBase: LogView | null;
     newestReceipt: LogView | null;
     agent: TokenState | null;
@@ -123,7 +124,7 @@ export class Sdk {
     this.#logWatch.restore(disk.logBase, disk.newestReceipt);
     const isKept = ({ hash }: TokenEntry): boolean => !disk.expired.has(hexOf(hash));
     const segments = new Map([...disk.journal].map(([number, tokens]) => [number, tokens.filter(isKept)]));
-    this.handle({ kind: 'journalRead', segments, marked: disk.marked });
+    this.handle({ kind: 'journalRead', segments, marked: disk.marked, notes: disk.notes });
     for (const fault of disk.faults) this.handle({ kind: 'tokenFault', fault });
     this.#later(0, () => this.#tick(1));
   }
@@ -237,6 +238,10 @@ export class Sdk {
         return this.#later(2 * MS, () => {
           disk.journal.set(effect.segment, [...(disk.journal.get(effect.segment) ?? []), ...effect.tokens]);
           this.handle({ kind: 'tokensAppended', failure: null });
+        });
+      case 'noteTokens':
+        return this.#later(2 * MS, () => {
+          for (const { hash } of effect.tokens) disk.notes.set(hexOf(hash), effect.note);
         });
       case 'listExpired':
         for (const { hash } of effect.tokens) disk.expired.add(hexOf(hash));

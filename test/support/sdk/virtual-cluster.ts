@@ -27,7 +27,7 @@ import type {
   SessionRequest,
   SessionResponse,
 } from '#platform/wire/messages.js';
-import type { TokenEntry } from '#sdk/core/tokens/token-entry.js';
+import type { TokenEntry, TokenNote } from '#sdk/core/tokens/token-entry.js';
 import {
   decodeDeviceReport,
   type DeviceReport,
@@ -476,6 +476,7 @@ const nothing = (request: number, reason: string): OutcomeMessage => ({
 });
 
 export interface ClientOptions {
+  readonly notes?: ReadonlyMap<string, TokenNote>;
   readonly marked?: ReadonlySet<string>;
   readonly stored?: StoredStop;
   /** The TSA issues with a clock of its own that is off by this. */
@@ -502,6 +503,7 @@ export class VirtualTsa {
   readonly connected: string[] = [];
   storedFaults: readonly TokenFault[] = [];
   readonly journal: Map<number, readonly TokenEntry[]>;
+  readonly notes: Map<string, TokenNote>;
   readonly marked: Set<string>;
   diskFails = false;
   /** Receipts that do not verify. */
@@ -563,8 +565,9 @@ export class VirtualTsa {
       this.disk,
     );
     this.journal = new Map(options.journal);
+    this.notes = new Map(options.notes);
     this.marked = new Set(options.marked);
-    this.handle({ kind: 'journalRead', segments: this.journal, marked: this.marked });
+    this.handle({ kind: 'journalRead', segments: this.journal, marked: this.marked, notes: this.notes });
     this.#tick();
     cluster.scheduler.after(SURVEY, () => this.#survey());
   }
@@ -737,6 +740,9 @@ export class VirtualTsa {
         break;
       case 'lookUpTokens':
         this.lookedUp.push(...effect.tokens);
+        break;
+      case 'noteTokens':
+        for (const { hash } of effect.tokens) this.notes.set(hexOf(hash), effect.note);
         break;
       case 'markTokens':
         for (const { hash } of effect.tokens) this.marked.add(hexOf(hash));

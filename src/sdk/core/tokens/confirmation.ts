@@ -7,7 +7,8 @@
  *
  *   the difference is wholly within half the limit     confirmed
  *   the difference is wholly beyond the limit          refuted
- *   neither, or no second site answers                 plain
+ *   neither                                            plain
+ *   no second site answers                             plain, unless ./tolerated-tokens.ts gets its answer
  *
  * A pause between the check and the answers refutes a right token, and never confirms a wrong one. So comparisons are frequent.
  *
@@ -19,9 +20,8 @@ import { NS_PER_S, type MonoNs, type TaiInterval, monoNs } from '#base/time/type
 import { carry, type DatedInterval } from '../time-bound.js';
 import type { TimeCheck } from './token-entry.js';
 
-const COMPARE_EVERY = NS_PER_S;
 /** A slow answer or a silent site gets further comparisons for so long. `close` waits five seconds for the last tokens. */
-const COMPARISON_TIMEOUT = (5n * NS_PER_S) / 2n;
+export const COMPARISON_TIMEOUT = (5n * NS_PER_S) / 2n;
 
 /** Stands for the TSA's own clock among the names of nodes. */
 const OWN_CLOCK = '';
@@ -44,6 +44,8 @@ export interface Decided<T> {
   readonly confirmation: Confirmation;
   /** When the token began to wait. */
   readonly since: MonoNs;
+  /** The token's check, if the token is plain only because no second site has answered. */
+  readonly unproven?: TimeCheck | undefined;
 }
 
 interface Waiting<T> {
@@ -68,13 +70,15 @@ export function errorOfCheck(
   return { low: check.time - then.latest, high: check.time - then.earliest };
 }
 
+export const confirms = ({ low, high }: ReturnType<typeof errorOfCheck>, { limit }: TimeCheck): boolean =>
+  -2n * low < limit && 2n * high < limit;
+
 /** The tokens that wait for a comparison. */
 export class WaitingTokens<T> {
   readonly #ratePpb: bigint;
   #waiting: Waiting<T>[] = [];
   /** The monotonic clock has not jumped since. */
   #steadySince = 0n;
-  #nextComparison = 0n;
   /** What a token has missed while it was written to the journal. */
   #lastWord: { readonly node: string; readonly time: DatedInterval } | null = null;
   #isOwnClockAhead = false;
@@ -115,14 +119,6 @@ export class WaitingTokens<T> {
     return this.#waiting.some(({ token }) => matches(token));
   }
 
-  isComparisonDue(now: MonoNs): boolean {
-    return this.#waiting.length > 0 && now >= this.#nextComparison;
-  }
-
-  comparisonBegun(now: MonoNs): void {
-    this.#nextComparison = now + COMPARE_EVERY;
-  }
-
   /** @returns the tokens that wait no longer, oldest first */
   decide({ askedAt, time: { earliest, latest }, onlyNode }: Comparison, now: MonoNs): readonly Decided<T>[] {
     const time = { at: now, earliest, latest };
@@ -133,8 +129,10 @@ export class WaitingTokens<T> {
       if (waiting.since >= askedAt) return true;
       const confirmation =
         onlyNode === null ? this.#judge(waiting, time) : this.#judgeByOneNode(waiting, time, onlyNode);
-      if (confirmation !== null) decided.push({ token: waiting.token, confirmation, since: waiting.since });
-      return confirmation === null;
+      if (confirmation === null) return true;
+      const unproven = onlyNode !== null && confirmation === 'plain' ? waiting.check : undefined;
+      decided.push({ token: waiting.token, confirmation, since: waiting.since, unproven });
+      return false;
     });
     return decided;
   }
@@ -174,7 +172,7 @@ export class WaitingTokens<T> {
     }
     waiting.objectors = NOBODY;
     if (check.allowsBackdating === true) return 'plain';
-    if (-2n * low < check.limit && 2n * high < check.limit) return 'confirmed';
+    if (confirms({ low, high }, check)) return 'confirmed';
     return time.at - since >= COMPARISON_TIMEOUT ? 'plain' : null;
   }
 

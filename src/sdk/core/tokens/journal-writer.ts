@@ -8,7 +8,7 @@
 
 import { NS_PER_S, type MonoNs } from '#base/time/types.js';
 import type { Effects } from '../effects.js';
-import type { TokenEntry } from './token-entry.js';
+import type { TokenEntry, TokenNote } from './token-entry.js';
 
 /** Bounds both the number of files and the recorded tokens that a crash sends again. */
 const SHORTEST_SEGMENT = NS_PER_S;
@@ -69,6 +69,18 @@ export class JournalWriter {
       done(isDurable ? journalled : [], now);
     }
     if (this.#waiting.length > 0) this.#write();
+  }
+
+  /** Nothing waits for a note, and it ends with its segment. */
+  note(note: TokenNote, noted: readonly JournalledToken[]): void {
+    const bySegment = new Map<number, JournalledToken[]>();
+    for (const token of noted) {
+      const tokens = bySegment.get(token.segment) ?? [];
+      bySegment.set(token.segment, tokens);
+      tokens.push(token);
+    }
+    for (const [segment, tokens] of bySegment)
+      this.#effects.add({ kind: 'noteTokens', note, segment, tokens });
   }
 
   release(tokens: readonly JournalledToken[], now: MonoNs): void {

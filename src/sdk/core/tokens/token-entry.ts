@@ -34,6 +34,10 @@ export interface TokenEntry {
   readonly check?: TimeCheck;
 }
 
+/** What the store notes about a journalled token for the next run: two sites have confirmed its time, or one node had no objection. */
+export const tokenNotes = ['tolerated', 'confirmed'] as const;
+export type TokenNote = (typeof tokenNotes)[number];
+
 export interface TokenObjection {
   readonly code: 'TOKEN_INVALID' | 'TOKEN_TIME_WRONG';
   readonly detail: string;

@@ -8,6 +8,7 @@
  * Invariant: a hash leaves the journal only if its token is refuted, or by a verified record, which either counts for its token or shows
  * that no later one will. ../../records/record-check.ts then takes over. A contradicted token is marked on disk at once, and the next run refutes it, because that run cannot compare it any
  * more. So one lying node and a restart can cost right tokens their record, but no restart records a token that was seen to be wrong.
+ * A confirmation is noted on disk too, and the next run keeps it unless the token is marked.
  *
  * Each certificate moves the window of later lists, so no audit is requested while an old hash that may still count is unrecorded. Its age
  * decides nothing, because only the cluster knows for how long it was out of service.
@@ -25,8 +26,10 @@ import type { ClientPorts, VerifiedCertificate } from '../events.js';
 import { WaitingTokens, type Comparison, type Decided } from './confirmation.js';
 import { JournalWriter, type JournalledToken } from './journal-writer.js';
 import { ListQueue, type ListKind, type QueuedList } from './list-queue.js';
-import { EXPIRED_FILE, type TokenEntry } from './token-entry.js';
+import { EXPIRED_FILE, tokenNotes, type TokenEntry, type TokenNote } from './token-entry.js';
+import { ToleratedTokens } from './tolerated-tokens.js';
 
+const COMPARE_EVERY = NS_PER_S;
 /** A third of the time that a list reaches back before the last certificate. */
 const HOLD_AUDITS_AFTER = 5n * MINUTE;
 /** A list is sent after this time even if it is not full and audits are rarer. */
@@ -56,6 +59,8 @@ export interface TokenLogStatus {
   /** Tokens in the journal whose record is not proven yet. */
   readonly waiting: number;
   readonly recorded: number;
+  /** Those of the recorded tokens whose time is not confirmed, so that their Yes rests on audits. Absent if there are none. */
+  readonly unconfirmed?: number;
   /** Tokens that never get a Yes, because they were refuted, reached the log too late, or lost their record. */
   readonly expired: number;
   /** Tokens that may have no record, about which two sites have not decided yet. Absent if there are none. */
@@ -71,6 +76,8 @@ export class TokenLog {
   readonly #effects: Effects;
   readonly #journal: JournalWriter;
   readonly #waiting: WaitingTokens<JournalledToken>;
+  readonly #tolerated: ToleratedTokens<JournalledToken>;
+  #isDraining = false;
   readonly #queue = new ListQueue();
   /** Tokens dated after the window of their list. They wait for a certificate that extends it. */
   readonly #early: { readonly token: JournalledToken; readonly kind: ListKind }[] = [];
@@ -86,16 +93,17 @@ export class TokenLog {
   #isUnitLost = false;
   #awaitedSince: MonoNs | null = null;
   #timeout = FIRST_TIMEOUT;
-  readonly #pausedUntil = { lists: 0n, writes: 0n, errors: 0n };
+  readonly #pausedUntil = { lists: 0n, writes: 0n, errors: 0n, comparisons: 0n };
   /** Why a token was last not stored. */
   #diskFailure = 'the journal has not been read yet';
   #isRestored = false;
   #hasMarks = false;
-  readonly #counts = { recorded: 0, expired: 0 };
+  readonly #counts: { recorded: number; expired: number; unconfirmed?: number } = { recorded: 0, expired: 0 };
 
   /** @param ratePpb bound of the monotonic clock's rate error */
   constructor(ports: Pick<ClientPorts, 'verifyList'>, effects: Effects, ratePpb: bigint) {
     this.#waiting = new WaitingTokens(ratePpb);
+    this.#tolerated = new ToleratedTokens(ratePpb);
     this.#ports = ports;
     this.#effects = effects;
     this.#journal = new JournalWriter(effects);
@@ -112,26 +120,29 @@ export class TokenLog {
 
   // ---- from the TSA to the journal ---------------------------------------------------------------------------------
 
-  /** @returns the tokens that will be recorded */
+  /** @returns the tokens that will be recorded, except those that only the wait for a second site has kept in the journal */
   restore(
     segments: ReadonlyMap<number, readonly TokenEntry[]>,
     marked: ReadonlySet<string>,
+    notes: ReadonlyMap<string, TokenNote>,
     now: MonoNs,
   ): readonly TokenEntry[] {
     this.#isRestored = true;
     const tokens = this.#journal.restore(segments);
     const isMarked = ({ hash }: TokenEntry): boolean => marked.size > 0 && marked.has(hexOf(hash));
-    const plain = tokens.filter((token) => !isMarked(token));
+    const noteOf = ({ hash }: TokenEntry): TokenNote | undefined => notes.get(hexOf(hash));
+    const kept = tokens.filter((token) => !isMarked(token));
     this.#giveUp(
       tokens.filter(isMarked),
       'are not recorded, because their time was contradicted before this program started',
       now,
     );
     this.#effects.add({ kind: 'clearMarks' });
-    for (const token of plain) this.#queue.add(token, 'plain', now);
+    for (const token of kept)
+      this.#queue.add(token, noteOf(token) === 'confirmed' ? 'confirmed' : 'plain', now);
     this.#queue.seal();
     this.#used = { tokens: this.#journal.size, at: now };
-    return plain;
+    return kept.filter((token) => noteOf(token) !== 'tolerated');
   }
 
   /** Answered by the notification `tokensAccepted`. */
@@ -203,15 +214,19 @@ export class TokenLog {
   // ---- confirming --------------------------------------------------------------------------------------------------
 
   isComparisonDue(now: MonoNs): boolean {
-    return this.#waiting.isComparisonDue(now);
+    return now >= this.#pausedUntil.comparisons && this.#awaitsComparison();
+  }
+
+  #awaitsComparison(matches: (token: JournalledToken) => boolean = () => true): boolean {
+    return this.#waiting.some(matches) || this.#tolerated.some(matches);
   }
 
   comparisonBegun(now: MonoNs): void {
-    this.#waiting.comparisonBegun(now);
+    this.#pausedUntil.comparisons = now + COMPARE_EVERY;
   }
 
   compared(comparison: Comparison, now: MonoNs): void {
-    this.#route(this.#waiting.decide(comparison, now), now);
+    this.#route([...this.#tolerated.decide(comparison, now), ...this.#waiting.decide(comparison, now)], now);
   }
 
   /** Marks the tokens that were contradicted since the last call. */
@@ -224,15 +239,30 @@ export class TokenLog {
   }
 
   clockJumped(now: MonoNs): void {
-    this.#route(this.#waiting.forget(now), now);
+    this.#route([...this.#tolerated.release(), ...this.#waiting.forget(now)], now);
+  }
+
+  /** The program is about to end, so no token waits for a second site any more. */
+  drain(now: MonoNs): void {
+    this.#isDraining = true;
+    this.#route(this.#tolerated.release(), now);
   }
 
   #route(decided: readonly Decided<JournalledToken>[], now: MonoNs): void {
     const refuted: JournalledToken[] = [];
     const takesConfirmed = this.#quota?.takesConfirmed === true;
-    for (const { token, confirmation, since } of decided)
+    const noted: Record<TokenNote, JournalledToken[]> = { tolerated: [], confirmed: [] };
+    for (const decision of decided) {
+      const { token, confirmation, since } = decision;
       if (confirmation === 'refuted') refuted.push(token);
-      else this.#queue.add(token, takesConfirmed ? confirmation : 'plain', since);
+      else if (!takesConfirmed) this.#queue.add(token, 'plain', since);
+      else if (!this.#isDraining && this.#tolerated.add(decision, now)) noted.tolerated.push(token);
+      else {
+        this.#queue.add(token, confirmation, since);
+        if (confirmation === 'confirmed') noted.confirmed.push(token);
+      }
+    }
+    for (const note of tokenNotes) this.#journal.note(note, noted[note]);
     this.#giveUp(
       refuted,
       'are not recorded, because the time of this host was contradicted, as it is after a pause of its virtual machine',
@@ -336,6 +366,8 @@ export class TokenLog {
     if (late.length > 0) this.#effects.add({ kind: 'lookUpTokens', tokens: late });
     this.#journal.release([...recorded, ...late], now);
     this.#counts.recorded += recorded.length;
+    if (list.kind === 'plain' && recorded.length > 0)
+      this.#counts.unconfirmed = (this.#counts.unconfirmed ?? 0) + recorded.length;
   }
 
   /** Whether the session's node leaves the oldest list unproven for too long. */
@@ -346,11 +378,11 @@ export class TokenLog {
   /** @param time null if it is unknown */
   holdsAuditsBack(time: TaiNs | null): boolean {
     if (this.#isUnitLost) return false;
-    if (time === null) return this.#queue.hasLists || this.#waiting.some(() => true);
+    if (time === null) return this.#queue.hasLists || this.#awaitsComparison();
     const [since, until] = [(this.#certificate?.measuredAt ?? 0n) - LIST_LOOKBACK, time - HOLD_AUDITS_AFTER];
     return (
       this.#queue.hasTokenIn(since, until) ||
-      this.#waiting.some((token) => since <= token.time && token.time <= until)
+      this.#awaitsComparison((token) => since <= token.time && token.time <= until)
     );
   }
 }

@@ -5,7 +5,14 @@ import type { TimeCheck } from '#sdk/core/tokens/token-entry.js';
 import { isConfirmedList } from '#evidence/token-lists.js';
 import { runs } from '../../../support/runs.js';
 import { rarelyAudited } from '../../../support/sdk/scene.js';
-import { MS, S, VirtualCluster, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';
+import {
+  MS,
+  S,
+  VirtualCluster,
+  VirtualTsa,
+  run,
+  type ClientOptions,
+} from '../../../support/sdk/virtual-cluster.js';
 import { Prng } from '../../../support/simulation/prng.js';
 
 type Fate = 'confirmed' | 'plain' | 'refuted' | 'waiting';
@@ -53,11 +60,12 @@ class Story {
     }
   }
 
-  restart(): void {
-    const { journal, marked } = this.tsa;
+  restart(options: ClientOptions = {}): void {
+    const { journal, marked, notes, expired } = this.tsa;
     this.tsa.crash();
     this.cluster.outcomes.clear();
-    this.tsa = new VirtualTsa(this.cluster, { journal, marked });
+    this.tsa = new VirtualTsa(this.cluster, { journal, marked, notes, ...options });
+    this.tsa.expired.push(...expired);
   }
 
   setReachable(isReachable: boolean, ...nodes: string[]): void {
@@ -339,6 +347,86 @@ test('a suspend or a restart leaves the waiting tokens plain', (t) => {
   t.deepEqual(restarted.outcome(), ['plain']);
 });
 
+test('a confirmed token stays confirmed through crashes, and only the others count as unconfirmed', (t) => {
+  const story = new Story();
+  story.issue(2);
+  story.run(2n * S);
+  story.issue();
+  story.run(5n * MS);
+  t.deepEqual(distinct(story.fates), ['waiting']);
+  story.restart();
+  story.restart();
+  t.deepEqual(story.outcome(), ['confirmed', 'confirmed', 'plain']);
+  t.like(story.tsa.session.tokenLog(), { recorded: 3, unconfirmed: 1 });
+});
+
+test('after a crash, the mark of a contradiction wins over a confirmation', (t) => {
+  const story = new Story();
+  story.issue();
+  story.run(2n * S);
+  story.restart({ marked: new Set(story.tsa.notes.keys()) });
+  t.deepEqual(story.outcome(), ['refuted']);
+});
+
+/** A token has waited 12 s for a second site. */
+function tolerated(errorOfToken = 0n): Story {
+  const story = new Story({ hasOwnClock: true });
+  story.setReachable(false, 'n2', 'n3');
+  story.issue(1, { time: story.cluster.truth + errorOfToken });
+  story.run(12n * S);
+  return story;
+}
+
+test('a second site that answers within a minute confirms a token, on the usual evidence', (t) => {
+  for (const [further, error, fate] of [
+    [0n, 0n, 'confirmed'],
+    [45n * S, 0n, 'confirmed'],
+    [50n * S, 0n, 'plain'],
+    [0n, 260n * MS, 'plain'],
+  ] as const) {
+    const story = tolerated(error);
+    story.run(further);
+    story.setReachable(true, 'n2');
+    t.deepEqual(story.outcome(), [fate]);
+  }
+});
+
+const interruptions: Readonly<Record<string, (story: Story) => unknown>> = {
+  'a pause': ({ tsa }) => tsa.pause(8n * S),
+  'a suspend': ({ tsa }) => tsa.pause(8n * S, true),
+  'a crash': (story) => story.restart(),
+  'a pause and a crash'(story) {
+    story.tsa.pause(8n * S);
+    story.run(2n * S);
+    story.restart();
+  },
+};
+for (const [name, interrupt] of Object.entries(interruptions))
+  test(`a token that waits for a second site keeps its plain record through ${name}`, (t) => {
+    const story = tolerated();
+    interrupt(story);
+    story.setReachable(true, 'n2');
+    t.deepEqual(story.outcome(), ['plain']);
+  });
+
+test('a clock that is behind after a crash puts no token in doubt that only waited for a second site', (t) => {
+  const reportsAfter = (options: ClientOptions): number => {
+    const story = tolerated();
+    story.restart({ ownOffset: -8n * S, ...options });
+    story.run(20n * S);
+    return story.cluster.reports.length;
+  };
+  t.is(reportsAfter({}), 0);
+  t.not(reportsAfter({ notes: new Map() }), 0);
+});
+
+test('a TSA that reaches one site for long stays open, and fills its lists', (t) => {
+  const story = tolerated();
+  story.serve(150n * S);
+  t.deepEqual([story.errors.length, distinct(story.outcome())], [1_501, ['plain']]);
+  t.true(story.cluster.lists.length <= 12, `${story.cluster.lists.length} lists`);
+});
+
 test('a token that is listed again for a later window stays confirmed', (t) => {
   const story = new Story();
   const node = story.cluster.node('n1');
@@ -366,6 +454,7 @@ test('no order of pauses, outages and slow links confirms a wrong token or leave
     const node = (): string => `n${1 + below(3)}`;
     const faults = [
       () => story.tsa.pause(BigInt(below(20)) * (below(2) === 0 ? 50n * MS : S)),
+      () => below(4) === 0 && story.restart(),
       () => story.setReachable(below(2) === 0, node()),
       () => (story.cluster.node(node()).latency = BigInt(1 + below(2) * below(200)) * MS),
     ];
