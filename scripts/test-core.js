@@ -9,6 +9,7 @@ const upgrades = readdirSync(new URL('../test/slow/cluster/releases', import.met
 export const core = {
   'a running cluster answers its operators and subscribers wrongly': ['cluster/shared'],
   'the service stops with its leader': ['cluster/faults/leader.test.ts'],
+  'a read shows an old state as current': ['cluster/faults/current-reads.test.ts'],
   'a crash loses what was acknowledged': ['cluster/faults/durability.test.ts'],
   'a cluster that lost its majority cannot be recovered': ['cluster/members/recovery.test.ts'],
   // Each of these takes the real directories of one release through an upgrade, node by node.

@@ -148,7 +148,17 @@ async function measureDay({ logs, scratch, configFile, day, audits, hasDrill }: 
   for (const full of day === 0 ? [false] : [false, true]) {
     const options: RecheckOptions = { full, nowMs: day * DAY_S * 1000 };
     await measure(full ? 'backup --full' : 'backup', to, () =>
-      backUp({ configFile, to, keysPassphraseFile: null, recordTimeoutMs: 0, ...options }, output),
+      backUp(
+        {
+          configFile,
+          to,
+          keysPassphraseFile: null,
+          recordTimeoutMs: 0,
+          askCurrentSize: () => Promise.resolve(1),
+          ...options,
+        },
+        output,
+      ),
     );
     await measure(full ? 'export --full' : 'export', archive, () =>
       withDirectorySource(to, (source) => exportArchive(archive, source, options)),

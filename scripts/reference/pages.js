@@ -149,6 +149,37 @@ within a second. When the certificate expires, the stream ends with \`CERTIFICAT
 
 The metrics listener is plain HTTP and serves \`/livez\`, \`/readyz\` and \`/metrics\` to anyone who can connect: bind it to an internal interface.
 
+## Current reads
+
+**A person's read of replicated state shows every order that was acknowledged before the read, or the answer is marked as possibly old.** The
+node first waits for Raft's read index, and checks the caller's admission again. For a checkpoint or a doubts file, the node also waits for
+a checkpoint of that state. The node waits at most two seconds, and not at all once it has failed for five. Status, clocks, the calls of
+TSAs, and records that the node already has are *local*, and wait for nothing. \`src/platform/wire/consistency.ts\` has the rule of each method.
+
+| gRPC metadata | in | value |
+| --- | --- | --- |
+| \`taa-read\` | a request | \`local\` or \`current\`, in place of the method's rule. For example, \`current\` makes the log's size in \`GetStatus\` current |
+| \`taa-read\` | the headers of a unary answer | \`current\`, \`local\` or \`possibly-old\`. Nodes of 0.9.0 and earlier send no mark |
+| \`taa-log-size\`, \`taa-state-age\` | a possibly old answer | the number of records behind the answer, and the age of the newest record in seconds |
+| \`taa-read-retry\` | a possibly old answer | \`1\` while an election may be the cause |
+
+\`taactl\` and the console prefer a current node, and retry through an election. If no node is current, the node with the longest log answers:
+
+| read | result with a possibly old answer |
+| --- | --- |
+| lists and other displays | shown, with a warning that names the node and the age of its state. The exit code stays |
+| the answer about a token, document or certificate | A Yes becomes Provisional. The doubts that the node knows count. No proof file or doubts file is saved |
+| \`audit verify\`, \`archive export\` | do their work, say which records may be missing, and exit with 6 |
+| \`coverage publish\` | creates no file, leaves \`metrics.txt\` alone, and exits with 6 |
+| \`service export-final\` | refused, with exit code 3 |
+| \`service page\`, \`taad backup\` | made, with a warning |
+
+\`status\`, \`doctor\`, \`recovery\`, \`client stop\`, \`client suspend-key\`, \`person suspend\` and \`key compromise\` ask for local answers.
+
+\`coverage publish\` and \`service export-final\` replace an evidence file or a doubts file only by a file that continues it, or that shows a
+later recovery. For example, a file with a doubt stays if the node's log lacks that doubt, whatever the dates say. The command then exits
+with 6. A damaged file is replaced, and a TSA's withdrawn consent removes its files.
+
 ## People who are not registered
 
 A certificate of the cluster's CA admits an admin, operator, security-officer or auditor whose name is not registered, such as a visiting

@@ -57,6 +57,8 @@ export interface Proposal {
 
 export interface Handler {
   readonly name: string;
+  /** For a stop, whose reads must not wait for a quorum. */
+  readonly isLocal?: boolean;
   /** @param propose the only way for a handler to get an order signed */
   readonly handle: (
     fields: object,

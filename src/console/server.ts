@@ -133,14 +133,17 @@ async function replyTo(
   context.onVisit();
   const handler = context.handlers.get(url);
   if (handler === undefined) return [404, json({ failure: unknown })];
+  const connection = context.connected.connection.forTask(handler);
+  const connected = { ...context.connected, connection };
+  const mark = (): object | null => connection.possiblyOld && { possiblyOld: connection.possiblyOld };
   try {
-    const answer = await handler.handle(await fieldsOf(request), context.connected, (proposal) =>
-      signIfConfirmed(context.connected, context.terminal, proposal, gone),
+    const answer = await handler.handle(await fieldsOf(request), connected, (proposal) =>
+      signIfConfirmed(connected, context.terminal, proposal, gone),
     );
-    return [200, json({ answer: answer ?? null })];
+    return [200, json({ answer: answer ?? null, ...mark() })];
   } catch (error) {
     // The status is 200, because the console itself worked even if the cluster call failed.
-    return [200, json({ failure: failureOf(error) })];
+    return [200, json({ failure: failureOf(error), ...mark() })];
   }
 }
 

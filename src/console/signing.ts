@@ -5,6 +5,7 @@ import { prepareOrder, submitSigned } from '#operations/operator/submit-order.js
 import { Refusal, type Proposal } from './route.js';
 import type { OrderResult } from './view/api.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
 
 export interface SigningPrompt extends Proposal {
   /** The person whose key will sign. */
@@ -34,7 +35,7 @@ export async function signIfConfirmed(
   if (!mayOrder(identity.role, order.command))
     throw new Refusal('ROLE_NOT_ALLOWED', `the role ${identity.role} may not order ${order.command}`);
   const needed = versionFor(order);
-  if ((await connection.call('GetStatus', {})).value.stateMachineVersion < needed)
+  if ((await fetchCurrentStatus(connection)).stateMachineVersion < needed)
     throw new Refusal(
       'STATE_MACHINE_OLDER',
       `${order.command} needs version ${needed} of the state machine: taactl node raise-version ${needed}`,

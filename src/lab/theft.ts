@@ -76,10 +76,10 @@ async function stampGenuine(
 }
 
 async function answerFor({ cluster, trust }: Laboratory, pdf: Uint8Array): Promise<Shown<RowAnswer>> {
-  await cluster.operator.askNewest();
+  const connection = cluster.operator.forTask();
   const judge = logJudge(
     await unitsInCluster(cluster.access),
-    (client) => clusterSource(cluster.operator, client),
+    (client) => clusterSource(connection, client),
     trust,
   );
   const file = { name: 'invoice.pdf', open: () => Promise.resolve(bytesSource(pdf)) };

@@ -25,6 +25,7 @@ import { resetStreamNow, GRACE_MS } from './reset-stream.js';
 import type { Refusal } from '#platform/wire/messages.js';
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
 import type { Role } from '#evidence/identity.js';
+import { consistencyOf, freshnessIn, isOld, type Freshness } from '#platform/wire/consistency.js';
 
 /** How often the caller of an open stream is checked against replicated state again. */
 const READMISSION_MS = 1_000;
@@ -50,7 +51,7 @@ export interface CallObserver {
 export interface AuthInterceptorOptions {
   readonly listener: ListenerName;
   readonly clusterId: string;
-  readonly backend: Pick<NodeBackend, 'admission' | 'denied' | 'failed' | 'read'>;
+  readonly backend: Pick<NodeBackend, 'admission' | 'denied' | 'failed' | 'read' | 'log'>;
   readonly limits: RpcLimits;
   readonly calls: CallObserver;
   /** Called for each admitted call, with the caller's certificate in DER. */
@@ -94,6 +95,25 @@ export class AuthInterceptor {
     if (refused) throw refused;
   }
 
+  /**
+   * Waits for as current a state as a person's call needs, and admits the caller again, because that state may hold their suspension.
+   * A TSA's calls are local: its session tells it of every restriction.
+   * @throws RpcError
+   */
+  async awaitState(
+    call: { readonly metadata: Metadata; getPath(): string },
+    request: object,
+  ): Promise<Freshness> {
+    if (!isPerson(this.callerOf(call))) return 'local';
+    const [{ log }, asked] = [this.#options.backend, freshnessIn(call.metadata)];
+    if (isOld(asked)) throw new RpcError('MALFORMED_MESSAGE', 'the metadata taa-read is current or local');
+    const needed = consistencyOf(call.getPath().replace(/.*\//, ''), request, log.size(), asked);
+    if (needed === 'local') return needed;
+    const freshness = await log.freshness(needed === 'published');
+    this.requireAdmitted(call);
+    return freshness;
+  }
+
   /** Counts further work within a call as a call of its own. @returns false if the caller's rate does not allow it */
   mayContinue(caller: Caller): boolean {
     return this.#identities.mayCall(caller.identity);
@@ -128,8 +148,10 @@ export class AuthInterceptor {
     let caller: CertifiedCaller | null = null;
     let release: (() => void) | null = null;
     let stopWaiting: (() => void) | null = null;
+    let hasFinished = false;
     // Runs at the end of every call: grpc-js reports each as cancelled after its status was sent.
     const finished = (): void => {
+      hasFinished = true;
       release?.();
       release = null;
       stopWaiting?.();
@@ -156,20 +178,38 @@ export class AuthInterceptor {
       stopWaiting = () => clearTimeout(timer);
       refuse(caught);
     };
+    const admit = (
+      known: CertifiedCaller,
+      metadata: Metadata,
+      proceed: (metadata: Metadata) => void,
+    ): void => {
+      if (hasFinished) return;
+      try {
+        this.#admit(method.path, known);
+        caller = known;
+        release = stream ? this.#openStream(caller) : this.#openCall(caller);
+        this.#callers.set(metadata, caller);
+        if (stream) stopWaiting = this.#watchStream(method.path, caller, end);
+      } catch (caught) {
+        refuse(caught);
+        return;
+      }
+      proceed(metadata);
+    };
     return new ServerInterceptingCall(call, {
       start: (next) => {
         next({
           onReceiveMetadata: (metadata, proceed) => {
             try {
-              caller = this.#admit(method.path, call);
-              release = stream ? this.#openStream(caller) : this.#openCall(caller);
-              this.#callers.set(metadata, caller);
-              if (stream) stopWaiting = this.#watchStream(method.path, caller, end);
+              const known = this.#authorise(method.path, call);
+              if (!this.#mayBeRefusedWrongly(known, metadata)) admit(known, metadata, proceed);
+              else
+                void this.#options.backend.log
+                  .freshness(false)
+                  .then(() => admit(known, metadata, proceed), refuse);
             } catch (caught) {
               refuse(caught);
-              return;
             }
-            proceed(metadata);
           },
           // A single request is handled only now, which a caller can put off until long after the call was admitted.
           onReceiveHalfClose: (proceed) => {
@@ -186,7 +226,7 @@ export class AuthInterceptor {
     });
   };
 
-  #admit(method: string, call: InterceptedCall): CertifiedCaller {
+  #authorise(method: string, call: InterceptedCall): CertifiedCaller {
     const { listener, clusterId } = this.#options;
     const caller = this.#authenticate(call);
     const refuse = (error: RpcError): RpcError => this.#denied(caller, error);
@@ -203,10 +243,19 @@ export class AuthInterceptor {
       );
     }
     if (!this.#identities.mayCall(caller.identity)) throw new RpcError('RATE_LIMITED');
+    return caller;
+  }
+
+  /** A node that lags has not applied a person's registration yet, so it first becomes current. */
+  #mayBeRefusedWrongly(caller: Caller, metadata: Metadata): boolean {
+    return isPerson(caller) && freshnessIn(metadata) !== 'local' && this.#refusalOf(caller, false) !== null;
+  }
+
+  #admit(method: string, caller: CertifiedCaller): void {
+    const { listener } = this.#options;
     this.#requireAdmission(method, caller);
     if (listener === 'administration' && recordedReadMethods.has(method)) this.#options.backend.read(caller);
     this.#options.onAdmitted?.(caller.identity, caller.der);
-    return caller;
   }
 
   /**
@@ -295,6 +344,8 @@ export class AuthInterceptor {
     throw new RpcError('RATE_LIMITED', 'too many calls of this identity wait for their answers');
   }
 }
+
+const isPerson = ({ role }: Caller): boolean => role !== 'client' && role !== 'node';
 
 const expiryOf = ({ identity, notAfter }: CertifiedCaller): RpcError =>
   new RpcError('CERTIFICATE_EXPIRED', `the certificate of ${identity} ended at ${posixLabel(notAfter)}`);

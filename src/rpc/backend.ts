@@ -34,6 +34,7 @@ import type {
 } from '#platform/wire/node-types.js';
 import type { RenderedNotice } from '#reporting/notices/index.js';
 import type { Retirement } from '#state-machine/subscribers/retirement.js';
+import type { OldState } from '#platform/wire/consistency.js';
 
 /**
  * A message type in which every field is required, so that the compiler finds senders that miss a field newly added to proto/. `Output` is
@@ -82,6 +83,8 @@ export interface LogBackend {
    * NO_QUORUM without a leader, OVERLOADED if too many such reads wait.
    */
   current(): Promise<void>;
+  /** Waits like `current` for at most two seconds, and never rejects. @param needsCheckpoint also waits for a checkpoint of that state */
+  freshness(needsCheckpoint: boolean): Promise<'current' | OldState>;
   /** The newest published checkpoint that covers at least `minSize` leaves; waits for one. Rejects when `signal` aborts. */
   checkpoint(
     minSize: number,

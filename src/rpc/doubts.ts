@@ -16,7 +16,12 @@ export interface DoubtsBackend {
   /** Null while the state machine version is below 7. */
   known(): DoubtsInNode | null;
   /** The doubts file of a device, with a recent date if the cluster has a quorum; empty below version 7. Rejects with an RpcError. */
-  file(device: string, isForStaff: boolean, signal: AbortSignal): Promise<Uint8Array>;
+  file(
+    device: string,
+    isForStaff: boolean,
+    signal: AbortSignal,
+    isPossiblyOld?: boolean,
+  ): Promise<Uint8Array>;
 }
 
 /** @param isOwn limits the list to a subscriber's devices, hiding other devices' doubts and any other device that shares a doubt */

@@ -9,6 +9,7 @@ import type { Caller } from './backend.js';
 import { statusOf } from './errors.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from './authorize.js';
+import { metadataOf, type Freshness } from '#platform/wire/consistency.js';
 
 /** Returned by the deserialiser for a message that it cannot decode: the handler answers with the error. */
 export class Unreadable {
@@ -86,7 +87,7 @@ type Answer<Method> = Method extends {
   requestDeserialize: (bytes: Buffer) => infer Input;
   responseSerialize: (value: infer Output) => Buffer;
 }
-  ? (request: Input, caller: Caller, signal: AbortSignal) => Output | Promise<Output>
+  ? (request: Input, caller: Caller, signal: AbortSignal, freshness: Freshness) => Output | Promise<Output>
   : never;
 
 /** The unary methods of a service, typed by its generated definition. */
@@ -113,8 +114,13 @@ const handlerOf =
     answer: Answer<MethodDefinition<object, object>>,
   ): handleUnaryCall<object | Unreadable, object> =>
   (call, callback) => {
-    const work = async (): Promise<object> =>
-      answer(requireReadable(call.request), auth.callerOf(call), signalOf(call));
+    const work = async (): Promise<object> => {
+      const [request, signal] = [requireReadable(call.request), signalOf(call)];
+      const freshness = await auth.awaitState(call, request);
+      if (signal.aborted) throw new RpcError('CANCELLED');
+      call.sendMetadata(metadataOf(freshness));
+      return answer(request, auth.callerOf(call), signal, freshness);
+    };
     work()
       .then(
         (value) => callback(null, value),

@@ -25,6 +25,7 @@ import { requireForSubscribers } from './subscriber-role.js';
 import { renderFields, withMaxWidth } from '../../shared/output/table.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../shared/options.js';
+import { readsLocally } from './local-reads.js';
 
 /** Positional argument of every command about one device. */
 export const deviceId = requiredString('name or id of the device, or the beginning of one, e.g. tsa-1');
@@ -297,6 +298,7 @@ export async function withConnection<T>(
   const { notEncrypted, readCredentials } = await import('#operations/cluster-client/credentials.js');
   const { Connection: Connecting } = await import('#operations/cluster-client/connection.js');
   const { OwnCertificate } = await import('#operations/operator/renewal/own-certificate.js');
+  const { possiblyOldWarning } = await import('#operations/cluster-client/possibly-old.js');
   const { watching } = session;
   const configured = watching?.credentials ?? readCredentials(files);
   if (watching !== undefined) watching.credentials = configured;
@@ -314,6 +316,8 @@ export async function withConnection<T>(
       tls: own.credentials.tls,
       isOfSubscriber,
       isReadOnly: flags.dryRun === true,
+      isLocal: readsLocally(flags._ ?? []),
+      onPossiblyOld: (old) => warnerOf(session)(possiblyOldWarning(old)),
       signal,
       onMissingHistory: (detail) => {
         if (!hasToldOfHistory) warnerOf(session)(detail);
@@ -347,7 +351,12 @@ export async function withConnection<T>(
       if (learnt !== null)
         void followMembers(connection, (to) => open(to, ended.signal), endpoints, memory, ended.signal);
     };
-    const result = await work({ connection, credentials, follow, only: (endpoint) => connect([endpoint]) });
+    const result = await work({
+      connection,
+      credentials,
+      follow,
+      only: (endpoint) => connect([endpoint]).forTask({ isLocal: true }),
+    });
     if (flags.dryRun !== true) await own.refresh(connection);
     return result;
   } finally {

@@ -2,6 +2,7 @@
 
 import { RequestFailed, TOKEN_HEADER, type Failure, type FlatJson, type Route } from '../view/api.js';
 import { address } from '../view/html.js';
+import type { PossiblyOld } from '../view/possibly-old.js';
 
 /**
  * Moves the token from the URL, where it could be seen and copied, to session storage. Unlike a cookie, that storage is limited to one port
@@ -21,6 +22,7 @@ export async function callApi<Asked extends FlatJson, Answer>(
   { name }: Route<Asked, Answer>,
   query: Asked,
   signal: AbortSignal | null = null,
+  onFreshness?: (old: PossiblyOld | undefined) => void,
 ): Promise<Answer> {
   const response = await fetch(`/api/${name}`, {
     method: 'POST',
@@ -31,7 +33,11 @@ export async function callApi<Asked extends FlatJson, Answer>(
   }).catch(() => {
     throw new RequestFailed({ kind: 'closed', code: 'CLOSED', message: '' });
   });
-  const said = (await response.json()) as { readonly answer: Answer } | { readonly failure: Failure };
+  const said = (await response.json()) as { readonly possiblyOld?: PossiblyOld } & (
+    | { readonly answer: Answer }
+    | { readonly failure: Failure }
+  );
+  onFreshness?.(said.possiblyOld);
   if ('failure' in said) throw new RequestFailed(said.failure);
   return said.answer;
 }

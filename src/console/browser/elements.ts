@@ -6,6 +6,7 @@ export const elements = {
   header: at('header'),
   main: at('main'),
   trouble: at('#trouble'),
+  possiblyOld: at('#possibly-old'),
   page: at('#page'),
   toast: at('#toast'),
   dialog: at('dialog') as HTMLDialogElement,

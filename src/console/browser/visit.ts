@@ -11,6 +11,7 @@ import { keepLive } from './live.js';
 import { showOrder } from './order-dialog.js';
 import { elements } from './elements.js';
 import { render } from './render.js';
+import { possiblyOldBanner, type PossiblyOld } from '../view/possibly-old.js';
 
 const TOAST_MS = 10_000;
 
@@ -32,13 +33,21 @@ export function createVisit({ page, params, language, session, signal }: VisitOp
     });
   };
   const announce = (text: Child): void => toast(h('p', { class: 'said' }, text));
+  /** By route, because one old part marks the page until that part is loaded again. */
+  const marks = new Map<string, PossiblyOld | undefined>();
+  const mark = (route: string, freshness: PossiblyOld | undefined): void => {
+    const old = [...marks.set(route, freshness).values()].find((each) => each !== undefined);
+    if (!signal.aborted)
+      render(elements.possiblyOld, old === undefined ? null : possiblyOldBanner(old, language));
+  };
+  signal.addEventListener('abort', () => render(elements.possiblyOld, null));
   return {
     language,
     session,
     params,
     attempt,
     announce,
-    request: (route, query) => callApi(route, query, orderSignal ?? signal),
+    request: (route, query) => callApi(route, query, orderSignal ?? signal, (old) => mark(route.name, old)),
     live: (load, view, everyMs) => keepLive({ load, view, everyMs, language, signal }),
     save: (route, query) =>
       attempt(

@@ -26,6 +26,7 @@ import { readToken } from '#evidence/time-stamp-token.js';
 import { jsonHandler, Refusal, fileHandler, type RequestFields, type Handler } from '../route.js';
 import * as api from '../view/tsas/evidence-api.js';
 import { clientOf } from '#operations/cluster-client/devices.js';
+import { requireCurrent } from '#operations/cluster-client/possibly-old.js';
 
 type Roots = readonly Uint8Array[] | null;
 
@@ -52,6 +53,7 @@ export const evidenceRoutes = (genesis: Uint8Array | null, roots: Roots): readon
     const token = readToken(question.token);
     if ('fault' in token) throw new Refusal('MALFORMED_MESSAGE', token.en);
     const files = await proofPartsOf(await evidenceOfMoment(source, question, queryOfToken(token).when));
+    requireCurrent(connection.possiblyOld, 'no proof file is made');
     return { name: `${source.name}-${token.genTime}.proof`, bytes: encodeProofFile([{ token, files }]) };
   }),
   fileHandler(api.anchorsFile, async (query, { connection }) => {

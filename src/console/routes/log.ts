@@ -67,7 +67,6 @@ async function readFilterOptions(connection: Connection): Promise<FilterOptions>
     .map(({ device, identity }) => ({ id: device, name: parseIdentity(identity).name }))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   if (connection.isOfSubscriber) return { devices, types: [], nodes: [], people: [] };
-  await connection.askNewest();
   const [status, people] = await Promise.all([
     connection.call('GetStatus', {}),
     connection.call('ListPeople', {}),

@@ -44,7 +44,7 @@ export const tsasPage = (
     jsonHandler(api.device, (query, { connection }) => detailsOf(connection, query.text('device'))),
     jsonHandler(api.deviceHistory, (query, { connection }) => readDeviceHistory(query, connection)),
     ...evidenceRoutes(genesis, tsaRoots),
-    deviceOrderHandler(api.stop, 'stopClient'),
+    { ...deviceOrderHandler(api.stop, 'stopClient'), isLocal: true },
     deviceOrderHandler(api.release, 'releaseClient'),
   ],
 });

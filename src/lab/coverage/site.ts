@@ -57,7 +57,6 @@ export class LabSite {
     const cluster = this.#cluster;
     const { operator } = cluster;
     await once(this.#server.listen(this.#port, '127.0.0.1'), 'listening');
-    await operator.askNewest();
     const { clients } = (await cluster.retry(() => operator.call('ListClients', {}))).value;
     const { device, recordingKeys } = selectDevice(clients, this.#tsa);
     const order = {
@@ -84,9 +83,9 @@ export class LabSite {
     const { genesis } = verifyGenesis(files.genesis, nodeVerifier);
     const site = { directory: this.#path('public'), genesis, genesisFile: files.genesis };
     // Two runs at once would write the same temporary files.
-    const run = this.#publishing.then(() => publishCoverage(operator, site));
+    const run = this.#publishing.then(() => publishCoverage(operator.forTask(), site));
     this.#publishing = run.catch(() => undefined);
-    return (await run).find(({ name }) => name === this.#tsa) ?? null;
+    return (await run).published.find(({ name }) => name === this.#tsa) ?? null;
   }
 
   #path(...names: readonly string[]): string {

@@ -97,7 +97,7 @@ export class Lifecycle {
 
   /** Hands leadership over, ends all sessions, and writes a last ledger snapshot. */
   stop(done: () => void): void {
-    if (this.#isStopping) return;
+    if (this.isStopping) return;
     if (this.#isStarting) {
       this.#stopLater = done;
       return;
@@ -130,7 +130,7 @@ export class Lifecycle {
     if (this.#components !== null) this.#halt();
   }
 
-  get #isStopping(): boolean {
+  get isStopping(): boolean {
     return this.#node.condition.unable === SHUTTING_DOWN;
   }
 
@@ -200,7 +200,7 @@ export class Lifecycle {
    * begins the log after the snapshot (`installed` in src/raft/driver-api.ts).
    */
   #install(snapshot: ProvenSnapshot): void {
-    if (this.#isStopping) return;
+    if (this.isStopping) return;
     const { catchUp, proposals, replica } = this.#node.components();
     this.#isStarting = true;
     this.#halt();
@@ -244,7 +244,7 @@ export class Lifecycle {
 
   /** Restarts the components after the log has been repaired, so that the node takes part again. */
   #repaired(): void {
-    if (this.#isStopping) return;
+    if (this.isStopping) return;
     const { condition, env, components } = this.#node;
     this.#suspect = null;
     condition.unable = null;

@@ -180,6 +180,10 @@ export class NodeCore {
     return this.#running.ledger;
   }
 
+  get isShuttingDown(): boolean {
+    return this.#lifecycle.isStopping;
+  }
+
   get raft(): Raft {
     return this.#running.raft;
   }

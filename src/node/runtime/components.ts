@@ -256,7 +256,7 @@ export function openComponents(
     ),
   );
   closers.add(new DailyCoverage(core));
-  closers.add(new BackupRecorder(config.dataDirectory, core));
+  closers.add(new BackupRecorder(config.dataDirectory, core, served.backend.log));
   const staff = new StaffReminders(config.notices, logger);
   const compliance: ComplianceMonitor = closers.add(
     new ComplianceMonitor(

@@ -30,7 +30,6 @@ export const withDeviceNames = (text: string, names: ComplianceSource['deviceNam
   text.replaceAll(/\bd-[\da-f]{16}\b/g, (id) => names.get(id) ?? id);
 
 export async function clusterComplianceSource(connection: Connection): Promise<ComplianceSource> {
-  await connection.askNewest();
   const log = new LogReader(connection);
   const { clients } = (await connection.call('ListClients', {})).value;
   const facts = await fetchFacts(connection, clients);

@@ -4,7 +4,6 @@
  * checkpoints are compared directly or linked by a consistency proof.
  */
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { checkBody } from '#audit/fill.js';
 import { TILE_WIDTH } from '#audit/tiles.js';
 import { TreeEdge } from '#audit/tree.js';
@@ -37,10 +36,6 @@ import type { StateFile } from './state/file.js';
 import { isPrefix, StateKeeper } from './state/keeper.js';
 import { CheckPool, runAhead } from './threads/pool.js';
 
-/** Outlasts the two seconds within which a cluster publishes what it has committed. */
-const CATCH_UP_MS = 5_000;
-const PAUSE_MS = 100;
-
 /** The calls by which a node's log is read. */
 export type RemoteLog = Pick<
   LogReader,
@@ -54,8 +49,8 @@ export interface NodeAuditOptions {
   readonly others: readonly { readonly node: string; readonly reader: RemoteLog }[];
   /** Checkpoint notes kept from earlier: this log must contain their trees. */
   readonly earlier: readonly KeptCheckpoint[];
-  /** How long to wait for the primary node to reach the kept checkpoints; 0 for a log that cannot grow. */
-  readonly catchUpMs?: number;
+  /** The primary node could not prove that it is current. */
+  readonly isPossiblyOld?: boolean;
   /** Called for every leaf. */
   readonly progress?: ProgressCallback;
   /** Continues from this file, and keeps it up to date. Its genesis must be the trusted one. */
@@ -100,7 +95,7 @@ class NodeAudit {
 
   async run(): Promise<AuditReport> {
     const { primary, others } = this.#options;
-    const { note: newestNote, members } = await this.#primaryCheckpoint();
+    const { note: newestNote, members } = await primary.reader.checkpoint();
     const newest = this.#verifyCheckpoint(`${primary.node}: newest checkpoint`, newestNote, members);
     const followed = newest === null ? null : membersOf(this.#options.genesis, members, newestNote);
     const former = followed?.ok === true ? followed.membership.former.map(({ id }) => id) : [];
@@ -135,6 +130,10 @@ class NodeAudit {
       await this.#checkProofService(newest);
     }
     this.#compareEarlier(newest === null ? [] : heads);
+    if (this.#options.isPossiblyOld === true) {
+      const detail = `it cannot prove that it is current, so the records from ${this.#edge.size} on may be missing`;
+      this.#addFinding(gap('possiblyOld', primary.node, detail));
+    }
     const isShorter = this.#edge.size < Math.max(newest?.size ?? 0, this.#earlier.size);
     return {
       verdict: verdictOf(this.#findings),
@@ -145,17 +144,6 @@ class NodeAudit {
       findings: this.#findings,
       ...(this.#keeper === null ? {} : { state: this.#keeper.report }),
     };
-  }
-
-  /** Nodes publish moments apart, so a receipt that another node has just issued can be ahead of a sound primary node. */
-  async #primaryCheckpoint(): ReturnType<RemoteLog['checkpoint']> {
-    const { primary, catchUpMs = CATCH_UP_MS } = this.#options;
-    for (let waitedMs = 0; ; waitedMs += PAUSE_MS) {
-      const answer = await primary.reader.checkpoint();
-      const size = readCheckpoint(answer.note)?.checkpoint.size;
-      if (size === undefined || size >= this.#earlier.size || waitedMs >= catchUpMs) return answer;
-      await delay(PAUSE_MS);
-    }
   }
 
   /** @param heads of the other nodes, null where one did not answer */

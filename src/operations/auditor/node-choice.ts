@@ -11,8 +11,8 @@ interface NodeLog {
 }
 
 /**
- * The first node that answers is the primary one; the others keep their order.
- * @param only connects to one node
+ * The first node that is current is the primary one, or else that with the longest log; the others keep their order.
+ * @param only connects to one node, for its local answers
  * @throws RpcError when none answers
  */
 export async function chooseNodes(
@@ -23,16 +23,12 @@ export async function chooseNodes(
     node: endpoint.node,
     reader: new LogReader(only(endpoint)),
   }));
-  let last: unknown = usageError('--endpoints names no node');
-  for (const primary of nodes) {
-    try {
-      await primary.reader.checkpoint();
-      return { primary, others: nodes.filter((other) => other !== primary) };
-    } catch (error) {
-      last = error;
-    }
-  }
-  throw last;
+  if (nodes[0] === undefined) throw usageError('--endpoints names no node');
+  // Whoever answers goes to the front of the call order.
+  for (const { node } of nodes.toReversed()) connection.preferNode(node);
+  await new LogReader(connection).currentCheckpoint();
+  const primary = nodes.find(({ node }) => node === connection.inCallOrder()[0]?.endpoint.node) ?? nodes[0];
+  return { primary, others: nodes.filter((other) => other !== primary) };
 }
 
 /** The endpoints in their given order, with nodes that are catching up last, because their logs may be incomplete. */

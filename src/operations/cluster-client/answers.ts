@@ -28,6 +28,10 @@ export type NodeAnswer<T> = { readonly node: string } & (
   | { readonly error: RpcError }
 );
 
+/** The status of one node, for the replicated facts in it, such as the log's size, the members and the state machine's version. */
+export const fetchCurrentStatus = async (connection: Connection): Promise<GetStatusResponse__Output> =>
+  (await connection.call('GetStatus', {}, undefined, 'current')).value;
+
 /** Every node's status. @throws RpcError of the last node when none answers */
 export async function fetchAllStatuses(connection: Connection): Promise<readonly StatusAnswer[]> {
   const answers = await connection.callAll('GetStatus', {});
@@ -51,7 +55,6 @@ export async function fetchClients(
   { connection }: ClusterAccess,
   device: string,
 ): Promise<readonly Client__Output[]> {
-  await connection.askNewest();
   const { value } = await connection.call('ListClients', { device });
   return value.clients;
 }
@@ -60,7 +63,9 @@ export async function fetchClients(
 export async function requireVersion(connection: Connection, order: Order): Promise<void> {
   const { versionFor } = await import('#state-machine/orders/index.js');
   const needed = versionFor(order);
-  const { value } = await connection.call('GetStatus', {});
+  // A version never falls, so only a refusal needs a current read.
+  if ((await connection.call('GetStatus', {})).value.stateMachineVersion >= needed) return;
+  const value = await fetchCurrentStatus(connection);
   if (value.stateMachineVersion >= needed) return;
   throw new CliError(
     exitCodes.failed,

@@ -43,7 +43,6 @@ export function selectDevice<T extends Named>(devices: readonly T[], text: strin
 
 /** @throws CliError unless exactly one device matches */
 export async function lookUpDevice({ connection }: ClusterAccess, text: string): Promise<Client__Output> {
-  await connection.askNewest();
   try {
     const { value } = await connection.call('ListClients', { device: normaliseName(text) });
     const [found] = value.clients;

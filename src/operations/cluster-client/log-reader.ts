@@ -5,6 +5,8 @@ import type { Connection } from './connection.js';
 import { pastAuditsOf, type PastAuditMessage } from '#platform/wire/past-audits.js';
 import { isWorthRepeating } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { fetchCurrentStatus } from './answers.js';
+import type { Answer } from './node-pool.js';
 
 /** Leaves requested per call; the server may send fewer. */
 const LEAVES_PER_CALL = 256;
@@ -20,6 +22,12 @@ const ATTEMPTS = 20;
 const TOKENS_PER_CALL = 256;
 
 const plain = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
+
+const checkpointIn = ({ note, size, members }: Answer<'GetCheckpoint'>) => ({
+  note: plain(note),
+  size: Number(size),
+  members: plain(members),
+});
 
 export interface IndexedLeaf {
   readonly index: number;
@@ -89,13 +97,19 @@ export class LogReader {
     minSize = 0,
   ): Promise<{ readonly note: Uint8Array; readonly size: number; readonly members: Uint8Array }> {
     const { value } = await this.#connection.call('GetCheckpoint', { minSize });
-    return { note: plain(value.note), size: Number(value.size), members: plain(value.members) };
+    return checkpointIn(value);
   }
 
-  /** The current number of leaves in the log. */
+  /** A checkpoint of every acknowledged order, also from a node of an earlier release, which must be told the size to wait for. */
+  async currentCheckpoint(): ReturnType<LogReader['checkpoint']> {
+    const { value, isOfEarlierRelease } = await this.#connection.call('GetCheckpoint', {});
+    const newest = checkpointIn(value);
+    return isOfEarlierRelease ? this.checkpoint(await this.size()).catch(() => newest) : newest;
+  }
+
+  /** The number of leaves in the log, with those of every acknowledged order. */
   async size(): Promise<number> {
-    const { value } = await this.#connection.call('GetStatus', {});
-    return Number(value.logSize);
+    return Number((await fetchCurrentStatus(this.#connection)).logSize);
   }
 
   /** Leaves from `start` on, at least one. */

@@ -85,6 +85,5 @@ export async function collectStatus(connection: Connection): Promise<CollectedSt
     throw usageError(
       `add ${missing.node}=HOST:PORT, its administration listener, to --endpoints or the context: the page is about every member`,
     );
-  await connection.askNewest();
   return { members, views, ...(await connection.call('ListInterruptions', {})).value };
 }

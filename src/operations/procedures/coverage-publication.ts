@@ -22,6 +22,10 @@ import { dueAt, formatDay } from '#evidence/coverage/statement.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { publishLists, READABLE_FOR_ALL, withdrawLists, type PublishedLists } from './list-publication.js';
+import { readFileIfPresent } from '#node/store/backup/files.js';
+import { CliError, exitCodes } from '../cluster-client/errors.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { mayReplaceEvidence } from '#evidence/doubts/replacement.js';
 
 /** Nodes need minutes. This still leaves half a day before a token is four days old. */
 const OVERDUE_AFTER = 6n * HOUR;
@@ -57,6 +61,7 @@ export const publicationMetrics = (published: readonly PublishedCoverage[], nowM
 
 /** What the public files of all devices are made from. */
 export interface CoverageSource extends Pick<CoverageSite, 'genesis' | 'genesisFile'> {
+  readonly connection: Pick<Connection, 'possiblyOld'>;
   readonly log: LogReader;
   readonly closed: ClosedCluster | null;
   readonly clients: readonly Client__Output[];
@@ -69,10 +74,9 @@ export async function coverageSourceOf(
   connection: Connection,
   { genesis, genesisFile }: CoverageSite,
 ): Promise<CoverageSource> {
-  await connection.askNewest();
   const log = new LogReader(connection);
   return {
-    ...{ log, genesis, genesisFile },
+    ...{ connection, log, genesis, genesisFile },
     closed: await fetchClosing(connection),
     choices: await coverageChoices(log),
     assemble: await evidenceAssembler(log, (device) => fetchDoubtsFile(connection, device)),
@@ -85,9 +89,21 @@ const filesOf = (directory: string, name: string): Pick<PublishedCoverage, 'page
   evidence: join(directory, `${name}.evidence`),
 });
 
-/** Each file is verified first and replaced atomically, so a failure leaves the earlier one. @throws RpcError; ProofError */
+/** A file was left as it is, because publishing could have taken a doubt away. */
+export class EvidenceKept extends CliError {
+  constructor(message: string) {
+    super(exitCodes.notFullyChecked, 'EVIDENCE_KEPT', message);
+  }
+}
+
+export const notContinued = (file: string): EvidenceKept =>
+  new EvidenceKept(
+    `${file} is kept, because the node's evidence does not continue it. If taactl status shows a quorum, the log was rolled back: keep a copy of the file, and run taactl audit verify`,
+  );
+
+/** Each file is verified first and replaced atomically, so a failure leaves the earlier one. @throws RpcError; ProofError; EvidenceKept */
 export async function publishDevice(
-  { log, genesis, genesisFile, closed, choices, assemble }: CoverageSource,
+  { connection, log, genesis, genesisFile, closed, choices, assemble }: CoverageSource,
   directory: string,
   client: Client__Output,
   hasLists: boolean,
@@ -100,15 +116,23 @@ export async function publishDevice(
     throw new ProofError(
       `the evidence of ${name} does not verify with this genesis, and is not published: ${verified.message}`,
     );
+  const isCurrent = connection.possiblyOld === null;
+  const present = await readFileIfPresent(evidence);
+  // The TSA may have withdrawn its consent since, or got a doubt.
+  if (present === null && !isCurrent)
+    throw new EvidenceKept(`${evidence} is not created from a state that may be old`);
+  const held = present && verifyEvidenceFile(present, trustOfGenesis(genesis), nodeVerifier);
+  if (held?.ok === true && !mayReplaceEvidence(held, verified)) throw notContinued(evidence);
   await writeFileAtomically(evidence, file, READABLE_FOR_ALL);
   await writeFileAtomically(
     page,
     bytesOf(checkPage({ evidence: file, genesis: genesisFile, hasLists })),
     READABLE_FOR_ALL,
   );
-  const lists = await (hasLists
-    ? publishLists(log, directory, device, genesis, closed?.endedAt)
-    : withdrawLists(directory, device));
+  const lists =
+    hasLists && isCurrent
+      ? await publishLists(log, directory, device, genesis, closed?.endedAt)
+      : { newLists: 0, oversizedLists: [] };
   const last = statements.at(-1);
   const nextDay = Math.max(choices.get(device)?.day ?? 0, last === undefined ? 0 : last.day + 1);
   return {
@@ -120,29 +144,44 @@ export async function publishDevice(
   };
 }
 
+export interface Publication {
+  readonly published: readonly PublishedCoverage[];
+  /** The TSAs whose files stay as they were. */
+  readonly refused: readonly { readonly name: string; readonly error: Error }[];
+  /** Every file holds the cluster's current state. */
+  readonly isComplete: boolean;
+}
+
 /** @throws RpcError; ProofError */
-export async function publishCoverage(
-  connection: Connection,
-  site: CoverageSite,
-): Promise<readonly PublishedCoverage[]> {
+export async function publishCoverage(connection: Connection, site: CoverageSite): Promise<Publication> {
   const [{ directory }, source] = [site, await coverageSourceOf(connection, site)];
   if (!existsSync(directory)) await mkdir(directory);
   const published: PublishedCoverage[] = [];
+  const refused: Publication['refused'][number][] = [];
   for (const client of source.clients) {
-    const choice = source.choices.get(client.device);
-    if (choice?.isPublic === true)
+    const [name, choice] = [nameOf(client), source.choices.get(client.device)];
+    if (choice === undefined) continue;
+    if (!choice.isPublic || !client.publishesLists) await withdrawLists(directory, client.device);
+    if (!choice.isPublic) {
+      for (const path of Object.values(filesOf(directory, name))) await rm(path, { force: true });
+      continue;
+    }
+    try {
       published.push(await publishDevice(source, directory, client, client.publishesLists));
-    if (choice?.isPublic !== false) continue;
-    for (const path of Object.values(filesOf(directory, nameOf(client)))) await rm(path, { force: true });
-    await withdrawLists(directory, client.device);
+    } catch (error) {
+      if (error instanceof CliError || error instanceof ProofError) refused.push({ name, error });
+      else if (error instanceof RpcError && connection.possiblyOld !== null)
+        refused.push({ name, error: new EvidenceKept(`the files of ${name} are kept: ${error.detail}`) });
+      else throw error;
+    }
   }
-  const metricsFile = join(directory, 'metrics.txt');
-  if (published.length === 0) await rm(metricsFile, { force: true });
-  else
-    await writeFileAtomically(
-      metricsFile,
-      bytesOf(publicationMetrics(published, Date.now())),
-      READABLE_FOR_ALL,
-    );
-  return published;
+  // Otherwise the metric keeps its date, so that the alert about old evidence fires if this lasts.
+  const isComplete = connection.possiblyOld === null && refused.length === 0;
+  if (isComplete) await writeMetrics(join(directory, 'metrics.txt'), published);
+  return { published, refused, isComplete };
 }
+
+const writeMetrics = (file: string, published: readonly PublishedCoverage[]): Promise<void> =>
+  published.length === 0
+    ? rm(file, { force: true })
+    : writeFileAtomically(file, bytesOf(publicationMetrics(published, Date.now())), READABLE_FOR_ALL);

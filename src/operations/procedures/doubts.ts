@@ -16,7 +16,7 @@ import { type Doubt, doubtBody, type DoubtPeriod } from '#evidence/doubts/doubt.
 import type { ClusterAccess, Connection } from '../cluster-client/connection.js';
 import { type CliError, usageError, notFoundError } from '../cluster-client/errors.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS, periodText } from '../operator/orders/doubt-changes.js';
-import { requireVersion, fetchGenesisMembers } from '../cluster-client/answers.js';
+import { fetchCurrentStatus, requireVersion, fetchGenesisMembers } from '../cluster-client/answers.js';
 import type { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
 import { listDoubts } from '../cluster-client/doubts.js';
 import type { TaiNs } from '#base/time/types.js';
@@ -36,7 +36,6 @@ export async function fetchDoubtsInLog(
   onScan: () => void,
 ): Promise<{ readonly found: DoubtsInLog; readonly size: number }> {
   const { doubtsFromLog } = await import('../auditor/evidence/doubts-from-log.js');
-  await connection.askNewest();
   const log = new LogReader(connection);
   const size = await log.size();
   const first = await fetchGenesisMembers(connection);
@@ -62,7 +61,6 @@ export async function fetchDoubtListing(
   onScan: () => void,
   wanted?: number,
 ): Promise<DoubtListing> {
-  if (!connection.isOfSubscriber) await connection.askNewest();
   const {
     doubts = [],
     proposed = [],
@@ -108,7 +106,6 @@ async function doubtInState(
   { connection }: ClusterAccess,
   id: number,
 ): Promise<Doubt & { readonly isProposed: boolean; readonly present: readonly Doubt[] }> {
-  await connection.askNewest();
   await requireVersion(connection, { command: 'withdrawDoubt', doubt: id, reason: '' });
   const listed = await listDoubts(connection);
   const proposed = listed?.proposed.find((one) => one.id === id);
@@ -175,7 +172,7 @@ export async function prepareConfirmation(
   const { since, until, amendment, isProposed } = await doubtInState(connected, id);
   if (!isProposed && amendment !== null)
     throw usageError(`people have already decided on doubt ${id}; change it with taactl doubt correct`);
-  const { stateMachineVersion } = (await connected.connection.call('GetStatus', {})).value;
+  const { stateMachineVersion } = await fetchCurrentStatus(connected.connection);
   const proposed = periodToConfirm((await listDoubts(connected.connection)) ?? { doubts: [] }, id);
   if (proposed !== null && hasFeature(stateMachineVersion, 'proposedDoubts'))
     return { command: 'confirmDoubt', doubt: id, ...proposed, reason };

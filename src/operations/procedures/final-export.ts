@@ -13,15 +13,18 @@ import { nameOf } from '../cluster-client/device-lookup.js';
 import { fetchDoubtsFile } from '../cluster-client/doubts.js';
 import { CliError, exitCodes } from '../cluster-client/errors.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
-import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { type BundleTrust, trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
-import { coverageSourceOf, publishDevice, type CoverageSite } from './coverage-publication.js';
+import { notContinued, coverageSourceOf, publishDevice, type CoverageSite } from './coverage-publication.js';
 import { exportGapProofs, type ExportedGapProofs } from './gap-proof-export.js';
 import { HourlyLists, READABLE_FOR_ALL } from './list-publication.js';
 import { exportServiceFolders, type ServiceFolder } from './service-folders.js';
+import { readFileIfPresent } from '#node/store/backup/files.js';
+import { requireCurrent } from '../cluster-client/possibly-old.js';
+import { mayReplaceDoubts } from '#evidence/doubts/replacement.js';
 
 export interface FinalEvidence {
   readonly subscriber: string;
@@ -44,6 +47,8 @@ const folderName = (subscriber: string): string =>
     (one) => `%${one.charCodeAt(0).toString(16).padStart(2, '0')}`,
   );
 
+const NOT_EXPORTED = 'no final evidence is exported';
+
 /** A repeated run completes an interrupted one, and brings the doubts that were added since. @throws CliError; RpcError; ProofError */
 export async function exportFinalEvidence(
   connection: Connection,
@@ -51,6 +56,7 @@ export async function exportFinalEvidence(
   maxGapProofBytes: number,
 ): Promise<readonly FinalEvidence[]> {
   const source = await coverageSourceOf(connection, site);
+  requireCurrent(connection.possiblyOld, NOT_EXPORTED);
   if (source.closed === null)
     throw new CliError(
       exitCodes.failed,
@@ -62,12 +68,13 @@ export async function exportFinalEvidence(
   const finals = new Map<Client__Output, Uint8Array>();
   for (const client of source.clients)
     finals.set(client, await finalDoubts(connection, client.device, site.genesis));
+  requireCurrent(connection.possiblyOld, NOT_EXPORTED);
   for (const [client, doubts] of finals) {
     const [{ subscriber, device }, name] = [client, nameOf(client)];
     const folder = join(site.directory, folderName(subscriber));
     await mkdir(folder, { recursive: true });
     await writeFileAtomically(join(folder, 'genesis'), site.genesisFile, READABLE_FOR_ALL);
-    await writeFileAtomically(join(folder, `${name}.doubts`), doubts, READABLE_FOR_ALL);
+    await replaceDoubts(join(folder, `${name}.doubts`), doubts, trust);
     // The subscriber gets its lists without a consent, because nobody can ask for a proof file any more.
     const { days = null, oversizedLists = [] } =
       source.choices.get(device)?.isPublic === true ? await publishDevice(source, folder, client, true) : {};
@@ -88,7 +95,16 @@ export async function exportFinalEvidence(
   const copies = new Map<string, readonly ServiceFolder[]>();
   for (const folder of new Set(exported.map((each) => each.folder)))
     copies.set(folder, await exportServiceFolders(lists, folder));
+  requireCurrent(connection.possiblyOld, 'the final evidence is not complete');
   return exported.map((each) => ({ ...each, serviceFolders: copies.get(each.folder) ?? [] }));
+}
+
+async function replaceDoubts(path: string, file: Uint8Array, trust: BundleTrust): Promise<void> {
+  const [held, next] = [await readFileIfPresent(path), file].map(
+    (each) => each && verifyDoubts(each, trust, nodeVerifier),
+  );
+  if (held?.ok === true && next?.ok === true && !mayReplaceDoubts(held, next)) throw notContinued(path);
+  await writeFileAtomically(path, file, READABLE_FOR_ALL);
 }
 
 async function finalDoubts(connection: Connection, device: string, genesis: Genesis): Promise<Uint8Array> {

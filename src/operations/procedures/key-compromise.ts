@@ -18,7 +18,12 @@ import { fetchPeople } from '../operator/orders/approvers.js';
 import { fetchClosing } from '../cluster-client/closing.js';
 import type { ClusterAccess } from '../cluster-client/connection.js';
 import { CliError, exitCodes, usageError } from '../cluster-client/errors.js';
-import { fingerprintOf, fetchGenesisMembers, requireVersion } from '../cluster-client/answers.js';
+import {
+  fetchCurrentStatus,
+  fingerprintOf,
+  fetchGenesisMembers,
+  requireVersion,
+} from '../cluster-client/answers.js';
 import { fetchUnits } from '../operator/units.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS } from '../operator/orders/doubt-changes.js';
 
@@ -91,7 +96,7 @@ async function requireSupportedVersion({
   const { versionFor } = await import('#state-machine/orders/index.js');
   const order = { command: 'compromiseKey', spki: new Uint8Array(0), since: null, reason: '' } as const;
   const version = versionFor(order);
-  const { value } = await connection.call('GetStatus', {});
+  const value = await fetchCurrentStatus(connection);
   if (value.stateMachineVersion >= version)
     return { version: value.stateMachineVersion, now: BigInt(value.clusterTimeTaiNs) };
   throw new CliError(
@@ -366,7 +371,6 @@ export async function findingsOf(
   const { certificatesInDoubt } = await import('../auditor/evidence/certificates-in-doubt.js');
   const { doubtsFromIndex } = await import('../auditor/evidence/doubts-from-log.js');
   const { LogReader } = await import('../cluster-client/log-reader.js');
-  await connection.askNewest();
   const log = new LogReader(connection);
   const found = await (async () =>
     doubtsFromIndex(log, await log.size(), await fetchGenesisMembers(connection)))().catch(nullIfRpcError);

@@ -40,9 +40,8 @@ export const isListFileName = (name: string): boolean => name.endsWith('.tokens'
 const listFilesOf = async (directory: string, device: string): Promise<readonly string[]> =>
   (await readdir(directory)).filter((name) => name.startsWith(`${device}.`) && isListFileName(name));
 
-export async function withdrawLists(directory: string, device: string): Promise<PublishedLists> {
+export async function withdrawLists(directory: string, device: string): Promise<void> {
   for (const name of await listFilesOf(directory, device)) await rm(join(directory, name), { force: true });
-  return { newLists: 0, oversizedLists: [] };
 }
 
 /** The hourly list files of the log up to one published checkpoint. */

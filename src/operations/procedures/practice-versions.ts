@@ -9,10 +9,11 @@ import { fetchDocument } from '../cluster-client/documents.js';
 import { faultsOf, MAX_SOURCE_BYTES, readSource } from '#reporting/practice/source.js';
 import type { PracticeTerms } from '#reporting/practice/terms.js';
 import { decodeVersion, type PracticeText, type RegisteredVersion } from '#reporting/practice/version.js';
-import { fetchNewestEntries, type EntryWithTexts } from '../operator/register/entries.js';
+import { fetchEntries, type EntryWithTexts } from '../operator/register/entries.js';
 import type { ClusterAccess } from '../cluster-client/connection.js';
 import { CliError, exitCodes, usageError, notFoundError } from '../cluster-client/errors.js';
 import type { Language } from '#base/language.js';
+import { fetchCurrentStatus } from '../cluster-client/answers.js';
 
 export type PracticeSource = Omit<PracticeText, 'text'>;
 
@@ -61,7 +62,7 @@ export function readPracticeSources(
 
 export async function fetchPracticeTerms({ connection }: ClusterAccess): Promise<PracticeTerms> {
   const { value: policy } = await connection.call('GetPolicy', {});
-  const { value: status } = await connection.call('GetStatus', {});
+  const status = await fetchCurrentStatus(connection);
   const { genesis } = (await connection.call('GetGenesis', {})).value;
   const { audit } = policy;
   if (audit === null || policy.reportDay === 0)
@@ -95,7 +96,7 @@ export interface PublishedPractice {
 
 /** Null before the first version. */
 export async function fetchPublishedPractice(connected: ClusterAccess): Promise<PublishedPractice | null> {
-  const entry = (await fetchNewestEntries(connected)).find(
+  const entry = (await fetchEntries(connected.connection)).find(
     ({ kind, closed }) => kind === 'taa-policy' && closed === null,
   );
   if (entry === undefined) return null;

@@ -14,6 +14,7 @@ import { listDoubts } from '../doubts.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from '../authorize.js';
 import { serverStream, unary, type Unreadable } from '../handlers.js';
+import { isOld } from '#platform/wire/consistency.js';
 
 /** Leaves that may be asked for in one call. */
 const MAX_ENTRIES = 1_024;
@@ -74,10 +75,10 @@ export function logHandlers(
       return { receipt: await log.receipt(device, countOf('sequence', request.sequence, 1)) };
     },
 
-    GetDoubts: async (request, caller, signal) => {
+    GetDoubts: async (request, caller, signal, freshness) => {
       const device = textOf('device', request.device, 128);
       if (caller.role === 'client') requireOwnDevice(backend, device, caller);
-      return { file: await backend.doubts.file(device, caller.role !== 'client', signal) };
+      return { file: await backend.doubts.file(device, caller.role !== 'client', signal, isOld(freshness)) };
     },
 
     ListDoubts: () => listDoubts(backend.doubts),

@@ -25,6 +25,7 @@ import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
 import { deliveriesTo } from './deliveries.js';
 import type { FairQueue } from '../fair-queue.js';
 import { recordAs } from '#state-machine/records/index.js';
+import { isOld } from '#platform/wire/consistency.js';
 
 export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, queue: FairQueue) {
   const { admin, log, register } = backend;
@@ -123,10 +124,10 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
     }),
 
     // Not queued: it waits for consensus and a checkpoint, and must not hold up other subscribers.
-    GetDoubts: async (request, caller, signal) => {
+    GetDoubts: async (request, caller, signal, freshness) => {
       const device = textOf('device', request.device, 128);
       new CallerScope(admin, caller).requireDevice(device);
-      return { file: await backend.doubts.file(device, false, signal) };
+      return { file: await backend.doubts.file(device, false, signal, isOld(freshness)) };
     },
 
     ListDoubts: queued((_request, scope) => {

@@ -58,7 +58,6 @@ async function countUnrecorded(
   tokens: readonly Uint8Array[],
   counts: (list: TokenListRecord) => boolean = () => true,
 ): Promise<number> {
-  await cluster.operator.askNewest();
   const [log, lists] = [new LogReader(cluster.operator), [] as TokenListRecord[]];
   for await (const { leaf } of log.leaves(1, await log.size())) {
     const list = tokenListIn(decode(leaf) as CborMap);

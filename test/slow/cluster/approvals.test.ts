@@ -33,17 +33,6 @@ const file = (name: string): string => join(directory, name);
 /** Of the order that `approval show` has shown. */
 const hashIn = (shown: string): string => /--sha256 ([0-9a-f]{64})$/m.exec(shown)?.[1] ?? '';
 
-/** A node that lags still admits or refuses a person as it did before the last order. */
-async function everyNodeHasCaughtUp(): Promise<void> {
-  let newest = 0;
-  await until('every node to apply the last order', async () => {
-    const statuses = await Promise.all(cluster.names.map((name) => statusOf(cluster, name)));
-    const applied = statuses.map(({ appliedIndex }) => Number(appliedIndex));
-    if (newest === 0) newest = Math.max(...applied);
-    return Math.min(...applied) >= newest;
-  });
-}
-
 test.before(async () => {
   directory = mkdtempSync(join(tmpdir(), 'approvals-'));
   cluster = await LabCluster.start({
@@ -230,11 +219,9 @@ test.serial('whoever suspends herself, or replaces her own key, is told that it 
   const asBob = commandLine(cluster, { holder: bob });
   const shown = await asBob('approval', 'show', number);
   t.is((await asBob('approval', 'approve', number, '--sha256', hashIn(shown.out))).code, 0);
-  await everyNodeHasCaughtUp();
   const suspended = await asEve('person', 'suspend', 'eve', '--reason', 'key lost', '-o', 'json');
   t.is(suspended.code, 0, suspended.err);
   t.is(suspended.json()['command'], 'suspendPerson');
-  await everyNodeHasCaughtUp();
   t.is((await asEve('person', 'list')).code, 5);
 });
 

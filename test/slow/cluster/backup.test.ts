@@ -88,7 +88,7 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   const withKeys = ['--keys-passphrase-file', at('safe.pass')];
   for (const said of await Promise.all(['tokyo', 'osaka'].map((node) => backUp(node, ...withKeys))))
     t.regex(said, /and 2 documents\n/);
-  await until('a quorum of keys on record', async () => !(await backUp('osaka')).includes('log keys'));
+  t.notRegex(await backUp('osaka'), /log keys/);
   t.regex(await admin('audit', 'tail', '--type', 'backupMade'), /backupMade/);
   t.regex(await admin('audit', 'verify', '--data-dir', at('backup-osaka')), /intact[^]*from the snapshot/);
 
@@ -218,9 +218,7 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   }
   t.regex(await taad('recover', ...config('tokyo'), '--recovery', at('recovery.taa')), /goes on alone/);
   cluster.launch('tokyo');
-  await until('the published recovery', async () =>
-    /recovery +tokyo went on alone/.test(await admin('audit', 'verify')),
-  );
+  t.regex(await admin('audit', 'verify'), /recovery +tokyo went on alone/);
   t.regex(await admin('register', 'list'), /Training/);
 
   // The survivor is not ready, and says why to operators and TSAs.

@@ -251,8 +251,6 @@ const AUDITS = 200;
         await register(`planted-${i}`, url, '3s');
       }),
     );
-    // A node that lags does not list the last of them yet.
-    await cluster.operator.askNewest();
     const planted = new Map<string, bigint>();
     for (const { device, identity } of (await cluster.operator.call('ListClients', {})).value.clients) {
       const [, i] = /planted-(\d+)$/.exec(identity) ?? [];

@@ -206,7 +206,6 @@ act('one looks up the failure, and nothing of the other', async (t) => {
       '--failed',
       '--json',
     );
-  await until('a node that knows the person', async () => (await history('acme-1')).code === 0);
   const audits = (await history('acme-1')).json()['audits'] as { result: string; offsetMs: number }[];
   t.true(audits.some(({ result, offsetMs }) => result === 'failed' && Math.round(offsetMs / 1000) === 2));
   t.regex((await history('yamada-1')).err, /no device yamada-1/);

@@ -70,7 +70,6 @@ function file(name: string, contents: string): string {
 
 async function device() {
   // The node that answered last may not have applied the last order yet.
-  await cluster.operator.askNewest();
   const [client] = (await cluster.operator.call('ListClients', {})).value.clients;
   if (client === undefined) throw new Error('no device is registered');
   return client;
@@ -142,13 +141,9 @@ test.serial(
     t.is(changed.code, 0, changed.err);
     t.true((await taactl('policy', 'show')).out.includes(outside.url));
     const log = new LogReader(cluster.operator);
-    await until('a published anchor', async () => {
+    await until('an anchor', async () => {
       const query = { filter: { type: 'anchor' }, start: 0, end: await log.size(), limit: 1, newest: false };
-      const [anchor] = await log.find(query);
-      if (anchor === undefined) return false;
-      // taactl may verify at any node, up to the checkpoint that this node has.
-      const answers = await cluster.operator.callAll('GetCheckpoint', { minSize: anchor.index + 1 });
-      return answers.every((one) => 'value' in one && Number(one.value.size) > anchor.index);
+      return (await log.find(query)).length > 0;
     });
     const state = ['--state', join(directory, 'verified.state')];
     t.regex((await taactl('audit', 'verify', ...state)).out, /anchors +1, not verified/);

@@ -87,6 +87,14 @@ export const withoutCosigning: readonly Alteration[] = [
   },
 ];
 
+/** While the file TAA_TEST_NO_COSIGNING exists, a node drops the cosignatures of its peers. Consensus goes on. */
+export const pausedCosigning: Alteration = {
+  file: 'src/audit/cosigner.js',
+  find: 'this.#takeMessage(input.from, input.bytes);',
+  replace: `if (!process.getBuiltinModule('node:fs').existsSync(process.env.TAA_TEST_NO_COSIGNING))
+    this.#takeMessage(input.from, input.bytes);`,
+};
+
 /** A wrong clock passes its audit. */
 export const withoutFailures: Alteration = {
   file: 'src/state-machine/audits/verdict.js',

@@ -140,9 +140,12 @@ export class Client {
   async #readOne(): Promise<Read> {
     const { process, node, recording, random } = this.#options;
     const index = Math.max(0, recording.known + READ_AHEAD - Math.floor(random() * READ_BACK));
-    const linearizable = random() < 0.7;
+    // Most reads are those that users get. Such a read must be linearizable, unless it is marked as possibly old.
+    const isLocal = random() < 0.3;
+    const connection = this.#connection.forTask({ isLocal });
     const called = recording.calledNow();
-    const outcome = await readIndex(this.#connection, index, linearizable);
+    const outcome = await readIndex(connection, index);
+    const linearizable = !isLocal && connection.possiblyOld === null;
     const returned = recording.returnedNow();
     if (outcome.kind === 'record' || outcome.kind === 'other') {
       recording.known = Math.max(recording.known, index);
@@ -162,17 +165,9 @@ export class Client {
   }
 }
 
-async function readIndex(
-  connection: Connection,
-  index: number,
-  linearizable: boolean,
-): Promise<Read['outcome']> {
+async function readIndex(connection: Connection, index: number): Promise<Read['outcome']> {
   try {
-    const { value } = await connection.call(
-      'GetEntries',
-      { start: index, count: 1, linearizable },
-      TIMEOUT_MS,
-    );
+    const { value } = await connection.call('GetEntries', { start: index, count: 1 }, TIMEOUT_MS);
     const [leaf] = value.leaves;
     return leaf === undefined ? { kind: 'unknown', reason: 'no leaf' } : contentOf(leaf);
   } catch (error) {

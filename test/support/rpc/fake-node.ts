@@ -81,6 +81,8 @@ export interface FakeNode {
   submit: NodeBackend['admin']['submit'];
   /** Runs before a linearizable read. */
   current: NodeBackend['log']['current'];
+  /** Runs before a current read. */
+  freshness: NodeBackend['log']['freshness'];
   reading: bigint;
 }
 
@@ -98,6 +100,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
     refuse: () => null,
     onMessage: () => undefined,
     current: () => Promise.resolve(),
+    freshness: () => Promise.resolve('current'),
     submit: () => Promise.resolve({ leaf: 7, raftIndex: 9, waiting: null }),
     reading: 2_000_000_000_000_000_000n,
     append(leaf) {
@@ -150,6 +153,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
                 });
               }),
         current: () => node.current(),
+        freshness: (needsCheckpoint) => node.freshness(needsCheckpoint),
         entries: (start, count) => Promise.resolve(leaves.slice(start, start + count)),
         inclusionProof: (leaf, size) =>
           Promise.resolve({

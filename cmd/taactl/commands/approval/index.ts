@@ -27,7 +27,6 @@ import { missingSignatures, waitsUntilText } from '#operations/operator/orders/w
 const order = requiredNumber('number of the order (taactl approval list)');
 
 const waitingOrders = async ({ connection }: ClusterAccess): Promise<readonly WaitingOrder__Output[]> => {
-  await connection.askNewest();
   return (await connection.call('ListWaitingOrders', {})).value.orders;
 };
 

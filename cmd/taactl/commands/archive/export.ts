@@ -34,9 +34,15 @@ export const exportCommand = command(
       full: flags.full,
     };
     const write = (source: ExportSource) => exportArchive(flags.directory, source, options);
-    const result = await (flags.dataDir === undefined
-      ? withConnection(flags, session, ({ connection }) => clusterExportSource(connection).then(write))
-      : withDirectorySource(flags.dataDir, write));
+    const [result, old] =
+      flags.dataDir === undefined
+        ? await withConnection(
+            flags,
+            session,
+            async ({ connection }) =>
+              [await write(await clusterExportSource(connection)), connection.possiblyOld] as const,
+          )
+        : [await withDirectorySource(flags.dataDir, write), null];
     const { head, previousSize, written, skippedRecords, repaired, bodies, removedBodies, missingBodies } =
       result;
     const document = {
@@ -52,6 +58,7 @@ export const exportCommand = command(
       bodies,
       bodiesRemoved: removedBodies,
       bodiesMissing: missingBodies,
+      ...(old && { possiblyOld: true }),
     };
     print(session, flags, document, () =>
       renderFields([
@@ -60,6 +67,14 @@ export const exportCommand = command(
         ['records', `${head.size}, of which ${head.size - previousSize} are new`],
         ['root', hexOf(head.root)],
         ['bodies', `${bodies}${removedBodies === 0 ? '' : `; ${removedBodies} erased ones removed`}`],
+        ...(old === null
+          ? []
+          : [
+              [
+                'MAY LACK',
+                `the records from ${head.size} on, and their erasures; export again when ${old.node} is current`,
+              ] as const,
+            ]),
         ...missingBodies.map(
           (hash) => ['MISSING', `the source lacks the body ${hash}; export again from another one`] as const,
         ),
@@ -81,6 +96,6 @@ export const exportCommand = command(
         ['next', 'check it with taactl archive verify, and time-stamp it with taactl archive renew'],
       ]),
     );
-    if (missingBodies.length > 0) session.exitCode = exitCodes.notFullyChecked;
+    if (missingBodies.length > 0 || old !== null) session.exitCode = exitCodes.notFullyChecked;
   },
 );

@@ -142,7 +142,6 @@ export async function withLog<T>(
   }
   const { LogReader } = await import('#operations/cluster-client/log-reader.js');
   return withConnection(flags, session, async (connected) => {
-    await connected.connection.askNewest();
     await warnOfStaleLeapTable(connected, session);
     return work(
       new LogReader(connected.connection),
@@ -258,7 +257,6 @@ async function follow(
   const { LogReader } = await import('#operations/cluster-client/log-reader.js');
   await withConnection(flags, session, async (connected) => {
     const { connection } = connected;
-    await connection.askNewest();
     await warnOfStaleLeapTable(connected, session);
     const size = await new LogReader(connection).size();
     const names = await fetchNames(connection);

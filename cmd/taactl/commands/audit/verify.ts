@@ -176,6 +176,7 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
     const audited = await auditNode({
       genesis: trusted.genesis,
       primary,
+      isPossiblyOld: connection.possiblyOld !== null,
       others,
       earlier,
       progress,

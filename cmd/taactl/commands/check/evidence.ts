@@ -29,6 +29,7 @@ import {
   type Session,
 } from '../../cli/settings.js';
 import type { OpenLog } from './logs.js';
+import { unlessPossiblyOld } from '#operations/auditor/evidence/possibly-old-judge.js';
 
 export interface EvidenceFlags extends Omit<GlobalFlags, 'genesis'> {
   readonly genesis?: readonly string[] | undefined;
@@ -45,7 +46,7 @@ export interface Evidence extends Pick<Circumstances, 'geneses'> {
   readonly failure: CliError | null;
 }
 
-export interface ProofSource extends Pick<TokenEvidence, 'partsFor'> {
+export interface ProofSource extends Pick<TokenEvidence, 'partsFor'>, Pick<OpenLog, 'possiblyOld'> {
   readonly newPools: () => TaaPools;
 }
 
@@ -153,6 +154,7 @@ class Sources {
     return {
       ...combineTaas(taas),
       newPools: () => this.#newPools(),
+      possiblyOld: () => logs.flatMap((log) => log.possiblyOld() ?? [])[0] ?? null,
       refused: files.refused,
       geneses: this.#geneses.map((one) => trustedTaa(one, this.#isPinned)),
       failure: this.#failure,
@@ -210,13 +212,7 @@ function withLog(
   };
   return {
     taa: files.taa,
-    judge: hasFiles
-      ? Object.assign(
-          withFiles,
-          log.knowsSigner && { knowsSigner: log.knowsSigner },
-          log.expect && { expect: log.expect },
-        )
-      : log,
+    judge: unlessPossiblyOld(hasFiles ? withFiles : log, log, opened.possiblyOld),
     partsFor: async (token, bytes) => files.partsFor(token, bytes, await fetch(token, bytes)),
     theftOf: theftFinder(pool, opened),
   };

@@ -11,6 +11,7 @@ import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import { withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import type { PossiblyOld } from '#operations/cluster-client/possibly-old.js';
 
 export interface OpenLog {
   /** What the user calls it. */
@@ -21,6 +22,8 @@ export interface OpenLog {
   /** Of all devices that the user may see, without proof. */
   readonly doubts: () => Promise<readonly Doubt[]>;
   readonly doubtsFile: (device: string) => Promise<FetchedDoubts>;
+  /** Always null for a copy, which the user has chosen as it is. */
+  readonly possiblyOld: () => PossiblyOld | null;
 }
 
 export const withCluster = (
@@ -45,6 +48,7 @@ export const withCluster = (
         ),
       doubts: async () => (await listDoubts(connection))?.doubts ?? [],
       doubtsFile: (device) => fetchDoubtsFile(connection, device),
+      possiblyOld: () => connection.possiblyOld,
     });
   });
 
@@ -64,6 +68,7 @@ export async function withCopies(
         logJudge(units, (device) => directorySource(log, device), trustOfGenesis(genesis.genesis), demand),
       doubts: () => Promise.resolve(log.stateMachine.doubts().doubts),
       doubtsFile: (device) => doubtsFileFromLog(log, device),
+      possiblyOld: () => null,
     };
     return withCopies(rest, (others) => work([opened, ...others]));
   });

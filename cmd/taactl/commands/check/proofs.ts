@@ -13,6 +13,7 @@ import { addTo, PROOF_EXTENSION } from '#verifier/documents/names.js';
 import type { FoundStamp } from '#verifier/documents/stamp.js';
 import { decodeProofFile, encodeProofFile } from '#evidence/proof/file.js';
 import type { Evidence, ProofSource } from './evidence.js';
+import { possiblyOldReason } from '#operations/cluster-client/possibly-old.js';
 
 const READABLE_FOR_ALL = 0o644;
 /** The proof of a ZIP file holds those of all its documents. */
@@ -55,7 +56,7 @@ export async function* savingProofs(
 async function saveProof(
   file: string,
   stamps: readonly FoundStamp[],
-  { refused, partsFor, newPools }: Evidence & ProofSource,
+  { refused, partsFor, newPools, possiblyOld }: Evidence & ProofSource,
 ): Promise<SavedProof> {
   const failed = (failure: Bilingual): SavedProof => ({
     file,
@@ -96,6 +97,8 @@ async function saveProof(
     );
   const entries = [];
   for (const { token, bytes } of stamps) entries.push({ token, files: await partsFor(token, bytes) });
+  const old = possiblyOld();
+  if (old !== null) return failed(possiblyOldReason(old));
   const proven = entries.filter(({ files }) => files.length > 0);
   if (proven.length === 0)
     return failed(

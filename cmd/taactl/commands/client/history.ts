@@ -97,7 +97,6 @@ const fromCluster = (flags: LogFlags, session: Session, query: PastAuditQuery): 
   withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     const { listDoubts } = await import('#operations/cluster-client/doubts.js');
-    await connection.askNewest();
     await warnOfStaleLeapTable(connected, session);
     const { device, tokenAudit } = await lookUpDevice(connected, query.device);
     const rows = await fetchAudits(connection, session, { ...query, device });

@@ -155,7 +155,6 @@ async function fetchHistory(
 ): Promise<{ readonly period: Period; readonly facts: readonly ClockHistoryFact[] }> {
   const { LogReader } = await import('#operations/cluster-client/log-reader.js');
   const { newestTime, readClockHistory } = await import('#operations/auditor/clock-charts/history.js');
-  await connected.connection.askNewest();
   await warnOfStaleLeapTable(connected, session);
   const reader = new LogReader(connected.connection);
   const end = flags.to === undefined ? periodOf({ until: flags.until }).to : startOf('--to', flags.to);

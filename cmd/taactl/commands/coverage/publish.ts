@@ -21,12 +21,12 @@ export const publishCommand = command(
       requiredString('directory; NAME.html and NAME.evidence of each TSA in it are replaced'),
     ),
   async (flags, session) => {
-    const { publishCoverage } = await import('#operations/procedures/coverage-publication.js');
+    const { EvidenceKept, publishCoverage } = await import('#operations/procedures/coverage-publication.js');
     const path = requireSetting(resolveFlags(flags, session), 'genesis', 'it is built into the pages');
     const { genesis } = readGenesisFile(path);
     const site = { directory: flags.out, genesis, genesisFile: readFileOf('--genesis', path) };
     const warn = warnerOf(session);
-    const published = await withConnection(
+    const { published, refused, isComplete } = await withConnection(
       flags,
       session,
       async ({ connection, credentials: { identity } }) => {
@@ -39,9 +39,16 @@ export const publishCommand = command(
         return publishCoverage(connection, site);
       },
     );
-    print(session, flags, { published: published.map((one) => ({ ...one })) }, () =>
+    const failure = refused.find(({ error }) => !(error instanceof EvidenceKept))?.error;
+    for (const { error } of refused) if (error !== failure) warn(error.message);
+    if (failure !== undefined) throw failure;
+    if (!isComplete) session.exitCode = exitCodes.notFullyChecked;
+    const kept = refused.length > 0 && { kept: refused.map(({ name }) => name) };
+    print(session, flags, { published: published.map((one) => ({ ...one })), ...kept }, () =>
       published.length === 0
-        ? 'No TSA has opted in. To opt one in: taactl coverage enable DEVICE --reason TEXT\n'
+        ? kept
+          ? 'No file was replaced.\n'
+          : 'No TSA has opted in. To opt one in: taactl coverage enable DEVICE --reason TEXT\n'
         : renderTable(
             [
               { title: 'name', value: ({ name }) => name },

@@ -69,7 +69,6 @@ const compromise = command(
       .option('out', { type: 'string', default: '.', describe: 'directory for the request to revoke it' }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      await connected.connection.askNewest();
       const leap = await approvedLeapTable(connected.connection);
       const since = flags.since === undefined ? null : parsePeriodBound('--since', flags.since, leap);
       const sinceText = since === null ? null : formatUtc(since, leap);

@@ -34,7 +34,6 @@ const list = command(
       .option('count', { type: 'number', default: 20, describe: 'largest number of notices to list' }),
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
-      await connection.askNewest();
       const count = wholeNumber('--count', flags.count, 1, 1_000);
       const { value } = await connection.call('ListNotices', { subscriber: flags.subscriber ?? '', count });
       const notices: { notice: string; topic: string; subject: string; subscribers: string[] }[] = [];

@@ -35,7 +35,6 @@ const list = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
-      await connection.askNewest();
       const { value } = await connection.call('ListPeople', {});
       const document = {
         people: value.people.map((person) => ({

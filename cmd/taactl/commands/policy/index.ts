@@ -22,7 +22,6 @@ const show = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
-      await connection.askNewest();
       const { value } = await connection.call('GetPolicy', {});
       print(session, flags, jsonOf(value), () =>
         renderFields([['version', value.version], ...auditFields(value.audit), ...policyRows(value)]),

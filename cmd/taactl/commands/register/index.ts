@@ -15,7 +15,7 @@ import { submitOrder } from '../../order/submit.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import {
   fetchDrillDays,
-  fetchNewestEntries,
+  fetchEntries,
   fetchEntry,
   nextStepOf,
   today,
@@ -142,7 +142,9 @@ const list = command(
     withConnection(flags, session, async (connected) => {
       const kind = flags.kind === undefined ? null : kindOf(flags.kind);
       const { withFiling } = await import('#operations/auditor/compliance-source.js');
-      const entries = (await withFiling(connected.connection, await fetchNewestEntries(connected))).filter(
+      const entries = (
+        await withFiling(connected.connection, await fetchEntries(connected.connection))
+      ).filter(
         (entry) =>
           (flags.all || entry.closed === null) &&
           (kind === null || entry.kind === kind) &&

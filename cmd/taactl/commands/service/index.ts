@@ -136,7 +136,6 @@ const list = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
-      await connection.askNewest();
       const { value } = await connection.call('ListInterruptions', {});
       const closed = closingOf(value);
       const documents = value.interruptions.map(({ leafIndex, fromTaiNs, untilTaiNs, ...rest }) => ({

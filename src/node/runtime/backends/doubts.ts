@@ -32,6 +32,11 @@ const BODY_RETRY_MS = 50;
 const MAX_AGE_MS = 60_000;
 const STAFF_MAX_AGE_MS = 1_000;
 
+/** How long a new root may wait for its cosignatures. */
+const PUBLICATION_TIMEOUT_MS = 5_000;
+
+type Root = ReturnType<StateMachine['doubts']>['lastRoot'];
+
 interface Outcome {
   readonly status: string;
 }
@@ -110,14 +115,16 @@ export class NodeDoubtsBackend implements DoubtsBackend {
     ];
   }
 
-  async file(device: string, isForStaff: boolean, signal: AbortSignal): Promise<Uint8Array> {
+  async file(
+    device: string,
+    isForStaff: boolean,
+    signal: AbortSignal,
+    isPossiblyOld = false,
+  ): Promise<Uint8Array> {
     if (this.known() === null) return new Uint8Array(0);
-    const age = this.#monotonicMs() - this.#renewedMs;
-    const recent =
-      age < (isForStaff ? STAFF_MAX_AGE_MS : MAX_AGE_MS) ? await this.#fromLastRoot(device, signal) : null;
-    if (recent !== null) return recent;
-    await (this.#renewal ??= this.#renew().finally(() => (this.#renewal = null)));
-    const file = await this.#fromLastRoot(device, signal);
+    const file = await (isPossiblyOld
+      ? this.#withoutWaiting(device, signal)
+      : this.#dated(device, isForStaff, signal));
     if (file !== null) return file;
     throw this.#node.stateMachine.device(device) === undefined
       ? new RpcError('NOT_FOUND', 'no such device is registered')
@@ -127,24 +134,48 @@ export class NodeDoubtsBackend implements DoubtsBackend {
         );
   }
 
+  /** A list that lacks a doubt which this node knows is never served, because a released client would take it for current. */
+  async #withoutWaiting(device: string, signal: AbortSignal): Promise<Uint8Array | null> {
+    const { size } = await this.#log.checkpoint(0, signal);
+    const root = this.#lastRoot;
+    if (root === null || root.leaf < size) return this.#fromRoot(root, device, signal);
+    throw new RpcError('NOT_YET_PUBLISHED', 'no checkpoint covers the newest list of doubts yet');
+  }
+
+  get #lastRoot(): Root {
+    return this.#node.stateMachine.doubts().lastRoot;
+  }
+
+  async #dated(device: string, isForStaff: boolean, signal: AbortSignal): Promise<Uint8Array | null> {
+    const before = this.#lastRoot;
+    const age = this.#monotonicMs() - this.#renewedMs;
+    const recent =
+      age < (isForStaff ? STAFF_MAX_AGE_MS : MAX_AGE_MS)
+        ? await this.#fromRoot(before, device, signal)
+        : null;
+    if (recent !== null) return recent;
+    await (this.#renewal ??= this.#renew().finally(() => (this.#renewal = null)));
+    try {
+      return await this.#fromRoot(this.#lastRoot, device, AbortSignal.timeout(PUBLICATION_TIMEOUT_MS));
+    } catch (error) {
+      if (signal.aborted || RpcError.from(error).reason !== 'NOT_YET_PUBLISHED') throw error;
+      // The earlier root has every doubt from before this call, and only an earlier date.
+      return this.#fromRoot(before, device, signal);
+    }
+  }
+
   /** Never rejects. Without a quorum the last root is served, and the file says how old it is. */
   async #renew(): Promise<void> {
     const { status } = await new Promise<Outcome>((resolve) => this.#node.nodeCommands.doubtRoot(resolve));
     if (status === 'accepted') this.#renewedMs = this.#monotonicMs();
   }
 
-  /** Builds the doubts file from the last root. Null if there is no root, or the root has no list for the device. */
-  async #fromLastRoot(device: string, signal: AbortSignal): Promise<Uint8Array | null> {
-    const { lastRoot } = this.#node.stateMachine.doubts();
-    if (lastRoot === null) return null;
-    const checkpoint = await this.#log.checkpoint(lastRoot.leaf + 1, signal);
-    const { leaf, path } = await this.#log.inclusionProof(lastRoot.leaf, checkpoint.size);
-    return doubtsFileOf(
-      checkpoint,
-      { leaf, index: lastRoot.leaf, path },
-      await this.#treeOf(lastRoot.lists),
-      device,
-    );
+  /** Null if there is no root, or the root has no list for the device. */
+  async #fromRoot(root: Root, device: string, signal: AbortSignal): Promise<Uint8Array | null> {
+    if (root === null) return null;
+    const checkpoint = await this.#log.checkpoint(root.leaf + 1, signal);
+    const { leaf, path } = await this.#log.inclusionProof(root.leaf, checkpoint.size);
+    return doubtsFileOf(checkpoint, { leaf, index: root.leaf, path }, await this.#treeOf(root.lists), device);
   }
 
   async #treeOf(lists: Uint8Array): Promise<DoubtTree> {

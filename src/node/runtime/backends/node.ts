@@ -17,7 +17,7 @@ import type { LeapTable } from '#base/time/leap-table.js';
 import { nodeId } from '#raft/types.js';
 import { hasFeature } from '#evidence/features.js';
 import { encodeMembershipSteps } from '#evidence/members/membership-chain.js';
-import { READ_TIMEOUT, readWhenCurrent } from '../../core/proposing/linearizable-read.js';
+import { CurrentReads } from './current-reads.js';
 import type { NodeCore } from '../../core/node.js';
 import { suspicions } from '../../core/membership/participant-monitor.js';
 import type { CommandResult } from '../../core/proposing/proposals.js';
@@ -58,7 +58,7 @@ import { retirementsIn } from '#state-machine/subscribers/retirement.js';
 const CLOSED_NOTE =
   'CLUSTER_CLOSED: the cluster is closed, and accepts only anchors, erasures and new doubts (docs/guides/ending.md)';
 
-const SOURCES_REFRESH_MS = 1000;
+const REFRESH_MS = 1000;
 
 export interface NodeBackendOptions {
   readonly genesisFile: Uint8Array;
@@ -99,6 +99,7 @@ export class NodeBackendAdapter {
   readonly #options: NodeBackendOptions;
   readonly #register: NodeRegisterBackend;
   readonly #doubts: NodeDoubtsBackend;
+  readonly #reads: CurrentReads;
   readonly #refresh: NodeJS.Timeout;
   #status: ClockStatus | null = null;
 
@@ -107,7 +108,11 @@ export class NodeBackendAdapter {
     this.#clock = clock;
     this.#options = options;
     this.#register = new NodeRegisterBackend(core);
-    this.#refresh = setInterval(() => this.#refreshSources(), SOURCES_REFRESH_MS);
+    this.#reads = new CurrentReads(core, clock);
+    this.#refresh = setInterval(() => {
+      this.#refreshSources();
+      this.#reads.probe();
+    }, REFRESH_MS);
     this.#refreshSources();
     const log = this.#log();
     this.#doubts = new NodeDoubtsBackend(core, log);
@@ -242,7 +247,8 @@ export class NodeBackendAdapter {
             reject(new RpcError('NOT_YET_PUBLISHED', `no published checkpoint covers ${minSize} leaves yet`));
           });
         }),
-      current: () => waitUntilCurrent(core),
+      current: () => this.#reads.require(),
+      freshness: (needsCheckpoint) => this.#reads.freshness(needsCheckpoint),
       entries: (start, count) => this.#read((done) => core.ledger.leaves(start, count, done)),
       inclusionProof: async (leaf, size) => {
         const tree = size === 0 ? core.publication.publishedSize : size;
@@ -415,26 +421,6 @@ export class NodeBackendAdapter {
       this.#options.administrationOf,
     );
   }
-}
-
-function waitUntilCurrent(core: NodeCore): Promise<void> {
-  const { mono, timers } = core.options.environment;
-  const raft = () => (core.impairments().includes('SHUTTING_DOWN') ? null : core.raft);
-  return new Promise((resolve, reject) => {
-    readWhenCurrent({ raft, timers, mono }, READ_TIMEOUT, (status) => {
-      switch (status) {
-        case 'ready':
-          resolve();
-          return;
-        case 'overloaded':
-          reject(new RpcError('OVERLOADED'));
-          return;
-        case 'notLeader':
-        case 'unknown':
-          reject(new RpcError('NO_QUORUM', 'no leader confirmed in time how far the log goes'));
-      }
-    });
-  });
 }
 
 function errorOf(result: Exclude<CommandResult, { status: 'accepted' }>): RpcError {

@@ -46,6 +46,7 @@ import { BackupError, verifyBackupState, withBackupSource } from './source.js';
 import { proveStoredHistory } from './stored-history.js';
 import { rememberMount, requireMounted } from './volumes.js';
 import { readConfig, type NodeConfig } from '../config/index.js';
+import { askCurrentSize } from './current-size.js';
 
 /** A node that has a majority records clock comparisons far more often than this. */
 const STALE_AFTER_NS = 3_600n * NS_PER_S;
@@ -61,6 +62,8 @@ export interface BackupOptions extends RecheckOptions {
   readonly spareLogKey?: string | undefined;
   /** How long to wait until the node has recorded the backup. It affects only the final message. */
   readonly recordTimeoutMs?: number;
+  /** For a data directory that no node runs in. */
+  readonly askCurrentSize?: typeof askCurrentSize;
 }
 
 /** Progress output for the user. */
@@ -108,7 +111,8 @@ async function writeBackup(
       const isUsable =
         options.full !== true && last !== null && last.size <= (writer.before?.snapshot.size ?? 0);
       const recheck = new Recheck(writer.path, isUsable ? last : null, nowMs);
-      return withBackupSource(node, genesis, (source) =>
+      const currentSize = await (options.askCurrentSize ?? askCurrentSize)(dataDirectory);
+      return withBackupSource(node, genesis, currentSize, (source) =>
         proveStoredHistory(writer, source.state.ledger)
           .then((stored) =>
             run({ node, genesis, source, writer, recheck, stored, nowMs, keys, safe, tell: output }),
@@ -210,7 +214,7 @@ function checkedText({ recheck, source }: BackupRun, unverified: string): string
 }
 
 function warnings(
-  { source: { state, leftOut }, writer, node, recheck }: BackupRun,
+  { source: { state, isCurrent }, writer, node, recheck }: BackupRun,
   retired: readonly string[],
   withKeys: readonly string[],
   lostBodies: number,
@@ -224,7 +228,7 @@ function warnings(
   const isStale = taiFromDate(Date.now()) - snapshot.appliedTime > STALE_AFTER_NS;
   const lag = isStale
     ? 'has no published records of the last hour'
-    : leftOut > 0 && `has not published its newest ${leftOut} records, so the backup lacks them`;
+    : !isCurrent && 'cannot prove that it is current, so the backup may lack the newest orders';
   return [
     mended.length > 0 &&
       `${mended.length} files were damaged, and were written again (${mended.slice(0, 3).join(', ')}); check the volume of ${path}${recheck.isFull ? '' : ', and run this again with --full'}`,

@@ -16,6 +16,7 @@ import { readFileIfPresent, listDirectory } from '../../store/backup/files.js';
 import { backupWorkDirectoryOf } from '../../store/index.js';
 import { readBackupMade } from '#state-machine/members/backups.js';
 import { hasFeature } from '#evidence/features.js';
+import { answerCurrentSize, type CurrentLog } from './current-size.js';
 
 const POLL_MS = 1_000;
 /** Marker names sort by the size of the backup, so they are proposed in the order in which the backups were made. */
@@ -45,10 +46,12 @@ export interface RecordingNode {
 export class BackupRecorder {
   readonly #directory: string;
   readonly #node: RecordingNode;
+  readonly #log: CurrentLog;
   #timer: NodeJS.Timeout | null = null;
   #isClosed = false;
 
-  constructor(dataDirectory: string, node: RecordingNode) {
+  constructor(dataDirectory: string, node: RecordingNode, log: CurrentLog) {
+    this.#log = log;
     this.#directory = backupWorkDirectoryOf(dataDirectory);
     this.#node = node;
     this.#schedule();
@@ -67,8 +70,9 @@ export class BackupRecorder {
   }
 
   async #poll(): Promise<void> {
-    const names = (await listDirectory(this.#directory)).filter((name) => NAME.test(name)).sort();
-    for (const name of names) {
+    const names = await listDirectory(this.#directory);
+    await answerCurrentSize(this.#directory, names, this.#log);
+    for (const name of names.filter((each) => NAME.test(each)).sort()) {
       const file = join(this.#directory, name);
       const made = decodeMarker((await readFileIfPresent(file)) ?? new Uint8Array(0));
       if (this.#isClosed || !hasFeature(this.#node.stateMachine.stateMachineVersion(), 'backupRecords'))

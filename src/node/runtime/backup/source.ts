@@ -44,13 +44,8 @@ export interface BackupSource {
   readonly store: Pick<LedgerStore, 'readCheckpoint' | 'readBody' | 'readBodies'>;
   /** The files that the node has, by hash. */
   readonly documents: ReadonlyMap<string, SaltedName>;
-  /** The number of records that the node had when the backup began, and that no checkpoint of the node has covered in time. */
-  readonly leftOut: number;
-}
-
-interface Reading extends Omit<BackupSource, 'leftOut'> {
-  /** The entries of the consensus log after the published state. They may never be committed. */
-  readonly unpublished: readonly Entry[];
+  /** Whether the state is proved to hold every order that was acknowledged before the backup began. */
+  readonly isCurrent: boolean;
 }
 
 /** The only cause of BACKUP_NOT_YET that lasts for hours. */
@@ -65,31 +60,29 @@ const PAUSE_MS = 1_000;
 /**
  * Reads the node again in three cases:
  * - The read is inconsistent, because the node keeps writing.
- * - The node's checkpoint lacks records that the node had at the first read. Another node may already have confirmed such an order to
- *   the person who starts the backup.
+ * - The node has not stored the checkpoint of `currentSize` yet, because the ledger is written in the background.
  * - A document that the state names is missing. A record that is not published yet may just have erased it.
  * @throws StoreError, BackupError
  */
 export async function withBackupSource<T>(
   node: RunningNode,
   genesis: Genesis,
+  currentSize: number | null,
   work: (source: BackupSource) => Promise<T>,
 ): Promise<T> {
-  let wantedSize: number | null = null;
   for (let attempt = 1; ; attempt++) {
     const isLast = attempt === ATTEMPTS;
     const reached = { work: false };
     try {
       const done = await node.withLedger(async (store) => {
         // A read replays the log, which is too slow to be repeated only to find the same checkpoint.
-        if (!isLast && wantedSize !== null && (await publishedSizeIn(store)) < wantedSize) return null;
-        const { unpublished, ...source } = await readSource(node, store, genesis);
-        wantedSize ??= sizeAfter(source.state, unpublished, genesis);
-        const leftOut = Math.max(0, wantedSize - source.state.snapshot.size);
+        if (!isLast && currentSize !== null && (await publishedSizeIn(store)) < currentSize) return null;
+        const source = await readSource(node, store, genesis);
+        const isCurrent = currentSize !== null && source.state.snapshot.size >= currentSize;
         const named = [...source.state.stateMachine.register().documents.keys()];
-        if (!isLast && (leftOut > 0 || named.some((hash) => !source.documents.has(hash)))) return null;
+        if (!isLast && named.some((hash) => !source.documents.has(hash))) return null;
         reached.work = true;
-        return { value: await work({ ...source, leftOut }) };
+        return { value: await work({ ...source, isCurrent }) };
       });
       if (done !== null) return done.value;
     } catch (error) {
@@ -108,21 +101,11 @@ async function publishedSizeIn(store: LedgerStore): Promise<number> {
   return (note && readCheckpoint(note)?.checkpoint.size) ?? 0;
 }
 
-/** The size of the tree after further entries, which are applied to a copy of the state. */
-function sizeAfter({ snapshot }: PublishedState, entries: readonly Entry[], genesis: Genesis): number {
-  const commands = entries.flatMap((entry) => toApplicableEntry(entry) ?? []);
-  if (commands.length === 0) return snapshot.size;
-  const stateMachine = restoreStateMachine(snapshot.state, genesis, stateMachineDeps);
-  let { size } = snapshot;
-  try {
-    for (const entry of commands) size += stateMachine.apply(entry, size).leaves.length;
-  } catch {
-    // An entry has met a bug, or needs a newer program. The node stops at that entry too, and a backup may be the only way back.
-  }
-  return size;
-}
-
-async function readSource(node: RunningNode, store: LedgerStore, genesis: Genesis): Promise<Reading> {
+async function readSource(
+  node: RunningNode,
+  store: LedgerStore,
+  genesis: Genesis,
+): Promise<Omit<BackupSource, 'isCurrent'>> {
   const notYet = (why: string): BackupError =>
     new BackupError(
       'BACKUP_NOT_YET',
@@ -144,8 +127,7 @@ async function readSource(node: RunningNode, store: LedgerStore, genesis: Genesi
   if (!verdict.ok) throw notYet(`does not hold what is published (${verdict.fault})`);
   const documents = await listSaltedFiles(node.directory.documents);
   const { state } = verdict;
-  const unpublished = entries.slice(state.entries.length);
-  return { state, kept: kept === null ? null : encoded, store, documents, unpublished };
+  return { state, kept: kept === null ? null : encoded, store, documents };
 }
 
 /** Verifies and returns the published state in a backup. @throws StoreError BACKUP_DAMAGED */

@@ -24,12 +24,11 @@ async function retrying<T>(call: () => Promise<T>): Promise<T> {
 
 /** An export can take hours, so this source outlasts a node's restart and its rate limit. @throws RpcError */
 export async function clusterExportSource(connection: Connection): Promise<ExportSource> {
-  await connection.askNewest();
   const log = new LogReader(connection);
   return {
     genesisFile: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
     // It covers everything that was committed before this command, such as an erasure.
-    newest: await log.checkpoint(await log.size()).catch(() => log.checkpoint()),
+    newest: await log.currentCheckpoint(),
     page: (start, count) => retrying(() => log.page(start, count)),
     inclusionProof: (leaf, size) => retrying(() => log.inclusionProof(leaf, size)),
     consistencyProof: (first, second) => retrying(() => log.consistencyProof(first, second)),

@@ -57,7 +57,6 @@ export async function verifyArchive(path: string, options: ArchiveOptions): Prom
         primary: { node: 'archive', reader },
         others: [],
         earlier: [...options.audit.earlier, ...exported],
-        catchUpMs: 0,
       });
   const anchored = audit === null || audit.verdict === 'damaged' ? [] : audit.records.anchors;
   // An anchor's checkpoint is compared with the log even if no root certifies its token.

@@ -3,7 +3,7 @@
 import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import type { Connection } from '../../cluster-client/connection.js';
-import { fetchDoubtsFile } from '../../cluster-client/doubts.js';
+import { fetchDoubtsFile, listDoubts } from '../../cluster-client/doubts.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
 import { SubscriberLogReader } from '../../cluster-client/subscriber-log-reader.js';
 import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
@@ -34,6 +34,7 @@ import { ReadAhead } from './read-ahead.js';
 import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
 import { listFileOfToken } from './token-lists.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
+import { possiblyOldReason } from '../../cluster-client/possibly-old.js';
 
 /** Without an index, a log is searched for doubts only if it can be read in about a minute. */
 const MAX_SEARCHED_LEAVES = 500_000;
@@ -41,11 +42,25 @@ const MAX_SEARCHED_LEAVES = 500_000;
 export type FetchedDoubts =
   | { readonly ok: true; readonly file: Uint8Array }
   /** `error` is set if the call failed, for example without a quorum. The other evidence is still useful. */
-  | { readonly ok: false; readonly message: string; readonly error?: RpcError };
+  | {
+      readonly ok: false;
+      readonly message: string;
+      readonly error?: RpcError;
+      /** What a node knows whose state may be old. Its file could lack a doubt, so nobody gets that file. */
+      readonly known?: readonly Doubt[];
+    };
 
 function failedCall(error: unknown): FetchedDoubts {
   if (!(error instanceof RpcError)) throw error;
   return { ok: false, message: `The node gave no doubts file: ${error.message}`, error };
+}
+
+async function currentDoubtsFile(connection: Connection, device: string): Promise<FetchedDoubts> {
+  const fetched = await fetchDoubtsFile(connection, device).catch(failedCall);
+  if (connection.possiblyOld === null) return fetched;
+  const message = `The node ${possiblyOldReason(connection.possiblyOld).en}.`;
+  const known = (await listDoubts(connection))?.doubts;
+  return { ok: false, message, error: new RpcError('NO_QUORUM', message), ...(known && { known }) };
 }
 
 export interface EvidenceSource {
@@ -106,7 +121,7 @@ export function clusterSource(
       const other = value.clients.find((one) => one.device === id);
       return other === undefined ? null : clusterSource(connection, other);
     },
-    doubts: () => fetchDoubtsFile(connection, device).catch(failedCall),
+    doubts: () => currentDoubtsFile(connection, device),
     anchors: (bracket, roots) => anchorsFileFromLog(reader, bracket, roots),
     listFile: (token) => listFileOfToken(log, device, token),
     listAnchors: new ListAnchors(log),
@@ -153,6 +168,7 @@ export interface CurrentDoubts {
 export async function currentDoubts(source: EvidenceSource, { members }: Genesis): Promise<CurrentDoubts> {
   const { wholeLog } = source;
   const fetched = await source.doubts();
+  if (!fetched.ok && fetched.known !== undefined) return { fetched, inLog: fetched.known };
   const file = fetched.ok ? orNull(() => decodeDoubtsFile(fetched.file)) : null;
   const isComplete = file !== null && readDoubtRootRecord(file.record.leaf)?.complete === true;
   if (isComplete || wholeLog === null) return { fetched, inLog: [] };

@@ -24,7 +24,6 @@ export interface ReportSource {
 const PAGE = 256;
 
 export async function clusterReportSource(connection: Connection): Promise<ReportSource> {
-  await connection.askNewest();
   const { LogReader, withinRate } = await import('../../cluster-client/log-reader.js');
   const { fetchDocument } = await import('../../cluster-client/documents.js');
   const { withIndexedRecords } = await import('./found-records.js');

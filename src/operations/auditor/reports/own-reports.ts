@@ -28,7 +28,6 @@ export async function ownReports(
   { connection }: ClusterAccess,
   named: string | undefined,
 ): Promise<readonly Omit<ReportRecord, 'size' | 'document'>[]> {
-  await connection.askNewest();
   const { subscriber, reports } = (await connection.call('ListReports', {})).value;
   if (named !== undefined && named !== subscriber)
     throw new CliError(

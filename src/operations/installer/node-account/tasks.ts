@@ -85,7 +85,7 @@ function tasksIn({ node: directory, data: home }: NodePaths) {
       const { genesis } = readGenesis(readConfig(configFile)).genesis;
       try {
         return await RunningNode.withReader(data(), (node) =>
-          withBackupSource(node, genesis, () => Promise.resolve(null)),
+          withBackupSource(node, genesis, null, () => Promise.resolve(null)),
         );
       } catch (error) {
         if (codeOf(error) !== 'BACKUP_NOT_YET') throw error;

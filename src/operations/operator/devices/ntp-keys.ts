@@ -7,6 +7,7 @@ import type { IssueNtpKeyResponse__Output } from '#platform/wire/gen/taa/v1/Issu
 import { parseHostPort } from '#platform/wire/host-port.js';
 import type { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../../cluster-client/connection.js';
+import { fetchCurrentStatus } from '../../cluster-client/answers.js';
 
 /** A type, not an interface, so that it is assignable to JSON. */
 export type NtpSource = Readonly<{ node: string; host: string; port: number; keyId: number; key: string }>;
@@ -61,7 +62,7 @@ export async function fetchNtpKeys(
   renew: boolean,
   warn: (text: string) => void,
 ) {
-  const { value: status } = await connection.call('GetStatus', {});
+  const status = await fetchCurrentStatus(connection);
   const answers = await connection.callAll('IssueNtpKey', { device, renew });
   const servers = answers.flatMap((answer, at) =>
     sourceOf(answer, connection.nodes[at]?.endpoint.address ?? ''),

@@ -70,7 +70,6 @@ async function holderOf(
   file: string,
 ): Promise<{ readonly person: Person__Output; readonly spki: Uint8Array }> {
   const { certificate, identity } = readCertificateFile(file);
-  await connection.askNewest();
   await requireTrustedIssuer(connection, file);
   const { people } = (await connection.call('ListPeople', {})).value;
   const person = people.find(({ name, role }) => name === identity.name && role === identity.role);

@@ -10,7 +10,7 @@ import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import { trustedRoots } from '#evidence/roots.js';
-import { fingerprintOf } from '../../cluster-client/answers.js';
+import { fetchCurrentStatus, fingerprintOf } from '../../cluster-client/answers.js';
 import { membersOf } from '../../cluster-client/checkpoint-members.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
@@ -25,7 +25,6 @@ const keyOf = (certificate: Uint8Array | undefined): Uint8Array | undefined =>
 /** What each key is used for, by its hexadecimal SHA-256. @throws RpcError; Error while the members change */
 export async function fetchKeysInUse(access: ClusterAccess): Promise<ReadonlyMap<string, string>> {
   const { connection } = access;
-  await connection.askNewest();
   const { value } = await connection.call('GetGenesis', {});
   const { genesis } = verifyGenesis(new Uint8Array(value.genesis), nodeVerifier);
   const roots = trustedRoots(genesis.trustAnchors, value.distrustedRoots);
@@ -55,7 +54,7 @@ export async function fetchKeysInUse(access: ClusterAccess): Promise<ReadonlyMap
 
 async function keysOfMembers(access: ClusterAccess, genesis: Genesis): Promise<readonly Use[]> {
   const { connection } = access;
-  const { value: status } = await connection.call('GetStatus', {});
+  const status = await fetchCurrentStatus(connection);
   // Until a change is attested, the keys of those who come and of those who go are both needed.
   if (status.membershipPending || !status.membershipAttested) throw new Error('its members are changing');
   const log = new LogReader(connection);

@@ -2,7 +2,7 @@
 
 import type { Order } from '#state-machine/orders/index.js';
 import { hexOf } from '#base/bytes.js';
-import { fingerprintOf } from '../../cluster-client/answers.js';
+import { fetchCurrentStatus, fingerprintOf } from '../../cluster-client/answers.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { deviceChanges } from './device-changes.js';
 import { policyChanges } from './policy-text.js';
@@ -52,11 +52,11 @@ export async function changesOf(connection: Connection, order: Order): Promise<r
     case 'promoteNode':
       return [{ what: `node ${order.node}`, from: 'standby', to: 'full' }];
     case 'preferSite': {
-      const { preferredSite } = (await connection.call('GetStatus', {})).value;
+      const { preferredSite } = await fetchCurrentStatus(connection);
       return [{ what: 'preferred site', from: preferredSite === '' ? null : preferredSite, to: order.site }];
     }
     case 'raiseVersion': {
-      const { stateMachineVersion } = (await connection.call('GetStatus', {})).value;
+      const { stateMachineVersion } = await fetchCurrentStatus(connection);
       return [{ what: 'state machine', from: String(stateMachineVersion), to: String(order.version) }];
     }
     case 'addDoubt':

@@ -10,6 +10,7 @@ import { TimeTransferError, type FileRules } from '#base/time/transfer-text.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import { firstVersionWith } from '#evidence/features.js';
+import { fetchCurrentStatus } from '../../cluster-client/answers.js';
 
 function tooOld(version: number, why: string): CliError {
   return new CliError(
@@ -21,7 +22,7 @@ function tooOld(version: number, why: string): CliError {
 }
 
 async function versionInForce({ connection }: ClusterAccess): Promise<number> {
-  return (await connection.call('GetStatus', {})).value.stateMachineVersion;
+  return (await fetchCurrentStatus(connection)).stateMachineVersion;
 }
 
 /**

@@ -10,6 +10,7 @@ import type { ClusterAccess, Connection } from '../../cluster-client/connection.
 import { readCertificateFile } from '../../cluster-client/credentials.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import type { Fields } from './text.js';
+import { fetchCurrentStatus } from '../../cluster-client/answers.js';
 
 /** So many names are printed in one list. */
 const MAX_NAMED = 200;
@@ -95,7 +96,7 @@ export async function fetchChains({
 
 async function fetchIdentities(connection: Connection) {
   const uri = (role: string, name: string): string => `taa://${connection.cluster}/${role}/${name}`;
-  const { nodes } = (await connection.call('GetStatus', {})).value;
+  const { nodes } = await fetchCurrentStatus(connection);
   const { people } = (await connection.call('ListPeople', {})).value;
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
   return {

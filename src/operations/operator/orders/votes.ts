@@ -79,7 +79,6 @@ export async function prepareApproval(
     readonly abandonHistory?: boolean;
   },
 ): Promise<Vote> {
-  await connected.connection.askNewest();
   const found = await inspectOrder(connected, wanted.order);
   const { proposal, file } = found;
   requireDigest(proposal, wanted.sha256);

@@ -71,12 +71,6 @@ function entryFromProto(entry: RegisterEntry__Output): EntryWithTexts {
   };
 }
 
-export async function fetchNewestEntries({ connection }: ClusterAccess): Promise<readonly EntryWithTexts[]> {
-  await connection.askNewest();
-  return fetchEntries(connection);
-}
-
-/** Fetches all entries from the connection's preferred node. */
 export async function fetchEntries(
   connection: ClusterAccess['connection'],
   options: { readonly withoutTexts?: boolean } = {},
@@ -123,7 +117,6 @@ export const fetchDrillDays = async ({ connection }: ClusterAccess): Promise<Dri
 /** @throws CliError */
 export async function fetchEntry({ connection }: ClusterAccess, number: number): Promise<EntryWithTexts> {
   const query = { start: entryNumber('NUMBER', number), count: 1 };
-  await connection.askNewest();
   const [found] = (await connection.call('ListEntries', query)).value.entries.map(entryFromProto);
   if (found?.number === number) return found;
   throw notFoundError(

@@ -108,7 +108,6 @@ export function warnOfFiles(
 export async function listDocuments({
   connection,
 }: ClusterAccess): Promise<readonly StoredDocument__Output[]> {
-  await connection.askNewest();
   return (await connection.call('ListDocuments', {})).value.documents;
 }
 

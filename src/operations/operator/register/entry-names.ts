@@ -13,6 +13,7 @@ import {
 import { plain, type CellFault } from '#state-machine/register/entry-list.js';
 import type { EntryKind } from '#state-machine/register/kinds.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
+import { fetchCurrentStatus } from '../../cluster-client/answers.js';
 
 export interface KnownNames {
   readonly people: readonly string[];
@@ -26,7 +27,7 @@ export async function fetchKnownNames(
   options = { subscribers: false },
 ): Promise<KnownNames> {
   const { people } = (await connection.call('ListPeople', {})).value;
-  const { nodes } = (await connection.call('GetStatus', {})).value;
+  const { nodes } = await fetchCurrentStatus(connection);
   const served = options.subscribers
     ? [
         ...(await connection.call('ListClients', {})).value.clients,

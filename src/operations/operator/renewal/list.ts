@@ -38,6 +38,5 @@ export const fetchExpiryWarnings = async (connection: Connection): Promise<reado
 /** The list after every node has recorded what it knows. */
 export async function fetchFreshExpiries(connection: Connection): Promise<readonly Expiry[]> {
   await connection.callAll('ListExpiries', { refresh: true, dueOnly: true });
-  await connection.askNewest();
   return expiriesFromProto((await connection.call('ListExpiries', {})).value.expiries);
 }

@@ -20,14 +20,14 @@ import { checkOrder, requireAccepted } from '../orders/acceptance.js';
 import { prepareOrder, submitSigned } from '../submit-order.js';
 import { describeCertificate, renewedEnd, type HolderCertificate } from './certificates.js';
 import { fetchFreshExpiries } from './list.js';
+import { fetchCurrentStatus } from '../../cluster-client/answers.js';
 
 const DEADLINE_MS = 60_000;
 /** As many as `PutCertificates` takes. */
 const PAGE = 16;
 
 async function requireRenewalVersion(connection: Connection): Promise<void> {
-  if (hasFeature((await connection.call('GetStatus', {})).value.stateMachineVersion, 'certificateRenewal'))
-    return;
+  if (hasFeature((await fetchCurrentStatus(connection)).stateMachineVersion, 'certificateRenewal')) return;
   throw new CliError(
     exitCodes.failed,
     'STATE_MACHINE_OLDER',

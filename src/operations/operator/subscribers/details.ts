@@ -14,6 +14,7 @@ import { usageError } from '../../cluster-client/errors.js';
 import { domainToASCII } from 'node:url';
 import type { Order } from '#state-machine/orders/index.js';
 import type { Details } from '../submit-order.js';
+import { fetchCurrentStatus } from '../../cluster-client/answers.js';
 
 /** How many notices are searched for undelivered ones. */
 export const MAX_NOTICES_SEARCHED = 1_000;
@@ -31,7 +32,6 @@ export async function fetchSubscriberDetails(
 export async function fetchSubscribers({
   connection,
 }: ClusterAccess): Promise<readonly Subscriber__Output[]> {
-  await connection.askNewest();
   return (await connection.call('ListSubscribers', {})).value.subscribers;
 }
 
@@ -45,7 +45,7 @@ async function resendFrom(
   again: number,
   known: Subscriber__Output | undefined,
 ): Promise<number> {
-  const { logSize } = (await connection.call('GetStatus', {})).value;
+  const { logSize } = await fetchCurrentStatus(connection);
   if (again > Number(logSize))
     throw usageError(`--again: there is no notice ${again}; use a number from taactl notice list`);
   const settled = Math.min(again, ...(known?.settledBefore ?? []).map(Number));

@@ -76,7 +76,6 @@ export async function enterMinutes(access: ClusterAccess, signed: SignedMinutes)
 async function recordMinutes(access: ClusterAccess, signed: SignedMinutes): Promise<number> {
   const { connection } = access;
   const order: Order = { command: 'recordCeremony', minutes: encodeSignedMinutes(signed) };
-  await connection.askNewest();
   await requireVersion(connection, order);
   const log = new LogReader(connection);
   const filter = { type: 'keyCeremony' };

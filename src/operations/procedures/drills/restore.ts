@@ -74,7 +74,6 @@ export async function restoreDrill(
 async function requirePrefixOfLog({ connection, note }: DrillContext, { ledger }: State): Promise<void> {
   const { size, root } = ledger.head();
   const reader = new LogReader(connection);
-  await connection.askNewest();
   const newest = readCheckpoint((await reader.checkpoint()).note)?.checkpoint;
   const isPrefix =
     newest !== undefined &&

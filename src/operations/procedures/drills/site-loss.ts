@@ -83,7 +83,6 @@ async function awaitServiceWithout(
   });
   note(`${site} is gone; ${leader.node} leads, in term ${leader.term}, at ${leader.logSize} records`);
   const took = stopwatch();
-  await connection.askNewest();
   const reader = new LogReader(connection);
   const start = Number(leader.logSize);
   const { index } = await until(

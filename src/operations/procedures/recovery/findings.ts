@@ -80,7 +80,6 @@ export async function collectFindings(
   connection: Connection,
   kept: KeptFiles | null,
 ): Promise<RecoveryFindings> {
-  await connection.askNewest();
   const { status, clients, reports, silentNodes } = await queryNodes(connection);
   const surviving = await fetchSurvivingState(connection);
   if (surviving === null)

@@ -133,7 +133,6 @@ export async function reenter(connected: ClusterAccess, reentries: readonly Reen
   for (const action of reentries.flatMap((reentry) => reentry.action ?? [])) {
     if ('command' in action) orders.push(await signAndSubmit(connection, credentials.person, action));
     else {
-      await connection.askNewest();
       const { steps } = await planReport(
         connected,
         { spki: action.spki, certificate: null },

@@ -101,7 +101,7 @@ test('the reading of a log goes on after a lost answer', async (t) => {
   await t.throwsAsync(reading, { code: 'DEADLINE_EXCEEDED' }, 'whoever never answered is not waited for');
 });
 
-test('a receipt that a cut-off node lacks is fetched from another node', async (t) => {
+test('a receipt that a cut-off node of an earlier release lacks is fetched from another node', async (t) => {
   const sizes = [7, null, 9];
   const endpoints = sizes.map((_, i) => ({ node: `n${i}`, address: '127.0.0.1:1' }));
   const connection = new Connection({ cluster: clusterId, endpoints, tls });
@@ -118,7 +118,6 @@ test('a receipt that a cut-off node lacks is fetched from another node', async (
       else done(new RpcError('NOT_FOUND'));
     }) as never;
   });
-  await connection.askNewest();
   t.deepEqual(await new LogReader(connection).receipt('d-0', 1), Uint8Array.of(1));
 });
 

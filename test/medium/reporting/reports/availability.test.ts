@@ -232,7 +232,7 @@ test('an auditor derives the same report from a node that limits the rate of its
     if (++reads === 20) return Promise.reject(new RpcError('RATE_LIMITED'));
     return Promise.resolve({ value: { leaves: leaves.slice(start, start + count) } });
   };
-  const source = await clusterReportSource({ call, askNewest: () => undefined } as unknown as Connection);
+  const source = await clusterReportSource({ call } as unknown as Connection);
   t.like(await deriveReport(source.upTo(source.size), report), { file });
   t.true(reads > 20);
 });

@@ -60,15 +60,15 @@ function threeNodes(alter: (leaf: Uint8Array) => Uint8Array = (leaf) => leaf) {
       primary: { node: 'n1', reader: shown(size) },
       others: others.map((other, i) => ({ node: `n${i + 2}`, reader: shown(other) })),
       earlier: [{ name: 'kept.txt', note: noteOf(3) }],
-      catchUpMs: 100,
     });
-  /** It publishes the kept checkpoint only after it was asked twice. */
-  const lagging = () => {
-    const sizes = [2, 2];
-    const reader = { ...shown(3), checkpoint: () => shown(sizes.shift() ?? 3).checkpoint() };
-    const earlier = [{ name: 'kept.txt', note: noteOf(3) }];
-    return auditNode({ genesis, primary: { node: 'n1', reader }, others: [], earlier });
-  };
+  const cutOff = () =>
+    auditNode({
+      genesis,
+      primary: { node: 'n1', reader: shown(3) },
+      others: [],
+      earlier: [],
+      isPossiblyOld: true,
+    });
   /** It shows a checkpoint of three leaves and gives fewer. */
   const withheld = (given: number) =>
     auditNode({ genesis, primary: { node: 'n1', reader: shown(3, given) }, others: [], earlier: [] });
@@ -93,7 +93,7 @@ function threeNodes(alter: (leaf: Uint8Array) => Uint8Array = (leaf) => leaf) {
     const earlier = [{ name: 'kept.txt', note }];
     return auditNode({ genesis, primary: { node: 'n1', reader: shown(3) }, others: [], earlier });
   };
-  return { audit, lagging, rewritten, noteOf, withheld, unproven, beside, bodyOf };
+  return { audit, cutOff, rewritten, noteOf, withheld, unproven, beside, bodyOf };
 }
 
 test('a log that is shorter than a saved checkpoint is reported as possibly rolled back, and no checkpoint is saved', async (t) => {
@@ -107,8 +107,12 @@ test('a log that is shorter than a saved checkpoint is reported as possibly roll
   t.regex(shorter.findings[0]?.detail ?? '', /only 2: n1 is behind, or the log was rolled back/);
 });
 
-test('a node that reaches a kept checkpoint a moment later is reported as intact', async (t) => {
-  t.like(await threeNodes().lagging(), { verdict: 'intact', published: 3 });
+test('the log of a node that cannot prove that it is current is reported as incomplete', async (t) => {
+  t.like(await threeNodes().cutOff(), {
+    verdict: 'incomplete',
+    findings: [{ code: 'possiblyOld' }],
+    published: 3,
+  });
 });
 
 test('nodes whose log does not contain the tree of a kept checkpoint are reported as damaged', async (t) => {

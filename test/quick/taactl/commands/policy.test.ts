@@ -63,7 +63,7 @@ test('a change of the cluster policy is checked against a lease that a TSA has o
       ListClients: { clients: [{ device: 'd-1', policy: audit, ownPolicy }] },
     };
     const call = (method: keyof typeof answers) => Promise.resolve({ value: answers[method], node: 'n1' });
-    return { connection: { call, askNewest: () => Promise.resolve() } } as unknown as ClusterAccess;
+    return { connection: { call } } as unknown as ClusterAccess;
   };
   const change = { audit: { interval: seconds(300), lease: seconds(900) } };
   await t.notThrowsAsync(requireHarmless(cluster([]), change));
@@ -82,7 +82,6 @@ test('a limit that no TSA would pass is refused', async (t) => {
   const cluster = (own: object): ClusterAccess =>
     ({
       connection: {
-        askNewest: () => Promise.resolve(),
         call: () => Promise.resolve({ value: { clients: [{ ...client, ...own }] }, node: 'n1' }),
       },
     }) as unknown as ClusterAccess;
@@ -107,7 +106,7 @@ test('a limit that a device cannot meet is refused for it, whether it is its own
     };
     const answers = { GetPolicy: { audit: audit(limit) }, ListClients: { clients: [client] } };
     const call = (method: keyof typeof answers) => Promise.resolve({ value: answers[method], node: 'n1' });
-    return { connection: { call, askNewest: () => Promise.resolve() } } as unknown as ClusterAccess;
+    return { connection: { call } } as unknown as ClusterAccess;
   };
   const beyond = { message: /±1 us, d-1 would not pass its next audit: .*±2 ms/ };
   const wide = clusterWith(500n * NS_PER_MS);

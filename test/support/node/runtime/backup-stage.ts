@@ -200,7 +200,19 @@ export async function backupStage(
       return { name, erase };
     },
     backUp: (more: Partial<BackupOptions> = {}): Promise<Told> =>
-      told((tell) => backUp({ configFile, to, keysPassphraseFile: null, recordTimeoutMs: 0, ...more }, tell)),
+      told((tell) =>
+        backUp(
+          {
+            configFile,
+            to,
+            keysPassphraseFile: null,
+            recordTimeoutMs: 0,
+            askCurrentSize: () => Promise.resolve(1),
+            ...more,
+          },
+          tell,
+        ),
+      ),
     restore: (
       file: string,
       checkpoints: readonly string[] = [],

@@ -35,6 +35,8 @@ import { taiNs } from '#base/time/types.js';
 import { until } from '../../../../support/cluster/until.js';
 import { temporaryDirectory } from '../../../../support/node/store/harness.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
+import { askCurrentSize } from '#node/runtime/backup/current-size.js';
+import { fakeNode } from '../../../../support/rpc/fake-node.js';
 
 const filesIn = (path: string): readonly string[] =>
   readdirSync(path, { recursive: true, encoding: 'utf8' })
@@ -110,12 +112,12 @@ test.serial('a later backup writes only what is new, and never holds the node’
   );
 });
 
-test.serial('a backup waits for the checkpoint of the records that the node had when it began', async (t) => {
+test.serial('a backup waits until the node has stored the checkpoint that it calls current', async (t) => {
   const stage = await backedUp(t);
   stage.register('before');
   await stage.commit(false);
   const [size, checkpoint] = [stage.ledger.size, stage.checkpoint()];
-  const running = stage.backUp();
+  const running = stage.backUp({ askCurrentSize: () => Promise.resolve(size) });
   const copy = join(stage.data, 'backup/ledger/tree');
   while (!existsSync(copy)) await nextTurn();
   while (existsSync(copy)) await nextTurn();
@@ -124,16 +126,19 @@ test.serial('a backup waits for the checkpoint of the records that the node had 
   await stage.commit(false);
   const checkpoints = [{ size, note: checkpoint }];
   await promisifyCall((done) => stage.node.ledger.write({ ...NO_WRITES, checkpoints }, done));
-  t.notRegex((await running).warned, /published/);
+  t.notRegex((await running).warned, /is current/);
   t.is(await requireIntact(t, stage), size);
 });
 
-test.serial('a backup says how many records it lacks because the node does not publish them', async (t) => {
+test.serial('a backup of a stopped node is made, and warns that it may lack orders', async (t) => {
   const stage = await backedUp(t);
   const published = stage.ledger.size;
   stage.records(7);
   await stage.commit(false);
-  t.regex((await stage.backUp()).warned, /^tokyo has not published its newest 7 records, .*is it stopped/m);
+  t.regex(
+    (await stage.backUp({ askCurrentSize })).warned,
+    /^tokyo cannot prove that it is current, .*is it stopped/m,
+  );
   t.is(await requireIntact(t, stage), published);
 });
 
@@ -440,10 +445,14 @@ test.serial('the node proposes the record of a backup until the state machine ha
   const proposed: BackupMade[] = [];
   const backupMade = (made: BackupMade, done: (result: CommandResult) => void): void =>
     done({ status: proposed.push(made) === 1 ? 'unknown' : 'accepted' } as CommandResult);
-  const records = new BackupRecorder(stage.data, {
-    stateMachine: stage.cluster.stateMachine,
-    nodeCommands: { backupMade },
-  });
+  const records = new BackupRecorder(
+    stage.data,
+    {
+      stateMachine: stage.cluster.stateMachine,
+      nodeCommands: { backupMade },
+    },
+    fakeNode().backend.log,
+  );
   t.teardown(() => records.close());
   await until('the answer', () => readdirSync(join(stage.data, 'backup')).length === 1);
   const head = sha256(readFileSync(join(stage.to, 'head')));

@@ -49,7 +49,6 @@ import { hasPython, withoutPython } from '../../../../support/evidence/second-ve
       'json',
     );
     t.like(opened.json(), { entry: '1' });
-    await until('the entry on every node', async () => (await asAdmin('register', 'show', '1')).code === 0);
     copyFileSync(cluster.files.genesisFile, file('genesis'));
     writeFileSync(file('tsa-roots.pem'), encodePem('CERTIFICATE', service.unit.root));
 

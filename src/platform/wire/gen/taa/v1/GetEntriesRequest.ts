@@ -12,8 +12,8 @@ export interface GetEntriesRequest {
    */
   'count'?: (number);
   /**
-   * Include everything that any node had acknowledged before the call: the node first asks the leader, and catches up. Otherwise the
-   * newest leaves may be missing. A leaf never changes in either case.
+   * Fail with NO_QUORUM unless the node is current. Without this, a range beyond the node's log is also a current read, but may be
+   * answered as possibly old (docs/reference/access.md, Current reads). A leaf never changes in either case.
    */
   'linearizable'?: (boolean);
 }
@@ -28,8 +28,8 @@ export interface GetEntriesRequest__Output {
    */
   'count': (number);
   /**
-   * Include everything that any node had acknowledged before the call: the node first asks the leader, and catches up. Otherwise the
-   * newest leaves may be missing. A leaf never changes in either case.
+   * Fail with NO_QUORUM unless the node is current. Without this, a range beyond the node's log is also a current read, but may be
+   * answered as possibly old (docs/reference/access.md, Current reads). A leaf never changes in either case.
    */
   'linearizable': (boolean);
 }

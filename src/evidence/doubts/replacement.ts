@@ -1,0 +1,32 @@
+/**
+ * Evidence never goes back: which file may replace a published one. Dates decide nothing here, because a false time or a log that was
+ * rolled back would win.
+ */
+
+import type { VerifiedEvidence } from '../coverage/file.js';
+import type { VerifiedDoubts } from './file.js';
+import { lastOfEachHistory } from './histories.js';
+
+/** Whether `next` continues `held`, or shows a later recovery. */
+export function mayReplaceDoubts(held: VerifiedDoubts, next: VerifiedDoubts): boolean {
+  if (next.recoveries.length !== held.recoveries.length)
+    return next.recoveries.length > held.recoveries.length;
+  // The name of a deregistered device can be given to another one.
+  if (next.device !== held.device) return next.leaf >= held.leaf;
+  const undated = { ...next, asOf: held.asOf };
+  return lastOfEachHistory([held, undated]).every((file) => file === undated);
+}
+
+type Evidence = Pick<VerifiedEvidence, 'device' | 'doubts' | 'recoveries'> & {
+  readonly statements: ReadonlyMap<number, unknown>;
+};
+
+/** Whether `next` has every day of `held` and continues the doubts of each device, or shows a later recovery. */
+export function mayReplaceEvidence(held: Evidence, next: Evidence): boolean {
+  if (next.recoveries !== held.recoveries) return next.recoveries > held.recoveries;
+  const isSameDevice = next.device === held.device;
+  if (isSameDevice && [...held.statements.keys()].some((day) => !next.statements.has(day))) return false;
+  return held.doubts.every((old) =>
+    next.doubts.some((now) => (!isSameDevice || now.device === old.device) && mayReplaceDoubts(old, now)),
+  );
+}

@@ -1,0 +1,27 @@
+/** The answers of `taactl check` once a node could not prove that it is current. */
+
+import { joinClauses } from '#evidence/answer/text.js';
+import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import { possiblyOldReason, type PossiblyOld } from '../../cluster-client/possibly-old.js';
+
+/**
+ * A yes becomes provisional, also if it rests on a proof file, because the user has asked the cluster for newer doubts.
+ * @param judge uses all evidence @param byLog uses only the node's log, with the doubts that the node knows
+ */
+export function unlessPossiblyOld(
+  judge: TokenJudge,
+  byLog: TokenJudge,
+  possiblyOld: () => PossiblyOld | null,
+): TokenJudge {
+  const careful: TokenJudge = async (token, bytes) => {
+    const verdict = await judge(token, bytes);
+    const old = possiblyOld();
+    if (old === null || verdict === null) return verdict;
+    if (!['yes', 'yesWithoutInterlock', 'provisional'].includes(verdict.answer)) return verdict;
+    const ofLog = judge === byLog ? verdict : await byLog(token, bytes);
+    if (ofLog?.answer === 'inDoubt') return ofLog;
+    return { ...verdict, answer: 'provisional', reason: joinClauses(possiblyOldReason(old), verdict.reason) };
+  };
+  const { knowsSigner, expect } = byLog;
+  return Object.assign(careful, knowsSigner && { knowsSigner }, expect && { expect });
+}

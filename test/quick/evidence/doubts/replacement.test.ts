@@ -1,0 +1,37 @@
+/** Which file may replace a published one. */
+
+import test from 'ava';
+import type { VerifiedDoubts } from '#evidence/doubts/file.js';
+import { mayReplaceDoubts, mayReplaceEvidence } from '#evidence/doubts/replacement.js';
+
+const doubt = { id: 7, cause: 'wrongTime', reported: 5n, node: null, key: null, amendment: null };
+const file = (changes: object = {}): VerifiedDoubts =>
+  ({ ok: true, device: 'd-1', leaf: 10, asOf: 100n, recoveries: [{}], doubts: [doubt], ...changes }) as never;
+
+for (const [what, changes, may] of [
+  ['the same file', {}, true],
+  ['the same record with an earlier date', { asOf: 1n }, true],
+  ['a later record, although the published one has a false later date', { leaf: 11, asOf: 1n }, true],
+  ['a withdrawal of its doubt', { leaf: 12, doubts: [{ ...doubt, amendment: { leaf: 11 } }] }, true],
+  ['a later recovery, although its log is shorter', { leaf: 3, recoveries: [{}, {}], doubts: [] }, true],
+  ['a later device of the same name', { leaf: 11, device: 'd-2', doubts: [] }, true],
+  ['an earlier device of the same name', { leaf: 9, device: 'd-0', doubts: [] }, false],
+  ['an earlier record with a later date', { leaf: 9, asOf: 999n }, false],
+  ['a longer log without its doubt', { leaf: 99, asOf: 999n, doubts: [] }, false],
+  ['a node that has missed the recovery', { leaf: 99, asOf: 999n, recoveries: [] }, false],
+] as const)
+  test(`a published doubts file is ${may ? '' : 'not '}replaced by ${what}`, (t) => {
+    t.is(mayReplaceDoubts(file(), file(changes)), may);
+  });
+
+test('published evidence loses neither a day nor a doubt of a partner', (t) => {
+  const evidence = (days: readonly number[], partner: object = {}) => ({
+    ...{ device: 'd-1', recoveries: 1, statements: new Map(days.map((day) => [day, {}])) },
+    doubts: [file(), file({ device: 'd-2', ...partner })],
+  });
+  const offered = [evidence([1, 2, 3]), evidence([1]), evidence([1, 2], { leaf: 11, doubts: [] })];
+  t.deepEqual(
+    offered.map((next) => mayReplaceEvidence(evidence([1, 2]), next)),
+    [true, false, false],
+  );
+});
