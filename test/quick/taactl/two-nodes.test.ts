@@ -18,6 +18,7 @@ test('a log is verified from another node while the first is still fetching old 
 test('a first node that is cut off does not hide what the others have on record', async (t) => {
   const { first, second, ask } = await twoNodes(t);
   second.append(Uint8Array.of(4));
+  first.freshness = () => Promise.resolve({ logSize: 3, ageSeconds: 60, isWorthRetrying: false });
   // A node finds the place of a time by reading records, and the leaves of a fake one are none.
   second.backend.log.entries = () => Promise.resolve([encode({ v: 1 })]);
   const { admin } = first.backend;
