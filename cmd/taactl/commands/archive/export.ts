@@ -33,16 +33,11 @@ export const exportCommand = command(
       progress: progressOf(session, 'exported'),
       full: flags.full,
     };
-    const write = (source: ExportSource) => exportArchive(flags.directory, source, options);
-    const [result, old] =
-      flags.dataDir === undefined
-        ? await withConnection(
-            flags,
-            session,
-            async ({ connection }) =>
-              [await write(await clusterExportSource(connection)), connection.possiblyOld] as const,
-          )
-        : [await withDirectorySource(flags.dataDir, write), null];
+    const write = async (source: ExportSource) =>
+      [await exportArchive(flags.directory, source, options), source.isPossiblyOld === true] as const;
+    const [result, possiblyOld] = await (flags.dataDir === undefined
+      ? withConnection(flags, session, ({ connection }) => clusterExportSource(connection).then(write))
+      : withDirectorySource(flags.dataDir, write));
     const { head, previousSize, written, skippedRecords, repaired, bodies, removedBodies, missingBodies } =
       result;
     const document = {
@@ -58,7 +53,7 @@ export const exportCommand = command(
       bodies,
       bodiesRemoved: removedBodies,
       bodiesMissing: missingBodies,
-      ...(old && { possiblyOld: true }),
+      ...(possiblyOld && { possiblyOld }),
     };
     print(session, flags, document, () =>
       renderFields([
@@ -67,12 +62,12 @@ export const exportCommand = command(
         ['records', `${head.size}, of which ${head.size - previousSize} are new`],
         ['root', hexOf(head.root)],
         ['bodies', `${bodies}${removedBodies === 0 ? '' : `; ${removedBodies} erased ones removed`}`],
-        ...(old === null
+        ...(!possiblyOld
           ? []
           : [
               [
                 'MAY LACK',
-                `the records from ${head.size} on, and their erasures; export again when ${old.node} is current`,
+                `the records from ${head.size} on, and their erasures; export again from a current node`,
               ] as const,
             ]),
         ...missingBodies.map(
@@ -96,6 +91,6 @@ export const exportCommand = command(
         ['next', 'check it with taactl archive verify, and time-stamp it with taactl archive renew'],
       ]),
     );
-    if (missingBodies.length > 0 || old !== null) session.exitCode = exitCodes.notFullyChecked;
+    if (missingBodies.length > 0 || possiblyOld) session.exitCode = exitCodes.notFullyChecked;
   },
 );

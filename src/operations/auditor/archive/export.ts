@@ -41,6 +41,8 @@ export interface ExportSource extends Pick<
   LogReader,
   'page' | 'inclusionProof' | 'consistencyProof' | 'body'
 > {
+  /** The node could not prove that `newest` is current. */
+  readonly isPossiblyOld?: boolean;
   readonly genesisFile: Uint8Array;
   /** The checkpoint at which the archive is to end. */
   readonly newest: Pick<ArchiveHead, 'note' | 'members'>;
@@ -128,6 +130,12 @@ async function requireExtension(archive: Archive, source: ExportSource, head: Ar
   for (const file of ['checkpoint', ...exported]) {
     const earlier = treeIn(archive, file);
     if (earlier === null) continue;
+    if (earlier.size > head.size && source.isPossiblyOld === true)
+      throw new CliError(
+        exitCodes.notFullyChecked,
+        'POSSIBLY_OLD',
+        `the archive has more records than the node, and may lack those from ${earlier.size} on; export again when taactl status shows a quorum`,
+      );
     if (earlier.size > head.size)
       throw new CliError(
         exitCodes.failed,

@@ -29,6 +29,7 @@ export async function clusterExportSource(connection: Connection): Promise<Expor
     genesisFile: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
     // It covers everything that was committed before this command, such as an erasure.
     newest: await log.currentCheckpoint(),
+    isPossiblyOld: connection.possiblyOld !== null,
     page: (start, count) => retrying(() => log.page(start, count)),
     inclusionProof: (leaf, size) => retrying(() => log.inclusionProof(leaf, size)),
     consistencyProof: (first, second) => retrying(() => log.consistencyProof(first, second)),

@@ -162,6 +162,22 @@ async function readerAt(t: ExecutionContext, nodes: readonly string[], holder = 
   return { taactl, read };
 }
 
+test.serial('an election causes no warning and no failed publication', async (t) => {
+  t.timeout(600_000);
+  const { device } = await cluster.register('public');
+  await cluster.order({ command: 'setCoverage', device, choice: 'public', reason: 'agreed' });
+  const taactl = commandLine(cluster);
+  await handLeadershipTo(cluster, 'osaka');
+  await cluster.process('osaka').kill();
+  const ran = await Promise.all([
+    taactl('person', 'list'),
+    taactl('coverage', 'publish', '--out', join(directory, 'site')),
+  ]);
+  for (const each of ran) t.like(each, { code: 0, err: '' });
+  t.regex(ran[1].out, /^public /m);
+  await cluster.startNode('osaka');
+});
+
 const cutOff = (): void => linked.linksOf('tokyo').forEach((link) => link.cut());
 
 const scenes: readonly {
@@ -236,6 +252,8 @@ for (const [
         ran.map(({ out, err }) => out + err).join(),
       );
     }
+    const again = await alone.taactl('archive', 'export', join(directory, `archive-${at}`));
+    t.is(again.code, isOld ? 6 : 0, 'an archive that is ahead of an old state shows no rollback');
     const doubts = await alone.taactl(
       'cert',
       'get',
