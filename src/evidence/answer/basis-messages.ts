@@ -173,8 +173,8 @@ export function caveatLines({ stolenUnits, partners, signer, leapTable }: Judged
           '鍵を盗んだ者はこの時刻をトークンに書けるため、この判定はその鍵のトークンには当てはまりません。トークンそのものを指定して確認してください。',
         )
       : bilingual(
-          'This key signed the token, but the record shows that the token is not backdated.',
-          'トークンはこの鍵で署名されていますが、日時をさかのぼって作られたものでないことは、記録により確認できます。',
+          'This key signed the token, but the record shows that the token is not backdated. Keep this evidence, because other programs may refuse the token.',
+          'トークンはこの鍵で署名されていますが、日時をさかのぼって作られたものでないことは、記録により確認できます。ほかのツールでは無効とされることがあるため、この証拠を保管してください。',
         );
   const lines = stolenUnits.map((doubt): Line => ({
     field: 'stolen unit',

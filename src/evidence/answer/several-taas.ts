@@ -69,7 +69,9 @@ export function combineAnswers(answers: readonly TaaAnswer[]): TokenVerdict | nu
     ...(isCovered(deciding) && !isRecorded ? remarkOnAge(other, deciding) : []),
   ]);
   const missingLists = isRecorded ? [] : given.flatMap((verdict) => verdict.missingLists ?? []);
+  const [theftReportedAt] = given.flatMap((verdict) => verdict.theftReportedAt ?? []);
   const combined: TokenVerdict = {
+    ...(theftReportedAt !== undefined && { theftReportedAt }),
     ...deciding,
     reason: joinClauses(deciding.reason, ...remarks),
     ...(missingLists.length > 0 && { missingLists }),

@@ -24,6 +24,11 @@ export interface Stance {
 export const isTheftOf = (doubt: Doubt, key: Uint8Array): boolean =>
   doubt.cause === 'unitKey' && !isWithdrawn(doubt) && isAboutKey(doubt, key);
 
+export function theftAmong(doubts: readonly Doubt[], key: Uint8Array): { readonly theftReportedAt?: TaiNs } {
+  const theft = doubts.find((doubt) => isTheftOf(doubt, key));
+  return theft === undefined ? {} : { theftReportedAt: theft.reported };
+}
+
 /** @param doubts those that apply to a token of this key */
 export function objectionAmong(
   doubts: readonly Doubt[],

@@ -14,7 +14,7 @@ import type { AuditAnchor } from '../moment/anchors.js';
 import { missingNames, settlementOf } from '../answer/findings-messages.js';
 import { momentReason } from '../answer/messages.js';
 import { refusalReason } from '../answer/refusal-messages.js';
-import { objectionAmong, type Stance } from '../answer/stance.js';
+import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
 import { bilingual, joinClauses, wholeSecond, type Bilingual } from '../answer/text.js';
 import { tsaNameIn } from '../answer/tsa-name.js';
 import type { Basis } from '../moment/basis.js';
@@ -58,6 +58,8 @@ export interface TokenVerdict {
   readonly awaitsDecision?: true;
   /** When the newest doubt in force about a wrong clock with this key was reported. Only with the basis `sampled`, `hostClock` or `unknown`. */
   readonly wrongClockReportedAt?: TaiNs;
+  /** When the key that signed the token was reported stolen. A token that is on record keeps its yes. */
+  readonly theftReportedAt?: TaiNs;
   /** Present if the evidence shows that the TAA has closed. */
   readonly closed?: Closing;
   /** The TAA has closed, and its final export or its archive can say more than this evidence. */
@@ -176,7 +178,7 @@ export const withContradiction = (
     ? verdict
     : { ...verdict, reason: joinClauses(verdict.reason, contradictionClause(contradiction)), contradiction };
 
-function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, 'stance'> {
+function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, 'stance' | 'theftReportedAt'> {
   const { answer, covered, group, record, leapTable } = judged;
   const all = [judged, ...group.flatMap((member) => member.judged ?? [])];
   const [unit] = all.flatMap(({ signer }) => (signer?.registered === true ? signer.unit : []));
@@ -189,6 +191,7 @@ function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, '
   // Without its doubts file, a stolen key of the device or a recovery gives only "not shown".
   const isAgainst = answer === 'no' || failing.some(({ unexplained }) => unexplained !== null);
   return {
+    ...theftAmong([...judged.stolenUnits, ...judged.doubts.standing], key),
     stance: {
       key,
       isServed: all.some(({ isServed }) => isServed),

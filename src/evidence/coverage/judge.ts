@@ -9,7 +9,7 @@ import { conclude, recordAnswer } from '../answer/answer.js';
 import { accuracyOfDay, recordReason } from '../answer/basis-messages.js';
 import { findingsOf, type Findings } from '../answer/findings.js';
 import { doubtReason } from '../answer/findings-messages.js';
-import { objectionAmong, type Stance } from '../answer/stance.js';
+import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
 import { bilingual, joinClauses, type Bilingual } from '../answer/text.js';
 import { unitName } from '../answer/tsa-name.js';
 import type { BundleTrust } from '../certificate/bundle.js';
@@ -134,6 +134,7 @@ export function judgeByCoverage(
     ...(cover === null
       ? { ...answerInGap(query), stance: stanceInGap(query) }
       : withAccuracy(answerWithin(cover, query), cover, query)),
+    ...theftAmong(evidence.doubts.flatMap(({ doubts }) => doubts), sha256(unit.spki)),
     tsa: unitName(unit),
     device: evidence.device,
     knownAt: knownAtOf(evidence),

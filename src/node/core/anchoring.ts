@@ -36,10 +36,10 @@ const TIMEOUT = durNs(15n * NS_PER_S);
 /** Tokens may cost money, so a node waits this long after an attempt even if it did not reach the log. */
 const MIN_PAUSE = 10n * MINUTE;
 
-/**
- * After an outage, a node first hears whose turn it is, and the records of the outage are published. A checkpoint without them would be
- * refused as not recent, and the token would be wasted.
- */
+/** Together with TIMEOUT less than a minute, so that cluster time skips no minute before the answer is applied. */
+const MAX_CLUSTER_TIME_AGE = 30n * NS_PER_S;
+
+/** After an outage, a node first hears whose turn it is. */
 const WAIT_AFTER_OUTAGE = 2n * NS_PER_S;
 
 const TOO_LONG: TsaProblem = {
@@ -129,8 +129,23 @@ export class Anchoring {
       .map(({ id }) => id)
       .sort();
     const isInTurn = nodes[Number(best / TURN) % nodes.length] === options.node;
+    const newest = publication.newest();
+    if (!isInTurn || newest === null || !this.#staysRecent(newest.size, best, serving)) return null;
     const finalRoot = stateMachine.closing() === null ? -1 : (stateMachine.doubts().lastRoot?.leaf ?? -1);
-    return isInTurn && publication.publishedSize > finalRoot ? (publication.newest()?.note ?? null) : null;
+    return newest.size > finalRoot ? newest.note : null;
+  }
+
+  /**
+   * Whether apply will accept a checkpoint of this size; otherwise its token would be wasted. When cluster time jumps, as after an outage,
+   * a recent checkpoint must cover every earlier record. Records keep the old time until the leader's clock and a second clock serve.
+   */
+  #staysRecent(size: number, now: bigint, servingPeers: readonly string[]): boolean {
+    const { stateMachine, replica, ledger, raft } = this.#node.components();
+    if (now - replica.appliedTime < MAX_CLUSTER_TIME_AGE) return size >= stateMachine.smallestRecentCheckpoint();
+    const clocks = [this.#node.options.node, ...servingPeers];
+    const isAlone = stateMachine.membership().current.members.length === 1;
+    const jumpsWithNextEntry = clocks.includes(raft.status().leader ?? '') && (clocks.length > 1 || isAlone);
+    return jumpsWithNextEntry && size >= ledger.size;
   }
 
   #request(service: string, checkpoint: Uint8Array): void {
@@ -158,7 +173,7 @@ export class Anchoring {
     const done = (result: CommandResult): void => {
       if (result.status === 'accepted') return;
       const reason = result.status === 'refused' ? result.reason : result.status;
-      this.#log(service, `the answer of ${service} did not reach the log (${reason})`);
+      this.#log(service, `the answer of ${service} did not reach the log (${reason}); the cause is in this cluster, not in that service`);
     };
     if (answer instanceof Uint8Array) {
       const read = readTimeStampResponse(answer);

@@ -87,6 +87,11 @@ Outside the log:
 
 ## D1.10 Terms of service
 
+A subscriber must tell the operator at once if the key of a time-stamping unit or of a device may have been stolen. Having the certificate
+revoked is not enough, because the TAA does not read the revocation lists of a TSA's certification authority.
+
+The TAA vouches for clocks. It does not judge whether a TSA is accredited.
+
 [FILL IN: your terms of service, or where they can be read, and what subscribers must be careful about]
 
 ## D1.11 Personal and confidential information

@@ -16,7 +16,7 @@ import { isCovered, type CheckRow, type DocumentResult, type RowAnswer } from '.
 import { judgeClock, rowOf, type JudgedFinding } from './stamp-row.js';
 import { isStamp, type Finding, type Found } from './stamp.js';
 import { gravestFirst, timeText } from './table.js';
-import { distinctWarnings, versionToCompare, warningsOfFinding } from './warnings.js';
+import { distinctWarnings, stolenKey, versionToCompare, warningsOfFinding } from './warnings.js';
 
 const laterVerdict = ({ later }: Finding): string => later?.verdict ?? 'unchanged';
 
@@ -63,6 +63,8 @@ export async function judgeDocument(
   const integrity =
     deciding.row.integrity === 'visibleSignature' && hasGoodStamp ? 'matches' : deciding.row.integrity;
   const isMatching = integrity === 'unchanged' || integrity === 'matches';
+  const thefts = clocked.flatMap(({ clock }) =>
+ clock?.theftReportedAt !== undefined && isCovered(clock.answer) ? stolenKey(clock.theftReportedAt) : []);
   return {
     file,
     sha256,
@@ -81,7 +83,7 @@ export async function judgeDocument(
     certificateEnds: byTime.at(-1)?.row.certificateEnds ?? null,
     rows: judged.map(({ row }) => row),
     warnings: isMatching
-      ? distinctWarnings([...byTime.flatMap(({ finding }) => warningsOfFinding(finding)), ...warnings])
+      ? distinctWarnings([...byTime.flatMap(({ finding }) => warningsOfFinding(finding)), ...warnings, ...thefts])
       : [],
   };
 }

@@ -57,7 +57,7 @@ export interface Fault extends Outcome {
   readonly unopened?: Bilingual;
 }
 
-/** A sign that a document was edited before its stamp, or a reason why such an edit would not be seen. It changes no answer. */
+/** A sign that a document was edited before its stamp, a reason why such an edit would not be seen, or a stolen key. It changes no answer. */
 export interface DocumentWarning {
   readonly code:
     /** A signature without a time-stamp does not match the document. */
@@ -71,7 +71,9 @@ export interface DocumentWarning {
     /** A document time-stamp draws on a page that was stamped or signed before. */
     | 'visibleStamp'
     /** A signature field can do the same, and holds no signature that could be compared. */
-    | 'visibleField';
+    | 'visibleField'
+    /** The key of a good stamp was reported stolen, so only the token's record still proves its date. */
+    | 'stolenKey';
   /** Clauses without a final stop. */
   readonly text: Bilingual;
 }

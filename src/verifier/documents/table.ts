@@ -67,8 +67,8 @@ export const columnTitles: readonly Bilingual[] = [
 
 /** The sentence for a table of results that says what `checkDocuments` does not judge. */
 export const notJudgedNote = bilingual(
-  'Not judged: who signed a document, and whether a certificate was revoked.',
-  '署名者が誰であるか、証明書が失効していないかは判定しません。',
+  'Not judged: who signed, whether the TSA is accredited, and whether a certificate was revoked.',
+  '署名者が誰であるか、TSA が認定を受けているか、証明書が失効していないかは判定しません。',
 );
 
 export const timeText = (time: TaiNs): Bilingual => wholeSecond(time, builtinLeapTable);

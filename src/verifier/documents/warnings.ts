@@ -1,6 +1,7 @@
 /**
  * What a reader must know about a document that matches its stamp. That stamp says nothing of the time before it, so whoever edits a
  * document can have it stamped again. A warning names a sign of such an edit, or a place where the check could not look for one.
+ * One further warning says that the stamp no longer proves its date by itself.
  */
 
 import type { TaiNs } from '#base/time/types.js';
@@ -35,6 +36,16 @@ export const notSearched = (part: Bilingual): DocumentWarning =>
     `${part.en} was not searched for stamps, ${unseen.en}`,
     `${part.ja}にあるタイムスタンプは調べていないため、${unseen.ja}`,
   );
+
+/** The CA revokes the certificate of a stolen key, so a holder must not wait for the day on which that certificate ends. */
+export function stolenKey(reportedAt: TaiNs): DocumentWarning {
+  const { en, ja } = timeText(reportedAt);
+  return warning(
+    'stolenKey',
+    `the TSA's key was reported stolen on ${en}, so other programs may already refuse this stamp; its record still proves the date, so keep a proof file with the document`,
+    `TSA の鍵の盗難が ${ja}に報告されており、ほかのツールでは、証明書の期限前でも無効とされることがあります。日付は記録により証明できるため、証明ファイルを文書と一緒に保管してください`,
+  );
+}
 
 /** A revision of a PDF is the beginning of its file, and is a PDF by itself. @param time of its stamp */
 export function versionToCompare(revisionEnd: number, time: TaiNs | null = null): Bilingual {

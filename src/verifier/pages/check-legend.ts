@@ -107,8 +107,8 @@ const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: str
   ],
   [
     warned,
-    'The document matches its stamp, but it may have been edited before that stamp. If an earlier date or signature matters, ask the sender for the original.',
-    '文書はタイムスタンプと一致しますが、その付与より前に編集されている可能性があります。それ以前の日付や署名が重要であれば、送り主に原本を求めてください。',
+    'The document matches its stamp, and the answer holds. If the warning names a stolen key, keep a proof file. Otherwise the document may have been edited before that stamp: if an earlier date or signature matters, ask the sender for the original.',
+    '文書はタイムスタンプと一致し、判定は有効です。鍵の盗難についての警告であれば、証明ファイルを保管してください。それ以外の警告では、付与より前に編集されている可能性があります。それ以前の日付や署名が重要であれば、送り主に原本を求めてください。',
   ],
   [
     expired,

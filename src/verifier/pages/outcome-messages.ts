@@ -32,7 +32,9 @@ import {
 import { inHolderTerms } from '../documents/holder-terms.js';
 import { outcomes } from '../documents/outcomes.js';
 import { shownAnswer } from '#evidence/answer/plain-yes.js';
-import { headwords, timeText } from '../documents/table.js';
+import { headwords, timeText, warned } from '../documents/table.js';
+import { isCovered } from '../documents/rows.js';
+import { stolenKey } from '../documents/warnings.js';
 import type { VerifyOutcome, TrustedGenesis } from './examination.js';
 import { inputProblemMessages } from './input-messages.js';
 import { statusAnswer } from './status-messages.js';
@@ -149,6 +151,7 @@ function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' 
   const lines = [
     { label: bilingual('Time in the token', 'トークンに記載の時刻'), text: instant(genTime) },
     { label: untranslated('TSA'), text: untranslated(bidiIsolate(verdict?.tsa ?? '-')) },
+    ...(verdict?.theftReportedAt !== undefined && isCovered(verdict.answer) ? [{ label: warned[1], tone: warned[0], text: stolenKey(verdict.theftReportedAt).text }] : []),
     ...(verdict?.knownAt == null
       ? []
       : [{ label: bilingual('As known on', '情報の基準時点'), text: timeText(verdict.knownAt) }]),

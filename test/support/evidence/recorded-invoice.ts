@@ -27,7 +27,8 @@ export async function recordedInvoice(
     createUnit('Recording TSA', { notBefore: 1e9, notAfter: 4e9 }),
   ];
   const [{ tsa }, posixNs] = [scene, BigInt(scene.read.seconds) * NS_PER_S];
-  tsa.units([unit.certificate], [sha256(readUnitCertificate(unit.certificate)?.spki ?? unit.certificate)]);
+  const spki = readUnitCertificate(unit.certificate)?.spki ?? unit.certificate;
+  tsa.units([unit.certificate], [sha256(spki)]);
   const ask = (request: Uint8Array): Uint8Array =>
     (scene.token = answerTimeStampRequest(request, unit, posixNs));
   const write = (name: string, bytes: Uint8Array | null | undefined): string => {
@@ -51,6 +52,7 @@ export async function recordedInvoice(
     genuine,
     earlyProof,
     root: unit.root,
+    spki,
     genesis: write('genesis', tsa.genesisFile),
     evidence: write('site/tsa.evidence', await publishedEvidence(tsa)),
     list: write(`site/${listFileName(tsa.device, hourOf(scene.read))}`, await hourlyFileOf(scene)),

@@ -15,7 +15,7 @@ import {
   needsStopAgain,
   reasonToStopAgain,
 } from '#operations/procedures/recovery/findings.js';
-import { devicesText, PARTIAL_REENTRY, peopleText, summaryText } from './text.js';
+import { devicesText, PARTIAL_REENTRY, peopleText, summaryText, WHEN_TO_LIFT } from './text.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { readListedDevices, planRelease, type ReleasePlan } from '#operations/procedures/recovery/release.js';
@@ -114,6 +114,7 @@ export class RecoveryGuide {
       (answer) => devicesIn(answer, findings),
     );
     for (const one of others) await stop(one, REENTRY_REASON);
+    if (stopped.size > 0) this.#print(`${WHEN_TO_LIFT}\n`);
   }
 
   async #confirm(findings: RecoveryFindings): Promise<void> {

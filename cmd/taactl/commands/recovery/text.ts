@@ -129,6 +129,10 @@ function warningsOf({
       devices.filter(({ lostStop, stop }) => lostStop !== null && stop !== null).map(({ name }) => name),
       'it obeys a lost stop, and an older one stands; release its hold and the older stop, then enter the lost one again',
     ),
+    ...about(
+      devices.filter(({ stop, report }) => stop !== null && report === 'notHeard').map(({ name }) => name),
+      'stopped, but not connected yet; lift the stop only after the TSA has connected, or a lost stop must be entered once more',
+    ),
     ...about(unknownDevices, 'named by a lost receipt, but its registration is lost; register it again'),
     ...unassignedStops.map(
       (stop) =>
@@ -192,6 +196,9 @@ export const devicesText = ({ devices }: RecoveryFindings): string =>
 
 const quoted = (path: string): string => `'${path.replaceAll("'", `'\\''`)}'`;
 
+/** A TSA drops a lost stop only for a new one. A stop that is lifted before any node hears of the lost one replaces nothing. */
+export const WHEN_TO_LIFT = 'Lift such a stop only after this review shows that its TSA has connected.';
+
 /** The steps as commands, for a review that is not interactive. */
 export function stepsText(findings: RecoveryFindings, receipts: readonly string[]): string {
   const kept = receipts.length === 0 ? '' : ` --receipts ${receipts.map(quoted).join(' ')}`;
@@ -207,7 +214,7 @@ export function stepsText(findings: RecoveryFindings, receipts: readonly string[
   const isOpen = findings.awaitsReview || devices.some(({ isHeld }) => isHeld);
   const steps = [
     ...(hasLostReports ? [['Enter the lost reports again:', `     taactl recovery reenter${kept}`]] : []),
-    ...(stops.length === 0 ? [] : [['Enter the stops again that TSAs report or store:', ...stops]]),
+    ...(stops.length === 0 ? [] : [['Enter the stops again that TSAs report or store:', ...stops, `   ${WHEN_TO_LIFT}`]]),
     [
       'Ask your colleagues what else was restricted in the lost period, and enter it again with taactl person suspend,',
       '   key compromise, client suspend-key, client stop or service suspend. Then run this command again.',

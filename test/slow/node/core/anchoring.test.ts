@@ -28,6 +28,23 @@ test('each service is asked every six hours, also after all nodes have restarted
   t.deepEqual([anchors(), story.asked.length, story.alarms, cluster.fatal], [3, 3, [], []]);
 });
 
+test('after an outage, no token is requested until a checkpoint covers the earlier records', (t) => {
+  const story = new AnchoredCluster();
+  const { cluster } = story;
+  story.name([GOOD]);
+  for (const node of cluster.nodes) node.losesMessage = (kind) => kind === 'cosignature';
+  story.name([GOOD]);
+  for (const node of cluster.nodes) cluster.kill(node);
+  story.skip(GOOD, 7n * HOUR);
+  for (const node of cluster.nodes) cluster.boot(node);
+  cluster.run(20n * S);
+  t.is(story.asked.length, 1);
+  for (const node of cluster.nodes) node.losesMessage = () => false;
+  cluster.run(20n * S);
+  t.deepEqual([story.asked.length, story.records('anchor', GOOD).length], [2, 2]);
+  t.deepEqual(cluster.notices.filter((notice) => notice.includes('ANCHOR_FAILED')), []);
+});
+
 test('a service that is down is tried hourly by another node, delays nothing, and raises the alarm after 30 hours', (t) => {
   const story = new AnchoredCluster();
   story.name([OTHER, GOOD]);
