@@ -9,6 +9,7 @@ import { bilingual, type Bilingual } from '#evidence/answer/text.js';
 /** Longer terms come first. */
 const plainTerms: Readonly<Record<Language, readonly (readonly [term: RegExp, plain: string])[]>> = {
   en: [
+    [/which would show the token's record/g, "so one more step is needed: add the TSA's list for that hour"],
     [/\bthe key of a time-stamping unit\b/g, 'a signing key of the TSA'],
     [/\bits unit records\b/g, 'its TSA records'],
     [/\b(?:time-stamping )?unit(s?)\b/g, 'signing key$1'],
@@ -17,6 +18,10 @@ const plainTerms: Readonly<Record<Language, readonly (readonly [term: RegExp, pl
     [/\blist file\b/g, 'list of tokens'],
   ],
   ja: [
+    [
+      /トークンの記録を示す一覧が指定されていません/g,
+      '一覧が指定されていません。その時間帯の TSA の一覧を追加すると判定できます',
+    ],
     [/タイムスタンプユニットの鍵/g, 'TSA の署名鍵'],
     [/このユニットはすべての/g, 'この TSA はすべての'],
     [/(?:タイムスタンプ)?ユニット/g, '署名鍵'],

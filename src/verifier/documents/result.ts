@@ -64,7 +64,8 @@ export async function judgeDocument(
     deciding.row.integrity === 'visibleSignature' && hasGoodStamp ? 'matches' : deciding.row.integrity;
   const isMatching = integrity === 'unchanged' || integrity === 'matches';
   const thefts = clocked.flatMap(({ clock }) =>
- clock?.theftReportedAt !== undefined && isCovered(clock.answer) ? stolenKey(clock.theftReportedAt) : []);
+    clock?.theftReportedAt !== undefined && isCovered(clock.answer) ? stolenKey(clock.theftReportedAt) : [],
+  );
   return {
     file,
     sha256,
@@ -83,7 +84,11 @@ export async function judgeDocument(
     certificateEnds: byTime.at(-1)?.row.certificateEnds ?? null,
     rows: judged.map(({ row }) => row),
     warnings: isMatching
-      ? distinctWarnings([...byTime.flatMap(({ finding }) => warningsOfFinding(finding)), ...warnings, ...thefts])
+      ? distinctWarnings([
+          ...byTime.flatMap(({ finding }) => warningsOfFinding(finding)),
+          ...warnings,
+          ...thefts,
+        ])
       : [],
   };
 }

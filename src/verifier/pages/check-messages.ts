@@ -12,8 +12,7 @@ import {
 } from '#evidence/answer/text.js';
 import { MAX_DOUBTS_AGE } from '#evidence/answer/findings.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
-import { abridged } from '../documents/record.js';
-import { counted, timeText } from '../documents/table.js';
+import { timeText } from '../documents/table.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { reportTitle } from './check-report.js';
 import type { Headline } from './markup.js';
@@ -58,6 +57,7 @@ export const checkWords = {
     'Choose the root certificates of the TAA’s outside time-stamping services, not those of the documents’ TSA. A Yes then needs their time-stamp within two days.',
     '文書の TSA ではなく、TAA が利用する外部のタイムスタンプサービスのルート証明書を選択します。「はい」には、そのサービスによる 2 日以内のタイムスタンプが必要になります。',
   ),
+  options: bilingual('More options', '詳細設定'),
   verify: bilingual('Verify', '検証する'),
   files: bilingual('Your files', '選択したファイル'),
   remove: bilingual('Remove', '外す'),
@@ -66,32 +66,6 @@ export const checkWords = {
   clear: bilingual('Start again', '選択を解除'),
   fetchLists: bilingual('Fetch the lists', '一覧を取得'),
 } as const;
-
-/** @param state `onDisk` if the page was saved, and so has no server to ask */
-export function listsRequest(names: readonly string[], state: 'new' | 'asked' | 'onDisk'): Bilingual {
-  const listed = abridged(names);
-  return joinSentences(
-    bilingual(
-      `This TSA puts every stamp on an hourly list. Your stamps need ${counted(names.length, 'list')}: ${listed}.`,
-      `この TSA は、すべてのタイムスタンプを 1 時間ごとの一覧に記録しています。検証には ${names.length} 個の一覧が必要です（${listed}）。`,
-    ),
-    state === 'asked'
-      ? bilingual(
-          'The server did not give them. A list is published some days after its hour.',
-          'サーバから取得できませんでした。一覧の公開には数日かかります。',
-        )
-      : null,
-    state === 'onDisk'
-      ? bilingual(
-          'Download them from the folder where this page is published, and add them here.',
-          'このページの公開元のフォルダからダウンロードして、ここに追加してください。',
-        )
-      : bilingual(
-          'Fetching them shows the server of this page the hours of your stamps. Your files and their names are not sent.',
-          '取得すると、タイムスタンプの時間帯がこのページのサーバに伝わります。ファイルやその名前は送信されません。',
-        ),
-  );
-}
 
 export const headlines = {
   waiting: {

@@ -9,7 +9,6 @@ import {
   checkWords,
   evidenceSection,
   headlines,
-  listsRequest,
   moreFiles,
   needsGenesis,
   progressHeadline,
@@ -23,6 +22,7 @@ import { examine, isDocument, subjectOf } from './examination.js';
 import { isInFolder, readGivenFile, readRoots, withFiles } from './given-files.js';
 import { kindWords } from './input-messages.js';
 import { fetchLists, findFetchedList, wasAskedFor } from './list-fetching.js';
+import { awaitsList, listsRequest, oneMoreStep } from './missing-lists.js';
 import { answerOf } from './outcome-messages.js';
 import { showReport } from './report-drawing.js';
 
@@ -124,7 +124,20 @@ async function checkDocuments(run, { pools, evidence }, trusted) {
     .flatMap(({ rows }) => rows)
     .filter(({ device }) => device === evidence?.device);
   run.missingLists = missingListsOf(ownRows);
-  return report(run, resultHeadline(record), record);
+  const state = stateOfLists(run.missingLists);
+  const step = state === 'asked' ? null : oneMoreStep(record, state === 'new' ? 'fetch' : 'add');
+  // One click later there is an answer, and until then the report would only say that there is none.
+  const isPremature =
+    step !== null &&
+    state === 'new' &&
+    record.documents.every((one) => awaitsList(one) && one.warnings.length === 0);
+  return report(run, step ?? resultHeadline(record), isPremature ? null : record);
+}
+
+/** Null if this page has no list to offer. */
+function stateOfLists(names) {
+  if (lists === null || names.length === 0) return null;
+  return location.protocol === 'file:' ? 'onDisk' : names.every(wasAskedFor) ? 'asked' : 'new';
 }
 
 function report(run, headline, record = null) {
@@ -137,8 +150,9 @@ function draw() {
   show({ ...headline, sections: headline.sections?.length > 0 ? headline.sections : sections });
   showReport(record);
   if (lists === null) return;
-  const state = location.protocol === 'file:' ? 'onDisk' : missingLists.every(wasAskedFor) ? 'asked' : 'new';
-  lists.hidden = record === null || missingLists.length === 0;
+  const state = stateOfLists(missingLists);
+  lists.hidden = state === null;
+  if (state === null) return;
   lists.querySelector('p').textContent = listsRequest(missingLists, state)[language()];
   lists.querySelector('button').hidden = state === 'onDisk';
 }
@@ -179,6 +193,8 @@ async function add(documents) {
   const added = [];
   for (const file of documents) added.push(await readGivenFile(file));
   setFiles(withFiles(files, added));
+  // Files can be dropped anywhere on the page, and the answer is at its top.
+  scrollTo(0, 0);
 }
 
 function interrupt(headline) {
@@ -197,16 +213,17 @@ form.addEventListener('submit', (event) => {
   byId('verdict').scrollIntoView({ block: 'nearest' });
 });
 clear.addEventListener('click', () => {
-  outside.value = '';
+  for (const field of [from, until, outside]) field.value = '';
   confirmed.checked = false;
   setFiles([]);
   chosen.focus();
 });
 lists?.querySelector('button').addEventListener('click', () => {
-  const run = current;
+  const [run, names] = [current, current.missingLists];
+  run.missingLists = [];
   const onProgress = (done, count) => report(run, progressHeadline(done, count));
-  onProgress(0, run.missingLists.length);
-  void fetchLists(run.missingLists, onProgress).then(check);
+  onProgress(0, names.length);
+  void fetchLists(names, onProgress).then(check);
 });
 inLanguage(checkWords, () => {
   drawFiles();

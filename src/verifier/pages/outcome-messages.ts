@@ -151,7 +151,9 @@ function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' 
   const lines = [
     { label: bilingual('Time in the token', 'トークンに記載の時刻'), text: instant(genTime) },
     { label: untranslated('TSA'), text: untranslated(bidiIsolate(verdict?.tsa ?? '-')) },
-    ...(verdict?.theftReportedAt !== undefined && isCovered(verdict.answer) ? [{ label: warned[1], tone: warned[0], text: stolenKey(verdict.theftReportedAt).text }] : []),
+    ...(verdict?.theftReportedAt !== undefined && isCovered(verdict.answer)
+      ? [{ label: warned[1], tone: warned[0], text: stolenKey(verdict.theftReportedAt).text }]
+      : []),
     ...(verdict?.knownAt == null
       ? []
       : [{ label: bilingual('As known on', '情報の基準時点'), text: timeText(verdict.knownAt) }]),

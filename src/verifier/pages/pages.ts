@@ -100,16 +100,17 @@ export const checkPage = ({ genesis, evidence, hasLists = false }: CheckPageOpti
     `<main data-version="${packageVersion()}"${dataAttribute('evidence', evidence ? [evidence] : [])}${dataAttribute('genesis', genesesIn({ genesis }))}>
 ${needsScript}
 <div id="verdict" role="status"></div>
-${hasLists ? '<section id="lists" hidden><p></p><button data-words="fetchLists"></button></section>' : ''}
-<form>
+${hasLists ? '<section id="lists" hidden><button data-words="fetchLists"></button><p></p></section>' : ''}
+<form autocomplete="off">
 <div class="drop"><p data-words="drop"></p><label class="choose"><span data-words="choose"></span><input id="chosen" type="file" multiple></label>
 <label class="choose"><span data-words="chooseFolder"></span><input id="folder" type="file" webkitdirectory></label>
 <button id="clear" type="button" data-words="clear" hidden></button></div>
-<div class="fields">${dayField('from')}${dayField('until')}
+<div class="fields">
 <div id="moment" hidden>${textField('at')}<button data-words="verify"></button></div>
-${genesesIn({ genesis }).length === 0 ? `<div>${textField('published')}</div>` : ''}
+${genesesIn({ genesis }).length === 0 ? `<div>${textField('published')}</div>` : ''}</div>
+<details><summary data-words="options"></summary><div class="fields">${dayField('from')}${dayField('until')}
 <div><label><input id="confirmed" type="checkbox" aria-describedby="confirmed-hint"><span data-words="confirmed"></span></label><small id="confirmed-hint" data-words="confirmedHint"></small></div>
-<div><label for="outside" data-words="outside"></label><input id="outside" type="file" multiple aria-describedby="outside-hint"><small id="outside-hint" data-words="outsideHint"></small></div></div>
+<div><label for="outside" data-words="outside"></label><input id="outside" type="file" multiple aria-describedby="outside-hint"><small id="outside-hint" data-words="outsideHint"></small></div></div></details>
 </form>
 <div id="result" hidden><p class="actions"><button id="print" data-words="print"></button> <button id="save" data-words="save"></button></p><div id="report"></div></div>
 <div id="sections"></div>

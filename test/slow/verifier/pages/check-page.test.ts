@@ -123,6 +123,7 @@ test.serial('the published page checks files and folders without a network, and 
     await says(`1 document: 1 ${result}`);
   }
   await page.getByText('Start again').click();
+  await page.getByText('More options').click();
   await page.getByLabel('Last day').fill('2020-01-01');
   await page.getByLabel('Choose a folder').setInputFiles(invoices);
   await says('not listed: 1 document with 1 stamp');
@@ -277,6 +278,51 @@ test.serial(
   },
 );
 
+test.serial(
+  'a good invoice takes one more step, and then its answer is on the first screen, also of a phone',
+  async (t) => {
+    const { page, says } = await openPage(t, true);
+    const { genuine, evidence, genesis, list, nowMs } = await recordedInvoice(directoryFor(t));
+    const body = checkPage({
+      evidence: readFileSync(evidence),
+      genesis: readFileSync(genesis),
+      hasLists: true,
+    });
+    await page.route(SERVED, (route) => route.fulfill({ body, contentType: 'text/html' }));
+    await page.route('**/*.tokens', (route) => route.fulfill({ path: list }));
+    await page.clock.setFixedTime(nowMs);
+    const expectOnFirstScreen = async (selector: string): Promise<void> => {
+      for (const width of [390, 1280])
+        for (const language of ['ja', 'en']) {
+          await page.setViewportSize({ width, height: 720 });
+          await page.locator(`nav [lang=${language}]`).click();
+          await page.locator(`html[lang=${language}]`).waitFor();
+          const box = await page.locator(selector).boundingBox();
+          t.true(
+            box !== null && box.y + box.height <= 720,
+            `${selector} at ${width} px in ${language}: ${box?.y}`,
+          );
+          t.is(await page.evaluate('document.documentElement.scrollWidth'), width);
+        }
+    };
+    await page.goto(SERVED);
+    await expectOnFirstScreen('#chosen');
+    await page.locator('#chosen').setInputFiles(genuine);
+    await says('One more step');
+    t.notRegex(await page.locator('main').innerText(), /Not shown|not given|Demand/);
+    await expectOnFirstScreen('#lists button');
+    await page.locator('#lists button').click();
+    await says('Every document is unchanged');
+    await expectOnFirstScreen('#rows td:nth-child(3)');
+
+    await page.reload();
+    writeFileSync(`${genuine}.pdf`, readFileSync(genuine, 'utf8').replace('10000 yen', '90000 yen'));
+    await page.locator('#chosen').setInputFiles([genuine, `${genuine}.pdf`]);
+    await says('A document or a time-stamp was altered');
+    t.true(await page.locator('#lists button').isVisible());
+  },
+);
+
 test.serial('the page gives a plain Yes only to a confirmed stamp, and can demand one', async (t) => {
   const { page, says } = await openPage(t, true);
   for (const [kind, usual, demanded] of [
@@ -296,6 +342,7 @@ test.serial('the page gives a plain Yes only to a confirmed stamp, and can deman
     await page.goto(pathToFileURL(join(directory, 'verify.html')).href);
     await page.getByLabel('Choose files').setInputFiles([genuine, evidence, list]);
     await says(`1 document: ${usual}`);
+    await page.getByText('More options').click();
     await page.getByLabel('Demand confirmed stamps').check();
     await says('Confirmed stamps were demanded');
     await says(`1 document: ${demanded}`);
@@ -322,6 +369,7 @@ test.serial(
     await page.getByLabel('Choose files').setInputFiles(genuine);
     await give('Choose files', 'genuine.pdf.proof', await proofOf(scene));
     await says('1 document: 1 Yes, by audits');
+    await page.getByText('More options').click();
     await give('Demand an outside date', 'second.crt', second.root);
     await says('1 document: 1 Not shown');
     await give('Demand an outside date', 'genesis', scene.tsa.genesisFile);
