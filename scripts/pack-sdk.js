@@ -56,14 +56,21 @@ async function writeTypes() {
   const entry = join(work, 'entry.d.ts');
   writeFileSync(entry, parts.map((part) => `export * from '../src/${modules[part]}/index.js';\n`).join(''));
   // No exported type depends on a package. Leaving package types out is ten times faster, and such a dependency would not compile.
-  const options = { ...compilerOptions, types: [], paths: { '@grpc/grpc-js': ['./outside.d.ts'] } };
+  const options = {
+    ...compilerOptions,
+    lib: [...compilerOptions.lib, 'esnext.disposable'],
+    types: [],
+    paths: { '@grpc/grpc-js': ['./outside.d.ts'] },
+  };
   writeFileSync(join(work, 'outside.d.ts'), 'export {};\n');
   const config = join(work, 'tsconfig.json');
   writeFileSync(config, JSON.stringify({ compilerOptions: options, files: [entry] }));
   const output = { noBanner: true, exportReferencedTypes: false };
   const [text] = generateDtsBundle([{ filePath: entry, output }], { preferredConfigPath: config });
   if (/\bfrom ['"]/.test(text)) throw new Error('the types need a package that is not installed with them');
-  write('types.d.ts', text);
+  // The compiler of a TSA may not know this symbol yet.
+  const symbol = 'declare global { interface SymbolConstructor { readonly asyncDispose: unique symbol } }';
+  write('types.d.ts', `${text}\n${symbol}\n`);
   rmSync(work, { recursive: true });
 }
 

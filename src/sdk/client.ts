@@ -36,7 +36,7 @@ import { monotonicNow, readLocalClocks } from './local-clocks.js';
 import { LogWatcher } from './log-watcher.js';
 import { RecordCheck, placeIn } from './records/record-check.js';
 import { CertificateRenewal } from './renewal.js';
-import { Listeners, type ClientState, type Listener, type TsaClientEvents } from './listeners.js';
+import { Listeners, withToJson, type ClientState, type Listener, type TsaClientEvents } from './listeners.js';
 import { MissedCertificates } from './store/missed-certificates.js';
 import { NewestCertificate } from './store/newest-certificate.js';
 import { checkOptions, type CheckedOptions, type ConnectOptions } from './options.js';
@@ -109,7 +109,10 @@ export class TsaClient {
     const damage = this.#store.loadDirectory();
     this.#connections = new Connections(options, this.#directory, {
       handle,
-      notice: (message, acknowledge) => this.#store.receiveNotice(message, acknowledge),
+      notice: (message, acknowledge) =>
+        this.#listeners.whenNoticeIsHeard(message.notice, () => {
+          if (!this.#closed) this.#store.receiveNotice(message, acknowledge);
+        }),
       directoryChanged: () => this.#store.saveDirectory(),
       rootDistrusted: this.#warnOfOwnRoot,
     });
@@ -153,7 +156,11 @@ export class TsaClient {
 
   /**
    * Returns distributed time. The true time lies in [earliest, latest]. `best` never goes back unless the state was `unsynchronised` in
-   * between, as it is until a node has answered. Returns at once and never throws.
+   * between, as it is until a node has answered. Returns at once and never throws. The instants count TAI: `dateOf` gives UTC.
+   *
+   * The first time is served and audited once it is known to within half of the policy's limit, or else after eight slow answers in a row.
+   * A correction changes the rate by at most 5 %, but steps forward if it exceeds 128 ms. An error of more than half the limit is never
+   * corrected gradually: the time steps forward, or is `unsynchronised` for a moment and then set back.
    */
   now(): ServedTime {
     return this.#clock.now(monotonicNow());
@@ -176,7 +183,7 @@ export class TsaClient {
   /** Returns the status of the interlock and the connection without throwing, e.g. for status pages. */
   state(): ClientState {
     const connection: Connection = this.#closed ? { kind: 'disconnected' } : this.#connections.session;
-    return { interlock: this.#session.interlock.status(readLocalClocks()), connection };
+    return withToJson({ interlock: this.#session.interlock.status(readLocalClocks()), connection });
   }
 
   /** How far the policy lets the TSA's clock be from UTC(NICT), in nanoseconds; null until the time has been learned. */
@@ -355,6 +362,17 @@ export class TsaClient {
     return this;
   }
 
+  /** Adds a listener for the next such event only. */
+  once<K extends keyof TsaClientEvents>(event: K, listener: Listener<K>): this {
+    this.#listeners.add(event, listener, 'once');
+    return this;
+  }
+
+  /** The same as `off`. `once` and `on` of `node:events` call it. */
+  removeListener<K extends keyof TsaClientEvents>(event: K, listener: Listener<K>): this {
+    return this.off(event, listener);
+  }
+
   off<K extends keyof TsaClientEvents>(event: K, listener: Listener<K>): this {
     this.#listeners.remove(event, listener);
     return this;
@@ -368,6 +386,11 @@ export class TsaClient {
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
+  }
+
+  /** Calls `close`, for `await using client = connect(options)`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async #close(): Promise<void> {

@@ -63,6 +63,7 @@ const ownRemedies = {
   // Overrides the general remedy: this is all that a TSA sees of a firewall that drops its packets.
   DEADLINE_EXCEEDED:
     'If no node answers, check that this host may reach their ports directly: no HTTP proxy is used.',
+  TIME_UNKNOWN: 'Wait for `client.permitted()`, and check that `state` of the time is not `unsynchronised`.',
   SESSION_ENDED: 'Do nothing: the client opens another session.',
   NOT_PERMITTED_IN_TIME:
     'Look at the state and the errors of the client: they say what closes the interlock.',

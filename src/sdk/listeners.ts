@@ -6,11 +6,24 @@ import type { Connection, VerdictEvent, VerifiedCertificate } from './core/event
 import type { InterlockStatus, Stop } from './core/interlock.js';
 import type { SdkError } from './errors.js';
 import type { Notice } from './store/notice-inbox.js';
+import { warnOfUnknown, type Names } from './unknown-names.js';
 
-/** The interlock and the connection at one moment. */
+/** The interlock and the connection at one moment. `JSON.stringify` writes its bigints as decimal strings. */
 export interface ClientState {
   readonly interlock: InterlockStatus;
   readonly connection: Connection;
+}
+
+/** Lets `JSON.stringify` write the state. The method is not enumerable, so the state can still be compared, and sent to a worker. */
+export const withToJson = (state: ClientState): ClientState =>
+  Object.defineProperty(state, 'toJSON', { value: stateJson });
+
+function stateJson(this: ClientState): unknown {
+  return JSON.parse(
+    JSON.stringify({ ...this }, (_key, value: unknown) =>
+      typeof value === 'bigint' ? String(value) : value,
+    ),
+  );
 }
 
 /** The events of a client, with the arguments of their listeners. */
@@ -34,18 +47,46 @@ export interface TsaClientEvents {
   error: [error: SdkError];
 }
 
+const eventNames: Names<TsaClientEvents> = {
+  certificate: true,
+  verdict: true,
+  stop: true,
+  notice: true,
+  state: true,
+  deviceState: true,
+  error: true,
+};
+
 export type Listener<K extends keyof TsaClientEvents> = (...args: TsaClientEvents[K]) => void;
 
 export class Listeners {
   readonly #events = new EventEmitter<TsaClientEvents>();
+  /** By the number of the notice, because a node repeats those that are not acknowledged. */
+  readonly #unheard = new Map<number, () => void>();
 
   constructor() {
     // Each pending `permitted` has a listener.
     this.#events.setMaxListeners(0);
   }
 
-  add<K extends keyof TsaClientEvents>(event: K, listener: Listener<K>): void {
-    this.#events.on(event, listener as never);
+  add<K extends keyof TsaClientEvents>(event: K, listener: Listener<K>, how: 'on' | 'once' = 'on'): void {
+    warnOfUnknown('event', 'TsaClient', [event], eventNames);
+    this.#events[how](event, listener as never);
+    if (event === 'notice') queueMicrotask(() => this.#deliverNotices());
+  }
+
+  /** A delivered notice is acknowledged on record. So while nobody listens, as after `once`, it waits for the next listener. */
+  whenNoticeIsHeard(number: number, deliver: () => void): void {
+    this.#unheard.set(number, deliver);
+    this.#deliverNotices();
+  }
+
+  #deliverNotices(): void {
+    for (const [number, deliver] of this.#unheard) {
+      if (!this.has('notice')) return;
+      this.#unheard.delete(number);
+      deliver();
+    }
   }
 
   has(event: keyof TsaClientEvents): boolean {

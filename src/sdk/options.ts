@@ -14,6 +14,7 @@ import { parseHostPort } from '#platform/wire/host-port.js';
 import type { Endpoint } from './core/directory.js';
 import { SdkError } from './errors.js';
 import { openCredential, type Credential, type TlsOptions } from './tls.js';
+import { warnOfUnknown, type Names } from './unknown-names.js';
 
 /** The clock from which a TSA takes the time of its tokens, if it is not the one of the SDK. */
 export interface TsaClock {
@@ -92,6 +93,24 @@ export interface CheckedOptions {
   readonly acknowledgesStops: boolean;
   readonly interlockReport: () => InterlockReport | undefined;
 }
+
+const optionNames: Names<ConnectOptions> = {
+  cluster: true,
+  trust: true,
+  endpoints: true,
+  discover: true,
+  tls: true,
+  store: true,
+  clock: true,
+  auditEveryNs: true,
+  software: true,
+  rateErrorPpb: true,
+  opensslFiles: true,
+  recordsTokens: true,
+  interlockReport: true,
+  acknowledgesStops: true,
+};
+const tlsNames: Names<TlsOptions> = { cert: true, key: true, passphrase: true };
 
 const SHORTEST_AUDIT_INTERVAL = 100n * NS_PER_MS;
 
@@ -174,12 +193,33 @@ function interlockReportOf({
   };
 }
 
-/** Checks the required options, which a JavaScript caller may omit. */
+/** Checks what the compiler would, for a JavaScript caller: the names, presence and types of the options. */
 function requireAll(given: unknown): void {
+  if (typeof given === 'string')
+    throw invalid('`connect` takes an object, for example { ...enrolledOptions(directory), store }');
   const options = (given ?? {}) as Readonly<Record<string, unknown>>;
+  warnOfUnknown('option', 'connect()', Object.keys(options), optionNames);
   const missing = ['cluster', 'trust', 'endpoints', 'tls', 'store'].find((name) => options[name] == null);
   if (missing !== undefined) throw invalid(`\`${missing}\` is missing`);
+  const { trust, endpoints, tls } = options;
+  const noText = ['cluster', 'store', 'software'].find(
+    (name) => options[name] !== undefined && typeof options[name] !== 'string',
+  );
+  if (noText !== undefined) throw invalid(`\`${noText}\` must be a string`);
+  if (typeof trust === 'string')
+    throw new SdkError(
+      'GENESIS_INVALID',
+      "`trust` must be the bytes of the file, for example readFileSync('genesis')",
+    );
+  if (!Array.isArray(endpoints) || !endpoints.every(isEndpoint))
+    throw invalid(
+      "`endpoints` must be an array that names each node, for example [{ node: 'tokyo', address: 'taa.example.jp:7402' }]",
+    );
+  if (tls instanceof Object) warnOfUnknown('option', '`tls` of connect()', Object.keys(tls), tlsNames);
 }
+
+const isEndpoint = (given: Partial<Endpoint> | null): boolean =>
+  typeof given?.node === 'string' && typeof given.address === 'string';
 
 function requireEndpoints(endpoints: readonly Endpoint[]): void {
   if (endpoints.length === 0) throw invalid('`endpoints` is empty');

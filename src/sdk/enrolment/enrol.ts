@@ -16,6 +16,7 @@ import type { Genesis } from '#evidence/genesis.js';
 import { SdkError, type SdkErrorCode } from '../errors.js';
 import { checkOptions, openGenesis, type ConnectOptions, type Endpoint } from '../options.js';
 import { parseCertificates, parsePrivateKey, spkiOf } from '../tls.js';
+import { warnOfUnknown, type Names } from '../unknown-names.js';
 import { filesIn, readText, replaceFile } from './files.js';
 
 /** The options of `enrol`. */
@@ -29,6 +30,8 @@ export interface EnrolOptions {
   /** The hash of the genesis in hexadecimal, as the operator told it by another channel. A file with another genesis is refused. */
   readonly genesisHash?: string;
 }
+
+const optionNames: Names<EnrolOptions> = { directory: true, file: true, passphrase: true, genesisHash: true };
 
 /** What `enrol` has installed: the cluster, this TSA's identity in it, and the nodes. */
 export interface Enrolment {
@@ -54,7 +57,9 @@ export type EnrolledOptions = Pick<ConnectOptions, 'cluster' | 'trust' | 'endpoi
  * one with a renewed certificate.
  * @throws SdkError ENROLMENT_INVALID, NOT_ENROLLED if there is no key, STORE_UNUSABLE, and what `connect` throws
  */
-export function enrol({ directory, file, passphrase, genesisHash }: EnrolOptions): Enrolment {
+export function enrol(wanted: EnrolOptions): Enrolment {
+  warnOfUnknown('option', 'enrol()', Object.keys(wanted), optionNames);
+  const { directory, file, passphrase, genesisHash } = wanted;
   const files = filesIn(directory);
   const given = readEnrolment(file, 'ENROLMENT_INVALID');
   const { genesis, hash } = openGenesis(given.genesis);

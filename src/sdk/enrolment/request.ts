@@ -12,6 +12,7 @@ import type { Units } from '#evidence/moment/units.js';
 import { SdkError } from '../errors.js';
 import { pemOf, parsePrivateKey, spkiOf } from '../tls.js';
 import { parseUnits, type UnitFiles } from '../units.js';
+import { warnOfUnknown, type Names } from '../unknown-names.js';
 import { createSecret, filesIn, readText, replaceFile } from './files.js';
 
 /** The options of `requestEnrolment`. */
@@ -25,6 +26,8 @@ export interface RequestOptions {
   /** Encrypts the new key, or opens the existing one. Default: the key is protected by its file mode alone. */
   readonly passphrase?: string;
 }
+
+const optionNames: Names<RequestOptions> = { directory: true, name: true, units: true, passphrase: true };
 
 /** The result of `requestEnrolment`: the key, and the request to send to the TAA's operator. */
 export interface EnrolmentRequest {
@@ -42,17 +45,17 @@ export interface EnrolmentRequest {
  * Makes an ECDSA P-256 key and a certificate request for it. An existing key is never replaced, so the call can be repeated.
  * @throws SdkError OPTIONS_INVALID, CREDENTIAL_INVALID for an existing key that cannot be used, or STORE_UNUSABLE
  */
-export function requestEnrolment({
-  directory,
-  name,
-  passphrase,
-  units = [],
-}: RequestOptions): EnrolmentRequest {
+export function requestEnrolment(options: RequestOptions): EnrolmentRequest {
+  warnOfUnknown('option', 'requestEnrolment()', Object.keys(options), optionNames);
+  const { directory, name, passphrase, units = [] } = options;
   requireName(name);
   const certificates = parseUnits(units);
   if (passphrase === '') throw new SdkError('OPTIONS_INVALID', '`passphrase` is empty');
   const files = filesIn(directory);
   const created = !existsSync(files.key);
+  // Read in the wrong encoding, most characters become the same one, and the key would be easy to open.
+  if (created && passphrase?.includes('\ufffd') === true)
+    throw new SdkError('OPTIONS_INVALID', '`passphrase` has a damaged character; save its file as UTF-8');
   const key = created ? createKey(files.key, passphrase) : existingKey(files.key, passphrase);
   replaceFile(files.request, pemOf(certificateRequest(name, key, certificates), 'CERTIFICATE REQUEST'));
   return { key: files.key, request: files.request, fingerprint: hexOf(sha256(spkiOf(key))), created };

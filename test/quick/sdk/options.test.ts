@@ -44,6 +44,24 @@ const wrong: readonly {
     code: 'CREDENTIAL_INVALID',
     says: /encrypted, and `passphrase` is missing/,
   },
+  {
+    what: 'endpoints as strings',
+    change: () => ({ endpoints: ['a:1', 'b:1'] as never }),
+    code: 'OPTIONS_INVALID',
+    says: /for example \[\{ node: /,
+  },
+  {
+    what: 'the path of the genesis',
+    change: () => ({ trust: 'genesis' as never }),
+    code: 'GENESIS_INVALID',
+    says: /readFileSync/,
+  },
+  {
+    what: 'a store that is no string',
+    change: () => ({ store: true as never }),
+    code: 'OPTIONS_INVALID',
+    says: /`store` must be a string/,
+  },
   { what: 'no endpoint', change: () => ({ endpoints: [] }), code: 'OPTIONS_INVALID', says: /endpoints/ },
   {
     what: 'an address without a port',

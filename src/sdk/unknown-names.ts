@@ -1,0 +1,17 @@
+/** JavaScript has no compiler to catch a mistyped option or event. A warning names it; an error would break programs that run today. */
+
+/** Every key of `T`, so that the compiler keeps the list complete. */
+export type Names<T> = Readonly<Record<keyof T, true>>;
+
+export function warnOfUnknown(
+  kind: 'option' | 'event',
+  owner: string,
+  given: readonly PropertyKey[],
+  known: object,
+): void {
+  for (const name of given.filter((one) => !Object.hasOwn(known, one)))
+    process.emitWarning(`${owner} has no ${kind} "${String(name)}", and ignores it.`, {
+      code: `TAA_UNKNOWN_${kind.toUpperCase()}`,
+      detail: `The ${kind}s are: ${Object.keys(known).join(', ')}.`,
+    });
+}
