@@ -132,10 +132,13 @@ function install() {
   removeInstallScript();
 }
 
-/** Brings everything that runs up to date, without checking types. */
-export function compile() {
+/** Brings everything that runs up to date, without checking types. @param announce called first if there is work to do */
+export function compile(announce = () => undefined) {
   install();
-  update('.emitted', [...SOURCES, ...SETTINGS], emit);
+  update('.emitted', [...SOURCES, ...SETTINGS], (changed) => {
+    announce();
+    emit(changed);
+  });
   const bundlers = ['bundle.js', 'join-programs.js', 'joined-services.js'].map((name) => `scripts/${name}`);
   update('.bundled', ['cmd', 'src', 'proto', ...bundlers, ...SETTINGS], buildPrograms);
 }

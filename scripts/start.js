@@ -3,7 +3,8 @@ import { compile } from './build.js';
 
 // npm may end while this compiles.
 const parent = process.ppid;
-compile();
+// On standard error, because scripts read the output of --once and --pull.
+compile(() => console.error('compiling the programs, which is needed only once after each change …'));
 process.setSourceMapsEnabled(true);
 const { laboratory } = await import('../dist/cmd/taad/lab.js');
 // Connections and timers may be left over.

@@ -2,16 +2,16 @@
 
 import { nodeVerifier } from '#base/crypto.js';
 import type { TsaClient, VerdictEvent, VerifiedCertificate } from '#sdk/index.js';
-import type { TaiNs } from '#base/time/types.js';
 import { verifyCertificateBundle, type BundleTrust } from '#evidence/certificate/bundle.js';
 import { midpoint } from '#evidence/certificate/statement-facts.js';
 import type { SeenCertificate, TsaObservation } from './observation.js';
 
-const UNDATED = ' '.repeat(30);
+const NAME_WIDTH = 'tsa-honest'.length;
 
 export interface TsaEnvironment {
   readonly trust: BundleTrust;
-  readonly label: (instant: TaiNs) => string;
+  /** The laboratory's present time, for the beginning of a line. */
+  readonly timeLabel: () => string;
   readonly print: (line: string) => void;
 }
 
@@ -58,7 +58,7 @@ export class LabTsa {
     client.on('verdict', (verdict) => this.#onVerdict(verdict));
     client.on('error', ({ code, message, retryable }) => {
       // After its first audit, retryable errors are not printed: the TSA fails over by itself, and the outcome is printed instead.
-      if (!retryable || this.#observation.decisions === 0) this.#printOnce(code, UNDATED, message);
+      if (!retryable || this.#observation.decisions === 0) this.#printOnce(code, message);
     });
     client.on('state', ({ interlock }) => {
       const { open } = interlock;
@@ -91,7 +91,7 @@ export class LabTsa {
     this.#update({ certificate, certificates: this.#observation.certificates + 1 });
     this.listener?.certificate(certificate);
     const text = `certificate ${sequence} by ${node}: ${difference(low, high)}`;
-    this.#printOnce('pass', this.#environment.label(measuredAt), text);
+    this.#printOnce('pass', text);
   }
 
   #onVerdict({ node, outcome: { verdict, reason, sequence, low, high } }: VerdictEvent): void {
@@ -103,18 +103,15 @@ export class LabTsa {
     if (verdict === 'pass') return;
     this.listener?.refusal(reason);
     const bounds = sequence === 0 && low === high ? '' : ` ${difference(low, high)}`;
-    this.#printOnce(
-      `${verdict} ${reason}`,
-      UNDATED,
-      `${verdict} by ${node} (${reason})${bounds}; may not issue`,
-    );
+    this.#printOnce(`${verdict} ${reason}`, `${verdict} by ${node} (${reason})${bounds}; may not issue`);
   }
 
-  #printOnce(what: string, when: string, text: string): void {
+  #printOnce(what: string, text: string): void {
     if (this.#printed.has(what)) return;
     if (what === 'pass' || this.#printed.has('pass')) this.#printed.clear();
     this.#printed.add(what);
-    this.#environment.print(`${when}  ${this.#observation.name}  ${text}`);
+    const { print, timeLabel } = this.#environment;
+    print(`${timeLabel()}  ${this.#observation.name.padEnd(NAME_WIDTH)}  ${text}`);
   }
 }
 

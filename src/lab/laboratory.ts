@@ -88,11 +88,11 @@ export class Laboratory {
     this.#print = print;
     const { genesis } = verifyGenesis(cluster.files.genesis, nodeVerifier);
     this.createdAt = genesis.createdAt;
-    const label = (instant: TaiNs): string => formatUtc(instant, time.table);
+    const timeLabel = (): string => formatUtc(time.now(), time.table).replace(/\.\d+/, '');
     this.trust = trustOfGenesis(genesis);
-    const environment = { trust: this.trust, label, print };
+    const environment = { trust: this.trust, timeLabel, print };
     this.honest = new LabTsa('tsa-honest', environment);
-    this.site = new LabSite(cluster, sitePort, this.honest.observation.name);
+    this.site = new LabSite(cluster, time, sitePort, this.honest.observation.name);
     this.wrong = new LabTsa('tsa-wrong', environment);
   }
 
@@ -141,6 +141,9 @@ export class Laboratory {
       cluster.register(this.honest.observation.name),
       cluster.register(this.wrong.observation.name),
     ]);
+    this.#print(
+      `tsa-honest has the right time; tsa-wrong is ${WRONG_BY / NS_PER_MS} ms ahead on purpose, so its audits must fail:`,
+    );
     const software = 'taa laboratory';
     // This TSA has its own clock, which is not synchronised to the cluster.
     const now = (): TaiNs => taiNs(time.now() + (this.isTsaRight ? 0n : WRONG_BY));

@@ -45,8 +45,8 @@ export async function endMonth(lab: Laboratory, monitor: SkipMonitor): Promise<N
   await time.skipTo(arrival);
   const [name, day] = [formatMonth(monthAt(today)), formatUtc(arrival, table).slice(0, 10)];
   tell({
-    en: `The nodes were stopped, and start again on ${day}, when the reports on ${name} are due. From now on the laboratory’s calendar is ahead of this computer’s, as the nodes will warn.`,
-    ja: `全ノードを止め、実験環境の日時を ${name} の月次レポートを作成する ${day} まで進めて、起動し直します。以後はこのコンピュータの時計より先に進んでいるため、ノードが警告を出します。`,
+    en: `The nodes were stopped, and start again on ${day}, when the reports on ${name} are due. From now on the laboratory’s calendar is ahead of this computer’s.`,
+    ja: `全ノードを止め、実験環境の日時を ${name} の月次レポートを作成する ${day} まで進めて、起動し直します。以後はこのコンピュータの時計より先に進んだままになります。`,
   });
   signal.throwIfAborted();
   await lab.startNodes();

@@ -48,6 +48,7 @@ export async function stealKey(lab: Laboratory, { tell, signal }: SkipMonitor): 
   const key = { spki: spkiOf(stolen.key), certificate: stolen.certificate };
   const { steps } = await planReport(cluster.access, key, null, 'the laboratory shows a theft');
   await submitSteps(cluster.access, steps);
+  lab.site.outdate();
   await waitForAudits(lab, signal);
   const [ofGenuine, ofForged] = [await answerFor(lab, genuine), await answerFor(lab, forged)];
   const command = `taactl check ${paths.join(' ')}`;

@@ -1,18 +1,27 @@
 /** The web server on which the laboratory publishes the page and the evidence of its honest TSA, and the sample document. */
 
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { coverageChoices } from '#operations/auditor/coverage/records.js';
 import { versionFor } from '#state-machine/orders/index.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { publishCoverage, type PublishedCoverage } from '#operations/procedures/coverage-publication.js';
+import { MINUTE } from '#base/time/types.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import type { LabCluster } from '../lab-cluster.js';
+import type { LabTime } from '../lab-time.js';
 import { SAMPLE_PDF } from '../rfc3161/sample-pdf.js';
+
+/** A real TAA publishes by a timer, and serves plain files. The laboratory publishes only for a visitor, and at most this often. */
+const PUBLISH_EVERY = MINUTE;
+/** A run writes the page first, and then a list for every hour, which takes long after a skipped month. */
+const MAX_WAIT_MS = 3_000;
 
 type Reply = readonly [status: number, type: string, body: Uint8Array | string];
 
@@ -24,6 +33,7 @@ const plainReply = (status: number, text: string): Reply => [
 
 export class LabSite {
   readonly #cluster: LabCluster;
+  readonly #time: LabTime;
   readonly #port: number;
   readonly #tsa: string;
   readonly #server = createServer((request, response) => {
@@ -39,10 +49,14 @@ export class LabSite {
       );
   });
   #publishing: Promise<unknown> = Promise.resolve();
+  /** In the laboratory's time, so that skipped days count. */
+  #dueAt = 0n;
+  #running = 0;
 
   /** @param tsa the name of the device */
-  constructor(cluster: LabCluster, port: number, tsa: string) {
+  constructor(cluster: LabCluster, time: LabTime, port: number, tsa: string) {
     this.#cluster = cluster;
+    this.#time = time;
     this.#port = port;
     this.#tsa = tsa;
   }
@@ -70,6 +84,7 @@ export class LabSite {
     if ((await cluster.retry(() => coverageChoices(new LogReader(operator)))).has(device)) return;
     if (recordingKeys.length > 0) await cluster.order({ ...order, command: 'setListPublication' });
     await cluster.order(order);
+    this.outdate();
   }
 
   close(): void {
@@ -84,25 +99,39 @@ export class LabSite {
     const site = { directory: this.#path('public'), genesis, genesisFile: files.genesis };
     // Two runs at once would write the same temporary files.
     const run = this.#publishing.then(() => publishCoverage(operator.forTask(), site));
-    this.#publishing = run.catch(() => undefined);
+    this.#dueAt = this.#time.now() + PUBLISH_EVERY;
+    this.#running += 1;
+    this.#publishing = run.catch(() => this.outdate()).finally(() => (this.#running -= 1));
     return (await run).published.find(({ name }) => name === this.#tsa) ?? null;
+  }
+
+  /** Has the next visit publish again. */
+  outdate(): void {
+    this.#dueAt = 0n;
   }
 
   #path(...names: readonly string[]): string {
     return join(this.#cluster.files.plan.directory, ...names);
   }
 
+  /** Waits briefly for a run, or longer if it has yet to write the file. Without the nodes, the file is that of the last run. */
+  async #published(name: string): Promise<Uint8Array> {
+    const path = this.#path('public', name);
+    do await Promise.race([this.#publishing, delay(MAX_WAIT_MS, null, { ref: false })]);
+    while (this.#running > 0 && !existsSync(path));
+    return readFile(path);
+  }
+
   async #reply({ url = '' }: IncomingMessage): Promise<Reply> {
     if (url === `/${SAMPLE_PDF}`) return [200, 'application/pdf', await readFile(this.#path(SAMPLE_PDF))];
     if (/^\/d-\w+\.[\dT-]+\.tokens$/.test(url))
-      return [200, 'application/octet-stream', await readFile(this.#path('public', url))];
+      return [200, 'application/octet-stream', await this.#published(url)];
     const evidence = `${this.#tsa}.evidence`;
     if (url !== '/' && url !== `/${evidence}`)
       return plainReply(404, `This server has only /, /${evidence}, its token lists and /${SAMPLE_PDF}.`);
-    // Without the nodes, the files of the last run are served.
-    await this.publish().catch(() => null);
+    if (this.#running === 0 && this.#time.now() >= this.#dueAt) void this.publish().catch(() => null);
     return url === '/'
-      ? [200, 'text/html; charset=utf-8', await readFile(this.#path('public', `${this.#tsa}.html`))]
-      : [200, 'application/octet-stream', await readFile(this.#path('public', evidence))];
+      ? [200, 'text/html; charset=utf-8', await this.#published(`${this.#tsa}.html`)]
+      : [200, 'application/octet-stream', await this.#published(evidence)];
   }
 }

@@ -26,8 +26,8 @@ export async function skipUntilCovered(lab: Laboratory, monitor: SkipMonitor): P
   await time.skipTo(arrival);
   const day = formatDay(dayOf(arrival));
   tell({
-    en: `The nodes were stopped, and start again on ${day}, when no stop of today can be recorded late any more. From now on the laboratory’s calendar is ahead of this computer’s, as the nodes will warn.`,
-    ja: `全ノードを止め、今日の判定が確定する ${day} まで実験環境の日時を進めて、起動し直します。以後はこのコンピュータの時計より先に進んでいるため、ノードが警告を出します。`,
+    en: `The nodes were stopped, and start again on ${day}, when no stop of today can be recorded late any more. From now on the laboratory’s calendar is ahead of this computer’s.`,
+    ja: `全ノードを止め、今日の判定が確定する ${day} まで実験環境の日時を進めて、起動し直します。以後はこのコンピュータの時計より先に進んだままになります。`,
   });
   signal.throwIfAborted();
   await lab.startNodes();

@@ -83,8 +83,8 @@ async function approach(
   const arrival = taiNs(begins - lead);
   await lab.time.skipTo(arrival);
   tell({
-    en: `The laboratory skipped to ${lead / NS_PER_S} s before it, so the clocks must start afresh. From now on its calendar is ahead of this computer’s, as the nodes will warn.`,
-    ja: `実験環境の日時をその ${lead / NS_PER_S} 秒前まで進めたため、時計は時刻を取り直します。以後はこのコンピュータの時計より先に進んでいるため、ノードが警告を出します。`,
+    en: `The laboratory skipped to ${lead / NS_PER_S} s before it, so the clocks must start afresh. From now on its calendar is ahead of this computer’s.`,
+    ja: `実験環境の日時をその ${lead / NS_PER_S} 秒前まで進めたため、時計は時刻を取り直します。以後はこのコンピュータの時計より先に進んだままになります。`,
   });
   const isLate = (): boolean => lab.time.now() >= begins;
   const arrived = await waitForArrival(lab, arrival, { tell, signal }, isLate);

@@ -147,7 +147,8 @@ export class HostClockMonitor {
     const offset = this.offset();
     this.#comparing = setTimeout(() => this.#compare(), offset === null ? COMPARE_RETRY_MS : COMPARE_MS);
     if (offset === null) return;
-    this.#wrong = wrongClockFinding(offset);
+    // A laboratory has a calendar of its own, which says nothing against the clock of its user's computer.
+    if (this.#config.hostClock !== null) this.#wrong = wrongClockFinding(offset);
     this.#reportChanges();
     const reading = this.#clock.reading();
     const comparison: Comparison = {
@@ -166,7 +167,7 @@ export class HostClockMonitor {
   }
 
   #reportChanges(): void {
-    // Do not report "in order" before the first check of chronyd, which a laboratory may never make.
+    // Do not report "in order" before the first check of chronyd, which a laboratory never makes by default.
     if (this.#disciplineFindings === null && this.#wrong === null && this.#findings === null) return;
     const findings = [...(this.#wrong === null ? [] : [this.#wrong]), ...(this.#disciplineFindings ?? [])];
     const before = this.#findings;
