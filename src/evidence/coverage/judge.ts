@@ -134,7 +134,10 @@ export function judgeByCoverage(
     ...(cover === null
       ? { ...answerInGap(query), stance: stanceInGap(query) }
       : withAccuracy(answerWithin(cover, query), cover, query)),
-    ...theftAmong(evidence.doubts.flatMap(({ doubts }) => doubts), sha256(unit.spki)),
+    ...theftAmong(
+      evidence.doubts.flatMap(({ doubts }) => doubts),
+      sha256(unit.spki),
+    ),
     tsa: unitName(unit),
     device: evidence.device,
     knownAt: knownAtOf(evidence),

@@ -141,7 +141,8 @@ export class Anchoring {
    */
   #staysRecent(size: number, now: bigint, servingPeers: readonly string[]): boolean {
     const { stateMachine, replica, ledger, raft } = this.#node.components();
-    if (now - replica.appliedTime < MAX_CLUSTER_TIME_AGE) return size >= stateMachine.smallestRecentCheckpoint();
+    if (now - replica.appliedTime < MAX_CLUSTER_TIME_AGE)
+      return size >= stateMachine.smallestRecentCheckpoint();
     const clocks = [this.#node.options.node, ...servingPeers];
     const isAlone = stateMachine.membership().current.members.length === 1;
     const jumpsWithNextEntry = clocks.includes(raft.status().leader ?? '') && (clocks.length > 1 || isAlone);
@@ -173,7 +174,10 @@ export class Anchoring {
     const done = (result: CommandResult): void => {
       if (result.status === 'accepted') return;
       const reason = result.status === 'refused' ? result.reason : result.status;
-      this.#log(service, `the answer of ${service} did not reach the log (${reason}); the cause is in this cluster, not in that service`);
+      this.#log(
+        service,
+        `the answer of ${service} did not reach the log (${reason}); the cause is in this cluster, not in that service`,
+      );
     };
     if (answer instanceof Uint8Array) {
       const read = readTimeStampResponse(answer);

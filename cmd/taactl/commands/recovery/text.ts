@@ -214,7 +214,9 @@ export function stepsText(findings: RecoveryFindings, receipts: readonly string[
   const isOpen = findings.awaitsReview || devices.some(({ isHeld }) => isHeld);
   const steps = [
     ...(hasLostReports ? [['Enter the lost reports again:', `     taactl recovery reenter${kept}`]] : []),
-    ...(stops.length === 0 ? [] : [['Enter the stops again that TSAs report or store:', ...stops, `   ${WHEN_TO_LIFT}`]]),
+    ...(stops.length === 0
+      ? []
+      : [['Enter the stops again that TSAs report or store:', ...stops, `   ${WHEN_TO_LIFT}`]]),
     [
       'Ask your colleagues what else was restricted in the lost period, and enter it again with taactl person suspend,',
       '   key compromise, client suspend-key, client stop or service suspend. Then run this command again.',

@@ -77,7 +77,10 @@ test('the list in an old proof lifts the theft that a new evidence file reports,
 test('a Yes names the theft of its key, from a bracket and from a statement, until the report is withdrawn', async (t) => {
   const scene = new RecordingScene().recorded();
   const [{ tsa }, early] = [scene, await proofOf(scene)];
-  const verdicts = async () => [[await publishedEvidence(tsa), early], [await proofOf(scene)]].map((files) => poolOf(scene, ...files).judge(scene.read));
+  const verdicts = async () =>
+    [[await publishedEvidence(tsa), early], [await proofOf(scene)]].map((files) =>
+      poolOf(scene, ...files).judge(scene.read),
+    );
   scene.reportStolenUnit();
   const [{ id = 0, reported = 0n } = {}] = tsa.cluster.stateMachine.doubts().doubts;
   for (const verdict of await verdicts()) t.like(verdict, { answer: 'yes', theftReportedAt: reported });

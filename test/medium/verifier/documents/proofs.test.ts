@@ -64,6 +64,24 @@ test('check finds the hourly list beside the evidence file, and never takes a mi
   );
 });
 
+test('a recorded invoice keeps its date after a theft, with a warning that its saved proof repeats', async (t) => {
+  const {
+    expect,
+    scene: { tsa },
+    spki,
+    genuine,
+    forged,
+    evidence,
+    saving,
+  } = await setUp(t);
+  const uses = { units: [tsa.device], node: null, retired: null };
+  tsa.order({ command: 'compromiseKey', spki, since: null, uses, reason: 'stolen' });
+  writeFileSync(evidence, await evidenceFileOf(tsa));
+  await expect([genuine, ...saving], 0, /Unchanged since.*Warning.*reported stolen.*keep a proof file/s);
+  await expect([genuine, '-o', 'json'], 0, /"code": "stolenKey"/);
+  await expect([forged, '--evidence', evidence], 6, /^(?!.*keep a proof).*In doubt/s);
+});
+
 test('a saved proof is enough offline, but only under the genesis that the user gives', async (t) => {
   const { expect, genuine, evidence, proof, saving } = await setUp(t);
   await expect([genuine, ...saving], 0, /^Saved .*genuine\.pdf\.proof\./m);

@@ -32,17 +32,21 @@ test('after an outage, no token is requested until a checkpoint covers the earli
   const story = new AnchoredCluster();
   const { cluster } = story;
   story.name([GOOD]);
-  for (const node of cluster.nodes) node.losesMessage = (kind) => kind === 'cosignature';
+  for (const node of cluster.nodes) node.losesMessage = (kind) => kind === 'checkpoint';
   story.name([GOOD]);
   for (const node of cluster.nodes) cluster.kill(node);
-  story.skip(GOOD, 7n * HOUR);
+  cluster.scheduler.after(Number(7n * HOUR), () => undefined);
+  cluster.run(7n * HOUR);
   for (const node of cluster.nodes) cluster.boot(node);
   cluster.run(20n * S);
   t.is(story.asked.length, 1);
   for (const node of cluster.nodes) node.losesMessage = () => false;
   cluster.run(20n * S);
   t.deepEqual([story.asked.length, story.records('anchor', GOOD).length], [2, 2]);
-  t.deepEqual(cluster.notices.filter((notice) => notice.includes('ANCHOR_FAILED')), []);
+  t.deepEqual(
+    cluster.notices.filter((notice) => notice.includes('ANCHOR_FAILED')),
+    [],
+  );
 });
 
 test('a service that is down is tried hourly by another node, delays nothing, and raises the alarm after 30 hours', (t) => {
