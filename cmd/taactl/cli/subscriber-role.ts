@@ -11,6 +11,7 @@ const usable: Readonly<Record<string, readonly string[]>> = {
   subscriber: ['list', 'show'],
   document: ['list', 'get'],
   clock: ['status'],
+  doubt: ['list', 'show'],
 };
 
 /**

@@ -4,7 +4,8 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
-import { readNamedText } from '#platform/files/named-file.js';
+import { readWrittenText } from '#platform/files/written-text.js';
+import { markupFaultsOf } from '#reporting/practice/markdown.js';
 import { fetchDocument } from '../cluster-client/documents.js';
 import { faultsOf, MAX_SOURCE_BYTES, readSource } from '#reporting/practice/source.js';
 import type { PracticeTerms } from '#reporting/practice/terms.js';
@@ -37,18 +38,21 @@ export function readPracticeSources(
     .filter((language) => existsSync(fileOf(directory, language)))
     .map((language) => ({
       language,
-      source: readNamedText(fileOf(directory, language), { name: 'a TAA policy', most: MAX_SOURCE_BYTES })
-        .replace(/\r\n?/g, '\n')
-        .replace(/[^\S\n]+$/gm, ''),
+      source: readWrittenText(fileOf(directory, language), {
+        name: 'a TAA policy',
+        most: MAX_SOURCE_BYTES,
+      }).replace(/[^\S\n]+$/gm, ''),
     }));
   if (written.length === 0)
     throw usageError(
       `${directory} has neither policy.ja.md nor policy.en.md; taactl practice draft writes them`,
     );
   const faults = written.flatMap(({ language, source }) =>
-    faultsOf(readSource(source)).map(
-      ({ line, problem }) => `${fileOf(directory, language)}${line === 0 ? '' : `:${line}`}: ${problem}`,
-    ),
+    [faultsOf, markupFaultsOf]
+      .flatMap((find) => find(readSource(source)))
+      .map(
+        ({ line, problem }) => `${fileOf(directory, language)}${line === 0 ? '' : `:${line}`}: ${problem}`,
+      ),
   );
   if (faults.length === 0) return written;
   for (const fault of faults.slice(0, MAX_FAULTS_SHOWN)) reportFault(fault);

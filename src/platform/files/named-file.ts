@@ -28,7 +28,7 @@ export const fileKinds = {
   timeTransfer: { name: 'a file of time transfer', most: 10_000_000 },
 } as const satisfies Readonly<Record<string, FileKind>>;
 
-/** `code` is the system's error code, or FILE_TOO_LARGE. */
+/** `code` is the system's error code, FILE_TOO_LARGE or FILE_NOT_TEXT. */
 export class NamedFileError extends Error {
   override readonly name = 'NamedFileError';
   readonly code: string;
@@ -100,7 +100,10 @@ export function readNamedFile(
   }
 }
 
-/** The text of the file, as `textOf` reads it. @throws NamedFileError */
+/**
+ * The text of the file, as `textOf` reads it, for a parser that refuses damaged values but ignores comments. Free text needs `readWrittenText`.
+ * @throws NamedFileError
+ */
 export const readNamedText = (path: string, kind: FileKind): string => textOf(readNamedFile(path, kind));
 
 /**

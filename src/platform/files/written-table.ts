@@ -4,8 +4,7 @@
  */
 
 import { CsvError, parse, type Info } from 'csv-parse/sync';
-import { hexOf } from '#base/bytes.js';
-import { textOf } from './named-file.js';
+import { decodeWrittenText, isOfficeFile } from './written-text.js';
 
 export class TableError extends Error {
   override readonly name = 'TableError';
@@ -87,53 +86,11 @@ function separatorOf(text: string, isHeader: IsHeader): string {
   return ',';
 }
 
-const SAVE_AS_UTF8 = 'save the file as CSV (UTF-8)';
-
 function decodeTableText(bytes: Uint8Array): string {
-  // The signatures of .xlsx and .ods, and of .xls.
-  if (['504b0304', 'd0cf11e0'].includes(hexOf(bytes.subarray(0, 4))))
+  if (isOfficeFile(bytes))
     throw new TableError(1, 'this is a workbook; save the sheet as CSV (UTF-8) and name that file');
-  const text = textOf(bytes);
-  if (!text.includes('\ufffd')) return text;
-  const line = text.slice(0, text.indexOf('\ufffd')).split(/\r\n?|\n/).length;
-  // Damaged UTF-8 is often valid Shift_JIS, and would be read as nonsense.
-  const isMostlyUnicode =
-    text.replace(/[\p{ASCII}\ufffd]/gu, '').length > 2 * text.replace(/[^\ufffd]/g, '').length;
-  if (isMostlyUnicode || Buffer.from(bytes).includes('\ufffd'))
-    throw new TableError(line, `a character is damaged (\ufffd); type it again, and ${SAVE_AS_UTF8}`);
-  const japanese = shiftJisOf(bytes);
-  if (japanese !== null && hasJapaneseWord(bytes)) return japanese;
-  const western = firstForeignWord(new TextDecoder('windows-1252').decode(bytes));
-  throw new TableError(
-    line,
-    japanese === null
-      ? `the text is neither in UTF-8 nor in Shift_JIS (in Windows-1252 it would have ${western}); ${SAVE_AS_UTF8}`
-      : `the encoding is in doubt: Shift_JIS gives ${firstForeignWord(japanese)}, and Windows-1252 ${western}; ${SAVE_AS_UTF8}`,
+  return decodeWrittenText(
+    bytes,
+    (line, problem) => new TableError(line, `${problem}; save the file as CSV (UTF-8)`),
   );
 }
-
-/** Decodes Shift_JIS, in which Japanese Excel saves CSV; null if the bytes are not valid in it. */
-function shiftJisOf(bytes: Uint8Array): string | null {
-  try {
-    return new TextDecoder('shift_jis', { fatal: true }).decode(bytes);
-  } catch {
-    return null;
-  }
-}
-
-/**
- * An accented letter or a curly quote of Windows-1252 and the letter behind it are a valid kanji in Shift_JIS. But two characters in
- * a row with a first byte from 81 to 9F (kana and the common kanji) practically never arise that way.
- */
-function hasJapaneseWord(shiftJis: Uint8Array): boolean {
-  for (let at = 0, run = 0; at < shiftJis.length; at++) {
-    const byte = shiftJis[at] ?? 0;
-    run = byte >= 0x81 && byte <= 0x9f ? run + 1 : 0;
-    if (run === 2) return true;
-    if (run === 1 || byte >= 0xe0) at++;
-  }
-  return false;
-}
-
-const firstForeignWord = (text: string): string =>
-  JSON.stringify(/\w{0,20}\P{ASCII}[^\s,;"]{0,20}/u.exec(text)?.[0]);

@@ -40,6 +40,13 @@ export function parseTemplate(kind: NoticeKind, text: string): Template {
   return lines.map((line, i) => partsOf(line, i + 1, known));
 }
 
+/** Stricter than `parseTemplate`, which must still read every text on record. @throws TemplateError */
+export function checkNewTemplate(kind: NoticeKind, text: string): void {
+  parseTemplate(kind, text);
+  const at = text.split('\n').findIndex((line) => /｛\s*[a-zａ-ｚ]+\s*｝/i.test(line));
+  if (at >= 0) throw new TemplateError(at + 1, 'the braces of a value are full-width; write { and }');
+}
+
 function partsOf(line: string, number: number, known: readonly string[]): readonly Part[] {
   const parts = line.split(/(\{\{|\}\}|\{[^{}]*\}|[{}])/).filter((part) => part !== '');
   return parts.map((part): Part => {

@@ -2,6 +2,7 @@
 
 import { colours } from '../reports/rendering/colours.js';
 import { civilFromDays } from '#base/time/utc-label.js';
+import { renderMarkdown } from './markdown.js';
 import { readSource, type Section } from './source.js';
 import type { PracticeText, Revision, PracticeVersion } from './version.js';
 import type { Language } from '#base/language.js';
@@ -40,7 +41,12 @@ nav { background: ${colours.shade}; padding: .75rem 1.25rem; }
 nav ul { list-style: none; margin: 0; padding: 0; columns: 18rem; }
 table { border-collapse: collapse; width: 100%; }
 th, td { text-align: left; vertical-align: top; padding: .3rem 1rem .3rem 0; border-bottom: 1px solid ${colours.rule}; }
-th, td:not(:last-child) { white-space: nowrap; }
+.history :is(th, td:not(:last-child)) { white-space: nowrap; }
+.table { overflow-x: auto; margin: 1rem 0; }
+.table :is(th, td) { min-width: 5em; overflow-wrap: break-word; }
+ol { list-style: none; }
+.number { display: inline-block; min-width: 2em; margin-left: -2.25em; }
+blockquote { margin: 1rem 0; padding-left: 1rem; border-left: 3px solid ${colours.rule}; }
 th { font-weight: normal; color: ${colours.quiet}; }
 @media print { header, nav { display: none; } }
 `;
@@ -90,14 +96,14 @@ function articleOf({ language, text }: PracticeText, version: PracticeVersion): 
     `<article id="${language}" lang="${language}">`,
     `<h1>${escapeHtml(title)}</h1>`,
     `<p class="version">${inForce(version.number, dayText(version.from, language))}</p>`,
-    ...(preface === undefined ? [] : blocksOf(preface, language)),
+    ...(preface === undefined ? [] : renderMarkdown(preface.lines, language)),
     `<nav aria-label="${contents}"><ul>${entries.join('')}</ul></nav>`,
     ...headed.flatMap((one, at) => [
       `<h2 id="${idOf(one, at)}">${escapeHtml(one.heading)}</h2>`,
-      ...blocksOf(one, language),
+      ...renderMarkdown(one.lines, language),
     ]),
     `<h2>${history}</h2>`,
-    `<table><tr>${columns.map((name) => `<th scope="col">${name}</th>`).join('')}</tr>`,
+    `<table class="history"><tr>${columns.map((name) => `<th scope="col">${name}</th>`).join('')}</tr>`,
     ...[version, ...version.earlier].map(rowOf),
     '</table>',
     '</article>',
@@ -108,24 +114,4 @@ function dayText(day: number, language: Language): string {
   const { year, month, day: ofMonth } = civilFromDays(day);
   const two = (value: number): string => String(value).padStart(2, '0');
   return language === 'ja' ? `${year} 年 ${month} 月 ${ofMonth} 日` : `${year}-${two(month)}-${two(ofMonth)}`;
-}
-
-/** A non-empty line continues the preceding paragraph or list item. */
-function blocksOf({ lines }: Section, language: Language): readonly string[] {
-  const blocks: { readonly tag: 'h3' | 'li' | 'p'; text: string }[] = [];
-  let isOpen = false;
-  for (const { text } of lines) {
-    const [, marks, rest = ''] = /^([#＃]{3,}|・|[-*](?=\s))(.*)$/.exec(text) ?? [];
-    const last = blocks.at(-1);
-    if (marks !== undefined) blocks.push({ tag: marks.length > 1 ? 'h3' : 'li', text: rest });
-    else if (isOpen && last !== undefined) last.text += `${language === 'ja' ? '' : ' '}${text}`;
-    else if (text !== '') blocks.push({ tag: 'p', text });
-    isOpen = text !== '' && blocks.at(-1)?.tag !== 'h3';
-  }
-  return blocks.map(({ tag, text }, at) => {
-    const isListed = (other: number): boolean => blocks[other]?.tag === 'li';
-    const begin = isListed(at) && !isListed(at - 1) ? '<ul>' : '';
-    const end = isListed(at) && !isListed(at + 1) ? '</ul>' : '';
-    return `${begin}<${tag}>${escapeHtml(text.trim())}</${tag}>${end}`;
-  });
 }

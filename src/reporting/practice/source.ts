@@ -1,6 +1,6 @@
 /**
- * Parses and checks the source of a TAA policy, one text per language: a title (`# …`), then sections (`## …`) of paragraphs and lists (`-
- * …`). A section whose heading begins with the number of an item, such as D1.4, is that item. `{name}` stands for a value (./terms.ts), and
+ * Parses and checks the source of a TAA policy, one text per language: a title (`# …`), then sections (`## …`) in Markdown
+ * (./markdown.ts). A section whose heading begins with the number of an item, such as D1.4, is that item. `{name}` stands for a value (./terms.ts), and
  * a doubled brace for the brace itself.
  */
 
@@ -17,8 +17,10 @@ export interface PracticeFault {
   readonly problem: string;
 }
 
-interface Line {
+export interface Line {
   readonly number: number;
+  /** The columns of white space before the text. */
+  readonly indent: number;
   readonly text: string;
 }
 
@@ -53,10 +55,13 @@ export function readSource(text: string): PracticeSource {
     const [, marks = '', heading = ''] = /^([#＃]{1,2})(?![#＃])\s*(.*)$/.exec(line) ?? [];
     if (marks.length === 1 && title === '' && itemIn(heading) === null) title = heading;
     else if (marks !== '') sections.push({ item: itemIn(heading), heading, line: at + 1, lines: [] });
-    else sections.at(-1)?.lines.push({ number: at + 1, text: line });
+    else sections.at(-1)?.lines.push({ number: at + 1, indent: indentOf(written), text: line });
   }
   return { title, sections };
 }
+
+const indentOf = (line: string): number =>
+  line.replace(/\S.*/s, '').replaceAll('\t', '    ').replaceAll('\u3000', '  ').length;
 
 function itemIn(heading: string): string | null {
   const [, number] = /^D\s?1[.-](\d{1,2})(?![\d.]\d|\d)/i.exec(narrow(heading)) ?? [];

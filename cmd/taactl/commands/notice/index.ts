@@ -3,8 +3,9 @@
 import type { Order } from '#state-machine/orders/index.js';
 import { noticeKinds } from '#state-machine/subscribers/notice-kinds.js';
 import { contactFault, languages } from '#state-machine/subscribers/details.js';
-import { fileKinds, readNamedText } from '#platform/files/named-file.js';
-import { parseTemplate, TemplateError } from '#reporting/notices/template.js';
+import { fileKinds } from '#platform/files/named-file.js';
+import { readWrittenText } from '#platform/files/written-text.js';
+import { checkNewTemplate, TemplateError } from '#reporting/notices/template.js';
 import { variablesOf } from '#reporting/notices/variables.js';
 import { builtinText } from '#reporting/notices/index.js';
 import { parseInstant } from '../../cli/durations.js';
@@ -12,6 +13,7 @@ import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
+import { argumentBytes } from '../../order/argument-text.js';
 import { wholeNumber, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { optionalString, requiredNumber } from '../../../shared/options.js';
 import { emailOf } from '#operations/operator/subscribers/details.js';
@@ -117,7 +119,7 @@ const send = command(
       );
     const instant = (name: 'from' | 'until') =>
       flags[name] === undefined ? null : parseInstant(`--${name}`, flags[name]);
-    const details = flags.message === undefined ? null : detailsOf(Buffer.from(flags.message));
+    const details = flags.message === undefined ? null : detailsOf(argumentBytes('--message', flags.message));
     const order: Order = {
       command: 'sendNotice',
       about,
@@ -204,8 +206,8 @@ const setText = command(
       ),
   async (flags, session) => {
     const { detailsOf } = await import('#operations/operator/submit-order.js');
-    const text = flags.file === undefined ? null : readNamedText(flags.file, fileKinds.configuration);
-    if (text !== null) requireTemplate(flags.file ?? '', () => parseTemplate(flags.topic, text));
+    const text = flags.file === undefined ? null : readWrittenText(flags.file, fileKinds.configuration);
+    if (text !== null) requireTemplate(flags.file ?? '', () => checkNewTemplate(flags.topic, text));
     const details = text === null ? null : detailsOf(Buffer.from(text));
     await submitOrder(
       flags,

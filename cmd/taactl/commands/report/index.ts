@@ -1,5 +1,6 @@
 /** `taactl report …`: the subscribers' monthly reports, which are derived from the log. */
 
+import { argumentBytes } from '../../order/argument-text.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { decodeReport } from '#reporting/reports/core/format.js';
@@ -342,7 +343,7 @@ async function submitNote(
   concerned: string,
 ): Promise<void> {
   const { detailsOf } = await import('#operations/operator/submit-order.js');
-  const details = detailsOf(new TextEncoder().encode(flags.text));
+  const details = detailsOf(argumentBytes('--text', flags.text));
   const order: Order = {
     command: 'noteForReport',
     subscriber: concerned,

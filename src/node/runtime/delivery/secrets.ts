@@ -4,7 +4,8 @@
  */
 
 import { rootCertificates } from 'node:tls';
-import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
+import { readWrittenText } from '#platform/files/written-text.js';
 import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { ConfigError } from '#platform/program/config-section.js';
@@ -44,7 +45,7 @@ export function trustedRoots(file: string | null): string[] | undefined {
 
 /** @throws NamedFileError, ConfigError */
 export function readAccount(file: string): { readonly user: string; readonly pass: string } {
-  const [user = '', pass = ''] = readNamedText(file, fileKinds.passphrase).split(/\r?\n/);
+  const [user = '', pass = ''] = readWrittenText(file, fileKinds.passphrase).split('\n');
   if (user.trim() === '' || pass === '')
     throw new ConfigError(`${file} must have two lines: the name of the account, and its password`);
   return { user: user.trim(), pass };
@@ -52,7 +53,7 @@ export function readAccount(file: string): { readonly user: string; readonly pas
 
 /** @throws NamedFileError, ConfigError */
 export function readClientSecret(file: string): string {
-  const secret = readNamedText(file, fileKinds.passphrase).trim();
+  const secret = readWrittenText(file, fileKinds.passphrase).trim();
   if (!/^.+$/.test(secret)) throw new ConfigError(`${file} must have one line: the client secret`);
   return secret;
 }

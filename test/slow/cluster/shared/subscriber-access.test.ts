@@ -65,6 +65,7 @@ test.serial(
       [await own('subscriber', 'show', 'subscriber-of-acme'), ours.device],
       [await own('document', 'list'), 'contacts.txt'],
       [await own('clock', 'status'), 'TAA - SOURCE'],
+      [await own('doubt', 'list', '-o', 'json'), '"doubts": ['],
       [await own('report', 'list', '-o', 'json'), '"reports": []'],
     ] as const;
     for (const [out, holds] of seen)
