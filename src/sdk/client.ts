@@ -507,6 +507,9 @@ export class TsaClient {
       case 'appendTokens':
         this.#store.appendTokens(effect.segment, effect.tokens);
         break;
+      case 'noteTokens':
+        this.#store.noteTokens(effect.note, effect.segment, effect.tokens);
+        break;
       case 'listExpired':
         this.#store.listExpired(effect.tokens);
         break;
