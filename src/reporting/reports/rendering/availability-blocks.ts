@@ -7,6 +7,8 @@ import { fromTo, listed, MAX_ROWS } from './lists.js';
 import { nameOf } from './names.js';
 import type { Block } from './page.js';
 import type { RenderContext } from './report-page.js';
+import { cutAt, laboratoryEndOf, serviceEndOf } from './service-end.js';
+import type { TaiNs } from '#base/time/types.js';
 
 type Totals = DeviceReport['availability']['totals'];
 
@@ -17,14 +19,23 @@ const countOf = (totals: Totals): number => totals.reduce((sum, { count }) => su
 function availabilityText(devices: readonly DeviceReport[], { report, words }: RenderContext): string {
   const { period } = report.content;
   let [due, unserved] = [0n, 0n];
-  for (const { registered, removed, availability } of devices) {
-    const existed = intersectSpans({ from: registered, to: removed ?? period.to }, period);
+  const switchedOff = laboratoryEndOf(report);
+  for (const device of devices) {
+    const { registered, removed, availability } = cutAt(device, switchedOff);
+    const to = [removed, switchedOff, serviceEndOf(report, device.device)].reduce<TaiNs>(
+      (first, end) => (end !== null && end < first ? end : first),
+      period.to,
+    );
+    const existed = intersectSpans({ from: registered, to }, period);
     const waited = lengthOf(availability.totals.filter(({ cause }) => cause === 'notStarted'));
     due += (existed === null ? 0n : existed.to - existed.from) - waited;
     unserved += lengthOf(availability.totals) - waited;
   }
-  if (due <= 0n) return words.noValue;
-  const thousandths = ((due - unserved) * 100_000n) / due;
+  if (due <= 0n)
+    return devices.every(({ device }) => serviceEndOf(report, device) !== null)
+      ? words.retired
+      : words.noValue;
+  const thousandths = unserved > due ? 0n : ((due - unserved) * 100_000n) / due;
   return `${thousandths / 1_000n}.${(thousandths % 1_000n).toString().padStart(3, '0')} %`;
 }
 
@@ -42,8 +53,9 @@ export function availabilityRows(
     return own.length === 0 ? [] : [words.unservedFor(words.causes[cause], length, countOf(own))];
   };
   const lines = unservedCauses.flatMap(lineOf);
+  const share = availabilityText(devices, shown);
   return [
-    [words.availability, availabilityText(devices, shown)],
+    [words.availability, laboratoryEndOf(report) === null ? share : words.whileLaboratoryRan(share)],
     [devices.length > 1 ? words.unservedSum : words.unserved, lines.join('\n') || words.none],
   ];
 }

@@ -9,6 +9,7 @@ import { countText } from './figures.js';
 import { nameOf } from './names.js';
 import type { Block } from './page.js';
 import type { RenderContext } from './report-page.js';
+import { serviceEndOf } from './service-end.js';
 
 /** Rows that are printed. The report itself and its CSV file have all of them. */
 const MAX_ROWS = 200;
@@ -33,12 +34,22 @@ function rowsOf({ report }: RenderContext): readonly (readonly [ReportedConcern,
   return [...rows.values()];
 }
 
+/** The restrictions of a device that was retired before the month never end, but are no event of the month. The table still lists them. */
+function isLeftOver({ kind, device, reported }: ReportedConcern, { report }: RenderContext): boolean {
+  const { from } = report.content.period;
+  const isRestriction = ['termination', 'keySuspended', 'stop', 'hold'].includes(kind);
+  return isRestriction && reported < from && (serviceEndOf(report, device) ?? from) < from;
+}
+
 /** A summary at the top of the report, so that every kind of concern is named on the first page however long the list is. */
 export function concernAlerts(shown: RenderContext): readonly Block[] {
   const { report, words, language } = shown;
   const counts = new Map<string, number>();
-  for (const [{ kind, withdrawn }] of rowsOf(shown))
-    if (!withdrawn) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  for (const row of rowsOf(shown)) {
+    const [{ kind, withdrawn }] = row;
+    if (!withdrawn && !row.every((concern) => isLeftOver(concern, shown)))
+      counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  }
   const kinds = Array.from(counts, ([kind, count]) =>
     words.times(kindTitle(kind, language), countText(count)),
   );
@@ -98,7 +109,13 @@ function cellsOf(
     withdrawn ? words.withdrawn(numbered) : numbered,
     whomOf(row, shown),
     since === null ? words.unknown : utc(since),
-    until !== null ? utc(until) : concern.kind === 'doubt' ? words.openEnd : words.goesOn,
+    until !== null
+      ? utc(until)
+      : concern.kind === 'doubt'
+        ? words.openEnd
+        : concern.kind === 'termination'
+          ? words.forGood
+          : words.goesOn,
     safeText(reason),
   ];
 }

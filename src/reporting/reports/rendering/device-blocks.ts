@@ -14,6 +14,7 @@ import { nameOf } from './names.js';
 import { isolated, type Block, type ReportColumn } from './page.js';
 import type { RenderContext } from './report-page.js';
 import { formatNs } from '#base/time/duration-text.js';
+import { serviceEndOf } from './service-end.js';
 
 export const hasIncident = ({ failures, gaps, stops, withheldTokens, availability }: DeviceReport): boolean =>
   failures.length + gaps.length + stops.length + withheldTokens > 0 ||
@@ -36,12 +37,14 @@ export function deviceBlocks(device: DeviceReport, shown: RenderContext): readon
 function factsOf(device: DeviceReport, shown: RenderContext): readonly (readonly [string, string])[] {
   const { names, words, utc } = shown;
   const units = names.devices.get(device.device)?.units ?? [];
+  const end = serviceEndOf(shown.report, device.device);
   return [
     [words.deviceId, device.device],
     ...(device.withoutInterlock ? [[words.method, words.byToken] as const] : []),
     ...units.map((unit, i): readonly [string, string] => [i === 0 ? words.units : '', unit]),
     [words.registered, `${utc(device.registered)} UTC`],
     ...(device.removed === null ? [] : [[words.removed, `${utc(device.removed)} UTC`] as const]),
+    ...(end === null ? [] : [[words.serviceEnded, `${utc(end)} UTC`] as const]),
     ...standardRows(device.standards, words.ownStandard, shown),
     [words.deviceAudits, words.counted(device.audits)],
     ...device.ntp.map(({ node, days, responses, bound }, i): readonly [string, string] => [

@@ -42,7 +42,8 @@ const english = {
   recordedTokens: 'Tokens recorded',
   recordedTokensOf: (count: string): string => `${count} (a token that was listed twice counts twice)`,
   audits: 'Audits',
-  auditsOf: (total: string, certified: string): string => `${total}, of which ${certified} were certified`,
+  auditsOf: (total: string, certified: string): string =>
+    `${total}, of which ${certified} ${certified === '1' ? 'was' : 'were'} certified`,
   uncovered: 'Time without a valid certificate',
   uncoveredUnstopped: 'Time without a valid certificate, not counting stops',
   uncoveredShort: 'Gaps',
@@ -51,6 +52,16 @@ const english = {
     'A device is served while it has a lease, which is the permission to issue tokens that each passed audit gives. A device that gets ' +
     'no lease is served while it passes an audit at least every three intervals. Availability is the share of the time, since the ' +
     'first audit of the device, in which it was served.',
+  retired: 'service ended',
+  serviceEnded: 'Service ended',
+  forGood: 'for good',
+  afterServiceEnd:
+    'The time after the service for a device has ended is left out of these figures. The CSV file includes that time.',
+  laboratoryOff: (time: string): string =>
+    `This report comes from a laboratory that was switched off from ${time} UTC to the end of the month. That time appears as an outage of the TAA, and is left out of the availability.`,
+  whileLaboratoryRan: (share: string): string => `${share} while the laboratory ran`,
+  eachOf: (names: readonly string[]): string =>
+    names.length === 1 ? names.join('') : `each of ${names.slice(0, -1).join(', ')} and ${names.at(-1)}`,
   unserved: 'Time without service',
   unservedSum: 'Time without service, all devices together',
   uncoveredAndUnserved:
@@ -280,6 +291,15 @@ const japanese: ReportMessages = {
   availabilityText:
     '監査に合格するたびに、機器にはトークンを発行する許可（リース）が与えられます。リースのある時間を稼働時間とします。' +
     'リースを与えない機器では、監査間隔の3倍以内に合格を続けている時間を稼働時間とします。稼働率は、初回の監査以降の時間に占める稼働時間の割合です。',
+  retired: 'サービス終了',
+  serviceEnded: 'サービス終了日時',
+  forGood: '再開なし',
+  afterServiceEnd:
+    'サービスを終了した機器の終了後の時間は、これらの値に含めていません。CSVファイルには含まれます。',
+  laboratoryOff: (time) =>
+    `これは実験環境の報告書です。実験環境は ${time} UTC から月末まで止まっていました。この時間はTAAの停止として記載し、稼働率の計算からは除いています。`,
+  whileLaboratoryRan: (share) => `${share}（実験環境の動作中）`,
+  eachOf: (names) => names.join('、'),
   unserved: '非稼働時間',
   unservedSum: '非稼働時間（全機器の合計）',
   uncoveredAndUnserved:

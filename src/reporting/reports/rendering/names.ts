@@ -37,6 +37,9 @@ export const safeNames = ({ issuer, subscriber, devices, notes }: ReportNames): 
 export const nameOf = ({ devices }: ReportNames, device: string): string =>
   devices.get(device)?.name ?? device;
 
+export const clockName = ({ site, node }: { readonly site: string; readonly node: string }): string =>
+  site === node ? site : `${site} / ${node}`;
+
 export const noteOf = ({ notes }: ReportNames, details: Uint8Array): string | null =>
   notes.get(hexOf(details)) ?? null;
 

@@ -6,6 +6,7 @@ import { listed } from './lists.js';
 import type { ReportMessages } from './messages.js';
 import type { Block } from './page.js';
 import type { RenderContext } from './report-page.js';
+import { clockName } from './names.js';
 
 function comparisonText({ comparison, contradicted }: ReportedOutage, words: ReportMessages): string {
   if (comparison === null) return words.noValue;
@@ -26,7 +27,7 @@ export function referenceOutageBlocks(shown: RenderContext): readonly Block[] {
     { title: words.atReturn(reference), width: 22, right: true },
   ];
   const rows = referenceOutages.map((outage) => [
-    `${outage.site} / ${outage.node}`,
+    clockName(outage),
     utc(outage.since),
     outage.until === null ? words.outageRuns : utc(outage.until),
     outage.standardPpb === null ? words.oscillator : words.frequencyStandard(outage.standardPpb),

@@ -21,10 +21,11 @@ import {
 } from './figures.js';
 import { referenceOutageBlocks } from './reference-outage-blocks.js';
 import { monthPlot } from './month-plot.js';
-import { documentNumber, nameOf, noteOf, safeNames, type ReportNames } from './names.js';
+import { clockName, documentNumber, nameOf, noteOf, safeNames, type ReportNames } from './names.js';
 import { isolated, type Block, type Page } from './page.js';
 import { reportMessagesIn, type ReportMessages } from './messages.js';
 import type { Language } from '#base/language.js';
+import { laboratoryEndOf, serviceEndOf, untilServiceEnds } from './service-end.js';
 
 /** The most devices with their own section. If there are more, only those with failures, gaps or stops get one. */
 const MAX_DETAILED = 60;
@@ -53,7 +54,15 @@ export function reportPage(
   const words = reportMessagesIn(language);
   const { name } = report.content.source;
   const reference = /^UTC\(\w+\)$/.test(name) ? name : words.reference;
-  const shown: RenderContext = { report, hash, names, language, words, reference, utc: utcLabels(report) };
+  const shown: RenderContext = {
+    report: untilServiceEnds(report),
+    hash,
+    names,
+    language,
+    words,
+    reference,
+    utc: utcLabels(report),
+  };
   const number = documentNumber(report);
   return {
     language,
@@ -65,6 +74,7 @@ export function reportPage(
       [words.asOf, `${shown.utc(report.log.time)} UTC`],
     ],
     blocks: [
+      ...laboratoryNotice(shown),
       ...correction(shown),
       ...concernAlerts(shown),
       ...summary(shown),
@@ -89,6 +99,11 @@ const paragraph = (text: string): Block => ({ kind: 'text', text });
 
 const correction = ({ report, words }: RenderContext): readonly Block[] =>
   report.replaces === null ? [] : [{ kind: 'notice', text: words.correction(report.number - 1) }];
+
+function laboratoryNotice({ report, words, utc }: RenderContext): readonly Block[] {
+  const end = laboratoryEndOf(report);
+  return end === null ? [] : [{ kind: 'notice', text: words.laboratoryOff(utc(end)) }];
+}
 
 function summary(shown: RenderContext): readonly Block[] {
   const { report, words } = shown;
@@ -124,6 +139,9 @@ function summary(shown: RenderContext): readonly Block[] {
       ],
     },
     ...(report.version < 4 ? [] : [paragraph(words.uncoveredAndUnserved)]),
+    ...(devices.some(({ device }) => serviceEndOf(report, device) !== null)
+      ? [paragraph(words.afterServiceEnd)]
+      : []),
   ];
 }
 
@@ -195,10 +213,14 @@ const hasMeanBeyondBound = ({ offset, bound }: ClockReport): boolean =>
   offset !== null && (offset.mean > bound || offset.mean + bound < 0n);
 
 /** Explains figures that seem to contradict the stated bound. */
-function remarksOn(clock: ClockReport, words: ReportMessages): readonly Block[] {
-  const name = `${clock.site} / ${clock.node}`;
-  if (hasOutlier(clock)) return [paragraph(words.beyondBound(name))];
-  return hasMeanBeyondBound(clock) ? [paragraph(words.meanBeyondBound(name))] : [];
+function remarksOn(all: readonly ClockReport[], words: ReportMessages): readonly Block[] {
+  const remarks = [
+    [all.filter(hasOutlier), words.beyondBound],
+    [all.filter((clock) => !hasOutlier(clock) && hasMeanBeyondBound(clock)), words.meanBeyondBound],
+  ] as const;
+  return remarks.flatMap(([some, say]) =>
+    some.length === 0 ? [] : [paragraph(say(words.eachOf(some.map(clockName))))],
+  );
 }
 
 function clocks({ report, words, reference }: RenderContext): readonly Block[] {
@@ -220,7 +242,7 @@ function clocks({ report, words, reference }: RenderContext): readonly Block[] {
         { title: words.uncertainty, width: 17, right: true },
       ],
       rows: content.clocks.map(({ site, node, comparisons, offset, uncertainty, bound, exceeded }) => [
-        `${site} / ${node}`,
+        clockName({ site, node }),
         plusMinus(bound),
         countText(exceeded),
         countText(comparisons),
@@ -230,10 +252,10 @@ function clocks({ report, words, reference }: RenderContext): readonly Block[] {
       ]),
     },
     paragraph(words.samplesText),
-    ...content.clocks.flatMap((clock) => remarksOn(clock, words)),
+    ...remarksOn(content.clocks, words),
     ...content.clocks.map(({ site, node, days }): Block => {
       const plot = {
-        title: words.plotOfClock(`${site} / ${node}`, reference),
+        title: words.plotOfClock(clockName({ site, node }), reference),
         days: daysOf(month),
         period: content.period,
         values: days.map(({ day, offset }) => ({ day, offset, failed: false })),

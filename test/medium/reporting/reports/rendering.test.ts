@@ -155,7 +155,7 @@ test('samples that scatter beyond the stated bound are explained, unless their u
     /±0\.328\n0\n.*\n-3\.752 to \+2\.138\n±4\.000\n.*samples scatter more widely/s,
   );
   t.notRegex(pageWith(4_000_000n), /lay beyond/);
-  t.regex(pageWith(3_000_000n), /A sample of tokyo \/ n1 lay beyond the stated bound/);
+  t.regex(pageWith(3_000_000n), /A sample of .*tokyo \/ n1.* lay beyond the stated bound/);
 });
 
 /** The example with other content. */
