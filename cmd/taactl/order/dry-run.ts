@@ -1,7 +1,6 @@
 /** `--dry-run`: what an order says, what it would change, and whether the cluster would accept it. Nothing is signed. */
 
-import { signaturesNeeded } from '#state-machine/approval/approvals.js';
-import { mayOrder, approvalRequirementOf, statementOf, type Order } from '#state-machine/orders/index.js';
+import { statementOf, type Order } from '#state-machine/orders/index.js';
 import type { Details } from '#operations/operator/submit-order.js';
 import { taiNs } from '#base/time/types.js';
 import { changesOf } from '#operations/operator/orders/changes.js';
@@ -9,9 +8,10 @@ import { fileFields, statementFields, type Fields } from '#operations/operator/o
 import { print, type GlobalFlags, type Session } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
-import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
-import { fetchApprovals, fetchPeople } from '#operations/operator/orders/approvers.js';
+import { fetchSignaturesNeeded } from '#operations/operator/orders/approvers.js';
 import { requireAccepted, checkOrder } from '#operations/operator/orders/acceptance.js';
+import { consequenceFields, orderConsequences } from '#operations/operator/orders/consequences.js';
+import { fetchTarget, targetFields } from '#operations/operator/orders/target.js';
 
 export interface PlannedOrder {
   readonly order: Order;
@@ -40,39 +40,41 @@ export async function printPlanned(
     first === undefined ? null : await checkOrder(connected.connection, first.order, first.details ?? null);
   // `key compromise` can be repeated after an interruption, and then skips what was reported before.
   if (first?.isRepeatable !== true || check?.refusal !== 'KEY_COMPROMISED') requireAccepted(check);
-  const orders = previews.map(({ command, statement, attached, changes, signatures }) => ({
-    command,
-    statement: Object.fromEntries(statement),
-    attached: attached.map(([name, value]) => ({ name, value })),
-    changes: changes.map((change) => ({ ...change })),
-    signatures,
-  }));
+  const orders = previews.map(
+    ({ command, statement, attached, changes, signatures, target, consequences }) => ({
+      command,
+      target: target?.text ?? null,
+      consequences,
+      statement: Object.fromEntries(statement),
+      attached: attached.map(([name, value]) => ({ name, value })),
+      changes: changes.map((change) => ({ ...change })),
+      signatures,
+    }),
+  );
   print(session, flags, { dryRun: true, checked: check !== null, orders }, () => {
-    const texts = previews.map(({ statement, attached, changes, says, signatures }) =>
+    const texts = previews.map(({ statement, attached, changes, says, signatures, target, consequences }) =>
       renderFields([
-        ...statement,
+        ...statement.slice(0, 1),
+        ...targetFields(target),
+        ...statement.slice(1),
         ...attached,
         ...changes.map(({ what, from, to }) => [`CHANGE ${what}`, `${from ?? '-'} → ${to ?? '-'}`] as const),
         ...says,
+        ...consequenceFields(consequences),
         ['takes effect', signatures === 1 ? 'with your signature alone' : `with ${signatures} signatures`],
       ]),
     );
-    return [...texts, `dry run: ${check === null ? UNCHECKED : CHECKED}\n`].join('\n');
+    return [
+      ...texts,
+      `dry run: ${first === undefined ? 'there is nothing to sign' : check === null ? UNCHECKED : CHECKED}\n`,
+    ].join('\n');
   });
 }
 
-async function previewOrder(
-  { connection, credentials }: ClusterAccess,
-  { order, details, says = [] }: PlannedOrder,
-) {
-  const { role, name } = credentials.identity;
-  if (!mayOrder(role, order.command))
-    throw new CliError(
-      exitCodes.denied,
-      'ROLE_NOT_ALLOWED',
-      `the role ${role} cannot order ${order.command}`,
-    );
-  const [people, approvals] = await Promise.all([fetchPeople(connection), fetchApprovals(connection)]);
+async function previewOrder(connected: ClusterAccess, { order, details, says = [] }: PlannedOrder) {
+  const { connection } = connected;
+  const signatures = await fetchSignaturesNeeded(connected, order);
+  const target = await fetchTarget(connection, order);
   const envelope = { cluster: connection.cluster, nonce: new Uint8Array(16), expires: taiNs(0n) };
   return {
     command: order.command,
@@ -83,6 +85,8 @@ async function previewOrder(
     attached: details == null ? [] : await fileFields(order, details.bytes),
     changes: await changesOf(connection, order),
     says,
-    signatures: signaturesNeeded(approvalRequirementOf(order, people, approvals, false), people, name),
+    signatures,
+    target,
+    consequences: orderConsequences(order, target?.client),
   };
 }

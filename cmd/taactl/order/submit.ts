@@ -1,7 +1,7 @@
 /** Signs and submits a person's order, and prints the result as one document. */
 
 import type { Order } from '#state-machine/orders/index.js';
-import type { Details } from '#operations/operator/submit-order.js';
+import type { CommittedOrder, Details } from '#operations/operator/submit-order.js';
 import type { ClusterAccess, Connection } from '#operations/cluster-client/connection.js';
 import { lookUpDevice, isDeviceId } from '#operations/cluster-client/device-lookup.js';
 import type { printPlanned } from './dry-run.js';
@@ -10,6 +10,18 @@ import { renderFields } from '../../shared/output/table.js';
 import { noteWaiting } from './waiting.js';
 import { requireVersion } from '#operations/cluster-client/answers.js';
 import type { Fields } from '#operations/operator/orders/text.js';
+import { consequenceFields, orderConsequences } from '#operations/operator/orders/consequences.js';
+import { rewordRefusal } from '#operations/operator/orders/refusal-advice.js';
+import {
+  deviceIn,
+  deviceTarget,
+  fetchTarget,
+  targetFields,
+  withDevice,
+  type Target,
+} from '#operations/operator/orders/target.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { confirmPrefix } from './confirm.js';
 
 export interface SubmitOptions {
   /** The detached body that the order names. A function is called after the order is built. */
@@ -23,50 +35,117 @@ export interface SubmitOptions {
   ) => Promise<Readonly<Record<string, string>>>;
 }
 
-/** @param given the order, or a function that builds it from the present state of the cluster */
+/** `device` is what the person typed, if the command takes a device. */
+type OrderFlags = GlobalFlags & { readonly device?: string | undefined };
+
+/** @param given the order, or a function that builds it from the present state of the cluster. It may name its device as typed. */
 export async function submitOrder(
-  flags: GlobalFlags,
+  flags: OrderFlags,
   session: Session,
   given: Order | ((connected: ClusterAccess) => Promise<Order>),
   { details = null, extraFields = [], fetchResults }: SubmitOptions = {},
 ): Promise<void> {
   await withConnection(flags, session, async (connected) => {
     const { connection, credentials } = connected;
-    const order = await withDeviceId(connected, typeof given === 'function' ? await given(connected) : given);
+    const built = typeof given === 'function' ? await given(connected) : given;
+    const { order, target } = await resolveTarget(flags, session, connected, built);
+    const explain = (error: unknown): never => {
+      throw explained(error, order, target);
+    };
     await requireVersion(connection, order);
     const said = typeof extraFields === 'function' ? await extraFields(connected) : extraFields;
     const body = typeof details === 'function' ? details() : details;
     if (order.command === 'addDoubt' || order.command === 'revokeCredential')
       await (await import('./final-doubt.js')).confirmFinalDoubt(flags, session, connection, [order]);
     if (flags.dryRun === true)
-      return printDryRun(flags, session, connected, [{ order, details: body, says: said }]);
-    await checkBeforeProposing(connection, session, order, body);
+      return printDryRun(flags, session, connected, [{ order, details: body, says: said }]).catch(explain);
+    await checkBeforeProposing(connection, session, order, body).catch(explain);
     const { signAndSubmit } = await import('#operations/operator/submit-order.js');
-    const committed = await signAndSubmit(connection, credentials.person, order, body);
-    const waiting = noteWaiting(committed, session);
-    const results = waiting === null && fetchResults ? await fetchResults(connected, committed.leaf) : {};
-    const device = committed.device ?? ('device' in order ? (order.device ?? null) : null);
-    const document = {
-      command: order.command,
-      device,
-      leaf: String(committed.leaf),
-      raftIndex: String(committed.raftIndex),
-      node: committed.node,
-      ...results,
-      ...waiting?.json,
-    };
-    print(session, flags, document, () =>
-      renderFields([
-        ['command', order.command],
-        ...(device === null ? [] : [['device', device] as const]),
-        ...(waiting === null ? said : []),
-        ...Object.entries(results),
-        ['record', `leaf ${committed.leaf}`],
-        ['committed by', committed.node],
-        ...(waiting?.fields ?? []),
-      ]),
-    );
+    const committed = await signAndSubmit(connection, credentials.person, order, body).catch(explain);
+    const isDone = committed.waiting === null;
+    printCommitted(flags, session, committed, {
+      order,
+      target: target ?? (await fetchTarget(connection, order)),
+      said: isDone ? said : [],
+      results: isDone && fetchResults ? await fetchResults(connected, committed.leaf) : {},
+    });
   });
+}
+
+interface TargetedOrder {
+  readonly order: Order;
+  readonly target: Target | null;
+}
+
+/** Puts the device's id in place of a name or prefix. A stop by id is sent without a look-up, and learns the name afterwards. */
+async function resolveTarget(
+  flags: OrderFlags,
+  session: Session,
+  connected: ClusterAccess,
+  order: Order,
+): Promise<TargetedOrder> {
+  const device = deviceIn(order);
+  const typed = flags.device ?? device ?? '';
+  if (device === undefined || isDeviceId(typed))
+    return {
+      order,
+      target: order.command === 'stopClient' ? null : await fetchTarget(connected.connection, order),
+    };
+  const client = await lookUpDevice(connected, device);
+  await confirmPrefix(flags, session, typed, client);
+  return { order: withDevice(order, client.device), target: deviceTarget(client) };
+}
+
+function explained(error: unknown, order: Order, target: Target | null): unknown {
+  if (!(error instanceof RpcError)) return error;
+  const { reason, detail } = error;
+  if (reason === 'COMMAND_REFUSED')
+    return new RpcError(reason, rewordRefusal(detail, order, target?.client), { cause: error });
+  // A stop acts even without a majority, so the person must learn whom it hit.
+  return reason === 'OUTCOME_UNKNOWN' && target !== null
+    ? new RpcError(reason, `${detail}. Its target is ${target.text}`, { cause: error })
+    : error;
+}
+
+interface OrderResult extends TargetedOrder {
+  readonly said: Fields;
+  readonly results: Readonly<Record<string, string>>;
+}
+
+function printCommitted(
+  flags: GlobalFlags,
+  session: Session,
+  committed: CommittedOrder,
+  { order, target, said, results }: OrderResult,
+): void {
+  const waiting = noteWaiting(committed, session);
+  const device = committed.device ?? deviceIn(order) ?? null;
+  const consequences = orderConsequences(order, target?.client);
+  const document = {
+    command: order.command,
+    device,
+    target: target?.text ?? null,
+    consequences,
+    leaf: String(committed.leaf),
+    raftIndex: String(committed.raftIndex),
+    node: committed.node,
+    ...results,
+    ...waiting?.json,
+  };
+  const isTargetSaid = said.some((field) => field.join(' ') === target?.text);
+  print(session, flags, document, () =>
+    renderFields([
+      ['command', order.command],
+      ...(isTargetSaid ? [] : targetFields(target)),
+      ...(device === null ? [] : [['device', device] as const]),
+      ...said,
+      ...Object.entries(results),
+      ['record', `leaf ${committed.leaf}`],
+      ['committed by', committed.node],
+      ...(waiting?.fields ?? []),
+      ...consequenceFields(consequences, waiting !== null),
+    ]),
+  );
 }
 
 /** Runs instead of signing under --dry-run. */
@@ -82,10 +161,4 @@ export async function checkBeforeProposing(
 ): Promise<void> {
   const acceptance = await import('#operations/operator/orders/acceptance.js');
   await acceptance.checkBeforeProposing(connection, warnerOf(session), order, details);
-}
-
-/** The same order with the device's id in place of a name or prefix. */
-async function withDeviceId(connected: ClusterAccess, order: Order): Promise<Order> {
-  if (!('device' in order) || order.device === undefined || isDeviceId(order.device)) return order;
-  return { ...order, device: (await lookUpDevice(connected, order.device)).device };
 }

@@ -22,6 +22,10 @@ export function matchDevices<T extends Named>(devices: readonly T[], text: strin
   return devices.filter((each) => each.device.startsWith(wanted) || nameOf(each).startsWith(wanted));
 }
 
+/** Whether the text is the whole id, name or identity of the device, and not only a prefix. */
+export const isNamedExactly = (named: Named, text: string): boolean =>
+  [named.device, nameOf(named), named.identity].includes(normaliseName(text));
+
 /** Whether the text has the form of a whole id. The cluster checks whether the device exists. */
 export const isDeviceId = (text: string): boolean => /^d-[0-9a-f]{16}$/.test(text);
 

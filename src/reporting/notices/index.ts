@@ -2,8 +2,8 @@
 
 import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 import { fill, parseTemplate, type Message, type Template } from './template.js';
-import { textsEn } from './texts-en.js';
-import { textsJa } from './texts-ja.js';
+import { deviceTerminatedEn, textsEn } from './texts-en.js';
+import { deviceTerminatedJa, textsJa } from './texts-ja.js';
 import type { Values } from './variables.js';
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
@@ -12,11 +12,14 @@ import { safeText } from '#base/safe-text.js';
 export const builtinText = (kind: NoticeKind, language: Language): string =>
   (language === 'ja' ? textsJa : textsEn)[kind];
 
+const deviceTerminated = { en: deviceTerminatedEn, ja: deviceTerminatedJa };
+
 const parsed = new Map<string, Template>();
 
 /** @param own the operator's template; null for the built-in one */
 export function messageOf(kind: NoticeKind, language: Language, own: string | null, values: Values): Message {
-  const text = own ?? builtinText(kind, language);
+  const endsOneDevice = kind === 'serviceTerminated' && values['device'] !== undefined;
+  const text = own ?? (endsOneDevice ? deviceTerminated[language] : builtinText(kind, language));
   const key = `${kind}\n${text}`;
   const template = parsed.get(key) ?? parseTemplate(kind, text);
   if (own === null) parsed.set(key, template);

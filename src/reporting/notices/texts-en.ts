@@ -10,6 +10,20 @@ ${text}
 Questions: {contact}
 {service}, notice {number}`;
 
+/** Replaces `serviceTerminated` if the order names one device. */
+export const deviceTerminatedEn = template(
+  'The service for one device will end',
+  `The service for {device} will end.
+End: {from}
+Reason: {reason}
+
+At that time we stop auditing this device, and its gate or interlock closes for good.
+If the device has no interlock, please switch it off by then, because we do not vouch for its later time-stamps.
+If the device records its time-stamps, let it send its last token lists before you switch it off.
+
+Its earlier time-stamps keep their answers. This notice concerns no other device.`,
+);
+
 export const textsEn: { readonly [K in NoticeKind]: string } = {
   termsChanged: template(
     'The terms of audits have changed',

@@ -10,6 +10,19 @@ ${text}
 お問い合わせ: {contact}
 {service}（通知番号 {number}）`;
 
+export const deviceTerminatedJa = template(
+  '機器 1 台のサービス終了',
+  `{device} へのサービスを終了します。
+終了日時: {from}
+理由: {reason}
+
+終了日時に、この機器の時刻監査を終了します。以後、この機器のゲートやインターロックは閉じたままになります。
+インターロックのない機器は、終了日時までに停止してください。終了後のタイムスタンプは保証の対象外です。
+タイムスタンプを記録している機器は、最後のトークンリストを送信し終えてから停止してください。
+
+発行済みのタイムスタンプの判定は変わりません。ほかの機器は、この通知の対象ではありません。`,
+);
+
 export const textsJa: { readonly [K in NoticeKind]: string } = {
   termsChanged: template(
     '監査条件の変更',

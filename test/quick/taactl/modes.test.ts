@@ -40,7 +40,7 @@ test('a dry run shows the order and what it changes, and submits nothing', async
   first.submit = second.submit = () => Promise.reject(new Error('submitted'));
   const stop = await ask('client', 'stop', 'tsa-1', '--reason', '点検', '--dry-run');
   t.is(stop.code, 0, stop.err);
-  t.regex(stop.out, /^command +stopClient\ndevice +d-1\nreason +点検$/m);
+  t.regex(stop.out, /^command +stopClient\ntarget +tsa-1 \(subscriber s-1\)\ndevice +d-1\nreason +点検$/m);
   t.regex(stop.out, /^CHANGE state +active → stopped$/m);
   const policy = await ask(
     'client',

@@ -6,6 +6,7 @@ import { flag } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 import { deviceId, print, withConnection, warnerOf } from '../../cli/settings.js';
 import { type NtpSource, fetchNtpKeys } from '#operations/operator/devices/ntp-keys.js';
+import { lookUpConfirmed } from '../../order/confirm.js';
 
 export const ntpKeysCommand = command(
   'ntp-keys <device>',
@@ -20,7 +21,9 @@ export const ntpKeysCommand = command(
       .option('renew', flag('replace the keys; the old ones stop working at once')),
   (flags, session) =>
     withConnection(flags, session, async (access) => {
-      const { device } = await lookUpDevice(access, flags.device);
+      const { device } = await (flags.renew
+        ? lookUpConfirmed(flags, session, access)
+        : lookUpDevice(access, flags.device));
       const { servers, failed } = await fetchNtpKeys(
         access.connection,
         device,

@@ -35,7 +35,11 @@ export const decideInBulk = (
     const leap = await approvedLeapTable(connected.connection);
     const plan = await planDecisions(connected, { ...request, device: client.device });
     const summary = (): string =>
-      renderFields([['device', `${nameOf(client)} (${client.device})`], ...planFields(plan, leap)]);
+      renderFields([
+        ['device', `${nameOf(client)} (${client.device})`],
+        ['subscriber', client.subscriber],
+        ...planFields(plan, leap),
+      ]);
     if (flags.dryRun === true) {
       const doubts = plan.steps.map(({ doubt, order }) => ({
         ...doubtJson(doubt, leap),

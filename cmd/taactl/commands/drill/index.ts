@@ -11,6 +11,7 @@ import { messageOf } from '../../../shared/outcome.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import { requireWritable } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
+import { lookUpConfirmed } from '../../order/confirm.js';
 
 const entry = {
   type: 'number',
@@ -111,7 +112,9 @@ const stop = command(
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
     const { stopDrill } = await import('#operations/procedures/drills/stop.js');
-    await holdInTerminal(flags, session, (connected) => stopDrill(connected, flags.device, withinMs));
+    await holdInTerminal(flags, session, async (connected) =>
+      stopDrill(connected, await lookUpConfirmed(flags, session, connected), withinMs),
+    );
   },
 );
 

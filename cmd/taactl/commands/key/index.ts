@@ -37,6 +37,9 @@ import {
 } from '#operations/procedures/key-compromise.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 import { importCommand, showCommand, tryCommand } from './token.js';
+import { consequenceFields, orderConsequences } from '#operations/operator/orders/consequences.js';
+import { fetchTarget, targetFields } from '#operations/operator/orders/target.js';
+import type { Fields } from '#operations/operator/orders/text.js';
 
 const compromise = command(
   'compromise <lost-key>',
@@ -90,7 +93,14 @@ const compromise = command(
       const stillAccepted = await remainingAccess(connected, plan);
       const late = await findLaggingNodes(connected.connection, last, stillAccepted === null);
       const found = await findingsOf(connected, key.spki);
+      const targets = await Promise.all(orders.map((order) => fetchTarget(connected.connection, order)));
       printResult(session, flags, {
+        about: [
+          ...targets.flatMap(targetFields),
+          ...consequenceFields(
+            orders.flatMap((order) => (order.command === 'compromiseKey' ? orderConsequences(order) : [])),
+          ),
+        ],
         key,
         since,
         leap,
@@ -113,6 +123,8 @@ export const keyCommands = group(
 );
 
 interface CompromiseResult {
+  /** The holders of the key by name, and what may follow. */
+  readonly about: Fields;
   readonly key: GivenKey;
   readonly since: TaiNs | null;
   readonly leap: LeapTable;
@@ -130,7 +142,7 @@ interface CompromiseResult {
 function printResult(
   session: Session,
   flags: GlobalFlags,
-  { key, since, leap, done, late, stillAccepted, found, isRecording, untold, files }: CompromiseResult,
+  { about, key, since, leap, done, late, stillAccepted, found, isRecording, untold, files }: CompromiseResult,
 ): void {
   const listed = found?.certificates ?? null;
   const doubtful = listed?.devices ?? null;
@@ -174,6 +186,7 @@ function printResult(
     [
       renderFields([
         ['key', document.keySha256],
+        ...about,
         ...done.map((each) => [each.command, `${each.whom}: ${stateOf(each)}`] as const),
         ['not applied yet', late.length === 0 ? allApplied : late.join(', ')],
         ...document.stillAccepted.map((text) => ['STILL ACCEPTED', text] as const),

@@ -18,6 +18,7 @@ import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import type { ReleasePlan } from '#operations/procedures/recovery/release.js';
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
+import { confirmPrefix } from '../../order/confirm.js';
 
 const receipts = optionalStrings(
   'files that survive from the lost period: receipts, doubts files, archives, backups, or directories with them',
@@ -165,6 +166,8 @@ export const releaseCommand = command(
         await import('#operations/procedures/recovery/release.js');
       const findings = await collectFindings(connected.connection, keptReceipts(flags, session));
       requireConfirmed(findings, confirm);
+      for (const name of devices)
+        await confirmPrefix(flags, session, name, selectDevice(findings.devices, name));
       const named = [
         ...devices.map((name) => selectDevice(findings.devices, name)),
         ...(list === undefined ? [] : readListedDevices(list, findings)),

@@ -3,7 +3,6 @@
 import type { Argv } from 'yargs';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { Interruption__Output } from '#platform/wire/gen/taa/v1/Interruption.js';
-import { lookUpDevice } from '#operations/cluster-client/device-lookup.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, publicReason, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
@@ -13,7 +12,6 @@ import { closingFields, closingJson } from '#operations/operator/closing-text.js
 import { pageCommand } from './page.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { wholeNumber, usageError } from '#operations/cluster-client/errors.js';
 import { utc } from '#operations/operator/time-text.js';
 import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
@@ -35,7 +33,7 @@ interface ScopeFlags {
 }
 
 /** @throws CliError usage */
-async function scopeOf(connected: ClusterAccess, flags: ScopeFlags): Promise<ServiceScope> {
+function scopeOf(flags: ScopeFlags): ServiceScope {
   const named = (['site', 'subscriber', 'device'] as const).flatMap((of): ServiceScope[] => {
     const name = flags[of];
     return name === undefined ? [] : [{ of, name }];
@@ -43,9 +41,7 @@ async function scopeOf(connected: ClusterAccess, flags: ScopeFlags): Promise<Ser
   const [scope, ...others]: readonly ServiceScope[] = flags.all ? [{ of: 'all', name: '' }, ...named] : named;
   if (scope === undefined || others.length > 0)
     throw usageError('give exactly one of --all, --site, --subscriber or --device');
-  return scope.of === 'device'
-    ? { of: 'device', name: (await lookUpDevice(connected, scope.name)).device }
-    : scope;
+  return scope;
 }
 
 const instantIf = (name: string, text: string | undefined): TaiNs | null =>
@@ -75,13 +71,13 @@ const suspend = command(
   async (flags, session) => {
     const from = instantIf('--from', flags.from);
     const until = instantIf('--until', flags.until);
-    await submitOrder(flags, session, async (connected) => ({
+    await submitOrder(flags, session, {
       command: 'suspendService',
-      scope: await scopeOf(connected, flags),
+      scope: scopeOf(flags),
       from,
       until,
       reason: flags.reason,
-    }));
+    });
   },
 );
 
@@ -89,6 +85,7 @@ const terminate = command(
   'terminate',
   {
     summary: 'End the service for good, and tell the subscribers at once',
+    details: 'For one TSA, "taactl client retire" chooses the earliest date.',
     examples: [
       'taactl service terminate --subscriber acme --from 2028-04-01T00:00+09:00 --reason "the contract ends"',
     ],
@@ -100,12 +97,12 @@ const terminate = command(
     }),
   async (flags, session) => {
     const from = parseInstant('--from', flags.from);
-    await submitOrder(flags, session, async (connected) => ({
+    await submitOrder(flags, session, {
       command: 'terminateService',
-      scope: await scopeOf(connected, flags),
+      scope: scopeOf(flags),
       from,
       reason: flags.reason,
-    }));
+    });
   },
 );
 

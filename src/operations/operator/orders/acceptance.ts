@@ -5,6 +5,7 @@ import type { Connection } from '../../cluster-client/connection.js';
 import { prepareOrder, type Details } from '../submit-order.js';
 import type { CheckOrderResponse__Output } from '#platform/wire/gen/taa/v1/CheckOrderResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { rewordRefusal } from './refusal-advice.js';
 
 export type OrderCheck = CheckOrderResponse__Output;
 
@@ -61,6 +62,6 @@ export async function checkBeforeProposing(
   const refusal = refusalText(check);
   if (refusal !== null)
     warn(
-      `the cluster would refuse this order now, and will unless the cause is gone before it is approved: ${refusal}`,
+      `the cluster would refuse this order now, and will unless the cause is gone before it is approved: ${rewordRefusal(refusal, order)}`,
     );
 }

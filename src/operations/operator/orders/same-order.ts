@@ -27,24 +27,30 @@ export async function findSameWaitingOrder(
   details: Details | null,
 ): Promise<WaitingOrder__Output | null> {
   const contents = contentsOf(connection.cluster, order);
-  const isSame = async (leaf: number): Promise<boolean> => {
-    try {
-      const other = (await fetchProposal(connection, leaf)).order;
-      return (
-        equalBytes(contentsOf(connection.cluster, other), contents) &&
-        equalBytes((await fetchAttachment(connection, other)) ?? NO_FILE, details?.bytes ?? NO_FILE)
-      );
-    } catch (error) {
-      // Nobody can approve a proposal that does not verify.
-      if (error instanceof CliError) return false;
-      throw error;
-    }
-  };
+  for await (const { waiting, order: other } of waitingOrdersOf(connection, [order.command])) {
+    if (!equalBytes(contentsOf(connection.cluster, other), contents)) continue;
+    const file = await fetchAttachment(connection, other).catch(skipUnverified);
+    if (file !== undefined && equalBytes(file ?? NO_FILE, details?.bytes ?? NO_FILE)) return waiting;
+  }
+  return null;
+}
+
+/** Nobody can approve a proposal that does not verify. */
+function skipUnverified(error: unknown): undefined {
+  if (!(error instanceof CliError)) throw error;
+}
+
+export async function* waitingOrdersOf(
+  connection: Connection,
+  commands: readonly string[],
+): AsyncGenerator<{ readonly waiting: WaitingOrder__Output; readonly order: Order }> {
   const listed = await connection.call('ListWaitingOrders', {}).catch((error: unknown) => {
     // The first release has no approvals.
     if (RpcError.from(error).reason !== 'METHOD_UNKNOWN') throw error;
   });
-  for (const waiting of listed?.value.orders ?? [])
-    if (waiting.command === order.command && (await isSame(Number(waiting.leafIndex)))) return waiting;
-  return null;
+  for (const waiting of listed?.value.orders ?? []) {
+    if (!commands.includes(waiting.command)) continue;
+    const proposal = await fetchProposal(connection, Number(waiting.leafIndex)).catch(skipUnverified);
+    if (proposal !== undefined) yield { waiting, order: proposal.order };
+  }
 }

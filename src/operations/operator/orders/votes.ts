@@ -11,9 +11,13 @@ import { fetchOrderTexts } from '../register/steps.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { wholeNumber, CliError, exitCodes } from '../../cluster-client/errors.js';
 import { checkStatement, refusalText } from './acceptance.js';
+import { consequenceFields, orderConsequences } from './consequences.js';
+import { rewordRefusal } from './refusal-advice.js';
+import { fetchTarget, targetFields, type Target } from './target.js';
 
 interface InspectedOrder {
   readonly proposal: Proposal;
+  readonly target: Target | null;
   readonly statement: Fields;
   readonly changes: readonly OrderChange[];
   readonly file: Uint8Array | null;
@@ -26,12 +30,15 @@ export async function inspectOrder({ connection }: ClusterAccess, number: number
   const proposal = await fetchProposal(connection, wholeNumber('ORDER', number, 0));
   const file = await fetchAttachment(connection, proposal.order);
   const isMissing = file === null && 'details' in proposal.order && proposal.order.details !== null;
+  const target = await fetchTarget(connection, proposal.order);
+  const refusal = refusalText(await checkStatement(connection, proposal.statement));
   return {
     proposal,
+    target,
     statement: statementFields(proposal.statement),
     changes: await changesOf(connection, proposal.order),
     file,
-    refusal: refusalText(await checkStatement(connection, proposal.statement)),
+    refusal: refusal === null ? null : rewordRefusal(refusal, proposal.order, target?.client),
     attached: isMissing
       ? [['attached file', 'no node shows it; ask whoever gave the order']]
       : file === null
@@ -43,11 +50,19 @@ export async function inspectOrder({ connection }: ClusterAccess, number: number
 /** `expires` only limited the submission of the order. Shown beside the approval deadline, it would read as a second deadline. */
 export const withoutExpiry = (statement: Fields): Fields => statement.filter(([name]) => name !== 'expires');
 
-export const inspectedOrderFields = ({ proposal, statement, changes, attached }: InspectedOrder): Fields => [
+export const inspectedOrderFields = ({
+  proposal,
+  target,
+  statement,
+  changes,
+  attached,
+}: InspectedOrder): Fields => [
   ['given by', `${proposal.signer}, with the key SHA-256 ${proposal.signerKey}`],
+  ...targetFields(target),
   ...withoutExpiry(statement),
   ...attached,
   ...changes.map(({ what, from, to }) => [`CHANGE ${what}`, `${from ?? '-'} → ${to ?? '-'}`] as const),
+  ...consequenceFields(orderConsequences(proposal.order, target?.client)),
 ];
 
 /** @throws CliError if the digest is not that of the proposal */
@@ -104,6 +119,9 @@ export async function prepareCancellation(
   const proposal = await fetchProposal(connection, wholeNumber('ORDER', order, 0));
   return {
     order: { command, waiting: digestOf(proposal), reason },
-    notes: [['ended', `${proposal.order.command}, given by ${proposal.signer}`]],
+    notes: [
+      ['ended', `${proposal.order.command}, given by ${proposal.signer}`],
+      ...targetFields(await fetchTarget(connection, proposal.order)),
+    ],
   };
 }

@@ -6,12 +6,13 @@
 import type { Order } from '#state-machine/orders/index.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
 import { recordOf } from '#evidence/log/audit-records.js';
-import { lookUpDevice } from '../../cluster-client/device-lookup.js';
+import { nameOf } from '../../cluster-client/device-lookup.js';
 import { fetchEntry } from '../../operator/register/entries.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 import { recordAs } from '#state-machine/records/index.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 
 const reason = 'drill';
 
@@ -45,10 +46,15 @@ const stopMethods = (device: string): readonly StopMethod[] => [
   },
 ];
 
-export async function stopDrill(connected: ClusterAccess, name: string, withinMs: number): Promise<Drill> {
+export async function stopDrill(
+  connected: ClusterAccess,
+  client: Client__Output,
+  withinMs: number,
+): Promise<Drill> {
   if (connected.credentials.identity.role !== 'admin')
     throw new CliError(exitCodes.denied, 'DRILL_REFUSED', 'only an admin could release the device again');
-  const { device, stopped, tokenAudit, checks } = await lookUpDevice(connected, name);
+  const { device, stopped, tokenAudit, checks } = client;
+  const name = nameOf(client);
   if (tokenAudit != null)
     throw new CliError(
       exitCodes.failed,

@@ -31,6 +31,7 @@ export interface DeviceFindings {
   readonly device: string;
   readonly name: string;
   readonly identity: string;
+  readonly subscriber: string;
   /** The SHA-256 of each key that the device may use. */
   readonly keys: readonly string[];
   readonly isHeld: boolean;
@@ -206,6 +207,7 @@ function deviceIn(
     device: client.device,
     name: nameOf(client),
     identity: client.identity,
+    subscriber: client.subscriber,
     keys: client.keys.filter(({ suspended }) => !suspended).map(({ spki }) => fingerprintOf(spki)),
     isHeld: client.held,
     stop: client.stopped && !hasHoldStop ? client.stopReason : null,

@@ -1,63 +1,19 @@
 /** `taactl doubt confirm --device` and `withdraw --device`, against the real state machine behind a real listener. */
 
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
-import { parseCertificate } from '#base/x509.js';
-import { NodeDoubtsBackend } from '#node/runtime/backends/doubts.js';
-import { encodePem } from '#platform/pki/pem.js';
-import type { NodeBackend } from '#rpc/backend.js';
 import { DAY } from '#base/time/types.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { directoryFor } from '../../../support/directory-for.js';
-import { cluster as pki, startFake } from '../../../support/rpc/fake-node.js';
 import { runs } from '../../../support/runs.js';
-import { S, type Cluster } from '../../../support/state-machine/cluster.js';
+import { S } from '../../../support/state-machine/cluster.js';
 import { newUnit } from '../../../support/state-machine/recording.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import { measure } from '../../../support/evidence/leased-device.js';
 import { faultsOfLog, reportWrongProbe } from '../../../support/evidence/wrong-clock-story.js';
-
-function serve({ admin, log, doubts }: NodeBackend, cluster: Cluster): void {
-  const { stateMachine } = cluster;
-  const status = admin.status();
-  admin.status = () => ({
-    ...status,
-    stateMachineVersion: SUPPORTED_VERSION,
-    clusterTimeTaiNs: String(cluster.now),
-    logSize: String(cluster.leaves.length),
-  });
-  admin.people = () => stateMachine.people();
-  admin.waitingOrders = () => stateMachine.waitingOrders();
-  admin.checkOrder = (order) => stateMachine.checkOrder(order);
-  admin.clients = (id) =>
-    stateMachine
-      .devices()
-      .filter((device) => id === null || device.id === id)
-      .map((device) => ({
-        device,
-        policy: stateMachine.policyFor(device),
-        connected: false,
-        lastAudit: null,
-      }));
-  admin.submit = (command) => {
-    const { accepted, reason, leaf } = cluster.propose('n1', { kind: 'signed', ...command });
-    if (!accepted) throw new RpcError('COMMAND_REFUSED', reason);
-    return Promise.resolve({
-      leaf: leaf ?? 0,
-      raftIndex: cluster.index,
-      waiting: stateMachine.waitingAfter(command.statement),
-    });
-  };
-  log.size = () => cluster.leaves.length;
-  log.entries = (start, count) => Promise.resolve(cluster.leaves.slice(start, start + count));
-  doubts.known = () =>
-    new NodeDoubtsBackend({ stateMachine, nodeCommands: { doubtRoot: () => undefined } }, log).known();
-}
+import { serveCluster } from '../../../support/taactl/served-cluster.js';
 
 const unit = newUnit('bulk').certificate;
 
@@ -77,25 +33,9 @@ async function afterBadDay(t: ExecutionContext, failures: number, signatures = 2
   tsa.units([unit]);
   tsa.audit();
   failEverySecondAudit(tsa, failures);
-  const { node, servers } = await startFake(t, { lab: { append: () => undefined } });
-  serve(node.backend, tsa.cluster);
-  const directory = directoryFor(t, 'bulk-doubts-');
+  const served = await serveCluster(t, tsa.keyed);
   const appoint = (name: string, role: 'admin' | 'operator'): Decide => {
-    const {
-      chain: [der = new Uint8Array(0)],
-      key,
-    } = pki.material(role, name);
-    tsa.order({ command: 'registerPerson', name, role, spki: parseCertificate(der).spki });
-    const files = { ca: encodePem('CERTIFICATE', pki.rootDer), cert: encodePem('CERTIFICATE', der), key };
-    const flags = Object.entries(files).map(([flag, contents]) => {
-      writeFileSync(join(directory, name + flag), contents, { mode: 0o600 });
-      return `--${flag}=${join(directory, name + flag)}`;
-    });
-    flags.push(
-      `--endpoints=n1=127.0.0.1:${servers.ports.administration}`,
-      '--device=tsa1',
-      `--reason=says ${name}`,
-    );
+    const flags = [...served.appoint(name, role), '--device=tsa1', `--reason=says ${name}`];
     return (decision, more = [], answer) => {
       const stdin = new Readable({
         read(): void {
@@ -121,7 +61,7 @@ async function afterBadDay(t: ExecutionContext, failures: number, signatures = 2
   return {
     ...people,
     tsa,
-    node,
+    node: served.node,
     proposed: () => (stateMachine.doubts().proposed ?? []).map(({ id }) => String(id)),
     amended: (kind: string) =>
       stateMachine

@@ -147,6 +147,17 @@ test('the machine-readable form of a notice has plain values', (t) => {
   );
 });
 
+test('the notice of the end for one device speaks only of that device', (t) => {
+  const values = { device: 'tsa-1', from: '2027-07-01' };
+  const [en = '', ja = ''] = (['en', 'ja'] as const).map(
+    (language) => messageOf('serviceTerminated', language, null, values).text,
+  );
+  t.regex(en, /The service for tsa-1 will end.*2027-07-01.*no other device/s);
+  t.regex(ja, /tsa-1 へのサービスを終了します.*2027-07-01.*ほかの機器/s);
+  t.notRegex(en + ja, /your devices|another time authority|他の時刻監査サービス/);
+  t.is(messageOf('serviceTerminated', 'en', 'End\nOur own text', values).text, 'Our own text\n');
+});
+
 test('the notice of a termination says when the gate closes, how to move, and which answers last', (t) => {
   const text = (language: 'en' | 'ja'): string =>
     read('serviceTerminated', [['from', at('2027-06-30T15:00:00Z')]], null, language).text;

@@ -1,0 +1,50 @@
+/** Questions before an order is signed. A person at a terminal is asked, and a script or a dry run goes on. */
+
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { isNamedExactly, lookUpDevice } from '#operations/cluster-client/device-lookup.js';
+import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
+import { deviceLabel } from '#operations/operator/orders/target.js';
+import { safeText } from '#base/safe-text.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import type { GlobalFlags, Session } from '../cli/settings.js';
+
+/** @throws CliError if the person does not answer yes */
+export async function confirm(flags: GlobalFlags, session: Session, question: string): Promise<void> {
+  if (flags.dryRun === true || session.stdout.isTTY !== true || ['json', 'yaml'].includes(flags.output))
+    return;
+  const input = session.stdin ?? process.stdin;
+  if (!('isTTY' in input && input.isTTY === true)) return;
+  const { createInterface } = await import('node:readline');
+  session.stdout.write(`${question} [yes/no] `);
+  const lines = createInterface({ input, terminal: false });
+  const answer = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  if (answer.done === true || !/^(y|yes|はい)$/i.test(answer.value.normalize('NFKC').trim()))
+    throw new CliError(exitCodes.notFullyChecked, 'NOT_CONFIRMED', 'nothing was signed or changed');
+}
+
+/** Asks if only a prefix was typed, because `acme-1` may be a mistake that happens to match `acme-10`. */
+export async function confirmPrefix(
+  flags: GlobalFlags,
+  session: Session,
+  typed: string,
+  found: Pick<Client__Output, 'device' | 'identity' | 'subscriber'>,
+): Promise<void> {
+  if (isNamedExactly(found, typed)) return;
+  await confirm(
+    flags,
+    session,
+    `No TSA is named ${safeText(typed)}.\nDo you mean ${safeText(deviceLabel(found))}?`,
+  );
+}
+
+/** The device of a command that changes something without `submitOrder`. */
+export async function lookUpConfirmed(
+  flags: GlobalFlags & { readonly device: string },
+  session: Session,
+  connected: ClusterAccess,
+): Promise<Client__Output> {
+  const client = await lookUpDevice(connected, flags.device);
+  await confirmPrefix(flags, session, flags.device, client);
+  return client;
+}

@@ -1,0 +1,127 @@
+/**
+ * Plans the end of one TSA's service. It never stops the device, which would open an incident, and never revokes a key, which would put
+ * earlier tokens in doubt. Orders that are in force or wait for approval are not given again, so an interrupted run can be repeated.
+ */
+
+import { equalBytes } from '#base/bytes.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
+import { APPROVAL_TIMEOUT } from '#state-machine/approval/waiting-orders.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { requireVersion } from '../../cluster-client/answers.js';
+import type { ClusterAccess, Connection } from '../../cluster-client/connection.js';
+import { nameOf } from '../../cluster-client/device-lookup.js';
+import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
+import { fetchSignaturesNeeded } from '../orders/approvers.js';
+import { waitingOrdersOf } from '../orders/same-order.js';
+import { deviceIn } from '../orders/target.js';
+import { expiryOf, type CommittedOrder } from '../submit-order.js';
+
+export interface RetirementStep<Given extends Order = Order> {
+  readonly order: Given;
+  /** Null if the order still has to be given. */
+  readonly earlier: Pick<CommittedOrder, 'leaf' | 'waiting'> | null;
+}
+
+export interface RetirementPlan {
+  readonly termination: RetirementStep<Order<'terminateService'>>;
+  /** One for each key in use; empty unless the TSA is to be shut out now. */
+  readonly suspensions: readonly RetirementStep[];
+}
+
+interface Proposed {
+  readonly order: Order;
+  readonly waiting: WaitingOrder__Output;
+}
+
+const asEarlier = ({ waiting }: Proposed): RetirementStep['earlier'] => ({
+  leaf: Number(waiting.leafIndex),
+  waiting,
+});
+
+/** @throws CliError if the TSA cannot be retired in this way, or not by the caller */
+export async function planRetirement(
+  connected: ClusterAccess,
+  client: Client__Output,
+  { reason, now }: { readonly reason: string; readonly now: boolean },
+): Promise<RetirementPlan> {
+  requireRetirable(client, now);
+  const { device, keys } = client;
+  const proposed: Proposed[] = [];
+  for await (const one of waitingOrdersOf(connected.connection, ['terminateService', 'suspendCredential']))
+    if (deviceIn(one.order) === device) proposed.push(one);
+  const suspensions = keys
+    .filter(({ suspended }) => now && !suspended)
+    .map(({ spki }): RetirementStep => {
+      const same = proposed.find(
+        ({ order }) => order.command === 'suspendCredential' && equalBytes(order.spki, spki),
+      );
+      return {
+        order: { command: 'suspendCredential', device, spki, reason },
+        earlier: same ? asEarlier(same) : null,
+      };
+    });
+  return { termination: await planTermination(connected, client, reason, proposed), suspensions };
+}
+
+function requireRetirable(client: Client__Output, now: boolean): void {
+  if (client.tokenAudit == null) return;
+  const name = nameOf(client);
+  if (now)
+    throw usageError(`${name} is audited by token, and has no key that --now could suspend; leave out --now`);
+  if (client.group.length > 0)
+    throw new CliError(
+      exitCodes.failed,
+      'UNIT_SHARED',
+      `${name} has no interlock and shares a unit, so its partners' tokens would get no Yes after the end; once ${name} is switched off, run taactl client remove-unit ${name} SHA256, and then retire it`,
+    );
+}
+
+async function planTermination(
+  connected: ClusterAccess,
+  client: Client__Output,
+  reason: string,
+  proposed: readonly Proposed[],
+): Promise<RetirementPlan['termination']> {
+  const { connection } = connected;
+  const endingAt = (from: bigint): Order<'terminateService'> => ({
+    command: 'terminateService',
+    scope: { of: 'device', name: client.device },
+    from: taiNs(from),
+    reason,
+  });
+  await requireVersion(connection, endingAt(0n));
+  const needsApproval = (await fetchSignaturesNeeded(connected, endingAt(0n))) > 1;
+  const notice = BigInt((await connection.call('GetPolicy', {})).value.terminationNoticeNs);
+  const time = BigInt((await connection.call('GetStatus', {})).value.clusterTimeTaiNs);
+  // The notice counts from the last signature, so the date must hold for as long as the order can be submitted and approved.
+  const lastSignature = expiryOf(taiFromDate(Date.now()), time) + (needsApproval ? APPROVAL_TIMEOUT : 0n);
+  const end = ((lastSignature + notice) / NS_PER_S + 1n) * NS_PER_S;
+  const ordered = await fetchTermination(connection, client, end);
+  if (ordered !== undefined)
+    return { order: endingAt(ordered.from), earlier: { leaf: ordered.leaf, waiting: null } };
+  for (const one of proposed)
+    if (one.order.command === 'terminateService' && one.order.from >= time + notice)
+      return { order: one.order, earlier: asEarlier(one) };
+  return { order: endingAt(end), earlier: null };
+}
+
+/** The first termination that makes another needless: the device's own, or a wider one that begins by `end`. */
+async function fetchTermination(
+  connection: Connection,
+  { device, subscriber }: Client__Output,
+  end: bigint,
+): Promise<{ readonly leaf: number; readonly from: TaiNs } | undefined> {
+  const { interruptions } = (await connection.call('ListInterruptions', {})).value;
+  return interruptions
+    .filter(({ final }) => final)
+    .filter(({ scope, name, fromTaiNs }) =>
+      scope === 'device'
+        ? name === device
+        : (scope === 'all' || name === subscriber) && BigInt(fromTaiNs) <= end,
+    )
+    .map(({ leafIndex, fromTaiNs }) => ({ leaf: Number(leafIndex), from: taiNs(BigInt(fromTaiNs)) }))
+    .sort((a, b) => Number(a.from - b.from))[0];
+}

@@ -1,0 +1,33 @@
+/** Better words for some refusals. The state machine's own sentences are sealed with its version, and advise what was possible then. */
+
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import type { Order } from '#state-machine/orders/index.js';
+import { nameOf } from '../../cluster-client/device-lookup.js';
+
+/** @param refusal `CODE: sentence`, as a node words it */
+export function rewordRefusal(refusal: string, order: Order, client?: Client__Output): string {
+  const [code = ''] = refusal.split(':', 1);
+  const advice = adviceOn(code, order, client);
+  return advice === null ? refusal : `${code}: ${advice}`;
+}
+
+function adviceOn(code: string, order: Order, client: Client__Output | undefined): string | null {
+  const name = client === undefined ? 'DEVICE' : nameOf(client);
+  const retire = `taactl client retire ${name} --reason TEXT`;
+  switch (code) {
+    case 'DEVICE_MEASURED':
+      return `A TSA that has been audited stays registered. To end its service, run ${retire}`;
+    case 'DEVICE_IN_GROUP':
+      return `A TSA that has shared a time-stamping unit stays registered. To end its service, run ${retire}`;
+    case 'NOT_STOPPED':
+      return client?.retired === true ? `${name} is retired, and a release cannot bring it back` : null;
+    case 'NOTICE_TOO_SHORT': {
+      const late =
+        'Subscribers would be told later than the policy promises (taactl policy show). The order needs a later --from';
+      if (order.command === 'suspendService') return `${late}, or --emergency, which opens an incident`;
+      return client === undefined ? late : `${late}. To take the earliest date, run ${retire}`;
+    }
+    default:
+      return null;
+  }
+}

@@ -1,0 +1,77 @@
+/** Whom an order is about, by the names that people know. The order itself has only a device's opaque id. */
+
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { Order } from '#state-machine/orders/index.js';
+import type { Connection } from '../../cluster-client/connection.js';
+import { nameOf } from '../../cluster-client/device-lookup.js';
+import type { Fields } from './text.js';
+
+export interface Target {
+  /** For example `tsa-1 (subscriber acme)` or `site osaka`. */
+  readonly text: string;
+  /** Present if the target is one registered device. */
+  readonly client?: Client__Output;
+}
+
+export const deviceLabel = (device: Pick<Client__Output, 'identity' | 'subscriber'>): string =>
+  `${nameOf(device)} (subscriber ${device.subscriber})`;
+
+export const deviceTarget = (client: Client__Output): Target => ({ text: deviceLabel(client), client });
+
+export const targetFields = (target: Target | null): Fields =>
+  target === null ? [] : [['target', target.text]];
+
+/** The one device that the order names, if there is one. */
+export function deviceIn(order: Order): string | undefined {
+  if ('scope' in order) return order.scope.of === 'device' ? order.scope.name : undefined;
+  return 'device' in order ? order.device : undefined;
+}
+
+export function withDevice(order: Order, device: string): Order {
+  if ('scope' in order) return { ...order, scope: { of: 'device', name: device } };
+  return 'device' in order ? { ...order, device } : order;
+}
+
+/** Null if the order is about the whole cluster, or no node tells the name. A missing name never keeps an order from being given. */
+export const fetchTarget = (connection: Connection, order: Order): Promise<Target | null> =>
+  targetOf(connection, order).catch((error: unknown) => {
+    if (error instanceof RpcError) return null;
+    throw error;
+  });
+
+async function targetOf(connection: Connection, order: Order): Promise<Target | null> {
+  const device = deviceIn(order);
+  if (device !== undefined) return scopeTarget(connection, 'device', device);
+  if ('scope' in order) return scopeTarget(connection, order.scope.of, order.scope.name);
+  if (order.command === 'resumeService') {
+    const { interruptions } = (await connection.call('ListInterruptions', {})).value;
+    const ended = interruptions.find(({ leafIndex }) => Number(leafIndex) === order.service);
+    return ended === undefined ? null : scopeTarget(connection, ended.scope, ended.name);
+  }
+  if (order.command === 'releaseHeld') {
+    const { clients } = (await connection.call('ListClients', {})).value;
+    return {
+      text: clients
+        .filter((one) => order.devices.includes(one.device))
+        .map(deviceLabel)
+        .join(', '),
+    };
+  }
+  const text = nameIn(order);
+  return text === null ? null : { text };
+}
+
+function nameIn(order: Order): string | null {
+  if ('identity' in order) return deviceLabel(order);
+  if ('node' in order && typeof order.node === 'string') return `node ${order.node}`;
+  if ('member' in order) return `node ${order.member.id}`;
+  if ('name' in order) return `person ${order.name}`;
+  return 'subscriber' in order && order.subscriber ? `subscriber ${order.subscriber}` : null;
+}
+
+async function scopeTarget(connection: Connection, of: string, name: string): Promise<Target | null> {
+  if (of !== 'device') return { text: of === 'all' ? 'all subscribers' : `${of} ${name}` };
+  const [client] = (await connection.call('ListClients', { device: name })).value.clients;
+  return client === undefined ? null : deviceTarget(client);
+}
