@@ -17,9 +17,7 @@ main().then(
   },
   (error: unknown) => {
     const isUsage = error instanceof UsageError;
-    const text = isUsage
-      ? `${error.message}: see taa-agent --help\n`
-      : `${operatorMessage(error)}\n${stackOf(error) ?? ''}`;
+    const text = isUsage ? `${error.message}\n` : `${operatorMessage(error)}\n${stackOf(error) ?? ''}`;
     process.stderr.write(`taa-agent: ${text}`);
     process.exit(isUsage ? 2 : 1);
   },

@@ -44,7 +44,7 @@ async function run(args: readonly string[], version: string): Promise<number> {
     },
   );
   // After a usage error or --help, too little of the command has been compiled to be worth caching.
-  if (exitCode !== USAGE && !args.includes('--help')) joined.saveCache();
+  if (exitCode !== USAGE && !args.some((arg) => ['--help', '-h', 'help'].includes(arg))) joined.saveCache();
   return exitCode;
 }
 

@@ -6,13 +6,33 @@
 import { parseArgs } from 'node:util';
 import { readAgentConfig } from '#agent/config.js';
 import { packageVersion } from '#platform/program/version.js';
+import { withHelpFlag } from '../shared/help/request.js';
+import { commandNamed, withExample } from '../shared/help/description.js';
+import { agent } from './help.js';
 
 export class UsageError extends Error {}
+
+const SEE_HELP = 'see taa-agent --help';
+
+const usageError = (problem: string, remedy = SEE_HELP): UsageError =>
+  new UsageError(`${problem}: ${remedy}`);
+
+const missing = (command: string, wanted: string): UsageError =>
+  new UsageError(withExample(wanted, commandNamed(agent, [command])));
+
+/** Where the task of a command is done that other daemons have. */
+function pointerFor(word: string): string {
+  if (['start', 'stop', 'restart'].includes(word)) return `run systemctl ${word} taa-agent`;
+  if (['status', 'health', 'doctor'].includes(word)) return 'run taa-agent check';
+  if (['log', 'logs'].includes(word)) return 'run journalctl -u taa-agent';
+  if (['init', 'join', 'enroll'].includes(word)) return 'use taa-agent request, and then taa-agent enrol';
+  return SEE_HELP;
+}
 
 function commandLine(args: readonly string[]) {
   try {
     return parseArgs({
-      args: [...args],
+      args: [...withHelpFlag(args)],
       allowPositionals: true,
       options: {
         config: { type: 'string' },
@@ -27,7 +47,7 @@ function commandLine(args: readonly string[]) {
     });
   } catch (error) {
     // What follows the first sentence is about arguments that begin with a dash.
-    throw new UsageError((error as Error).message.split('. ', 1).join(''));
+    throw usageError((error as Error).message.split('. ', 1).join(''));
   }
 }
 
@@ -46,39 +66,37 @@ export function actionOf(args: readonly string[]): Action {
   const { values, positionals } = commandLine(args);
   if (values.help === true)
     return succeeding(async () => {
-      const [{ helpText }, { agent }] = await Promise.all([
-        import('../shared/help/text.js'),
-        import('./help.js'),
-      ]);
+      const { helpText } = await import('../shared/help/text.js');
       process.stdout.write(helpText(agent, positionals));
     });
-  if (values.version === true) return succeeding(() => process.stdout.write(`${packageVersion()}\n`));
+  if (values.version === true || positionals.join() === 'version')
+    return succeeding(() => process.stdout.write(`${packageVersion()}\n`));
   const [command = '', ...files] = positionals;
   const { name, 'genesis-hash': genesisHash, directory } = values;
   const config = () => readAgentConfig(values.config ?? null, directory);
-  if (directory === '') throw new UsageError('--directory is empty');
+  if (directory === '') throw usageError('--directory is empty');
   for (const [option, owner] of Object.entries({
     name: 'request',
     unit: 'request',
     out: 'request',
     'genesis-hash': 'enrol',
   }))
-    if (option in values && command !== owner) throw new UsageError(`--${option} belongs to ${owner}`);
-  if (!['enrol', 'announce'].includes(command) && files.length > 0)
-    throw new UsageError('only enrol and announce take a file');
+    if (option in values && command !== owner) throw usageError(`--${option} belongs to ${owner}`);
+  if (['request', 'run', 'check', 'close'].includes(command) && files.length > 0)
+    throw usageError('only enrol and announce take a file');
   const [file] = files;
   switch (command) {
     case 'request':
-      if (name === undefined) throw new UsageError('give the name of this TSA, such as --name tsa-1');
+      if (name === undefined) throw missing(command, 'give the name of this TSA');
       return succeeding(async () =>
         (await import('./join.js')).requestCommand(config(), name, values.unit ?? [], values.out),
       );
     case 'enrol':
       if (file === undefined || files.length > 1)
-        throw new UsageError("give one file, the operator's answer");
+        throw missing(command, "give one file, the operator's answer");
       return succeeding(async () => (await import('./join.js')).enrolCommand(config(), file, genesisHash));
     case 'announce':
-      if (file === undefined) throw new UsageError('give the certificate of the time-stamping unit');
+      if (file === undefined) throw missing(command, 'give the certificate of the time-stamping unit');
       return succeeding(async () => (await import('./join.js')).announceCommand(config(), files));
     case 'run':
       return async () => {
@@ -90,8 +108,8 @@ export function actionOf(args: readonly string[]): Action {
     case 'close':
       return async () => (await import('./close.js')).close(values.config ?? null, directory);
     case '':
-      throw new UsageError('give a command');
+      throw usageError('give a command');
     default:
-      throw new UsageError(`there is no command "${command}"`);
+      throw usageError(`there is no command "${command}"`, pointerFor(command));
   }
 }

@@ -1,5 +1,7 @@
 /** Finds the command that a command line names, before any command is loaded, and expands `ls`, synonyms and plurals. */
 
+import { withHelpFlag } from '../shared/help/request.js';
+
 /** Plural aliases of commands. A plural on its own runs the command that lists its items. */
 const plurals: Readonly<Record<string, string>> = {
   nodes: 'node',
@@ -17,37 +19,6 @@ const plurals: Readonly<Record<string, string>> = {
 
 /** Every other spelling of a command's first word. */
 export const aliases: Readonly<Record<string, string>> = { ...plurals, tsa: 'client' };
-
-/** Words that other programs have as commands, and where that task is done here. */
-const pointers: readonly (readonly [readonly string[], string])[] = [
-  [
-    ['log', 'logs', 'tail', 'events'],
-    'taactl audit tail shows the audit log, and journalctl -u taad the messages of a node',
-  ],
-  [
-    ['init', 'setup', 'install'],
-    'taad lab starts a cluster to try, and taactl ceremony --help or taactl ca --help leads to a real one',
-  ],
-  [
-    ['login', 'config', 'context'],
-    'taactl person enrol writes your profile, ~/.config/taactl/config.yaml, and --context chooses among its entries',
-  ],
-  [
-    ['whoami'],
-    'you are the holder of the certificate in --cert, TAACTL_CERT or ~/.config/taactl/config.yaml, and taactl person list shows the roles',
-  ],
-  [
-    ['backup', 'restore'],
-    'run taad backup or taad restore on the machine of a node; taactl doctor checks the backups',
-  ],
-  [
-    ['verify'],
-    'taactl check verifies a stamped document, taactl cert verify a certificate, and taactl audit verify the log',
-  ],
-];
-
-export const pointerFor = (word: string): string | undefined =>
-  pointers.find(([words]) => words.includes(word))?.[1];
 
 export interface CommandLine {
   readonly args: readonly string[];
@@ -69,7 +40,7 @@ function withPlainPaths(args: readonly string[]): readonly string[] {
 }
 
 export function normaliseCommandLine(given: readonly string[]): CommandLine {
-  let args = [...given];
+  let args = [...withHelpFlag(given)];
   const places = () =>
     args.flatMap((arg, i) => (arg.startsWith('-') || takesValue(args[i - 1] ?? '') ? [] : [i])).slice(0, 3);
   const [first, second] = places();
@@ -80,7 +51,7 @@ export function normaliseCommandLine(given: readonly string[]): CommandLine {
   if (name === 'check') args = [...withPlainPaths(args)];
   const listing = name === 'clock' ? 'status' : 'list';
   if (second !== undefined && args[second] === 'ls') args[second] = listing;
-  const isLonePlural = second === undefined && Object.hasOwn(plurals, word);
+  const isLonePlural = second === undefined && !args.includes('--help') && Object.hasOwn(plurals, word);
   args.splice(first, 1, name, ...(isLonePlural ? [listing] : []));
   return { args, words: places().map((i) => args[i] ?? '') };
 }

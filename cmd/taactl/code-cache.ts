@@ -32,12 +32,19 @@ export function cacheFile(
   command: string,
   shell = loginShell(),
 ): string | null {
+  const folder = cacheFolder(environment, shell);
+  const name = /^[a-z]+$/.test(command) ? command : 'any';
+  return environment['NODE_DISABLE_COMPILE_CACHE'] === undefined && folder !== null
+    ? join(folder, name)
+    : null;
+}
+
+export function cacheFolder(environment: NodeJS.ProcessEnv, shell = loginShell()): string | null {
   // The home of a service account is its service's data. Code that the service can write must not run outside its sandbox, under sudo.
   if (/\/(nologin|false)$/.test(shell)) return null;
-  const { XDG_CACHE_HOME: caches = '', HOME: home = '', NODE_DISABLE_COMPILE_CACHE: isOff } = environment;
+  const { XDG_CACHE_HOME: caches = '', HOME: home = '' } = environment;
   const folder = isAbsolute(caches) ? caches : join(home, '.cache');
-  const name = /^[a-z]+$/.test(command) ? command : 'any';
-  return isOff === undefined && isAbsolute(folder) ? join(folder, 'taactl', name) : null;
+  return isAbsolute(folder) ? join(folder, 'taactl') : null;
 }
 
 function loginShell(): string {
@@ -100,12 +107,17 @@ function isOwnedByUser(cache: string): boolean {
 function write(cache: string, code: Buffer, sumOf: Sum): void {
   const sum = Buffer.alloc(SUM_BYTES);
   sum.writeUInt32BE(sumOf(code));
+  writeCacheFile(cache, Buffer.concat([code, sum]));
+}
+
+/** Replaces a file in the cache folder atomically. Never throws. */
+export function writeCacheFile(cache: string, contents: Uint8Array | string): void {
   const unfinished = `${cache}.${process.pid}`;
   try {
     if (!isOwnedByUser(cache)) return;
     mkdirSync(dirname(cache), { recursive: true, mode: 0o700 });
     try {
-      writeFileSync(unfinished, Buffer.concat([code, sum]), { mode: 0o600, flag: 'wx' });
+      writeFileSync(unfinished, contents, { mode: 0o600, flag: 'wx' });
       renameSync(unfinished, cache);
     } finally {
       rmSync(unfinished, { force: true });

@@ -6,24 +6,25 @@
 import yargs from 'yargs';
 import type { Argv } from 'yargs';
 import { safeLines, safeText } from '#base/safe-text.js';
-import { loadCommands } from './commands.js';
+import { isCommandName, loadCommands } from './commands.js';
 import { explainModeError, declareWatch, isWatchable, requirePlainDryRun } from './cli/modes.js';
 import type { Command } from './cli/options.js';
 import { exitCodeOf, messageOf } from '../shared/outcome.js';
 import { globalOptions, type Session, type ProcessContext } from './cli/settings.js';
-import { normaliseCommandLine, pointerFor } from './aliases.js';
-import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
+import { normaliseCommandLine } from './aliases.js';
+import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 
 export interface ProgramOptions {
   readonly arguments: readonly string[];
   readonly version: string;
 }
 
+/** The parser refused the command line, so no command has run. */
+class ParserError extends CliError {}
+
 /** Rewrites the message for an unknown command, for which yargs only suggests a similar one or reports an unknown argument. */
 function explainParserError(parserMessage: string, given: readonly string[]): string {
   const [first = ''] = given;
-  if (parserMessage.startsWith('Not enough non-option arguments'))
-    return 'an argument is missing; the same command with --help names it';
   const guess = parserMessage.startsWith('Did you mean ') ? `; d${parserMessage.slice(1)}` : null;
   if (guess === null && parserMessage !== `Unknown argument: ${first}`) return parserMessage;
   return `there is no command ${given.join(' ')}${guess ?? ';'} taactl --help lists them`;
@@ -71,6 +72,24 @@ async function helpOf(words: readonly string[]): Promise<string> {
   return helpText(await describeProgram(words[0]), words);
 }
 
+/** @throws CliError usage with the command that was probably meant */
+async function refuseKnownGuess(words: readonly string[]): Promise<void> {
+  const { describeProgram } = await import('./description.js');
+  const pointer = (await import('./guesses.js')).pointerFor(await describeProgram(words[0]), words);
+  if (pointer !== null) throw usageError(pointer);
+}
+
+async function withAdvice(error: ParserError, words: readonly string[]): Promise<CliError> {
+  const { describeProgram } = await import('./description.js');
+  const { commandNamed } = await import('../shared/help/description.js');
+  const { explainMissing, pointerFor } = await import('./guesses.js');
+  const program = await describeProgram(words[0]);
+  const command = commandNamed(program, words);
+  const isUnknown = command.commands.length > 0 && command.words.length === 1;
+  const advice = isUnknown ? pointerFor(program, words) : explainMissing(command, error.message);
+  return advice === null ? error : usageError(advice);
+}
+
 /**
  * Builds the parser for these commands. It throws a usage error for a command line that it refuses.
  * @param words the words of the command that will be parsed
@@ -96,7 +115,11 @@ export function commandTree(
       // The text that a check returns arrives both as message and as error.
       throw error instanceof Error
         ? error
-        : usageError(explainParserError(explainModeError(parserMessage), given.map(String)));
+        : new ParserError(
+            exitCodes.usage,
+            'USAGE',
+            explainParserError(explainModeError(parserMessage), given.map(String)),
+          );
     })
     // The type declarations still describe an older second argument.
     .check((flags, { array }: { readonly array?: unknown }) => requireOnce(flags, array as readonly string[]))
@@ -112,8 +135,7 @@ export function runTaactl(options: ProgramOptions, processContext: ProcessContex
   return withErrorReporting(processContext, async () => {
     const line = normaliseCommandLine(options.arguments);
     const [word = ''] = line.words;
-    const pointer = pointerFor(word);
-    if (pointer !== undefined) throw usageError(`there is no command ${word}; ${pointer}`);
+    if (word !== '' && !isCommandName(word)) await refuseKnownGuess(line.words);
     const commands = await loadCommands(word);
     requirePlainDryRun(line.args);
     const run = async (given: Omit<Session, 'exitCode'>): Promise<number> => {
@@ -122,9 +144,13 @@ export function runTaactl(options: ProgramOptions, processContext: ProcessContex
       const session: Session = { ...given, stderr, exitCode: exitCodes.ok };
       const cli = commandTree(options.version, session, commands, line.words);
       let parserOutput = '';
-      await cli.parseAsync([...line.args], {}, (_error, _argv, output) => {
-        parserOutput = output;
-      });
+      try {
+        await cli.parseAsync([...line.args], {}, (_error, _argv, output) => {
+          parserOutput = output;
+        });
+      } catch (error) {
+        throw error instanceof ParserError ? await withAdvice(error, line.words) : error;
+      }
       if (parserOutput === HELP_WANTED) session.stdout.write(await helpOf(line.words));
       else if (parserOutput !== '') session.stdout.write(`${parserOutput}\n`);
       return session.exitCode;

@@ -6,6 +6,7 @@ import { packageVersion } from '#platform/program/version.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { parseOptions, usageError, type Action } from './options.js';
 import type * as Run from './run.js';
+import { withHelpFlag } from '../shared/help/request.js';
 
 /** Commands with options of their own. The laboratory and the script that compiles RocksDB read theirs when they start. */
 const tools: Readonly<Record<string, (args: readonly string[]) => Action | Promise<Action>>> = {
@@ -34,7 +35,8 @@ const printing =
   };
 
 /** @throws a usage error */
-export async function actionOf(args: readonly string[]): Promise<Action> {
+export async function actionOf(given: readonly string[]): Promise<Action> {
+  const args = withHelpFlag(given);
   const [first = '', ...rest] = args;
   if (args.includes('--help'))
     return printing(async () => {
@@ -45,7 +47,23 @@ export async function actionOf(args: readonly string[]): Promise<Action> {
       return helpText(taad, [first]);
     });
   const tool = Object.hasOwn(tools, first) ? tools[first] : undefined;
-  return tool === undefined ? nodeCommand(args) : tool(rest);
+  try {
+    return await (tool === undefined ? nodeCommand(args) : tool(rest));
+  } catch (error) {
+    // Each message about a missing argument begins with one of these verbs.
+    if (!(error instanceof Error && 'usage' in error && /^(give|name) /.test(error.message))) throw error;
+    const { commandNamed, withExample } = await import('../shared/help/description.js');
+    throw usageError(withExample(error.message, commandNamed((await import('./help.js')).taad, [first])));
+  }
+}
+
+/** Where the task of a command is done that other daemons have. */
+function pointerFor(word: string): string {
+  if (['start', 'stop', 'restart'].includes(word)) return `run systemctl ${word} taad`;
+  if (['run', 'serve'].includes(word)) return 'run taad --config FILE';
+  if (['status', 'health', 'doctor'].includes(word)) return 'run taactl status, or taactl doctor';
+  if (['log', 'logs'].includes(word)) return 'run journalctl -u taad';
+  return word === 'snapshot' ? 'see taad backup --help' : 'see taad --help';
 }
 
 function nodeCommand(args: readonly string[]): Action {
@@ -64,9 +82,9 @@ function nodeCommand(args: readonly string[]): Action {
   const { config, recovery, 'check-config': checked } = values;
   const gapFlag = (['abandon-history', 'history-later'] as const).find((name) => values[name] === true);
   const command = positionals.join(' ');
-  if (values.version === true) return printing(() => `${packageVersion()}\n`);
+  if (values.version === true || command === 'version') return printing(() => `${packageVersion()}\n`);
   if (!['', 'recover', 'move-ledger'].includes(command))
-    throw usageError(`there is no command ${command}: see taad --help`);
+    throw usageError(`there is no command ${command}: ${pointerFor(positionals[0] ?? '')}`);
   if (config !== undefined && checked !== undefined)
     throw usageError('give either --config FILE or --check-config FILE');
   if (gapFlag !== undefined && recovery === undefined)

@@ -47,7 +47,7 @@ export interface ProgramDescription extends CommandDescription {
 }
 
 export const helpAndVersion: readonly OptionDescription[] = [
-  { name: 'help', value: null, describe: 'show the help of a command', heading: 'General flags' },
+  { name: 'help', alias: 'h', value: null, describe: 'show the help of a command', heading: 'General flags' },
   { name: 'version', value: null, describe: 'show the version', heading: 'General flags' },
 ];
 
@@ -69,6 +69,17 @@ export const everyCommand = (command: CommandDescription): readonly CommandDescr
   command,
   ...command.commands.flatMap(everyCommand),
 ];
+
+/** The last command that the words name, or the program if they name none. */
+export const commandNamed = (program: CommandDescription, words: readonly string[]): CommandDescription =>
+  everyCommand(program).findLast((known) => known.words.every((word, i) => word === words[i])) ?? program;
+
+/** Adds a command line that works to a usage error: one that has the flag which the error names, if there is such an example. */
+export function withExample(message: string, command: CommandDescription): string {
+  const lines = examplesOf(command).map((example) => example.split('\n').at(-1) ?? '');
+  const [flag = ''] = /--[a-z-]+/.exec(message) ?? [];
+  return `${message}; for example: ${lines.find((line) => line.includes(flag)) ?? lines[0]}`;
+}
 
 /** A group without examples of its own shows the first example of each of its commands. */
 export const examplesOf = (command: CommandDescription): readonly string[] =>

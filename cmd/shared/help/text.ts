@@ -1,7 +1,7 @@
 /** Lays out what `--help` prints. */
 
 import {
-  everyCommand,
+  commandNamed,
   examplesOf,
   explanationOf,
   flagsOf,
@@ -56,8 +56,7 @@ const connects = ({ offline, commands }: CommandDescription): boolean =>
 
 /** @param words the help is that of the last command that they name, or of the program if they name none */
 export function helpText(program: ProgramDescription, words: readonly string[]): string {
-  const command =
-    everyCommand(program).findLast((known) => known.words.every((word, i) => word === words[i])) ?? program;
+  const command = commandNamed(program, words);
   const isGroup = command.commands.length > 0;
   const own = flagsOf(program, command);
   const shared = (title: string) =>

@@ -3,7 +3,7 @@
 import type { Order } from '#state-machine/orders/index.js';
 import type { CommittedOrder, Details } from '#operations/operator/submit-order.js';
 import type { ClusterAccess, Connection } from '#operations/cluster-client/connection.js';
-import { lookUpDevice, isDeviceId } from '#operations/cluster-client/device-lookup.js';
+import { lookUpDevice, isDeviceId, nameOf } from '#operations/cluster-client/device-lookup.js';
 import type { printPlanned } from './dry-run.js';
 import { print, withConnection, type GlobalFlags, type Session, warnerOf } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
@@ -22,6 +22,7 @@ import {
 } from '#operations/operator/orders/target.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { confirmPrefix } from './confirm.js';
+import { rememberNames } from '../cli/known-names.js';
 
 export interface SubmitOptions {
   /** The detached body that the order names. A function is called after the order is built. */
@@ -69,6 +70,14 @@ export async function submitOrder(
       said: isDone ? said : [],
       results: isDone && fetchResults ? await fetchResults(connected, committed.leaf) : {},
     });
+    const named = 'identity' in order ? order : target?.client;
+    if (named !== undefined)
+      rememberNames(session.environment, {
+        cluster: connection.cluster,
+        kind: 'device',
+        names: [nameOf(named)],
+        isComplete: false,
+      });
   });
 }
 

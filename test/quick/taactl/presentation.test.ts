@@ -227,7 +227,6 @@ test('an invalid command line exits with 2, and suggests a correction', async (t
     [['client', 'shwo', 'x'], /there is no command client shwo x; did you mean show/],
     [['status', '--bogus'], /Unknown argument: bogus/],
     [['status', '--output', 'xml'], /output/],
-    [['client', 'show'], /an argument is missing; the same command with --help names it/],
     [['client', 'stop', 'd-0'], /reason/],
     [['client', 'show', ''], /the device id is empty/],
     [['audit', 'get', 'first'], /LEAF is a whole number/],

@@ -80,7 +80,8 @@ function completedBy(args: readonly string[], complaint: string): readonly strin
   const [, missing] = /Missing required arguments?: (.*)$/.exec(complaint) ?? [];
   if (missing !== undefined)
     return [...args, ...missing.split(', ').flatMap((name) => [`--${name}`, FILLER])];
-  if (/an argument is missing|Not enough arguments following/.test(complaint)) return [...args, FILLER];
+  if (/Not enough non-option arguments|Not enough arguments following/.test(complaint))
+    return [...args, FILLER];
   // Choices are looked at last: a filler that is none of them has hidden nothing.
   return complaint.includes(`Given: "${FILLER}"`) || complaint.startsWith('give one of') ? args : null;
 }

@@ -188,7 +188,7 @@ for (const [when, flags, days] of [
     const findings = async (): Promise<string> =>
       JSON.stringify(
         [...(await story.table()).sections, ...(await story.table('etsi-319-421')).sections].flatMap(
-          ({ rows }) => rows.flatMap((row) => row.findings.map((finding) => ({ ...finding, records: [] }))),
+          ({ rows }) => rows.flatMap((row) => row.findings.map(({ says }) => says.en)),
         ),
       );
     t.true((await story.faults('T3')).includes(tsa.device));

@@ -12,7 +12,16 @@ import { planRelease } from '#operations/procedures/recovery/release.js';
 const at = taiNs(1_800_000_000_000_000_000n);
 
 const held = (name: string, more: Partial<DeviceFindings> = {}): DeviceFindings => ({
-  ...{ device: `d-${name}`, name, identity: name, keys: [], isHeld: true, stop: null, hasHoldStop: false },
+  ...{
+    device: `d-${name}`,
+    name,
+    subscriber: 's-1',
+    identity: name,
+    keys: [],
+    isHeld: true,
+    stop: null,
+    hasHoldStop: false,
+  },
   ...{ report: 'notHeard', lostStop: null, storedStop: null, lostAudits: null, waitingRelease: null },
   ...more,
 });
