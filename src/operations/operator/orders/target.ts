@@ -72,6 +72,7 @@ function nameIn(order: Order): string | null {
 
 async function scopeTarget(connection: Connection, of: string, name: string): Promise<Target | null> {
   if (of !== 'device') return { text: of === 'all' ? 'all subscribers' : `${of} ${name}` };
-  const [client] = (await connection.call('ListClients', { device: name })).value.clients;
+  // A name never changes, so it is not worth waiting for a quorum.
+  const [client] = (await connection.call('ListClients', { device: name }, undefined, 'local')).value.clients;
   return client === undefined ? null : deviceTarget(client);
 }
