@@ -160,8 +160,9 @@ export interface Description extends TokenProfile {
 /** Narrows worlds down to one kind. The seed decides the rest. */
 export type Traits = Partial<Description>;
 
-/** Free draws give a sound recording gate too rarely for every run to measure one. So two seeds in a hundred are set aside. */
+/** Free draws give a sound recording gate, or a stolen recording unit, too rarely for every run to measure them. So some seeds are set aside. */
 function reservedTraits(seed: number): Traits {
+  if (seed % 25 === 12) return { method: 'agent', records: true, faults: ['stolenUnitKey'] };
   if (seed % 50 !== 0) return {};
   return { method: 'agent', records: true, faults: [], ...(seed % 100 === 0 && { changes: ['restart'] }) };
 }
