@@ -21,12 +21,12 @@ const notices: Texts = {
 const ntp: Texts = {
   alerts: ['TaaCheckFails'],
   en: 'A node cannot serve NTP to every TSA. Remove the cause that the message names.',
-  ja: 'ノードが、一部またはすべての TSA に NTP を配信できません。メッセージが示す原因を取り除いてください。',
+  ja: 'ノードが、一部またはすべての TSA に NTP を配信できません。鍵がない TSA には、`taactl client ntp-keys DEVICE` で鍵を交付してください。それ以外の場合は、データディレクトリの空き容量と権限を確認して、ノードを再起動します。',
 };
 const index: Texts = {
   alerts: ['TaaIndexIncomplete'],
   en: 'The index of past audits is incomplete, so queries need another node. Building the index takes about two hours for each year of records. Upgrade no other node meanwhile, and check the disk if the message names an error.',
-  ja: '過去の監査の索引が未完成のため、問い合わせにはほかのノードが必要です。索引の作成には、記録 1 年分につき約 2 時間かかります。その間、ほかのノードは更新しないでください。エラーが示されていれば、ディスクを点検します。',
+  ja: '過去の監査の索引が未完成のため、問い合わせにはほかのノードが必要です。索引の作成には、記録 1 年分につき約 2 時間かかります。その間、ほかのノードは更新しないでください。その時間を過ぎても終わらなければ、ディスクを点検します。',
 };
 const criteria: Texts = {
   alerts: ['TaaCriteriaNotMet', 'TaaEntryDue'],
@@ -35,7 +35,7 @@ const criteria: Texts = {
 };
 const notDerived: Texts = {
   en: 'A node cannot make a report, a coverage statement or the table of the criteria. Remove the named cause; the node tries again.',
-  ja: 'ノードが、報告書、保証期間の記録、または認定基準の表を作成できません。表示された原因を取り除いてください。ノードは再試行します。',
+  ja: 'ノードが、報告書、保証期間の記録、または認定基準の表を作成できません。ディスクの空き容量と、過去の記録や索引についての検出事項がないかを確認してください。ノードは再試行します。',
 };
 const differs: Texts = {
   en: 'Two nodes derive different reports or coverage statements from the same log. One of them is faulty, so compare their programs, and [verify the log](audit/verify-log.md).',
@@ -43,12 +43,12 @@ const differs: Texts = {
 };
 const practice: Texts = {
   en: 'The published TAA policy is out of date, or its page is wrong. Follow the message, and publish the policy again.',
-  ja: '公開している運用規程が古いか、そのページが正しくありません。メッセージに従って、運用規程を公開し直してください。',
+  ja: '公開している運用規程が古いか、そのページが正しくありません。`taactl practice draft` で現在の設定を反映し、`taactl practice publish` で公開し直してください。Web サーバには `taactl practice export` の出力を置きます。',
 };
 const noToken = note(check, {
   alerts: ['TaaTokenAuditsFail'],
   en: 'A node gets no usable token from a TSA. Remove [the cause](token-audits.md) that the message names.',
-  ja: 'ノードが、TSA から使用できるトークンを得られません。メッセージが示す[原因](token-audits.md)を取り除いてください。',
+  ja: 'ノードが、TSA から使用できるトークンを得られません。`taactl client show DEVICE` で結果を確認し、TSA の URL、ファイアウォール、認証情報（`tsaAccess`）、登録済みのユニットを[点検](token-audits.md)してください。',
 });
 
 export const service = inArea('service', {
@@ -73,7 +73,7 @@ export const service = inArea('service', {
   }),
   INTERNAL_ERROR: problem(hours(24), {
     en: 'A node has met a bug in one session, query or job, and goes on with the others. The message names the device or the job, and what was left undone. Send the output of `journalctl -u taad -g INTERNAL_ERROR` to the maintainers.',
-    ja: 'ノードが 1 つのセッション、問い合わせ、または処理でバグに遭遇しましたが、ほかの業務は続けています。対象の機器または処理と、その影響は、メッセージに示されます。`journalctl -u taad -g INTERNAL_ERROR` の出力を保守担当者に送ってください。',
+    ja: 'ノードが 1 つのセッション、問い合わせ、または処理でバグに遭遇しましたが、ほかの業務は続けています。`journalctl -u taad -g INTERNAL_ERROR` の出力を保守担当者に送ってください。',
   }),
   ntp: problem(status, ntp),
   NTP_FAILED: problem(hours(2), ntp),
@@ -86,7 +86,7 @@ export const service = inArea('service', {
   }),
   doubt: problem(status, {
     en: 'The doubts need a decision or an entry. Run [the command](doubts.md) that the message names. After a restore, run `taactl doubt enter` once a node has the history and its index.',
-    ja: '疑義について、判断または登録が必要です。メッセージが示す[コマンド](doubts.md)を実行してください。復元後の `taactl doubt enter` は、過去の記録と索引がノードにそろってから実行します。',
+    ja: '疑義について、判断または登録が必要です。`taactl doubt list` で確認し、提案中の疑義は[確定または撤回](doubts.md)して、終期のない疑義には `taactl doubt correct` で終期を指定してください。過去の疑義が未登録なら `taactl doubt enter` を、復旧の後なら `taactl recovery review` を実行します。復元後の `taactl doubt enter` は、過去の記録と索引がノードにそろってから実行します。',
   }),
   STOP_NOT_ON_RECORD: problem(check, {
     en: 'A TSA obeys a stop order whose record was lost. After a recovery, [enter the stop again](recovery.md). Otherwise [the log was rolled back](#the-log-was-rolled-back).',
@@ -98,7 +98,7 @@ export const service = inArea('service', {
   }),
   register: problem(status, {
     en: 'A node lacks documents of the register. The node fetches them by itself; remove the cause if the message names one.',
-    ja: '台帳の文書がそろっていないノードがあります。ノードは自動的に取得します。原因が示されていれば、取り除いてください。',
+    ja: '台帳の文書がそろっていないノードがあります。ノードは自動的に取得します。続く場合は、ディスクの空き容量とノード間の回線を確認してください。',
   }),
   criteria: note(status, criteria),
   COMPLIANCE: note(status, criteria),
